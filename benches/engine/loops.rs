@@ -8,9 +8,6 @@ use std::time::Instant;
 use partita::host::{Builder, Context, HostSettings, Link, Message, Node, NodeId, Simulation, ZoneId};
 use partita::kernel::{Draw, FateKey, Purpose, Sampler, Span, SplitMix64};
 
-/// Events in one slice of a measurement.
-pub const SLICE: u64 = 5_000;
-
 /// The time of one unit of work, if `work` does so many.
 pub fn per_unit(units: u64, work: impl FnOnce()) -> f64 {
     let start = Instant::now();

@@ -37,7 +37,10 @@ use partita::host::{
 use partita::kernel::{Span, Time};
 use partita::scenario::{Registry, RunOptions, Scenario};
 
-use loops::{Bare, RAFT_200, SLICE, echoes, per_unit, players, run};
+use loops::{Bare, RAFT_200, echoes, per_unit, players, run};
+
+/// Events in one slice of a measurement.
+const SLICE: u64 = 5_000;
 
 /// The time of one side over the time of the other, each over the same number of slices.
 struct Ratio;

@@ -352,6 +352,7 @@ impl Builder {
             limits: self.limits,
             events: 0,
             at_this_instant: 0,
+            next_check: 0,
             told: None,
             cancelled: None,
         };

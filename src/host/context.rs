@@ -69,9 +69,11 @@ impl<'a, N: Node> Context<'a, N> {
     ///
     /// # Panics
     /// If `to` is not a replica of this service: messages stay inside one service.
-    #[inline]
+    #[inline(always)]
     pub fn send(&mut self, to: NodeId, message: N::Message) {
-        assert!(to.0.wrapping_sub(self.first) < self.count, "{to:?} is no replica of the sender's service");
+        if to.0.wrapping_sub(self.first) >= self.count {
+            no_replica(to);
+        }
         let slot = self.messages.put(message);
         self.core.outbox.push(Effect::Send { to, body: Body::Message(slot) });
     }
@@ -350,4 +352,9 @@ impl<'a, N: Node> Context<'a, N> {
     pub fn maybe(&mut self, name: &str) -> bool {
         self.core.maybe(self.me, name)
     }
+}
+
+#[cold]
+fn no_replica(to: NodeId) -> ! {
+    panic!("{to:?} is no replica of the sender's service")
 }

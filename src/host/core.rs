@@ -12,7 +12,7 @@ use super::call::{Call, Calls};
 use super::call_packet::{CallPacket, Expiry};
 use super::clock_faults::Reach;
 use super::event::{Body, Effect, Event, Packet, Task, TimerHandle, class};
-use super::network::{Fate, Network};
+use super::network::{Network, next_ordinal};
 use super::parts::{NodeParts, NodeState};
 use super::point::Point;
 use super::pool::Pool;
@@ -193,17 +193,28 @@ impl Core {
     }
 
     /// Schedules an event for a node. When numbers run out, the run ends.
-    #[inline]
+    #[inline(never)]
     pub(crate) fn schedule(&mut self, at: Time, class: Class, node: NodeId, event: Event) -> Option<EventId> {
+        self.schedule_inline(at, class, node, event)
+    }
+
+    /// The same for the frequent kinds of event, which are built in their slots.
+    #[inline(always)]
+    pub(crate) fn schedule_inline(&mut self, at: Time, class: Class, node: NodeId, event: Event) -> Option<EventId> {
         let scheduled = if self.shuffle_ties {
-            let part = &mut self.parts[node.0 as usize];
-            part.scheduled += 1;
-            let tie = self.draws.ties.link(part.name_hash, u64::from(class.number())).draw(part.scheduled);
+            let tie = self.draw_tie(node, class);
             self.agenda.schedule_with_tie(at, class, tie, event)
         } else {
             self.agenda.schedule(at, class, event)
         };
         self.scheduled(scheduled)
+    }
+
+    #[cold]
+    fn draw_tie(&mut self, node: NodeId, class: Class) -> u64 {
+        let part = &mut self.parts[node.0 as usize];
+        part.scheduled += 1;
+        self.draws.ties.link(part.name_hash, u64::from(class.number())).draw(part.scheduled)
     }
 
     /// Schedules a token. Shuffled ties draw for it by what it is, not by how many there were before it, so that
@@ -219,6 +230,7 @@ impl Core {
         self.scheduled(scheduled);
     }
 
+    #[inline]
     fn scheduled(&mut self, scheduled: Result<EventId, Full>) -> Option<EventId> {
         if scheduled.is_err() {
             self.ended.get_or_insert(End::NumbersExhausted);
@@ -255,18 +267,30 @@ impl Core {
     ) -> u64 {
         let (a, b, c, payload) = about;
         let fact = Fact { time: self.agenda.now(), tag: tag as u8, a: a.0, b: b.0, c, payload };
-        if !self.trace.is_keeping() {
-            return self.trace.enter(fact, None, "");
+        let record = self.trace.count(fact);
+        if self.trace.is_keeping() {
+            self.keep(tag, (a, b, c, payload), cause, label());
         }
-        self.trace.enter(fact, (cause != NO_RECORD).then_some(cause), &label())
+        record
+    }
+
+    #[cold]
+    fn keep(&mut self, tag: Tag, (a, b, c, payload): (NodeId, NodeId, u64, u64), cause: u64, label: String) {
+        let fact = Fact { time: self.agenda.now(), tag: tag as u8, a: a.0, b: b.0, c, payload };
+        self.trace.keep(fact, Some(cause), &label);
     }
 
     /// Ends a handler: what it asked for happens now, or when its work ends.
     #[inline]
     pub(crate) fn finish(&mut self, node: NodeId, bodies: &mut dyn Bodies) {
         if self.moment.work.is_zero() && self.nodes[node.0 as usize].is_plain {
-            if !self.outbox.is_empty() {
-                self.flush(node, bodies);
+            match self.outbox[..] {
+                [] => {}
+                [Effect::Send { to, body }] => {
+                    self.outbox.clear();
+                    self.send(node, to, body, bodies);
+                }
+                _ => self.flush(node, bodies),
             }
         } else {
             self.finish_with_care(node, bodies);
@@ -309,11 +333,11 @@ impl Core {
     }
 
     /// Lets everything in the outbox happen.
-    #[inline]
+    #[inline(never)]
     pub(crate) fn flush(&mut self, node: NodeId, bodies: &mut dyn Bodies) {
         let mut next = 0;
-        while let Some(&effect) = self.outbox.get(next) {
-            match effect {
+        while let Some(effect) = self.outbox.get(next) {
+            match *effect {
                 Effect::Send { to, body } => self.send(node, to, body, bodies),
                 Effect::Disk { operation, slot } => self.start_disk(node, operation, slot),
                 Effect::Compute { id, work } => self.compute(node, id, work),
@@ -342,18 +366,16 @@ impl Core {
     }
 
     /// Sends a packet into the network.
-    #[inline]
+    #[inline(never)]
     pub(crate) fn send(&mut self, from: NodeId, to: NodeId, body: Body, bodies: &mut dyn Bodies) {
         self.census.sent += 1;
-        let cause = self.moment.record;
-        let Self { network, nodes, posts, agenda, .. } = self;
-        let (kind, size) = (|| kind(body, bodies, posts), || size(body, bodies, posts));
-        match network.fate(nodes, agenda.now(), (from, to), kind, size) {
-            Fate::Arrives { ordinal, at, damage: None, copy_at: None } => {
-                let packet = Packet { from, to, cause, number: ordinal * 2, body };
-                self.schedule(at, class::DELIVERY, to, Event::Arrive(packet));
+        let ordinal = next_ordinal(&mut self.nodes, from, to);
+        match self.network.mere_delay(&self.nodes, (from, to), ordinal) {
+            Some(delay) => {
+                let packet = Packet { from, to, cause: self.moment.record, number: ordinal * 2, body };
+                self.schedule_inline(self.now() + delay, class::DELIVERY, to, Event::Arrive(packet));
             }
-            fate => self.send_unluckily(Packet { from, to, cause, number: 0, body }, fate, bodies),
+            None => self.send_by_fate((from, to), ordinal, body, bodies),
         }
     }
 
@@ -517,7 +539,7 @@ impl Core {
 
     /// Schedules a timer of a node.
     pub(crate) fn schedule_timer(&mut self, node: NodeId, at: Time, handle: TimerHandle) -> Option<EventId> {
-        self.schedule(at, class::TIMER, node, Event::Timer { node, handle })
+        self.schedule_inline(at, class::TIMER, node, Event::Timer { node, handle })
     }
 }
 

@@ -6,7 +6,7 @@ use super::call_packet::CallPacket;
 use super::core::{Bodies, CLIENT, Core, NO_RECORD, kind, size};
 use super::event::{Body, Event, Packet, class};
 use super::link_faults::{Letter, Toll};
-use super::network::{Fate, Journey, names, pair};
+use super::network::{Fate, Journey, Stretch, names, pair};
 use super::record::Tag;
 use super::tally::Touch;
 use super::{
@@ -158,20 +158,26 @@ impl Core {
         self.network.faults.breaks(link, names(&self.nodes, packet.from, packet.to), packet, wanted)
     }
 
-    /// Sends a packet to which more happens than an arrival.
-    #[cold]
-    pub(crate) fn send_unluckily(&mut self, mut packet: Packet, fate: Fate, bodies: &mut dyn Bodies) {
-        match fate {
-            Fate::Disturbed { ordinal } => {
-                packet.number = ordinal * 2;
-                self.send_disturbed(packet, ordinal, bodies);
-            }
-            Fate::Dropped { ordinal, cause } => {
-                packet.number = ordinal * 2;
+    /// Sends a packet to which more may happen than a delay.
+    #[inline(never)]
+    pub(crate) fn send_by_fate(
+        &mut self,
+        (from, to): (NodeId, NodeId),
+        ordinal: u64,
+        body: Body,
+        bodies: &mut dyn Bodies,
+    ) {
+        let packet = Packet { from, to, cause: self.moment.record, number: ordinal * 2, body };
+        let journey = Journey { now: self.now(), from, to, names: names(&self.nodes, from, to), ordinal };
+        let Self { network, nodes, posts, .. } = self;
+        if network.faults.watch_sending() && network.faults.count_message(from, to, || kind(body, bodies, posts)) {
+            return self.send_disturbed(packet, journey, bodies);
+        }
+        match network.fate(nodes, journey, Stretch::default(), || size(body, bodies, posts)) {
+            Fate::Dropped(cause) => {
                 self.drop_packet(packet, cause, bodies);
             }
-            Fate::Arrives { ordinal, at, damage, copy_at } => {
-                packet.number = ordinal * 2;
+            Fate::Arrives { at, damage, copy_at } => {
                 copy_at.into_iter().for_each(|copy_at| self.send_copy(packet, copy_at, bodies));
                 let draws = damage.map(|draw| (None, draw));
                 self.send_damaged(packet, at, draws, bodies);
@@ -180,10 +186,10 @@ impl Core {
     }
 
     /// Sends a packet that may meet faults.
-    fn send_disturbed(&mut self, packet: Packet, ordinal: u64, bodies: &mut dyn Bodies) {
+    #[inline(never)]
+    fn send_disturbed(&mut self, packet: Packet, journey: Journey, bodies: &mut dyn Bodies) {
         let Packet { from, to, body, .. } = packet;
         let kind = kind(body, bodies, &self.posts);
-        let journey = Journey { now: self.now(), from, to, names: names(&self.nodes, from, to), ordinal };
         let size_bytes = size(body, bodies, &self.posts);
         let is_answer = matches!(body, Body::Call(slot) if matches!(self.posts.get(slot), CallPacket::Answer { .. } | CallPacket::Notice { .. }));
         let letter = Letter { journey, kind, size_bytes, is_call: matches!(body, Body::Call(_)), is_answer };
@@ -192,11 +198,11 @@ impl Core {
         let dropped = dropped.or_else(|| self.forge(&packet, &forgeries, bodies));
         let misled = astray.filter(|&(_, taker)| !self.takes(taker, &packet));
         let fate = match dropped.or(misled.map(|(fault, _)| DropCause::StaleName(fault))) {
-            Some(cause) => Fate::Dropped { ordinal, cause },
-            None => self.network.disturbed_fate(&self.nodes, journey, stretch, size_bytes),
+            Some(cause) => Fate::Dropped(cause),
+            None => self.network.fate(&self.nodes, journey, stretch, || size_bytes),
         };
         match fate {
-            Fate::Arrives { at, damage, copy_at, .. } => {
+            Fate::Arrives { at, damage, copy_at } => {
                 touched.into_iter().for_each(|fault| self.touch(fault, Touch::of(body), 1));
                 let copies =
                     copies.into_iter().map(|after| self.network.copy_arrives(&self.nodes, from, to, at + after));
@@ -212,12 +218,11 @@ impl Core {
                 let draws = own.chain(damages.into_iter().map(|(fault, draw)| (Some(fault), draw)));
                 self.send_damaged(packet, at, draws, bodies);
             }
-            Fate::Dropped { cause, .. } => {
+            Fate::Dropped(cause) => {
                 let is_chance = matches!(cause, DropCause::Loss(_) | DropCause::Corrupted(_));
                 self.log(&packet, &letter, || if is_chance { Passage::Lost } else { Passage::Barred });
                 self.drop_packet(packet, cause, bodies);
             }
-            Fate::Disturbed { .. } => unreachable!("a link decides by itself"),
         }
     }
 

@@ -88,20 +88,8 @@ impl DropCause {
 /// What the network decides when a message is sent.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Fate {
-    /// Faults are at work on links, and have to be asked.
-    Disturbed {
-        ordinal: u64,
-    },
-    Dropped {
-        ordinal: u64,
-        cause: DropCause,
-    },
-    Arrives {
-        ordinal: u64,
-        at: Time,
-        damage: Option<u64>,
-        copy_at: Option<Time>,
-    },
+    Dropped(DropCause),
+    Arrives { at: Time, damage: Option<u64>, copy_at: Option<Time> },
 }
 
 /// A node as an end of links.
@@ -221,7 +209,20 @@ pub(crate) fn names(nodes: &[NodeState], from: NodeId, to: NodeId) -> (u64, u64)
     (nodes[from.0 as usize].end.name, nodes[to.0 as usize].end.name)
 }
 
+/// Counts a message on its link, and answers its number there.
+#[inline]
+pub(crate) fn next_ordinal(nodes: &mut [NodeState], from: NodeId, to: NodeId) -> u64 {
+    let count = nodes.len();
+    nodes[from.0 as usize].end.sent.next(to, count)
+}
+
 impl End {
+    /// Loads the counters of the node's links into the cache.
+    #[inline]
+    pub(crate) fn read_ahead(&self) {
+        self.sent.read_ahead();
+    }
+
     /// The end of a node in this zone, given the stable hash of its name.
     pub(crate) fn new(name: u64, zone: u32) -> Self {
         Self { name, zone, overridden: false, sent: Ordinals::default() }
@@ -272,53 +273,30 @@ impl Network {
         index
     }
 
-    /// Decides the fate of a message sent at `now` from one node to another. Its kind is asked only where a fault waits for a
-    /// message, its size only where a bandwidth matters.
-    #[inline]
-    pub(crate) fn fate(
-        &mut self,
-        nodes: &mut [NodeState],
-        now: Time,
-        (from, to): (NodeId, NodeId),
-        kind: impl FnOnce() -> &'static str,
-        size_bytes: impl FnOnce() -> u32,
-    ) -> Fate {
-        let count = nodes.len();
-        let ordinal = nodes[from.0 as usize].end.sent.next(to, count);
+    /// The latency of a message, if neither its link nor a fault can do anything else to it.
+    #[inline(always)]
+    pub(crate) fn mere_delay(&self, nodes: &[NodeState], (from, to): (NodeId, NodeId), ordinal: u64) -> Option<Span> {
         if from == to {
-            return Fate::Arrives { ordinal, at: now, damage: None, copy_at: None };
+            return Some(Span::ZERO);
         }
-        if self.faults.watch_sending() && self.faults.count_message(from, to, kind) {
-            return Fate::Disturbed { ordinal };
+        let LinkKind { link, only_delays } = &self.kinds[self.kind_of(nodes, from, to) as usize];
+        if !only_delays || self.faults.watch_sending() {
+            return None;
         }
-        let kind = self.kind_of(nodes, from, to);
         let names = names(nodes, from, to);
-        let LinkKind { link, only_delays } = &self.kinds[kind as usize];
-        if *only_delays {
-            let mut draws = self.draws.latency.link(names.0, names.1).draws(ordinal);
-            let at = now + link.latency.sample(&mut draws);
-            return Fate::Arrives { ordinal, at, damage: None, copy_at: None };
-        }
-        self.decide(kind, Journey { now, from, to, names, ordinal }, Stretch::default(), size_bytes)
+        Some(link.latency.sample(&mut self.draws.latency.link(names.0, names.1).draws(ordinal)))
     }
 
-    #[inline]
+    #[inline(always)]
     fn kind_of(&self, nodes: &[NodeState], from: NodeId, to: NodeId) -> u32 {
         let (sender, receiver) = (&nodes[from.0 as usize].end, &nodes[to.0 as usize].end);
         let kind = self.by_zones[(sender.zone * self.zones + receiver.zone) as usize];
-        if sender.overridden { self.overrides.get(pair(from, to)).copied().unwrap_or(kind) } else { kind }
+        if sender.overridden { self.overridden(from, to).unwrap_or(kind) } else { kind }
     }
 
-    /// The fate that a message's link has for it, after faults have lengthened its latency.
-    pub(crate) fn disturbed_fate(
-        &mut self,
-        nodes: &[NodeState],
-        journey: Journey,
-        stretch: Stretch,
-        size_bytes: u32,
-    ) -> Fate {
-        let kind = self.kind_of(nodes, journey.from, journey.to);
-        self.decide(kind, journey, stretch, || size_bytes)
+    #[cold]
+    fn overridden(&self, from: NodeId, to: NodeId) -> Option<u32> {
+        self.overrides.get(pair(from, to)).copied()
     }
 
     /// Whether forged messages are found out on this link.
@@ -341,20 +319,25 @@ impl Network {
         line.last_arrival
     }
 
-    /// Decides the fate of a message on a link that may do more than delay it.
-    #[inline(never)]
-    fn decide(&mut self, kind: u32, journey: Journey, stretch: Stretch, size_bytes: impl FnOnce() -> u32) -> Fate {
+    /// The fate of a message on its link, after faults have lengthened its latency. Its size is asked only where a bandwidth matters.
+    pub(crate) fn fate(
+        &mut self,
+        nodes: &[NodeState],
+        journey: Journey,
+        stretch: Stretch,
+        size_bytes: impl FnOnce() -> u32,
+    ) -> Fate {
         let Journey { now, from, to, names, ordinal } = journey;
-        let link = &self.kinds[kind as usize].link;
+        let link = &self.kinds[self.kind_of(nodes, from, to) as usize].link;
         let draws = |key: FateKey| key.link(names.0, names.1).draws(ordinal);
         let hits = |key: FateKey, ppb: u64| ppb > 0 && draws(key).chance(ppb);
         if hits(self.draws.loss, link.loss_ppb) {
-            return Fate::Dropped { ordinal, cause: DropCause::Loss(None) };
+            return Fate::Dropped(DropCause::Loss(None));
         }
         let mut damage = None;
         if hits(self.draws.corruption, link.corruption_ppb) {
             if link.checksums {
-                return Fate::Dropped { ordinal, cause: DropCause::Corrupted(None) };
+                return Fate::Dropped(DropCause::Corrupted(None));
             }
             damage = Some(draws(self.draws.damage).next_u64());
         }
@@ -366,7 +349,7 @@ impl Network {
             if let Some(bandwidth) = link.bandwidth {
                 let start = now.max(line.busy_until);
                 if start.since(now) > link.queue {
-                    return Fate::Dropped { ordinal, cause: DropCause::QueueFull(None) };
+                    return Fate::Dropped(DropCause::QueueFull(None));
                 }
                 departs = start + transmission(size_bytes(), bandwidth);
                 line.busy_until = departs;
@@ -386,7 +369,7 @@ impl Network {
             line.last_arrival = copy_at.max(at);
             line.last_arrival
         });
-        Fate::Arrives { ordinal, at, damage, copy_at }
+        Fate::Arrives { at, damage, copy_at }
     }
 }
 

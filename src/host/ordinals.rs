@@ -1,6 +1,8 @@
 //! How many messages a sender has sent to each receiver: a counter for every link in use, kept with the sender
 //! so that a busy node's counters stay together in the cache.
 
+use std::hint::black_box;
+
 use super::NodeId;
 
 /// The counters of one sender. Sparse while it talks to few nodes; dense, one counter for each node, from the
@@ -46,6 +48,7 @@ words!(u8 u32 u64);
 const NARROW: u64 = u8::MAX as u64;
 /// The largest number of nodes whose numbers, plus one, fit beside such a count.
 const NARROW_NODES: usize = (1 << 24) - 1;
+const CACHE_LINE: usize = 64;
 const FIRST_CAPACITY: usize = 8;
 
 impl Default for Ordinals {
@@ -65,9 +68,19 @@ impl Ordinals {
         }
     }
 
-    /// The number of this message on its link, from 0, in a network of so many nodes. Wraps after 2^32 messages on
-    /// one link, which repeats that link's fates and nothing else.
+    /// Loads the counters into the cache, if they are few.
     #[inline]
+    pub(crate) fn read_ahead(&self) {
+        match self {
+            Self::Sparse8(sparse) => sparse.read_ahead(),
+            Self::Sparse32(sparse) => sparse.read_ahead(),
+            Self::Dense8(_) | Self::Dense32(_) => {}
+        }
+    }
+
+    /// The number of this message on its link, from 0, in a network of `nodes` nodes. Wraps after 2^32 messages on
+    /// one link, which repeats that link's fates and nothing else.
+    #[inline(always)]
     pub(crate) fn next(&mut self, to: NodeId, nodes: usize) -> u64 {
         let ordinal = match self {
             Self::Dense8(counts) => count(&mut counts[to.0 as usize]),
@@ -141,6 +154,15 @@ impl<S: Word, const COUNT_BITS: u32> Sparse<S, COUNT_BITS> {
         if self.used > 0 {
             self.slots.fill(S::default());
             self.used = 0;
+        }
+    }
+
+    #[inline]
+    fn read_ahead(&self) {
+        if let [first, .., last] = *self.slots
+            && size_of_val(&*self.slots) <= 2 * CACHE_LINE
+        {
+            black_box((first, last));
         }
     }
 

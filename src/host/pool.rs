@@ -1,58 +1,86 @@
 //! A pool of values that are on their way: each has exactly one owner, the packet that carries its slot.
 
+use std::mem::replace;
+
 /// Values in reusable slots, the last freed slot first, so that a reply takes the memory of its request.
 #[derive(Clone, Debug)]
 pub(crate) struct Pool<T> {
-    slots: Vec<Option<T>>,
-    free: Vec<u32>,
+    slots: Vec<Slot<T>>,
+    /// The head of the list of free slots, which ends with the number of all slots.
+    free: usize,
+}
+
+#[derive(Clone, Debug)]
+enum Slot<T> {
+    Used(T),
+    /// A whole word: beside half a word, values are copied in pieces that stall the processor.
+    Free {
+        next: usize,
+    },
 }
 
 impl<T> Default for Pool<T> {
     fn default() -> Self {
-        Self { slots: Vec::new(), free: Vec::new() }
+        Self { slots: Vec::new(), free: 0 }
     }
 }
 
 impl<T> Pool<T> {
     /// Stores a value and answers its slot.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn put(&mut self, value: T) -> u32 {
-        if let Some(slot) = self.free.pop() {
-            self.slots[slot as usize] = Some(value);
-            return slot;
+        let slot = self.free;
+        if slot >= self.slots.len() {
+            self.add_slot();
         }
-        let slot = u32::try_from(self.slots.len()).expect("fewer values on their way than event slots");
-        self.slots.push(Some(value));
-        slot
+        let place = &mut self.slots[slot];
+        let Slot::Free { next } = *place else { misused() };
+        *place = Slot::Used(value);
+        self.free = next;
+        slot as u32
+    }
+
+    #[cold]
+    fn add_slot(&mut self) {
+        assert!(self.free < u32::MAX as usize, "fewer values on their way than event slots");
+        self.slots.push(Slot::Free { next: self.free + 1 });
     }
 
     /// Takes the value out of a slot, which may then be used again.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn take(&mut self, slot: u32) -> T {
-        let value = self.slots[slot as usize].take().expect("a slot has one owner");
-        self.free.push(slot);
+        let next = replace(&mut self.free, slot as usize);
+        let Slot::Used(value) = replace(&mut self.slots[slot as usize], Slot::Free { next }) else { misused() };
         value
     }
 
     /// Whether there is a value in a slot.
     #[inline]
     pub(crate) fn holds(&self, slot: u32) -> bool {
-        self.slots[slot as usize].is_some()
+        matches!(self.slots[slot as usize], Slot::Used(_))
     }
 
     /// The value in a slot.
+    #[inline]
     pub(crate) fn get(&self, slot: u32) -> &T {
-        self.slots[slot as usize].as_ref().expect("a slot has one owner")
+        let Slot::Used(value) = &self.slots[slot as usize] else { misused() };
+        value
     }
 
     /// The value in a slot, to change it.
     pub(crate) fn get_mut(&mut self, slot: u32) -> &mut T {
-        self.slots[slot as usize].as_mut().expect("a slot has one owner")
+        let Slot::Used(value) = &mut self.slots[slot as usize] else { misused() };
+        value
     }
 
     /// Drops everything and keeps the memory.
     pub(crate) fn clear(&mut self) {
         self.slots.clear();
-        self.free.clear();
+        self.free = 0;
     }
+}
+
+#[cold]
+fn misused() -> ! {
+    panic!("a slot has one owner")
 }

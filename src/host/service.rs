@@ -158,12 +158,13 @@ impl<N: Node> Service for Group<N> {
 
     #[inline]
     fn receive(&mut self, core: &mut Core, packet: &Packet, slot: u32) {
-        let message = self.messages.take(slot);
-        let about = (packet.to, packet.from, packet.number, stable_hash(&message));
-        core.record(Tag::Deliver, about, packet.cause, || label(&message));
+        let message = self.messages.get(slot);
+        let about = (packet.to, packet.from, packet.number, stable_hash(message));
+        core.record(Tag::Deliver, about, packet.cause, || label(message));
         if core.lookouts.are_for_messages() && core.lookouts.are_for_kind(message.kind()) {
             core.show(packet.to, Seen::Message(message.kind()));
         }
+        let message = self.messages.take(slot);
         self.run(core, packet.to, |state, cx| state.receive(packet.from, &message, cx));
     }
 
@@ -308,6 +309,7 @@ impl<M: Message> Bodies for Pool<M> {
 }
 
 /// What a trace shows of a message: its kind, a tab, its content.
+#[cold]
 fn label(message: &impl Message) -> String {
     format!("{}\t{message:?}", message.kind())
 }

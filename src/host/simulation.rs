@@ -3,9 +3,10 @@
 mod looking;
 mod running;
 
+use std::hint::black_box;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use crate::kernel::{Class, Fired, Span, Time, stable_hash};
+use crate::kernel::{Class, Span, Time, stable_hash};
 
 use super::call_packet::{CallPacket, Expiry, said};
 use super::core::{Bodies, CLIENT, Core, CoreDraws, End, Moment, NO_RECORD};
@@ -19,11 +20,14 @@ use super::{
     CallError, CallId, CausalContext, DropCause, NodeId, NodeSet, Notice, Reply, ReplyTo, Request, RequestId, Terms,
 };
 
-/// So many pending events, and what they need, fit into the cache of a core.
+/// The number of pending events that fit into the cache of a core, with their messages and nodes.
 const CACHED_EVENTS: usize = 4_096;
 
-/// After so many events a run looks whether it was cancelled: less than a millisecond.
-const BETWEEN_LOOKS: u64 = 1 << 12;
+/// The most events between two checks of the budget and of cancellation: less than a millisecond.
+const BETWEEN_CHECKS: u64 = 1 << 12;
+
+/// The most events that are read ahead at once.
+const READ_AHEAD: usize = 64;
 
 /// How much a run may do before it is ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -93,6 +97,8 @@ pub struct Simulation {
     pub(crate) limits: Limits,
     pub(crate) events: u64,
     pub(crate) at_this_instant: u64,
+    /// The number of the event before which [`Self::may_go_on`] is asked again.
+    pub(crate) next_check: u64,
     /// What the last event has to tell.
     pub(crate) told: Option<Step>,
     /// Ends the run when it is set.
@@ -146,6 +152,7 @@ impl Simulation {
         self.services.iter_mut().for_each(|service| service.reset());
         self.events = 0;
         self.at_this_instant = 0;
+        self.next_check = 0;
         self.told = None;
         self.schedule_starts();
     }
@@ -153,11 +160,6 @@ impl Simulation {
     /// Lets the run end soon after this flag is set, with [`End::Cancelled`]. Until then it changes nothing.
     pub const fn cancelled_by(&mut self, flag: &'static AtomicBool) {
         self.cancelled = Some(flag);
-    }
-
-    #[inline]
-    fn is_cancelled(&self) -> bool {
-        self.events.is_multiple_of(BETWEEN_LOOKS) && self.cancelled.is_some_and(|flag| flag.load(Ordering::Relaxed))
     }
 
     /// Every node starts at time 0, in the order of their numbers.
@@ -178,49 +180,82 @@ impl Simulation {
     }
 
     /// Lets one event happen.
+    #[inline]
     pub fn step(&mut self) -> Step {
         self.advance();
-        self.told.take().unwrap_or(Step::Ran)
+        self.take_told().unwrap_or(Step::Ran)
+    }
+
+    /// Most events have nothing to tell, and a [`Step`] is too large to be moved for each.
+    #[inline(always)]
+    fn take_told(&mut self) -> Option<Step> {
+        if self.told.is_some() { self.told.take() } else { None }
     }
 
     /// Lets one event happen; what there is to tell of it is in `told` then.
-    #[inline]
+    #[inline(always)]
     fn advance(&mut self) {
         if self.core.ended.is_some() {
             return self.stop(End::Quiet);
         }
         let before = self.core.now();
-        let Some(fired) = self.core.agenda.pop() else { return self.stop(End::Quiet) };
+        let Some((class, place)) = self.core.agenda.pop_in_place() else { return self.stop(End::Quiet) };
+        let Some(event) = &place.take() else { return };
         self.events += 1;
-        self.at_this_instant = if fired.time == before { self.at_this_instant + 1 } else { 1 };
-        if self.limits.are_passed(self.events, self.at_this_instant) || self.is_cancelled() {
-            return self.give_up_run(fired);
+        self.at_this_instant = if self.core.now() == before { self.at_this_instant + 1 } else { 1 };
+        if self.events >= self.next_check && !self.may_go_on() {
+            return self.give_up_run(class, event);
         }
-        if self.core.agenda.len() > CACHED_EVENTS {
-            self.read_ahead();
-        }
-        match fired.event {
+        match event {
             Event::Arrive(packet) => self.arrive(packet),
-            event => self.happen(fired.class, event),
+            event => self.happen(class, event),
         }
     }
 
-    /// Reads what the next event will need, so that it comes from memory while this one is handled: with 10^5
-    /// events pending, a fifth to a third less time.
-    /// Plain loads do that, because a prefetch instruction needs `unsafe`.
+    /// Whether the run is within its limits and not cancelled. Sets the next check, to the first event that could pass a limit at
+    /// the latest.
     #[inline(never)]
-    fn read_ahead(&self) {
-        if let Some(&Event::Arrive(Packet { to, body: Body::Message(slot), .. })) = self.core.agenda.upcoming()
-            && let Some(service) = self.services.get(self.core.nodes[to.0 as usize].service as usize)
-        {
-            service.read_ahead(to, slot);
+    fn may_go_on(&mut self) -> bool {
+        let is_cancelled =
+            self.events >= BETWEEN_CHECKS && self.cancelled.is_some_and(|flag| flag.load(Ordering::Relaxed));
+        if is_cancelled || self.limits.are_passed(self.events, self.at_this_instant) {
+            return false;
         }
+        let allowed =
+            (self.limits.events - self.events).min(self.limits.events_at_one_instant - self.at_this_instant);
+        let unchecked = if self.core.agenda.len() > CACHED_EVENTS { self.read_ahead() } else { BETWEEN_CHECKS - 1 };
+        self.next_check = self.events + 1 + allowed.min(unchecked);
+        true
+    }
+
+    /// Loads the next events, their receivers and their messages into the cache, and answers the number of these events.
+    ///
+    /// A prefetch instruction needs `unsafe`, and a plain load soon stalls the processor. So the loads come in short loops, in which
+    /// none depends on another and their misses overlap.
+    fn read_ahead(&self) -> u64 {
+        let Core { agenda, nodes, .. } = &self.core;
+        let events = || agenda.sorted().take(READ_AHEAD);
+        let messages = || {
+            events().filter_map(|event| match event {
+                Some(&Event::Arrive(Packet { to, body: Body::Message(slot), .. })) => Some((to, slot)),
+                _ => None,
+            })
+        };
+        black_box(events().flatten().count());
+        black_box(messages().filter(|(to, _)| nodes[to.0 as usize].is_up).count());
+        for (to, slot) in messages() {
+            let node = &nodes[to.0 as usize];
+            node.end.read_ahead();
+            self.services[node.service as usize].read_ahead(to, slot);
+        }
+        events().len() as u64
     }
 
     /// Lets anything but an arrival happen.
-    fn happen(&mut self, class: Class, event: Event) {
-        match event {
-            Event::Arrive(packet) => self.arrive(packet),
+    #[inline(never)]
+    fn happen(&mut self, class: Class, event: &Event) {
+        match *event {
+            Event::Arrive(ref packet) => self.arrive(packet),
             Event::Timer { node, handle } => {
                 if self.core.state(node).is_held {
                     self.service(node).timer_waits(node, handle);
@@ -271,15 +306,15 @@ impl Simulation {
     /// The run is over: the event that was to be next does not happen. It stays pending, so that a message in it
     /// is in flight.
     #[cold]
-    fn give_up_run(&mut self, next: Fired<Event>) {
+    fn give_up_run(&mut self, class: Class, event: &Event) {
         let end = if !self.limits.are_passed(self.events, self.at_this_instant) {
             End::Cancelled
         } else if self.events <= self.limits.events {
-            End::EndlessLoop { at: next.time }
+            End::EndlessLoop { at: self.now() }
         } else {
             End::BudgetSpent
         };
-        self.core.schedule(next.time, next.class, self.core.moment.node, next.event);
+        self.core.schedule(self.now(), class, self.core.moment.node, *event);
         self.core.ended = Some(end.clone());
         self.stop(end);
     }
@@ -323,24 +358,24 @@ impl Simulation {
         });
     }
 
-    #[inline]
-    fn arrive(&mut self, packet: Packet) {
+    #[inline(always)]
+    fn arrive(&mut self, packet: &Packet) {
         let to = packet.to;
-        if self.core.network.faults.meet_arrivals() && self.is_stopped(packet) {
+        if self.core.network.faults.meet_arrivals() && self.is_stopped(*packet) {
             return;
         }
         let slot = match packet.body {
             Body::Message(slot) => slot,
-            Body::Call(slot) => return self.arrive_call(packet, slot),
+            Body::Call(slot) => return self.arrive_call(*packet, slot),
         };
         let NodeState { is_up, is_held, service, .. } = *self.core.state(to);
         if is_up && !is_held {
             self.core.census.delivered += 1;
-            self.services[service as usize].receive(&mut self.core, &packet, slot);
+            self.services[service as usize].receive(&mut self.core, packet, slot);
         } else if is_up {
-            self.wait(to, Task::Packet(packet));
+            self.wait(to, Task::Packet(*packet));
         } else {
-            self.drop_packet(packet, DropCause::ReceiverDown);
+            self.drop_packet(*packet, DropCause::ReceiverDown);
         }
     }
 

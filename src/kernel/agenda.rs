@@ -1,7 +1,6 @@
 //! The agenda of a run: every event that is still to happen, and the present instant.
 
 use std::fmt;
-use std::hint::black_box;
 
 use super::{Class, EventKey, Ladder, Pending, Span, Time};
 
@@ -59,8 +58,8 @@ pub struct Agenda<E, Q = Ladder> {
     now: Time,
     sequence: u64,
     entries: Vec<Entry<E>>,
-    /// Slots without a key, the next one to use last.
-    free: Vec<u32>,
+    /// The head of the list of slots without a key, the last one freed first. It ends with the number of all slots.
+    free: u32,
     tombstones: usize,
     pending: Q,
 }
@@ -69,19 +68,22 @@ pub struct Agenda<E, Q = Ladder> {
 #[derive(Clone, Debug)]
 struct Entry<E> {
     generation: u32,
+    /// The next free slot, while this one is free.
+    next_free: u32,
     event: Option<E>,
 }
 
 impl<E, Q: Pending> Default for Agenda<E, Q> {
     fn default() -> Self {
-        Self {
-            now: Time::ZERO,
-            sequence: 0,
-            entries: Vec::new(),
-            free: Vec::new(),
-            tombstones: 0,
-            pending: Q::default(),
-        }
+        Self { now: Time::ZERO, sequence: 0, entries: Vec::new(), free: 0, tombstones: 0, pending: Q::default() }
+    }
+}
+
+impl<E> Agenda<E> {
+    /// The next events, as far as they are sorted already. Earlier ones may still be scheduled.
+    #[inline]
+    pub(crate) fn sorted(&self) -> impl ExactSizeIterator<Item = Option<&E>> {
+        self.pending.sorted().iter().map(|key| self.entries[key.slot() as usize].event.as_ref())
     }
 }
 
@@ -117,7 +119,7 @@ impl<E, Q: Pending> Agenda<E, Q> {
     ///
     /// # Errors
     /// If `at` has passed, or the agenda is full; the event is dropped.
-    #[inline]
+    #[inline(always)]
     pub fn schedule(&mut self, at: Time, class: Class, event: E) -> Result<EventId, Full> {
         let sequence = self.sequence;
         if sequence > EventKey::MAX_SEQUENCE {
@@ -133,54 +135,60 @@ impl<E, Q: Pending> Agenda<E, Q> {
     ///
     /// # Errors
     /// If `at` has passed, or the agenda is full; the event is dropped.
-    #[inline]
+    #[inline(always)]
     pub fn schedule_with_tie(&mut self, at: Time, class: Class, tie: u64, event: E) -> Result<EventId, Full> {
         self.insert(at, class, tie & EventKey::MAX_SEQUENCE, event)
     }
 
-    #[inline]
+    /// Always inlined, so that an event is built in its slot: the copy of one just built would wait for its stores.
+    #[inline(always)]
     fn insert(&mut self, at: Time, class: Class, sequence: u64, event: E) -> Result<EventId, Full> {
         if at < self.now {
             return Err(Full::InThePast);
         }
-        let slot = self.free.last().copied().unwrap_or(self.entries.len() as u32);
+        let slot = self.free;
         let key = EventKey::new(at, class, sequence, slot).ok_or(Full::SlotsExhausted)?;
-        let generation = match self.free.pop() {
-            Some(_) => {
-                let entry = &mut self.entries[slot as usize];
-                entry.event = Some(event);
-                entry.generation
-            }
-            None => {
-                self.entries.push(Entry { generation: 0, event: Some(event) });
-                0
-            }
-        };
+        if slot as usize >= self.entries.len() {
+            self.add_slot();
+        }
+        let entry = &mut self.entries[slot as usize];
+        self.free = entry.next_free;
+        entry.event = Some(event);
+        let id = EventId { slot, generation: entry.generation };
         self.pending.push(key);
-        Ok(EventId { slot, generation })
+        Ok(id)
+    }
+
+    #[cold]
+    fn add_slot(&mut self) {
+        self.entries.push(Entry { generation: 0, next_free: self.free + 1, event: None });
     }
 
     /// Takes the next event and moves the present instant to it.
     #[inline]
     pub fn pop(&mut self) -> Option<Fired<E>> {
+        let (class, place) = self.pop_in_place()?;
+        place.take().map(|event| Fired { time: self.now, class, event })
+    }
+
+    /// As [`Self::pop`], but the caller has to take the event out of its slot. That saves copies which stall the processor.
+    #[inline(always)]
+    pub(crate) fn pop_in_place(&mut self) -> Option<(Class, &mut Option<E>)> {
         while !self.is_empty() {
             let key = self.pending.pop()?;
-            if let Some(event) = self.release(key.slot()) {
+            self.release(key.slot());
+            if self.entries[key.slot() as usize].event.is_some() {
                 self.now = key.time();
-                return Some(Fired { time: key.time(), class: key.class(), event });
+                return Some((key.class(), &mut self.entries[key.slot() as usize].event));
             }
             self.tombstones -= 1;
         }
         None
     }
 
-    /// The event that is likely to be next, if that is known without a search. Asked after each pop, it is in the cache
-    /// by the time of the question, for the question before has read the slot of the one after.
+    /// The event that is likely to be next, if that is known without a search.
     #[inline]
     pub fn upcoming(&self) -> Option<&E> {
-        if let Some(key) = self.pending.upcoming(1) {
-            black_box(self.entries[key.slot() as usize].generation);
-        }
         self.entries[self.pending.upcoming(0)?.slot() as usize].event.as_ref()
     }
 
@@ -199,16 +207,15 @@ impl<E, Q: Pending> Agenda<E, Q> {
         None
     }
 
-    /// Frees the slot of a key that has left the queue, and gives its event unless it was cancelled.
+    /// Frees the slot of a key that has left the queue.
     #[inline]
-    fn release(&mut self, slot: u32) -> Option<E> {
+    fn release(&mut self, slot: u32) {
         let entry = &mut self.entries[slot as usize];
         // A slot out of generations stays unused, for an old id must never name a new event.
         if let Some(generation) = entry.generation.checked_add(1) {
             entry.generation = generation;
-            self.free.push(slot);
+            entry.next_free = std::mem::replace(&mut self.free, slot);
         }
-        entry.event.take()
     }
 
     /// Takes an event back before it happens; `None` if it has happened or was cancelled already.
@@ -274,7 +281,7 @@ impl<E, Q: Pending> Agenda<E, Q> {
     pub fn look_through(&mut self, mut see: impl FnMut(EventId, Time, Class, &E)) {
         let entries = &self.entries;
         self.pending.retain(|key| {
-            let Entry { generation, event } = &entries[key.slot() as usize];
+            let Entry { generation, event, .. } = &entries[key.slot() as usize];
             if let Some(event) = event {
                 see(EventId { slot: key.slot(), generation: *generation }, key.time(), key.class(), event);
             }
@@ -309,7 +316,7 @@ impl<E, Q: Pending> Agenda<E, Q> {
         self.now = Time::ZERO;
         self.sequence = 0;
         self.entries.clear();
-        self.free.clear();
+        self.free = 0;
         self.tombstones = 0;
         self.pending.clear();
     }

@@ -159,28 +159,38 @@ impl Sampler {
     }
 
     /// Draws a span.
-    #[inline]
+    #[inline(always)]
     pub fn sample<D: Draw + ?Sized>(&self, draws: &mut D) -> Span {
         match &self.0 {
             Distribution::Constant(span) => *span,
-            Distribution::Uniform { low, width } => {
-                let product = u128::from(draws.next_u64()) * (u128::from(*width) + 1);
-                Span::from_nanos(low + (product >> 64) as u64)
-            }
-            Distribution::Exponential { mean, floor } => {
-                *floor + to_span(mean * -libm::log(above_zero(draws.next_u64())))
-            }
-            Distribution::Normal { mean, deviation } => to_span(mean + deviation * standard_normal(draws.next_u64())),
-            Distribution::Lognormal { median, sigma } => {
-                to_span(median * libm::exp(sigma * standard_normal(draws.next_u64())))
-            }
-            Distribution::Pareto { scale, exponent } => {
-                to_span(scale * libm::pow(above_zero(draws.next_u64()), *exponent))
-            }
-            Distribution::Empirical(points) => to_span(interpolate(points, draws.unit())),
-            Distribution::Mixture(parts) => choose(parts, draws.next_u64()).sample(draws),
+            Distribution::Uniform { low, width } => uniform(*low, *width, draws.next_u64()),
+            other => other.sample(draws),
         }
     }
+}
+
+impl Distribution {
+    #[inline(never)]
+    fn sample<D: Draw + ?Sized>(&self, draws: &mut D) -> Span {
+        match self {
+            Self::Constant(span) => *span,
+            Self::Uniform { low, width } => uniform(*low, *width, draws.next_u64()),
+            Self::Exponential { mean, floor } => *floor + to_span(mean * -libm::log(above_zero(draws.next_u64()))),
+            Self::Normal { mean, deviation } => to_span(mean + deviation * standard_normal(draws.next_u64())),
+            Self::Lognormal { median, sigma } => {
+                to_span(median * libm::exp(sigma * standard_normal(draws.next_u64())))
+            }
+            Self::Pareto { scale, exponent } => to_span(scale * libm::pow(above_zero(draws.next_u64()), *exponent)),
+            Self::Empirical(points) => to_span(interpolate(points, draws.unit())),
+            Self::Mixture(parts) => choose(parts, draws.next_u64()).0.sample(draws),
+        }
+    }
+}
+
+/// The span from `low` to `low + width` that a word selects.
+#[inline]
+fn uniform(low: u64, width: u64, word: u64) -> Span {
+    Span::from_nanos(low + width.checked_add(1).map_or(word, |count| scale(word, count)))
 }
 
 /// The span at a share in [0, 1), on the straight line between the points around it.
@@ -201,10 +211,10 @@ fn choose(parts: &[MixturePart], word: u64) -> &Sampler {
 /// Nanoseconds, rounded half up.
 #[inline]
 fn to_span(nanoseconds: f64) -> Span {
-    // The cast cuts off the fraction, and what lies outside the range of u64. Adding 0.5 first would be wrong just below
-    // a half and beyond 2^52.
-    let whole = nanoseconds as u64;
-    Span::from_nanos(whole.saturating_add(u64::from(nanoseconds - whole as f64 >= 0.5)))
+    // Adding 0.5 would be wrong just below a half, and from 2^52 on, where all numbers are whole. The cast cuts off the fraction,
+    // and what lies outside the range; that to a signed integer is a single instruction.
+    let has_fraction = (0.5..(1u64 << 52) as f64).contains(&nanoseconds);
+    Span::from_nanos(if has_fraction { (nanoseconds + 0.5) as i64 as u64 } else { nanoseconds as u64 })
 }
 
 /// The number in [1, 2) that a word selects by its highest 52 bits: its fraction, beside the exponent of 1. Unlike a

@@ -79,12 +79,25 @@ impl Trace {
     /// not depend on them. A cause that is not the number of an earlier record is kept as none.
     #[inline]
     pub fn enter(&mut self, fact: Fact, cause: Option<u64>, label: &str) -> u64 {
+        let sequence = self.count(fact);
+        self.keep(fact, cause, label);
+        sequence
+    }
+
+    /// The first half of [`Self::enter`], which needs no label.
+    #[inline(always)]
+    pub(crate) fn count(&mut self, fact: Fact) -> u64 {
         let sequence = self.digest.count();
         self.digest.record(fact.words());
-        if let Some(kept) = &mut self.kept {
-            kept.keep(fact, cause.filter(|cause| *cause < sequence), label);
-        }
         sequence
+    }
+
+    /// The second half: keeps the fact that was counted last, if records are kept.
+    #[inline]
+    pub(crate) fn keep(&mut self, fact: Fact, cause: Option<u64>, label: &str) {
+        if let Some(kept) = &mut self.kept {
+            kept.keep(fact, cause.filter(|cause| *cause < self.digest.count() - 1), label);
+        }
     }
 
     /// The digest of everything that was entered.

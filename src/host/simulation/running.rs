@@ -10,7 +10,7 @@ impl Simulation {
         self.catching(|simulation| {
             loop {
                 simulation.advance();
-                if let Some(step) = simulation.told.take() {
+                if let Some(step) = simulation.take_told() {
                     return step;
                 }
             }

@@ -189,7 +189,7 @@ fn the_sequence_ends_cleanly() {
 #[test]
 fn the_slots_end_cleanly() {
     // As if all slots but the last were taken.
-    let mut agenda = Agenda::<u32> { free: vec![EventKey::MAX_SLOT + 1], ..Agenda::new() };
+    let mut agenda = Agenda::<u32> { free: EventKey::MAX_SLOT + 1, ..Agenda::new() };
     assert_eq!(agenda.schedule(at(1), CLASS, 1), Err(Full::SlotsExhausted));
     assert_eq!(agenda.schedule_with_tie(at(1), CLASS, 0, 1), Err(Full::SlotsExhausted));
     assert!(agenda.is_empty() && agenda.pop().is_none());

@@ -7,14 +7,16 @@ use super::Pending;
 use super::wheel::{KEPT_CAPACITY, Wheel};
 use crate::kernel::{EventKey, Span, Time};
 
-/// A slot of the wheel with more keys is dealt to lower levels before it is sorted.
+/// The length to which a run is filled, or cut back.
 const RUN_TARGET: usize = 24;
+/// A run is filled with up to one in this many of all keys: a longer one would have to take too many pushes.
+const RUN_SHARE: usize = 8;
 /// A run with this many keys gives its later part back to the wheel before it takes another one.
-const RUN_LIMIT: usize = 48;
+const RUN_LIMIT: usize = 96;
 
 /// Keys in a wheel and a run; see the module's documentation.
 ///
-/// Invariant: what the run and the stragglers hold is not later than `reach`, what the wheel holds is later, and
+/// Invariant: what the run and the stragglers hold is not later than `reach`, what wheel and inbox hold is later, and
 /// the base of the wheel is not later than `reach`.
 #[derive(Clone, Debug, Default)]
 pub struct Ladder {
@@ -27,18 +29,19 @@ pub struct Ladder {
     /// Keys within reach that a full run does not take; empty unless an instant is crowded.
     stragglers: BinaryHeap<Reverse<EventKey>>,
     wheel: Wheel,
+    /// Keys on their way into the wheel. Their slots there depend on times that were only just drawn, and the processor would
+    /// wait for the draw; their places here do not.
+    inbox: Vec<EventKey>,
 }
 
 impl Pending for Ladder {
-    #[inline]
+    #[inline(always)]
     fn push(&mut self, key: EventKey) {
         self.len += 1;
         if key.time() > self.reach {
-            self.wheel.push(key);
-        } else if self.run.len() - self.head < RUN_LIMIT {
-            self.insert(key);
+            self.inbox.push(key);
         } else {
-            self.insert_into_crowd(key);
+            self.push_within_reach(key);
         }
     }
 
@@ -59,7 +62,10 @@ impl Pending for Ladder {
     fn peek(&mut self) -> Option<EventKey> {
         let straggler = self.stragglers.peek().map(|&Reverse(key)| key);
         let front = self.run.get(self.head).copied().into_iter().chain(straggler).min();
-        front.or_else(|| self.wheel.peek())
+        front.or_else(|| {
+            self.empty_inbox();
+            self.wheel.peek()
+        })
     }
 
     #[inline]
@@ -78,6 +84,7 @@ impl Pending for Ladder {
         self.head = 0;
         self.reach = Time::ZERO;
         self.stragglers.clear();
+        self.inbox.clear();
         self.wheel.clear();
     }
 
@@ -92,20 +99,32 @@ impl Pending for Ladder {
         };
         self.run.retain(|&key| count(key));
         self.stragglers.retain(|&Reverse(key)| count(key));
+        self.inbox.retain(|&key| count(key));
         self.wheel.retain(&mut count);
         self.len = kept;
     }
 }
 
 impl Ladder {
+    /// The keys of the run.
+    #[inline]
+    pub(crate) fn sorted(&self) -> &[EventKey] {
+        &self.run[self.head..]
+    }
+
+    #[inline(never)]
+    fn push_within_reach(&mut self, key: EventKey) {
+        if self.sorted().len() < RUN_LIMIT { self.insert(key) } else { self.insert_into_crowd(key) }
+    }
+
     #[inline]
     fn insert(&mut self, key: EventKey) {
         if self.run.len() == self.run.capacity() && self.head >= self.run.len() / 2 {
             self.run.drain(..self.head);
             self.head = 0;
         }
-        let earlier = self.run[self.head..].partition_point(|&other| other < key);
-        self.run.insert(self.head + earlier, key);
+        self.run.push(key);
+        sink_last(&mut self.run[self.head..]);
     }
 
     /// Takes a key within reach while the run is full.
@@ -161,15 +180,38 @@ impl Ladder {
         Some(key)
     }
 
-    /// Fills the run, which is used up, with the earliest slot of the wheel.
+    fn empty_inbox(&mut self) {
+        self.inbox.iter().for_each(|&key| self.wheel.push(key));
+        self.inbox.clear();
+        self.inbox.shrink_to(KEPT_CAPACITY);
+    }
+
+    /// Fills the run, which is used up, with the earliest slots of the wheel.
     fn refill(&mut self) {
         self.run.clear();
         self.run.shrink_to(KEPT_CAPACITY);
         self.stragglers.shrink_to(KEPT_CAPACITY);
         self.head = 0;
-        if let Some(reach) = self.wheel.drain_first(RUN_TARGET, &mut self.run) {
+        self.empty_inbox();
+        let Some(reach) = self.wheel.drain_first(&mut self.run) else { return };
+        self.reach = reach;
+        let wanted = (self.len / RUN_SHARE).min(RUN_TARGET);
+        while self.run.len() < wanted
+            && let Some(reach) = self.wheel.drain_next(&mut self.run)
+        {
             self.reach = reach;
-            self.run.sort_unstable();
         }
     }
+}
+
+/// Moves the last key to its place among the others, which ascend.
+#[inline]
+fn sink_last(keys: &mut [EventKey]) {
+    let Some(&key) = keys.last() else { return };
+    let mut place = keys.len() - 1;
+    while place > 0 && keys[place - 1] > key {
+        keys[place] = keys[place - 1];
+        place -= 1;
+    }
+    keys[place] = key;
 }

@@ -12,7 +12,8 @@
 //! digit in which its time differs from the wheel's base, which is a past instant (a radix heap: Ahuja, Mehlhorn,
 //! Orlin and Tarjan, J. ACM 37(2), 1990, section 2; as a timer wheel: Varghese and Lauck, SOSP 1987, scheme 7). A
 //! slot is a plain vector in no order, so that a push is an append. As time advances, the first slot is dealt to
-//! finer ones until it is small or one single instant; then it is sorted, and becomes the *run*.
+//! finer ones until it is small or one single instant; then it is sorted, and becomes the *run*, with the
+//! slots after it if it is short. New keys wait in an *inbox* until the wheel is needed.
 //!
 //! The *run* holds every key up to an instant, its reach, ascending. A pop is a step of a cursor; a push within reach
 //! is an insertion among few keys. When such pushes fill the run, its later part goes back to the wheel. One instant
@@ -47,6 +48,7 @@
 
 mod heap;
 mod ladder;
+mod sort;
 #[cfg(test)]
 mod tests;
 mod wheel;
@@ -68,7 +70,7 @@ pub trait Pending: Clone + Default {
     /// The least key, which stays; a smaller one may still be pushed.
     fn peek(&mut self) -> Option<EventKey>;
 
-    /// A key that is likely to be popped after so many others, if that is known without a search.
+    /// A key that is likely to be popped after this many others, if that is known without a search.
     #[inline]
     fn upcoming(&self, _after: usize) -> Option<EventKey> {
         None

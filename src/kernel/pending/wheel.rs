@@ -1,5 +1,6 @@
 //! The coarse part of the ladder: keys sorted only by the highest digit in which their time differs from a base.
 
+use super::sort::{SMALL, append_sorted};
 use crate::kernel::{EventKey, Time};
 
 const DIGIT_BITS: u32 = 6;
@@ -70,7 +71,7 @@ impl Wheel {
     }
 
     /// Stores a key, which must not be earlier than the base.
-    #[inline]
+    #[inline(always)]
     pub(super) fn push(&mut self, key: EventKey) {
         let time = key.time().as_nanos();
         debug_assert!(time >= self.base, "the wheel does not turn back");
@@ -116,15 +117,16 @@ impl Wheel {
         self.glimpse.least
     }
 
-    /// Moves the earliest keys to the end of `run`, in no order, and gives the instant up to which it took them all.
-    /// More than `limit` keys are taken only if they are of one instant.
-    pub(super) fn drain_first(&mut self, limit: usize, run: &mut Vec<EventKey>) -> Option<Time> {
+    /// Moves the earliest keys to the end of `run`, ascending, and gives the instant up to which it took them all.
+    /// More than [`SMALL`] keys are taken only if they are of one instant.
+    #[inline]
+    pub(super) fn drain_first(&mut self, run: &mut Vec<EventKey>) -> Option<Time> {
         loop {
             let slot = self.first()?;
             let keys = &self.slots[slot.index()];
             let time = keys[0].time().as_nanos();
             let below = (1 << shift(slot.level)) - 1;
-            if keys.len() <= limit {
+            if keys.len() <= SMALL {
                 self.drain(slot, time & !below, run);
                 return Some(Time::from_nanos(time | below));
             }
@@ -139,16 +141,30 @@ impl Wheel {
         }
     }
 
+    /// The same if the first slot is small. The base stays, so the wheel can take these keys back.
     #[inline]
+    pub(super) fn drain_next(&mut self, run: &mut Vec<EventKey>) -> Option<Time> {
+        let slot = self.first()?;
+        let keys = &self.slots[slot.index()];
+        if keys.len() > SMALL {
+            return None;
+        }
+        let reach = keys[0].time().as_nanos() | ((1 << shift(slot.level)) - 1);
+        self.drain(slot, self.base, run);
+        Some(Time::from_nanos(reach))
+    }
+
+    #[inline(always)]
     fn drain(&mut self, first: Slot, base: u64, run: &mut Vec<EventKey>) {
         self.advance(first, base);
         let keys = &mut self.slots[first.index()];
-        run.extend_from_slice(keys);
+        append_sorted(keys, shift(first.level), run);
         keys.clear();
         keys.shrink_to(KEPT_CAPACITY);
     }
 
     /// Deals the keys of the first slot to the levels below it.
+    #[inline(never)]
     fn scatter(&mut self, first: Slot, base: u64) {
         self.advance(first, base);
         let mut keys = std::mem::take(&mut self.slots[first.index()]);

@@ -19,14 +19,17 @@ use partita::explore::{Detail, Point, Shard, Sweep};
 use partita::scenario::{Registry, RunOptions, Scenario};
 use simulacra::{Simulation, Time};
 
-use loops::{Bare, RAFT_200, SLICE, Throws, echoes, per_unit, players, run};
+use loops::{Bare, RAFT_200, Throws, echoes, per_unit, players, run};
 
 /// As in the program.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// How often each side of a row has its turn; the table has the medians.
-const TURNS: usize = 51;
+const TURNS: usize = 31;
+
+/// Events or messages in a turn: enough to outweigh the caches that the turn before has left cold.
+const SLICE: u64 = 50_000;
 
 /// Does some work, and answers how long one unit of it took, in seconds.
 type Turn = Box<dyn FnMut() -> f64>;

@@ -8,13 +8,11 @@ use serde::Serialize;
 use simcore::{Event, EventHandler, Simulation, SimulationContext};
 use simulacra::{Duration, NetEvent, Network, NodeId, TopologyBuilder, UniformJitter};
 
+use super::SLICE;
 use super::loops::per_unit;
 
 /// How many messages each node has under way.
 pub const WINDOW: u32 = 16;
-
-/// Messages in one turn, which includes no preparations.
-const MESSAGES: u64 = 50_000;
 
 pub fn simulacra(nodes: u32) -> f64 {
     let topology = TopologyBuilder::new(nodes as usize).full_mesh(Duration::from_millis(1)).build();
@@ -22,8 +20,8 @@ pub fn simulacra(nodes: u32) -> f64 {
     for (node, number) in (0..nodes).flat_map(|node| (0..WINDOW).map(move |number| (node, number))) {
         network.send(NodeId(node), NodeId((node + 1) % nodes), [u64::from(number); 4]);
     }
-    let mut left = MESSAGES;
-    per_unit(MESSAGES, || {
+    let mut left = SLICE;
+    per_unit(SLICE, || {
         network.run(|cx, event| {
             if let NetEvent::Deliver(message) = event
                 && left > 0
@@ -63,7 +61,7 @@ pub fn simcore(nodes: u32) -> f64 {
             node.borrow().0.emit(Ball([number; 4]), next, 0.001);
         });
     }
-    per_unit(MESSAGES, || {
-        simulation.steps(MESSAGES);
+    per_unit(SLICE, || {
+        simulation.steps(SLICE);
     })
 }

@@ -1,0 +1,49 @@
+//! Sorts the keys of one slot of the wheel.
+
+use crate::kernel::EventKey;
+
+/// The most keys that are sorted fast. The wheel deals a larger slot to lower levels first.
+pub(super) const SMALL: usize = 64;
+
+/// Appends keys in ascending order. It is fast if their times differ in the lowest `bits` bits only.
+#[inline]
+pub(super) fn append_sorted(keys: &[EventKey], bits: u32, run: &mut Vec<EventKey>) {
+    if let [key] = *keys {
+        return run.push(key);
+    }
+    let before = run.len();
+    run.extend_from_slice(keys);
+    let added = &mut run[before..];
+    match keys.len() {
+        ..=8 => presort::<8>(keys, bits, added),
+        9..=24 => presort::<24>(keys, bits, added),
+        25..=SMALL => presort::<SMALL>(keys, bits, added),
+        _ => {}
+    }
+    if !added.is_sorted() {
+        added.sort_unstable();
+    }
+}
+
+/// Orders up to `N` keys by the highest bits in which their times can differ, and equal ones as they came.
+///
+/// Each key's place is the number of earlier ones. Vector instructions count them without a branch, where a sort has a comparison for
+/// each key that the processor cannot predict.
+#[inline]
+fn presort<const N: usize>(keys: &[EventKey], bits: u32, sorted: &mut [EventKey]) {
+    let mut ranks = [i32::MAX; N];
+    for (index, (rank, key)) in ranks.iter_mut().zip(keys).enumerate() {
+        let in_slot = key.time().as_nanos().rotate_right(bits);
+        // 24 bits of the time, and the index, which makes all ranks differ.
+        *rank = ((in_slot >> 40) as usize * SMALL + index) as i32;
+    }
+    let mut places = [0u32; N];
+    for &rank in &ranks[..keys.len()] {
+        for (place, &other) in places.iter_mut().zip(&ranks) {
+            *place += u32::from(rank < other);
+        }
+    }
+    for (&key, place) in keys.iter().zip(places) {
+        sorted[place as usize] = key;
+    }
+}
