@@ -133,7 +133,7 @@ impl Balancer {
         self.replicas.first().copied()
     }
 
-    /// Only the first replicas are there, so many; one always is.
+    /// Only the first `count` replicas exist, and at least one.
     pub(crate) fn list(&mut self, count: usize) {
         let count = count.clamp(1, self.replicas.len());
         self.known.iter_mut().take(count).skip(self.listed).for_each(|known| known.joined = Some(Time::MAX));

@@ -56,7 +56,7 @@ pub enum Done {
     No(Value),
     /// No attempt had an effect, and none was answered. Says why the last one was not.
     NotDone(String),
-    /// Some attempt may have had an effect, or may still have one. Says what became of the last one.
+    /// Some attempt may have had an effect, or may still have one. Holds the outcome of the last one.
     Unknown(String),
 }
 

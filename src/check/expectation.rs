@@ -98,7 +98,7 @@ pub enum Expectation {
     /// Writes can be read some time after they were acknowledged (t-visibility; Bailis et al., "Probabilistically Bounded
     /// Staleness for Practical Partial Quorums", VLDB 2012, section 3).
     TVisibility {
-        /// A read that begins so long after a write was acknowledged ...
+        /// A read that begins this long after a write was acknowledged ...
         after: Span,
         /// ... returns it or something newer: the share of such reads, in parts per billion up to
         /// [`BILLION`](super::BILLION).
@@ -110,12 +110,12 @@ pub enum Expectation {
     Invariants,
     /// After everything has healed, every client completes an operation on every object that it uses.
     Liveness {
-        /// In so much time.
+        /// The time limit.
         within: Span,
     },
     /// The objects are registers that are together consistent in this way. Always judged on the whole history.
     Consistent(Consistency),
-    /// What goes into a queue comes out, once, in order, but for so many anomalies.
+    /// What goes into a queue comes out, once, in order, with anomalies up to these limits.
     Queue(QueueLimits),
     /// No sum that a counter tells contradicts what was added to it, or leaves these limits.
     CounterBounds {
@@ -130,9 +130,9 @@ pub enum Expectation {
     UniqueIds,
     /// In no epoch two replicas declare themselves leader ([`Context::role`](crate::host::Context::role)).
     OneLeaderPerEpoch,
-    /// No more replicas than so many are in a role together, as they declare ([`Context::role`](crate::host::Context::role)).
+    /// Limits the number of replicas in a role at once, as they declare ([`Context::role`](crate::host::Context::role)).
     InRole(RoleLimit),
-    /// Transactions are isolated from each other at least so much. Always judged on the whole history.
+    /// Transactions are isolated from each other at this level or above. Always judged on the whole history.
     Isolation {
         /// The level.
         at_least: Level,

@@ -48,11 +48,11 @@ pub enum Subject {
 /// How much of something there was.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Quantity {
-    /// So many.
+    /// A count.
     Count(u64),
     /// A share, in parts per billion.
     Share(u64),
-    /// So long.
+    /// A duration.
     Time(Span),
     /// It did not come to an end.
     Never,
@@ -157,7 +157,7 @@ fn served(subject: &Subject, metrics: &Metrics) -> [Figure; 6] {
     ]
 }
 
-/// What became of the data of one service. `history` is that of its clients, `replicas` are those that live at the end,
+/// Figures about the data of one service. `history` is that of its clients, `replicas` are those that live at the end,
 /// and `converged` says how long they took to agree after all was over.
 #[must_use]
 pub fn service_figures(service: &str, history: &History, replicas: &[Replica], converged: Quantity) -> Vec<Figure> {
@@ -182,7 +182,7 @@ pub fn service_figures(service: &str, history: &History, replicas: &[Replica], c
 /// How long after a write the share `ratio` (in parts per billion) of the reads see it (t-visibility; Bailis et al., "Probabilistically
 /// Bounded Staleness for Practical Partial Quorums", VLDB 2012); `None` if the reads do not show it.
 ///
-/// Two things have to be true of that time. Of the reads that began about so long after the *last* write enough were fresh: this
+/// Two things have to be true of that time. Of the reads that began about that long after the *last* write enough were fresh: this
 /// does not depend on how often something is written. And of all reads enough saw whatever had been written before: where writes come
 /// so fast that no read is late for the last one, only older ones show how long a replica lags behind.
 fn visible_after(reads: &[Freshness], ratio: u64) -> Option<Span> {
@@ -211,8 +211,8 @@ fn fresh_from(reads: &[Freshness], ratio: u64) -> Option<Span> {
     from
 }
 
-/// The shortest time such that of the reads that began so long after a write of their object was acknowledged at least
-/// the share `ratio` (in parts per billion) returned nothing older; `None` if no read began so long after a write.
+/// The shortest time such that of the reads that began that long after a write of their object was acknowledged at least
+/// the share `ratio` (in parts per billion) returned nothing older; `None` if no read began that long after a write.
 fn missed_for(reads: &[Freshness], ratio: u64) -> Option<Span> {
     let mut since_first: Vec<Span> = reads.iter().filter_map(|read| read.first_write).collect();
     let mut stale_by: Vec<Span> = reads.iter().filter_map(|read| read.stale).map(|stale| stale.by).collect();

@@ -21,11 +21,11 @@ pub struct Recovery {
     pub pending: Vec<(String, Vec<String>)>,
 }
 
-/// What became of a recovery within a budget of time.
+/// The outcome of a recovery within a time budget.
 pub(super) enum Liveness {
     /// No request could have been answered.
     Vacuous,
-    /// Every client got on; the slowest operation took so long from the heal on.
+    /// Every client made progress; `slowest` is the time from the heal to the end of the slowest operation.
     Live { probes: usize, slowest: Span },
     /// Some operations did not end in time; the story of it.
     Stuck { observed: String, story: String },

@@ -7,7 +7,7 @@ use crate::load::{History, Operation, Outcome};
 /// Ratios are in parts of this: 99.9% is 999,000,000.
 pub const BILLION: u64 = 1_000_000_000;
 
-/// What became of the operations that were meant to start in one window.
+/// The outcomes of the operations that were meant to start in one window.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Metrics {
     /// How many there were.

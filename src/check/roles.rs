@@ -26,7 +26,7 @@ pub struct Declared {
 pub struct RoleLimit {
     /// The role.
     pub role: String,
-    /// So many.
+    /// The largest number of replicas in the role.
     pub at_most: u64,
     /// Of which of them.
     pub per: Together,

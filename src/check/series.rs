@@ -13,7 +13,7 @@ use crate::load::{History, Operation};
 pub struct Slice {
     /// Its first instant; it ends where the next one begins.
     pub start: Time,
-    /// What became of the operations that were meant to start in it, those of the warm-up included.
+    /// The outcomes of the operations that were meant to start in it, those of the warm-up included.
     pub metrics: Metrics,
     /// How many reads among them were answered.
     pub reads: u64,

@@ -58,7 +58,7 @@ pub(super) struct TimeLimit {
 }
 
 impl TimeLimit {
-    /// From now on so long; `None`: until it is interrupted.
+    /// A time limit, counted from now; `None`: until it is interrupted.
     #[expect(
         clippy::disallowed_methods,
         clippy::disallowed_types,

@@ -53,7 +53,7 @@ pub(super) struct Until {
     /// ... with this confidence.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) confidence: Option<f64>,
-    /// So many seeds in succession have covered nothing new.
+    /// The number of consecutive seeds that have covered nothing new.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) plateau: Option<u64>,
 }

@@ -118,7 +118,7 @@ pub(super) fn run(registry: &Registry, arguments: &Arguments, output: &mut Outpu
     Ok(0)
 }
 
-/// How far shrinking is, on the terminal: of so many runs, if their number is limited.
+/// The progress bar of shrinking; `runs` is the limit on runs, if there is one.
 fn progress(runs: Option<u64>) -> ProgressBar {
     let of = if runs.is_some() { "{bar:40} {pos} of at most {len} runs" } else { "{spinner} {pos} runs" };
     let style = ProgressStyle::with_template(&format!("{of}, {{per_sec}}; {{msg}}")).expect("the template is right");

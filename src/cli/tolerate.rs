@@ -136,7 +136,7 @@ fn exit_code(tolerance: &Tolerance) -> u8 {
     }
 }
 
-/// What became of the runs of a point.
+/// The results of the runs of a point.
 enum Tried {
     /// The runs that decided it, and how.
     Decided(Rows, Endurance),

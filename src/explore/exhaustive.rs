@@ -54,10 +54,10 @@ pub struct Exploration {
     pub extent: Extent,
 }
 
-/// The runs with so many deviations.
+/// The runs with a given number of deviations.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Level {
-    /// So many.
+    /// The number of deviations.
     pub deviations: u32,
     /// How many runs were made.
     pub runs: u64,
@@ -215,7 +215,7 @@ impl ExhaustiveSearch<'_, '_> {
         }
     }
 
-    /// Makes all runs that go on from here with just so many more deviations.
+    /// Makes all runs that go on from here with exactly this many more deviations.
     fn descend(&mut self, mut run: RunInProgress<'_>, deviations: u32) {
         let Some(fewer) = deviations.checked_sub(1) else {
             if self.may_go_on() {

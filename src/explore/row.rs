@@ -70,11 +70,11 @@ pub struct Row {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Measure {
-    /// So many.
+    /// A count.
     Count(u64),
     /// A share, in parts per billion.
     Share(u64),
-    /// So long, in nanoseconds.
+    /// A duration, in nanoseconds.
     Time(u64),
     /// It did not come to an end.
     Never,

@@ -47,7 +47,7 @@ pub fn rate(successes: u64, trials: u64, confidence: f64) -> Option<Estimate> {
     Some(Estimate { value: share, low, high })
 }
 
-/// What became of the same trials under two settings.
+/// The outcomes of the same trials under two settings.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct PairedCounts {
     /// Those that succeeded under both.
@@ -213,7 +213,7 @@ pub fn batch_interval(mean: f64, error: f64, confidence: f64) -> Estimate {
     Estimate { value: mean, low: mean - half, high: mean + half }
 }
 
-/// What Student's variable of so many degrees of freedom exceeds, in absolute value, with probability `tails` (Hill,
+/// The value that Student's t with these `degrees` of freedom exceeds, in absolute value, with probability `tails` (Hill,
 /// Algorithm 396: Student's t-quantiles, CACM 13(10), 1970; to six digits from three degrees on).
 fn student_quantile(tails: f64, degrees: f64) -> f64 {
     use std::f64::consts::{FRAC_PI_2, PI};

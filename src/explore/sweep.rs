@@ -67,7 +67,7 @@ pub struct Sweep {
     pub seeds: Range<u64>,
     /// Which part of it is run.
     pub shard: Shard,
-    /// Of so many runs one is run twice, and the two are compared in full, as is the first run of each point; `None`: none.
+    /// Every n-th run is run twice, and the two are compared in full, as is the first run of each point; `None`: none.
     /// A short sweep has at least these.
     pub recheck_one_in: Option<NonZeroU64>,
     /// What is kept of each run besides its figures.
@@ -239,7 +239,7 @@ mod tests {
         Sweep { points: vec![point; points], seeds, shard, recheck_one_in, detail: Detail::default() }
     }
 
-    /// The rows of a sweep that is stopped after so many.
+    /// The rows of a sweep that is stopped after `most` runs.
     fn rows(sweep: &Sweep, done: &BTreeSet<u64>, most: usize) -> BTreeMap<u64, Row> {
         let mut rows = BTreeMap::new();
         let add = |row: Row| {

@@ -45,7 +45,7 @@ impl SequentialTest {
     }
 }
 
-/// What became of a point.
+/// The result of a point.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Endurance {
     /// The hypothesis holds often enough.
@@ -142,7 +142,7 @@ impl Search {
         (above - below > 1).then_some(below + (above - below) / 2)
     }
 
-    /// Remembers what became of a point.
+    /// Remembers the result of a point.
     pub fn record(&mut self, point: u64, endurance: Endurance) {
         self.tested.insert(point, endurance);
     }
@@ -156,7 +156,7 @@ impl Search {
         Some((below, above))
     }
 
-    /// What became of each point so far, ascending.
+    /// The result of each point so far, ascending.
     #[must_use]
     pub const fn tested(&self) -> &BTreeMap<u64, Endurance> {
         &self.tested
@@ -185,7 +185,7 @@ pub struct Tolerance {
 pub struct TestedPoint {
     /// What was set, as a JSON text.
     pub value: String,
-    /// What became of it.
+    /// Its result.
     pub endurance: Endurance,
     /// Of the conclusive runs, the rate of those whose hypothesis held.
     pub holding: Option<Estimate>,

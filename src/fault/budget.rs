@@ -20,7 +20,7 @@ use crate::kernel::Draw;
 pub enum Keep {
     /// More than half.
     Majority,
-    /// So many.
+    /// A number of replicas.
     Replicas(u32),
 }
 

@@ -59,7 +59,7 @@ pub enum PlanMistake {
     CountsFromStart,
     /// A bandwidth of zero carries nothing: that is a cut.
     NoBandwidth,
-    /// Its nemesis would make more faults than so many.
+    /// Its nemesis would make more faults than this limit.
     TooManyFaults(u32),
     /// It has a budget, but takes no node out.
     NothingToKeep,

@@ -17,11 +17,11 @@ pub struct Nemesis {
     pub name: String,
     /// The effect of its faults, with their targets.
     pub what: Effect,
-    /// From the start of one to the start of the next. The first starts so long after `start`.
+    /// From the start of one to the start of the next. The first starts this long after `start`.
     pub every: Sampler,
     /// How long each lasts; `None`: to the end of the run, or until it ends by itself.
     pub lasts: Option<Sampler>,
-    /// At least so long passes from the end of one to the start of the next; `None`: they may overlap.
+    /// The shortest time from the end of one to the start of the next; `None`: they may overlap.
     pub gap: Option<Sampler>,
     /// None starts before.
     pub start: Time,

@@ -25,7 +25,7 @@ pub enum NodeEffect {
     },
     /// The processor stands still while the fault lasts.
     Pause,
-    /// Processor, disk and network each take so many billionths of their time, from 10^9 on, while the fault lasts.
+    /// Processor, disk and network times are multiplied by these factors (in billionths, at least 10^9) while the fault lasts.
     Slow {
         /// Work.
         cpu_ppb: u64,
@@ -36,14 +36,14 @@ pub enum NodeEffect {
     },
     /// Something is wrong with the disk while the fault lasts; what it damages stays damaged.
     Disk(DiskFault),
-    /// The wall clock is ahead by so many nanoseconds (behind, if negative) while the fault lasts.
+    /// The wall clock is ahead by `nanos` (behind, if negative) while the fault lasts.
     ClockOffset {
         /// Nanoseconds; above `i64::MIN`, so that they can be taken back.
         nanos: i64,
     },
     /// Both clocks run at another rate while the fault lasts; what they gained or lost stays.
     ClockDrift(Drift),
-    /// The wall clock moves by so many nanoseconds, once. The fault is over at once and its effect is not undone.
+    /// The wall clock moves by `nanos`, once. The fault is over at once and its effect is not undone.
     ClockStep {
         /// Nanoseconds.
         nanos: i64,

@@ -25,7 +25,7 @@ pub enum Which {
     All,
     /// One at random.
     One,
-    /// So many at random.
+    /// This many, chosen at random.
     Count(u32),
     /// A share at random, in parts per billion: rounded to the nearest number of replicas, half up, but at least
     /// one of any share above zero (a fifth of five is one, and so is a fifth of two).

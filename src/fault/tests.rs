@@ -153,7 +153,7 @@ fn families() -> Vec<Fault> {
     families
 }
 
-/// What became of everything but the faults: every record of a delivery, a timer or an end of work.
+/// The trace without the faults: every record of a delivery, a timer or an end of work.
 fn outcome(simulation: &Simulation) -> Vec<crate::kernel::Fact> {
     use crate::host::Tag;
     let tells =
@@ -237,7 +237,7 @@ fn the_rest_is_the_rest_of_the_services_that_are_named() {
     check(vec![of(replicas(Which::Leader)), Group::Rest], &[&[0], &[1, 2, 3, 4]]);
     // The first group that chooses a node keeps it.
     check(vec![of(replicas(Which::Leader)), of(replicas(Which::All))], &[&[0], &[1, 2, 3, 4]]);
-    // Nobody leads "m": nobody is cut off from the rest of it.
+    // "m" has no leader, so no replica is cut off from the rest of it.
     let nobody = Selector::Replicas { of: "m".into(), which: Which::Leader };
     check(vec![of(nobody), Group::Rest], &[&[], &[5, 6]]);
 }

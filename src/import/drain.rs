@@ -12,7 +12,7 @@ use super::flaw::Flaw;
 use crate::host::{Key, Request, Value};
 use crate::load::{Operation, Outcome};
 
-/// So many takings of drains of unknown outcome are told.
+/// The largest number of takes reported for drains of unknown outcome.
 const MOST: usize = 1_000_000;
 
 /// The takings of a drain that took these elements in this order, and then found nothing. `drain` says when, and who.

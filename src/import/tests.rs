@@ -270,7 +270,7 @@ fn every_kind_has_words_where_it_has_elements() {
         &both(("cas", "[:a nil]", "[:a nil]"), ("r", "nil", "[1 2]")),
         &["p0-0 compare-and-set k0: :a -> nil ok nil", "p0-2 read k0 ok [1, 2]"],
     );
-    // A set that nobody wrote is several values at once.
+    // A set that was never written is several values at once.
     check(
         Register,
         &both(("w", ":b", ":b"), ("r", "nil", "#{:b 1}")),

@@ -176,7 +176,7 @@ impl Load {
         }
     }
 
-    /// Lets a client know that only the first of its targets are there, so many, if its calls go through guards. Others keep the
+    /// Lets a client know that only the first `count` of its targets exist, if its calls go through guards. Others keep the
     /// connections that they have.
     pub fn list(&mut self, client: NodeId, count: usize) {
         if let Some(&client) = self.by_node.get(&client) {

@@ -69,7 +69,7 @@ impl GuardedCalls {
         self.site.levels(now)
     }
 
-    /// Only the first targets are there, so many.
+    /// Only the first `count` targets exist.
     pub(super) fn list(&mut self, count: usize) {
         self.listed = Some(count);
         self.site.list(count);

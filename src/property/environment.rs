@@ -41,7 +41,7 @@ impl Environment {
         })
     }
 
-    /// The seeds of a test that would run so many from `first` on.
+    /// The seeds of a test that would run `count` seeds from `first` on.
     pub(super) fn seeds(&self, first: u64, count: u64) -> impl Iterator<Item = u64> + use<> {
         let (first, count) = (self.seed.unwrap_or(first), self.cases.unwrap_or(count));
         (0..count).map(move |place| first.wrapping_add(place))

@@ -222,7 +222,7 @@ mod counting {
         ] {
             assert!(story.contains(part), "no {part:?} in:\n{story}");
         }
-        assert!(!told("0").contains("Two runs"), "nobody asked");
+        assert!(!told("0").contains("Two runs"), "not requested");
     }
 }
 
@@ -282,7 +282,7 @@ mod panicking {
         assert!(told.contains("crash by no_panic") && told.contains("after      0 faults, 3 operations"), "{told}");
     }
 
-    /// Whoever reads a failed test finds the panic of the run that failed, and then its story.
+    /// A failed test prints the panic of the run that failed, and then its story.
     #[test]
     fn only_the_first_panic_is_printed() {
         let program = std::env::current_exe().expect("a program");

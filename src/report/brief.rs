@@ -226,7 +226,7 @@ fn explained(run: &Run, check: &Check, (width, paint): (usize, Paint)) -> Part {
 
 /// The other expectations that do not hold: explained, or by name.
 fn others(run: &Run, failed: &[&Check], first: Option<&Check>, (width, paint): (usize, Paint)) -> Part {
-    /// So many are explained, or named.
+    /// The number of items that are explained or named.
     const SHOWN: usize = 3;
     let others: Vec<&Check> =
         failed.iter().copied().filter(|check| !first.is_some_and(|it| std::ptr::eq(it, *check))).collect();

@@ -1,4 +1,4 @@
-//! What became of runs that were kept, as text and as JSON.
+//! Results of replayed runs, as text and as JSON.
 
 use std::fmt::Write as _;
 

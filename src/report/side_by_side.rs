@@ -168,7 +168,7 @@ fn figures(runs: [&Run; 2]) -> Vec<Row<'_>> {
     all.map(|figure| Row { figure, quantities: row(figure) }).collect()
 }
 
-/// What became of each check that one of the runs was judged by.
+/// The result of each check that one of the runs was judged by.
 fn checks(runs: [&Run; 2]) -> Vec<[String; 3]> {
     let is_same = |a: &Check, b: &Check| (&a.name, a.phase, &a.expected) == (&b.name, b.phase, &b.expected);
     let [one, other] = runs;

@@ -116,7 +116,7 @@ fn served(run: &Run, subject: &Subject) -> String {
     )
 }
 
-/// How each client was served, where that may differ, and what became of the data of each service.
+/// How each client was served, where that may differ, and figures about the data of each service.
 fn measured(text: &mut String, scenario: &Scenario, run: &Run) {
     for figure in run.figures.iter().filter(|figure| figure.name == "availability") {
         match &figure.subject {

@@ -36,7 +36,7 @@ pub enum Choice {
     },
 }
 
-/// What comes so much later comes after.
+/// The smallest delay that puts one event after another.
 const AFTER: Span = Span::from_nanos(1);
 
 /// A run under way that stops at choices. A clone goes on as the original would.

@@ -91,7 +91,7 @@ pub(super) fn switches(
 }
 
 impl Switch {
-    /// Switched on for a while by chaos, so many times in a thousand: what is drawn may miss.
+    /// Switched on for a while by chaos, `permille` times in a thousand: what is drawn may miss.
     pub(super) fn drawn(name: &str, permille: u64, start: Span, stop: Span) -> Self {
         let (start, stop) = (Time::ZERO + start, Time::ZERO + stop);
         Self { name: name.to_owned(), ppb: permille * PPB_OF_PERMILLE, start, stop, may_miss: true }

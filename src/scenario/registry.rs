@@ -239,7 +239,7 @@ impl<P: Protocol> Deployable for Deployment<P> {
     }
 }
 
-/// A service of so many replicas, or why there cannot be so many.
+/// A service with this number of `replicas`, or the reason why the number is invalid.
 fn deploy<P: Protocol>(protocol: P, replicas: u32, model: Option<AnyModel>) -> Result<Arc<dyn Deployable>, String> {
     match protocol.refuses(replicas) {
         Some(reason) => Err(reason),

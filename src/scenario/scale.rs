@@ -23,9 +23,9 @@ pub(super) struct Scale {
 pub(super) enum Target {
     /// Its cores compute for this share of the time, in parts per billion.
     Busy(u64),
-    /// So many requests at a time.
+    /// The number of concurrent requests.
     Requests(u64),
-    /// So many messages in the queue for each.
+    /// The number of queued messages per replica.
     Messages(u64),
 }
 

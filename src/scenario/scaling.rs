@@ -1,6 +1,6 @@
 //! `scale`: services whose number of replicas follows their load.
 //!
-//! It decides as the horizontal autoscaler of Kubernetes does: so many replicas that each would have its target. There are three
+//! It decides as the horizontal autoscaler of Kubernetes does: the number of replicas at which each meets its target. There are three
 //! delays, which decide whether it helps: until it looks, until a replica serves, and until callers know.
 
 use std::collections::{BTreeMap, VecDeque};
@@ -49,7 +49,7 @@ struct Scaled {
 enum ScalingStep {
     Start(NodeId),
     Stop(NodeId),
-    /// Callers know so many.
+    /// The number of replicas known to callers.
     List(u32),
 }
 

@@ -21,7 +21,7 @@ const ENOUGH: u64 = 4;
 /// The largest load whose operations are told one by one.
 const FEW: usize = 10;
 
-/// So many calls for one object at once are a herd.
+/// This many calls for one object at once are a herd.
 const HERD: u64 = 10;
 
 /// A queue is long from this length on.
@@ -59,7 +59,7 @@ pub(crate) enum Change {
     Longest { queue: &'static str, of: String, length: u64 },
     /// The stretch in which the smallest share of the requests is answered.
     Worst { answered: u64, of: u64 },
-    /// All faults ended so long ago, and requests remain without an answer.
+    /// All faults ended `healed` ago, and requests remain without an answer.
     Lasting { healed: Span, answered: u64, of: u64 },
     /// From here on everything is answered again.
     Recovered,
@@ -69,7 +69,7 @@ pub(crate) enum Change {
     Started(NodeId),
     /// The longest wait for an answer, far from the usual one.
     Slowest { operation: usize, usually: Span },
-    /// So many answers take three times as long as usual, or longer.
+    /// `slow` answers take three times as long as usual, or longer.
     Tail { slow: u64, of: u64 },
     /// The first operation that is answered.
     Usual(usize),
@@ -354,7 +354,7 @@ mod tests {
     use super::*;
     use crate::scenario::{Document, Registry, RunOptions, Scenario};
 
-    /// The turning points of a bundled scenario that lasts so long.
+    /// The turning points of a bundled scenario with the given duration.
     fn turns(text: &[u8], duration: &str) -> Vec<Change> {
         let mut scenario: serde_json::Value = serde_json::from_slice(text).expect("JSON");
         scenario["duration"] = duration.into();

@@ -86,5 +86,5 @@ fn a_store_on_a_disk_that_lies_does_not_panic() {
         trouble(Transactional::default(), 3, what, seed);
         trouble(Quorum::default(), 3, what, seed);
     }
-    assert!(wrong > 0, "it is no wonder that nobody panics where nothing happens");
+    assert!(wrong > 0, "the absence of panics proves nothing if nothing went wrong");
 }

@@ -33,14 +33,14 @@ pub trait Protocol: Send + Sync + 'static {
     }
 
     /// About how much a replica holds in memory, by its own word ([`Context::holds`](crate::host::Context::holds)), in bytes, when
-    /// clients use so many objects: what `chaos` sets limits by. By default it says nothing of it, and `chaos` sets none.
+    /// clients use this many objects: what `chaos` sets limits by. By default it says nothing of it, and `chaos` sets none.
     /// A much lower limit would only be a crash loop, which is a family of its own: `chaos` goes down to half.
     fn memory_bytes(&self, objects: u64) -> Option<u64> {
         let _ = objects;
         None
     }
 
-    /// Why a service of this kind cannot have so many replicas with these settings, if it cannot.
+    /// Why a service of this kind cannot have this many replicas with these settings, if it cannot.
     fn refuses(&self, replicas: u32) -> Option<String> {
         let _ = replicas;
         None
@@ -233,7 +233,7 @@ pub struct Tolerance {
     pub pauses: bool,
     /// Wall clocks that are wrong, and claim not to be.
     pub clocks: bool,
-    /// Clocks that run fast or slow by up to so many parts per billion.
+    /// Clocks that run fast or slow by up to this many parts per billion.
     pub drift_ppb: u64,
     /// Disks that do not keep what was synced: rot, and writes that go astray.
     pub damage: bool,

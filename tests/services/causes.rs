@@ -70,7 +70,7 @@ fn a_refusal_is_explained_by_its_cause() {
     );
     check(
         "patterns/slow-tail",
-        "All 69 late requests waited for search-0, search-1 and search-2, where nothing queued up: the work itself took so long.",
+        "All 69 late requests waited for search-0, search-1 and search-2, where nothing queued up: the work itself was too slow.",
     );
     // What is known where no cause is.
     check(

@@ -89,7 +89,7 @@ fn redirects_are_followed_once_a_round() {
     check(&WRITE, &[redirect(Some(2)), redirect(Some(0)), OK], "0 2 1 Ok(Nil)");
     check(&WRITE, &[redirect(Some(2)), redirect(Some(0)), redirect(Some(2)), OK], "0 2 1 . 2 Ok(Nil)");
     check(&WRITE, &[redirect(Some(0)), OK], "0 1 Ok(Nil)");
-    // Whom it does not know it does not ask.
+    // It does not ask an unknown replica.
     check(&WRITE, &[redirect(Some(99)), OK], "0 1 Ok(Nil)");
 }
 

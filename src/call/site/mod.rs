@@ -31,7 +31,7 @@ pub use parts::{Directive, Ticket};
 /// does something about it. Below all guards, a replica that cannot serve or names another is left for the next one, each once and at
 /// once: guards never see that.
 ///
-/// Whoever drives it carries out its [directives](Directive) after every call of a function, and uses one clock for all times.
+/// Its driver carries out its [directives](Directive) after every call of a function, and uses one clock for all times.
 #[derive(Clone, Debug)]
 pub struct CallSite {
     guards: Arc<[Guard]>,
@@ -72,7 +72,7 @@ impl CallSite {
         }
     }
 
-    /// Only the first replicas are there to be asked, so many: a service whose number of replicas changes.
+    /// Limits calls to the first `count` replicas, for a service whose number of replicas changes.
     pub fn list(&mut self, count: usize) {
         self.balancer.list(count);
     }

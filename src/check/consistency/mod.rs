@@ -42,10 +42,10 @@ pub enum Consistency {
     ReadCommitted,
     /// Some of the session guarantees.
     Session(Guarantees),
-    /// A read sees one of the last so many values of its object (Aiyer, Alvisi and Bazzi 2005, "On the Availability
+    /// A read sees one of the last k values of its object (Aiyer, Alvisi and Bazzi 2005, "On the Availability
     /// of Non-strict Quorum Systems"). 1 is linearizability.
     KAtomic(u32),
-    /// The object is linearizable if each read had begun by so much earlier (Golab, Li and Shah 2011, "Analyzing
+    /// The object is linearizable if each read had begun this much earlier (Golab, Li and Shah 2011, "Analyzing
     /// Consistency Properties for Fun and Profit").
     DeltaAtomic(Span),
 }

@@ -21,7 +21,7 @@ fn queues_break_their_contract_in_five_ways() {
     };
     check("", None, "no anomaly");
     check("1 e1 ok 0 1\n1 e2 ok 2 3\n2 d ok1 4 5\n2 d ok2 6 7\n2 d ok0 8 9", None, "no anomaly");
-    // Lost: found empty later, or not held at the end; not if it may be there, or somebody may have it.
+    // Lost: found empty later, or not held at the end; not if it may be there, or a consumer may have it.
     check("1 e1 ok 0 1\n2 d ok0 2 3", None, "1 lost");
     check("1 e1 ok 0 1\n2 d ok0 1 3", None, "no anomaly");
     check("1 e1 ok 0 1", None, "no anomaly");
@@ -49,7 +49,7 @@ fn queues_break_their_contract_in_five_ways() {
     check("1 e1 ok 0 1\n2 d ok1 4 9\n2 d ok1 4 9", None, "1 redelivered");
     check("1 e1 ok 0 1\n1 e2 ok 2 3\n2 d ok1 4 9\n2 d ok0 4 9", None, "1 lost");
     check("1 e1 ok 0 9\n3 e1 ok 1 2\n2 d ok1 3 4\n2 d ok0 5 6", None, "no anomaly");
-    // Unexpected: nobody put it in, certainly not, or only later.
+    // Unexpected: never enqueued, certainly not enqueued, or enqueued only later.
     check("2 d ok1 0 1", None, "1 unexpected");
     check("1 e1 fail 0 1\n2 d ok1 2 3", None, "1 unexpected");
     check("2 d ok1 0 1\n1 e1 ok 2 3", None, "1 unexpected");
@@ -111,7 +111,7 @@ fn sums_lie_between_what_was_certainly_added_and_what_may_have_been() {
         any,
         &["s-1 reads 15 (2s to 3s), but by what was added it lies between 10 and 10."],
     );
-    // Nil is 0, and no sum where nobody added anything.
+    // Nil is 0, and no sum where nothing was added.
     check(
         "1 a5 ok 0 1\n2 r ok 2 3",
         any,
@@ -246,7 +246,7 @@ fn literal(history: &History) -> [usize; 5] {
         let all: Vec<&Operation> =
             of_element.iter().filter(|(possible, _)| *possible > 0).map(|&(_, it)| it).collect();
         let again = all.len() - most_explained(&all, &put_in);
-        // Which of several is one too many, nobody knows: those that may have taken most.
+        // Which of several is the duplicate is unknown: choose those that may have taken most.
         of_element.sort_by_key(|&(possible, _)| possible);
         for &(_, taking) in too_many(&of_element).iter().take(again) {
             let is_again = of_element.iter().any(|(_, earlier)| precedes(earlier, taking));

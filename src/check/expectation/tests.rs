@@ -213,12 +213,12 @@ fn a_refutation_that_the_service_belies_is_our_own_bug() {
     let check = |text: &str, valid: &[Request], invalid: &[Request]| {
         let (history, windows) = (history(text), windows());
         let with = |applied| Evidence { applied, ..evidence(&history, &windows, &[]) };
-        // As the objects that they are, and as those of a model of somebody's own.
+        // As the objects that they are, and as those of a user-defined model.
         let own = AnyModel::new(Queue);
         let models = [None, Some(&own).filter(|_| text.contains(" e1 "))];
         for (applied, model) in [valid, invalid, &[]].into_iter().flat_map(|it| models.map(|model| (it, model))) {
             let finding = Evidence { model, ..with(applied) }.linearizable(broken());
-            // An order that explains nothing acquits nobody, and neither does none.
+            // An order that explains nothing is no proof, and neither is a missing one.
             let (verdict, observed) = match applied == valid {
                 true => (Verdict::Inconclusive, "the checker is wrong"),
                 false => (Verdict::Refuted(Class::Safety), "k0 is not linearizable"),

@@ -170,7 +170,7 @@ struct OrderSearch<'s, 'h, M: Model> {
     steps: u64,
 }
 
-/// So many choices take as much memory as an entry.
+/// The number of choices that take as much memory as an entry.
 const CHOICES_PER_ENTRY: u64 = 10;
 
 fn small(index: usize) -> u32 {

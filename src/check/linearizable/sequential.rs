@@ -23,7 +23,7 @@ use crate::load::{History, Operation, Outcome};
 /// How many operations of a core a sentence tells.
 const TOLD: usize = 8;
 
-/// So many choices that wait to be tried count as an entry.
+/// The number of untried choices that count as one entry.
 const CHOICES_PER_ENTRY: u64 = 4;
 
 /// The answer of [`sequential`].

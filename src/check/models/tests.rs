@@ -77,7 +77,7 @@ fn queues_of_the_literature() {
         ),
         // Takings of one session over one interval are a drain.
         ("a drain in order", "1 e1 ok 0 1\n1 e2 ok 2 3\n2 d ok1 4 9\n2 d ok2 4 9\n2 d ok0 4 9"),
-        ("a drain that overtakes nobody", "1 e1 ok 0 2\n3 e2 ok 1 3\n2 d ok2 4 9\n2 d ok1 4 9\n2 d ok0 4 9"),
+        ("a drain that overtakes nothing", "1 e1 ok 0 2\n3 e2 ok 1 3\n2 d ok2 4 9\n2 d ok1 4 9\n2 d ok0 4 9"),
         ("a drain that goes on", "1 e1 ok 0 1\n2 d ok1 2 9\n2 d ok2 2 9\n2 d ok0 2 9\n1 e2 ok 5 6\n1 e3 ok 7 8"),
     ];
     let rejected = [
@@ -138,17 +138,17 @@ fn locks_of_the_literature() {
         ("two holders at once", "two holders", "1 l ok1 0 1\n2 l ok2 2 3"),
         ("refused although it is free", "refused while free", "1 l ok1 0 1\n1 u1 ok 2 3\n2 l no0 4 5"),
         (
-            "nobody can give back what an unknown acquisition holds",
+            "no client can give back what an unknown acquisition holds",
             "refused while free",
             "1 l info 0 1\n2 l no0 2 3\n2 l ok1 4 5",
         ),
     ];
-    let accepted_by_fenced = [("refused to somebody with another token", "1 l ok1 0 1\n2 u3 no0 2 3")];
+    let accepted_by_fenced = [("refused to a client with another token", "1 l ok1 0 1\n2 u3 no0 2 3")];
     let rejected_by_mutex = [("refused to give it back", "not given back", "1 l ok1 0 1\n2 u3 no0 2 3")];
     let rejected_by_fenced = [
         ("a token that falls (Kleppmann 2016)", "token that does not grow", "1 l ok2 0 1\n1 u2 ok 2 3\n2 l ok1 4 5"),
         ("a token that does not grow", "token that does not grow", "1 l ok2 0 1\n1 u2 ok 2 3\n2 l ok2 4 5"),
-        ("given back by somebody else", "given back by another", "1 l ok1 0 1\n2 u3 ok 2 3"),
+        ("given back by another client", "given back by another", "1 l ok1 0 1\n2 u3 ok 2 3"),
     ];
     let accepted_by_mutex = rejected_by_fenced.map(|(shows, _, text)| (shows, text));
     judge_all(
@@ -468,9 +468,9 @@ proptest! {
     }
 }
 
-/// A queue into which elements are put at these times, for so long (the outcome of some is unknown, and with `twins` some are
+/// A queue into which elements are put at these times and for these durations (the outcome of some is unknown, and with `twins` some are
 /// put in twice); drains, which end empty or not, take those of `order` one after the other, in the order of the numbers if that is
-/// asked for, and somebody takes an element alone, finds none, or does not know.
+/// asked for, and a consumer takes an element alone, finds none, or does not know.
 fn drained(
     puts: &[(u64, u64, u8)],
     drains: &[(u64, u64, usize, bool)],

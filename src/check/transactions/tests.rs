@@ -325,7 +325,7 @@ fn without_a_budget_nothing_is_certain_that_takes_a_search() {
 
 #[test]
 fn what_must_precede_what_is_inferred_before_a_search_guesses() {
-    // Forty pairs of registers' versions, each read by somebody, in whatever order; and one read of half of each of two.
+    // Forty pairs of registers' versions, each read by a transaction, in whatever order; and one read of half of each of two.
     let pair = |number: u64| format!("x={number} y={number}\nx:{number} y:{number}\n");
     let pairs: String = (1..=40).map(pair).collect();
     let budget = Budget { steps: 1_000_000, ..Budget::default() };
@@ -338,7 +338,7 @@ fn what_must_precede_what_is_inferred_before_a_search_guesses() {
     };
     check(&pairs, Answer::Holds);
     check(&format!("{pairs}x:17 y:23"), Answer::Refuted);
-    // Snapshots may miss each other's writes, as long as nobody overwrites what he has not read.
+    // Snapshots may miss each other's writes, as long as no transaction overwrites what it has not read.
     let skewed = history(&format!("{pairs}z:nil x:40 y:40 x=41\nx:40 y:40 z:nil z=42"));
     let level = |isolation| Level { isolation, order: Order::Any };
     let isolation = super::check(&skewed, budget);

@@ -15,7 +15,7 @@ use crate::load::{History, Outcome};
 /// What is to hold of objects that need not be linearizable.
 #[derive(Clone, Copy)]
 pub(super) enum Contract {
-    /// What goes in comes out, but for so many anomalies.
+    /// What goes in comes out, with anomalies up to these limits.
     Queue(QueueLimits),
     /// Sums lie between what was certainly added and what may have been, from this on.
     Bounds(i64),
@@ -42,7 +42,7 @@ pub(super) fn allowed(text: &str) -> Result<(QueueAnomaly, u64), String> {
 }
 
 impl Contract {
-    /// The contract of a queue that may have so many anomalies.
+    /// The contract of a queue that may have the `allowed` anomalies.
     pub(super) fn of_queue(allowed: &[(QueueAnomaly, u64)]) -> Self {
         let none = QueueLimits::default();
         Self::Queue(allowed.iter().fold(none, |limits, &(kind, limit)| limits.with(kind, limit)))

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::edit::{faults, members};
 
-/// So many messages a person can follow. Chance is worth as many, and stays if more matter.
+/// The number of messages that stays readable. Chance counts as this many, and stays if more matter.
 pub(super) const MOST_LEFT: usize = 8;
 /// The families of faults that decide the passage of single messages by chance.
 const BY_CHANCE: [&str; 6] = ["loss", "burst_loss", "duplication", "reordering", "corruption", "latency"];

@@ -31,7 +31,7 @@ pub(super) fn late(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     requests(shrinker)
 }
 
-/// A fault whose message is so many times later, if it is of one.
+/// The fault with its delay multiplied by `times`, if it delays a single message.
 fn delayed(fault: &Value, times: u64) -> Value {
     match span(&fault["message"]["delay"]) {
         Some(delay) => with(fault, "/message/delay", json!(delay.times(times).to_string())),

@@ -24,7 +24,7 @@ pub struct Shrinking<'a> {
 }
 
 impl<'a> Shrinking<'a> {
-    /// Within so many runs, and as much time as they take; by what decides the verdict.
+    /// With a limit on runs and none on time; by what decides the verdict.
     #[must_use]
     pub const fn new(registry: &'a Registry, budget: u64) -> Self {
         Self { registry, budget, judge: &Failure::of_run, is_over: &|| false, watch: &|_, _| {} }

@@ -28,7 +28,7 @@ struct Echo {
 enum Mood {
     /// It answers at once.
     Prompt,
-    /// It answers after so long.
+    /// It answers after this delay.
     Slow(Span),
     /// It never answers.
     Silent,
@@ -39,7 +39,7 @@ enum Mood {
     /// It answers with the terms on which it is asked (session, number, answers, and what was seen), and counts what is
     /// seen.
     Literal,
-    /// It hears and says that nobody knows whether it did.
+    /// It receives the request and answers that the outcome is unknown.
     Vague,
     /// Now this, now that.
     Moody,
@@ -296,7 +296,7 @@ proptest! {
         prop_assert_eq!(scripts(&clients, &replay), scripted);
     }
 
-    /// Taking operations out of a script changes nothing of what the others ask for, or when, or whom they ask first.
+    /// Taking operations out of a script changes nothing of what the others ask for, or when, or which replica they ask first.
     #[test]
     fn operations_do_not_depend_on_each_other(
         world in any_world(),
@@ -366,7 +366,7 @@ fn a_compare_and_set_expects_what_its_client_saw_last() {
     assert!(refusals(&[client("shoppers", 1, workload.clone()), client("robots", 1, workload)]) > 5);
 }
 
-/// Times in milliseconds, session, whom it asked and the outcome of each operation.
+/// Times in milliseconds, session, target and outcome of each operation.
 fn story(world: &World, settings: ClientSettings) -> Vec<String> {
     let (recording, _) = world.run(&[settings]);
     let tell = |(operation, contacts): (&crate::load::Operation, &Vec<NodeId>)| {
@@ -414,7 +414,7 @@ fn clients_find_who_serves() {
     );
 }
 
-/// Without the operation that was referred to the leader, the next one would ask who refers to it, unless it says whom it asks.
+/// Without the operation that was referred to the leader, the next one would ask the referring replica, unless it names its target.
 #[test]
 fn an_operation_says_whom_it_asks_first() {
     let world = World::new(&[Mood::Refers(2), Mood::Refers(2), Mood::Prompt]);

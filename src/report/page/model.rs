@@ -214,7 +214,7 @@ fn nodes(scenario: &Scenario, run: &Run) -> Vec<Value> {
     run.names.iter().zip(&run.homes).map(node).collect()
 }
 
-/// What became of each fault; `settings` are those of the resolved scenario.
+/// The outcome of each fault; `settings` are those of the resolved scenario.
 fn faults(run: &Run) -> Vec<Value> {
     let entries = run.resolved["faults"].as_array().map_or(&[][..], Vec::as_slice);
     let instant = |time: Option<Time>| time.map(|time| integer(time.as_nanos()));
@@ -271,7 +271,7 @@ fn leg(leg: &Leg<'_>, texts: &mut Texts) -> Value {
     ])
 }
 
-/// The run in slices: for each how many operations were meant to start in it and what became of them, the share that was
+/// The run in slices: for each how many operations were meant to start in it and their outcomes, the share that was
 /// answered, and latencies; null where there was none, `"never"` where that rank was never answered.
 fn slices(run: &Run, scenario: &Scenario) -> Value {
     let width = rounded(scenario.duration.as_nanos() / SLICES);

@@ -109,6 +109,6 @@ fn the_steps_show_what_the_replicas_hold() {
     };
     let written = holding("2 (1): write k1 = 1");
     assert!(written.iter().any(|&count| count >= 3), "a majority holds it: {written:?}");
-    assert_eq!(written.last(), Some(&0), "and nobody in the end: {written:?}");
+    assert_eq!(written.last(), Some(&0), "and none in the end: {written:?}");
     assert_eq!(holding("2 (2): no-op").last(), Some(&5));
 }

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 /// A text longer than this many characters is cut, and says so.
 const LONGEST: usize = 4_000;
 
-/// Of a list of more numbers than this, the first and the last half of so many are kept: a list that grows would else
+/// Of a list of more numbers than this, this many are kept, half from each end: a growing list would otherwise
 /// stand in the page once for each of its lengths.
 const LIST_SHOWN: usize = 16;
 

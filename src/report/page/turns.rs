@@ -34,7 +34,7 @@ pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
             let (node, does) = (
                 run.name(*node),
                 match state.as_str() {
-                    "open" => "opens: calls fail at once, and nobody waits for them",
+                    "open" => "opens: calls fail at once, without waiting",
                     "half open" => "is half open: a few calls may try",
                     _ => "closes: calls pass again",
                 },
@@ -99,7 +99,7 @@ fn rare(path: &str) -> &str {
         "handler.answered_too_late" => "a request is answered whose caller has given up",
         "handler.expired_while_waiting" => "a request is dropped that has waited for too long",
         "handler.refused" => "a request is refused at the entry",
-        "queue.message_came_back" => "a message that nobody acknowledged is given out again",
+        "queue.message_came_back" => "an unacknowledged message is delivered again",
         "queue.dead_letter" => "a message that failed too often is put aside",
         "queue.sent_twice" => "a message that arrives twice is recognised",
         words => words,

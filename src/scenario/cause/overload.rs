@@ -28,10 +28,10 @@ impl Causes<'_> {
         Some(format!(", which could not keep up: {its} cores were busy {busy}% of the time{waiting}.{trigger}"))
     }
 
-    /// How many requests were at nodes that had time left, or that the work itself takes so long; to end a sentence. Nothing if they did not
+    /// How many requests were at nodes that had time left, or that the work itself is too slow; to end a sentence. Nothing if they did not
     /// measure that.
     pub(super) fn crowd(&self, nodes: &[NodeId], stops: &[Stop]) -> Option<String> {
-        // So many at once are no usual sight where nothing waits.
+        // This many requests at once are unusual without a queue.
         const CROWD: u64 = 50;
         let readings = nodes.iter().flat_map(|&node| self.load.simulation.readings(node, REQUESTS));
         let there = readings.filter(|(at, _)| self.load.counts(*at)).map(|&(_, there)| there).max()?;
@@ -39,7 +39,7 @@ impl Causes<'_> {
         Some(match self.most_waiting(nodes) {
             Some(most) if most > 0 => format!(", where up to {most} requests waited for their turn.{trigger}"),
             _ if there >= CROWD => format!(", where up to {there} requests were at once.{trigger}"),
-            _ => ", where nothing queued up: the work itself took so long.".to_owned(),
+            _ => ", where nothing queued up: the work itself was too slow.".to_owned(),
         })
     }
 

@@ -170,7 +170,7 @@ fn steps() -> Shape<Vec<HandlerStep>> {
 
 fn kinds() -> Vec<Kind<HandlerStep>> {
     vec![
-        kind("work", "A core of the machine computes for so long.", distribution().map(HandlerStep::Work)),
+        kind("work", "A core of the machine computes this long.", distribution().map(HandlerStep::Work)),
         kind(
             "wait",
             "Time passes without using a core.",

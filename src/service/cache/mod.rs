@@ -107,7 +107,7 @@ impl Protocol for Cache {
 
 const JITTER: Purpose = Purpose::new("cache time to live");
 
-/// By how much sooner an object gets old than its time to live says, which may vary by so many parts per billion.
+/// By how much sooner an object gets old than its time to live says, which may vary by `jitter` parts per billion.
 fn sooner<N: Node>((ttl, jitter): (Span, u64), read: Option<IdempotencyKey>, cx: &mut Context<'_, N>) -> Span {
     if jitter == 0 {
         return Span::ZERO;

@@ -367,7 +367,7 @@ impl<R: Record> Log<R> {
     }
 }
 
-/// Numbers records that come after so many, and counts them.
+/// Numbers records after the `accepted` ones, and adds them to that count.
 fn number<R>(accepted: &mut u64, records: impl IntoIterator<Item = R>) -> Vec<(u64, R)> {
     let numbered = |record| {
         *accepted += 1;

@@ -86,7 +86,7 @@ impl MajorityRegisterNode {
         }
     }
 
-    /// Asks so many of the replicas that have not answered in this phase.
+    /// Asks up to `most` of the replicas that have not answered in this phase.
     fn send_to_silent(&mut self, number: u64, most: usize, cx: &mut Cx<'_>) {
         let Some(RegisterOperation { key, phase, .. }) = self.operations.get(&number) else { return };
         for replica in cx.replicas().filter(|replica| !phase.heard().contains(*replica)).take(most) {

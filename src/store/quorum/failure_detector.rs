@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use crate::host::NodeId;
 use crate::kernel::Span;
 
-/// So many messages have to remain without any answer: one or two may be lost.
+/// This many messages have to remain without any answer: one or two may be lost.
 const SUSPICIOUS: u32 = 3;
 
 /// What a node has not heard of others. It starts out trusting all.

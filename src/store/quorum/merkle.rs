@@ -8,7 +8,7 @@
 use crate::host::Key;
 use crate::kernel::stable_hash;
 
-/// A node has so many children.
+/// The number of children of a node.
 const FAN_OUT: usize = 16;
 
 /// The level of the leaves; the root has level 0.

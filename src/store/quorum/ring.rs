@@ -16,7 +16,7 @@ pub(super) struct Ring {
 }
 
 impl Ring {
-    /// The ring of so many replicas, from number `first` on, with so many places each. Places depend on a replica's
+    /// The ring of `replicas` nodes, from number `first` on, with `virtual_nodes` places each. Places depend on a replica's
     /// number in its service alone, so that they do not change when another service is added to a scenario.
     pub(super) fn new(first: NodeId, replicas: u32, virtual_nodes: u32) -> Self {
         let place = |replica, virtual_node| (stable_hash(&(replica, virtual_node)), NodeId(first.0 + replica));

@@ -39,7 +39,7 @@ fn answers(answers: u32) -> Terms {
     Terms { answers: Some(answers), ..Terms::NONE }
 }
 
-/// Who stores X among so many replicas, in the order of the ring.
+/// The holders of X among this many replicas, in the order of the ring.
 fn walk(replicas: u32) -> Vec<u32> {
     Ring::new(NodeId(0), replicas, Quorum::default().virtual_nodes).walk(X).map(|node| node.0).collect()
 }

@@ -25,7 +25,7 @@ pub(super) struct Machine {
 }
 
 impl Machine {
-    /// As it is before the first entry. It knows again the operations of so many sessions, if it is to know any.
+    /// The state before the first entry. It recognises repeated operations of up to `sessions` sessions; `None`: of none.
     pub(super) fn new(sessions: Option<u32>) -> Self {
         Self { applied: 0, objects: BTreeMap::new(), sessions: sessions.map(Sessions::new), queue: None }
     }

@@ -4,7 +4,7 @@
 //! A replica that the clock calls [stands for election](election); the one that wins lets its log become
 //! [all others](replication); what a majority holds durably is committed, and [applied](machine) by each replica, an
 //! operation of a [session](sessions) only once. What must survive a crash is in [storage], and a [snapshot] instead of
-//! what became too long. Some [reads] need no log. [Members](membership) come and go, and leaders [hand over](transfer).
+//! an overlong log. Some [reads] need no log. [Members](membership) come and go, and leaders [hand over](transfer).
 
 mod election;
 mod entries;
@@ -462,7 +462,7 @@ impl RaftNode {
         }
     }
 
-    /// What becomes of the entries up to an index that a request waits for will not be known here.
+    /// This replica will not learn the outcome of the entries up to `upto` that requests wait for.
     fn unanswerable(&mut self, upto: u64, why: &str, cx: &mut Cx<'_>) {
         while let Some(first) = self.asked.first_entry()
             && first.key().0 <= upto

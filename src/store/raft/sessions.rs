@@ -1,7 +1,7 @@
 //! Which operation each client session did last, so that one that arrives again is not applied again (section 6.3).
 //!
 //! Sessions are part of the replicated state: every replica knows the same, and forgets the same. One is opened by its first
-//! operation, not by a request of its own as in the dissertation, and forgotten when so many others have been used since
+//! operation, not by a request of its own as in the dissertation, and forgotten when as many others have been used since
 //! as the limit says. An operation that arrives again after that is applied again: the limit has to be above the number of
 //! sessions that are used within the time in which clients ask again.
 //! The dissertation's server would refuse such an operation.
@@ -30,7 +30,7 @@ impl PartialEq for Sessions {
 
 impl Eq for Sessions {}
 
-/// So many uses are kept beyond twice as many as there are sessions.
+/// The number of uses kept beyond twice the number of sessions.
 const SPARE: usize = 16;
 
 /// The last operation of a session.

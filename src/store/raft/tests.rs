@@ -127,7 +127,7 @@ fn what_a_deposed_leader_alone_has_is_overwritten() {
     let new = leader(&store);
     assert_ne!(old, new);
     assert_eq!(store.ask(new, write(2)), done());
-    assert!(lost.iter().all(|&call| store.result(call).is_none()), "nobody knows yet");
+    assert!(lost.iter().all(|&call| store.result(call).is_none()), "the outcome is still unknown");
     store.heal();
     store.run_for(MS(100));
     assert!(store.reached("a follower's log was overwritten"));

@@ -29,7 +29,7 @@ pub enum SyncPolicy {
     /// Before they are acknowledged. Those that wait for one sync share it.
     #[default]
     Always,
-    /// At most so long after they were acknowledged: a crash takes the writes since the last sync.
+    /// At most this long after they were acknowledged: a crash takes the writes since the last sync.
     Interval(Span),
     /// Never: a crash may take every write.
     Never,

@@ -43,7 +43,7 @@ fn an_order_that_is_given_is_a_proof_or_none() {
     check("1 w1 ok 0 1\n1 r ok0 1 3", "w1", false);
     check("1 +1 ok 0 9\n2 +2 ok 0 9\n3 r ok[2,1] 10 11", "+2 +1", true);
     check("1 +1 ok 0 9\n2 +2 ok 0 9\n3 r ok[2,1] 10 11", "+1 +2", false);
-    // What nobody was told of took effect if the order says so.
+    // An unanswered operation took effect if the order says so.
     check("1 w1 info 0 1\n2 r ok1 2 3", "w1", true);
     check("1 w1 info 0 1\n2 r ok1 2 3", "", false);
     check("1 w1 info 0 1\n2 r ok0 2 3\n2 r ok0 4 5", "", true);
@@ -132,7 +132,7 @@ fn where_there_is_a_choice_each_is_tried() {
     };
     check("1 e1 ok 0 1\n1 e2 ok 2 3\n3 d ok2 4 9\n4 d ok1 4 5\n4 d ok0 6 7", "e1 e2 d d", true);
     check("1 e1 ok 0 1\n1 e2 ok 2 3\n3 d ok2 4 9\n4 d ok1 4 5\n4 d ok0 6 7", "e1 e2 d", false);
-    // Whoever ends first took the second element.
+    // The operation that ends first took the second element.
     check("1 e1 ok 0 1\n3 d ok2 0 5\n4 d ok1 0 9\n1 e2 ok 2 3", "e1 d e2 d", true);
     check("1 e1 ok 0 1\n3 d ok2 0 5\n4 d ok1 0 9\n1 e2 ok 2 3", "e2 d e1 d", false);
     let foreign = history("1 w1 ok 0 1");
@@ -351,7 +351,7 @@ proptest! {
         long_histories_have_an_order(&Register::default(), &draws, (write, many));
         long_histories_have_an_order(&Counter::default(), &draws, (on_counter, many_sums));
         long_histories_have_an_order(&Queue, &draws, (on_queue, many));
-        // Which token an unanswered acquisition got, and what an unanswered taking took out of a bag, nobody knows.
+        // The token of an unanswered acquisition is unknown, as is the element of an unanswered take from a bag.
         let answered: Vec<Draw> = draws.iter().map(|&(s, k, p, g, l, at, _, lie)| (s, k, p, g, l, at, 1, lie)).collect();
         long_histories_have_an_order(&FencedLock, &answered, (release, many_tokens));
         long_histories_have_an_order(&Bag, &answered, (on_queue, many));

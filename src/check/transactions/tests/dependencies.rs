@@ -5,7 +5,7 @@ use super::oracle::precedes;
 use super::weak::{Reading, is_list, keys, longest, reads, written};
 use super::*;
 
-/// Who comes before whom.
+/// A precedence relation between transactions.
 #[derive(Clone)]
 struct Pairs(Vec<Vec<bool>>);
 
@@ -20,7 +20,7 @@ impl Pairs {
         Self(self.0.iter().zip(&other.0).map(each).collect())
     }
 
-    /// Who comes before whom by these, and then by the others.
+    /// The composition of this relation with `other`.
     fn then(&self, other: &Self) -> Self {
         let count = self.0.len();
         let comes = |a: usize, b: usize| (0..count).any(|via| self.0[a][via] && other.0[via][b]);
@@ -44,7 +44,7 @@ impl Pairs {
         self.closed().0.iter().enumerate().all(|(a, after)| !after[a])
     }
 
-    /// Whether somebody comes after another one that comes after it by the other pairs.
+    /// Whether this relation and `other` order some pair in opposite ways.
     fn contradict(&self, other: &Self) -> bool {
         let count = self.0.len();
         (0..count).any(|a| (0..count).any(|b| self.0[a][b] && other.0[b][a]))
@@ -56,7 +56,7 @@ pub(super) struct Dependencies {
     ww: Pairs,
     wr: Pairs,
     rw: Pairs,
-    /// Who reads something of whom.
+    /// The reads-from relation.
     shown: Pairs,
     before: Pairs,
     /// Whether of each list all appends but the last were read.
@@ -75,7 +75,7 @@ impl Dependencies {
                 |(key, list): &(Key, Vec<i64>)| written(history, *key, index).iter().any(|it| list.contains(it));
             lists.iter().any(is_in)
         };
-        // The places of what a transaction appended to a list; of what nobody read the end.
+        // The places of what a transaction appended to a list; unread elements go at the end.
         let places = |index: usize, (key, list): &(Key, Vec<i64>)| -> Vec<usize> {
             let took_effect = transactions[index].fate == Fate::Committed || is_read(index);
             let place = |element| list.iter().position(|&other| other == element).unwrap_or(list.len());

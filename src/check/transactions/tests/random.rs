@@ -96,8 +96,8 @@ fn lies() -> impl Strategy<Value = Vec<Lie>> {
     prop::collection::vec((0usize..8, 0usize..8, 0usize..60), 0..3)
 }
 
-/// What [`run`] does, where some reads find what they cannot have found: values out of order, left out or put in, from whoever
-/// wrote them and whenever.
+/// What [`run`] does, where some reads find what they cannot have found: values out of order, left out or put in, from any
+/// writer and any time.
 fn run_with_lies(draws: &[Draw], lists: (bool, bool), unique: bool, lies: &[Lie]) -> TransactionHistory {
     let mut transactions = run(draws, lists, unique).transactions().to_vec();
     let written: Vec<(Key, i64)> = transactions

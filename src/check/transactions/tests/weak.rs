@@ -101,7 +101,7 @@ fn readings(history: &TransactionHistory, key: Key, writers: Vec<usize>) -> Vec<
     ways.into_iter().map(|read| Choice { writers: writers.clone(), read }).collect()
 }
 
-/// From whom a reader can have what it found in a register; `None`: from nobody else.
+/// The possible writers of the value that a reader found in a register; `None`: no other transaction.
 fn register_sources(history: &TransactionHistory, writers: &[usize], reading: &Reading) -> Vec<Option<usize>> {
     let &Reading { reader, key, own, ref found } = reading;
     let Some(&found) = found.first() else { return vec![None] };
@@ -149,7 +149,7 @@ fn is_some_acyclic(
     })
 }
 
-/// Whether somebody is always left whom nothing precedes.
+/// Whether a transaction without predecessors always remains.
 fn is_acyclic(history: &TransactionHistory, order: Order, took_effect: &[bool], edges: &[(usize, usize)]) -> bool {
     let mut left: Vec<usize> = (0..took_effect.len()).filter(|&index| took_effect[index]).collect();
     while !left.is_empty() {

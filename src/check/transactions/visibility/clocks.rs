@@ -92,7 +92,7 @@ impl Clocks<'_> {
             for (&(_, column), writers) in self.columns.writers.range((object, first)..(object, first + WIDTH)) {
                 let count = writers.partition_point(|&(number, _)| number <= now[column - first]);
                 let Some(&(number, writer)) = count.checked_sub(1).map(|last| &writers[last]) else { continue };
-                // Whoever wrote what is read may have seen the other write itself.
+                // The writer of the value read may have seen the other write itself.
                 let is_known = match read.source {
                     Source::One(Some(source)) => {
                         let source = self.at[source].checked_sub(start).map(|source| &seen[source]);

@@ -14,7 +14,7 @@ use crate::host::Key;
 pub(super) enum Source {
     /// A register: this transaction, or none.
     One(Option<usize>),
-    /// A list: from so many of those who appended to it, in its order.
+    /// A list: from this many of its first appenders, in list order.
     First(usize),
 }
 

@@ -187,7 +187,7 @@ fn what_is_open_when_the_run_ends_is_unknown() {
     assert_eq!(operation.outcome, Outcome::Info("open when the run ended".to_owned()));
     assert_eq!((operation.invoked, operation.completed), (millis(10), millis(12)));
     assert_eq!(recording.never_started(), 2);
-    // Those that never started are to ask whom their sessions would have asked.
+    // Those that never started are to ask the replica that their sessions would have asked.
     let mut asked = recording.script(0);
     asked.iter_mut().for_each(|operation| assert_eq!(operation.asks.take(), Some(NodeId(0))));
     assert_eq!(Workload::Scripted(asked), script);

@@ -10,7 +10,7 @@ import { wrongOf } from './wrong.js';
 export const MOST_BARS = 1500;
 
 /**
- * Bands: the sides of a partition on the lanes, other faults below those whom they hit; a flag at the top.
+ * Bands: the sides of a partition on the lanes, other faults below their targets; a flag at the top.
  * @param {CanvasRenderingContext2D} ctx
  * @param {import('./scene.js').Scene} scene
  * @param {import('./ink.js').Ink} ink
@@ -159,7 +159,7 @@ function box(ctx, scene, lane, span, fill, alpha) {
 export const LEADING = /^(leader|primary|coordinator|master)$/;
 
 /**
- * A role: whoever leads has a thick line, a candidate a dashed one.
+ * A role: a leader has a thick line, a candidate a dashed one.
  * @param {CanvasRenderingContext2D} ctx
  * @param {import('./scene.js').Scene} scene
  * @param {import('./ink.js').Ink} ink

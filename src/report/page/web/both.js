@@ -105,7 +105,7 @@ export class Both {
         }
     }
 
-    /** All of it as tables, while somebody looks at them. */
+    /** All of it as tables, while they are visible. */
     tell() {
         if (!this.twin.open) return;
         const instants = [...Array.from({ length: 21 }, (_, i) => (i / 20) * this.end_), this.bus.get('playhead')].sort((a, b) => a - b);

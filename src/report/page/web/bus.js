@@ -5,7 +5,7 @@
  * What is selected.
  * @typedef {{ kind: 'event' | 'operation' | 'node' | 'fault', index: number }} Selection
  *
- * What all views of one run have in common. Whoever changes it, all are told.
+ * The state shared by all views of one run. Every view is notified of each change.
  * @typedef {object} Shared
  * @property {{ from: number, to: number }} window the part of the run that is shown, in nanoseconds
  * @property {Selection | null} selection what is looked at

@@ -267,7 +267,7 @@ function orderOf(run, deeds, byValue, first, then) {
     const earliest = (byValue.get(first) ?? []).filter((place) => outcome[deeds[place].operation] < 2);
     earliest.sort((a, b) => completed[deeds[a].operation] - completed[deeds[b].operation]);
     const latest = [...(byValue.get(then) ?? [])].sort((a, b) => invoked[deeds[b].operation] - invoked[deeds[a].operation]);
-    // Whoever changes one value into another belongs to both.
+    // An operation that changes one value into another belongs to both.
     const pair = earliest.flatMap((before) => latest.filter((after) => before !== after).map((after) => [before, after]));
     const [before, after] = pair.find(([a, b]) => completed[deeds[a].operation] < invoked[deeds[b].operation]) ?? [-1, -1];
     if (before >= 0) return { first, then, before, after };

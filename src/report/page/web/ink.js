@@ -225,7 +225,7 @@ export function diamond(ctx, x, y, fill) {
 }
 
 /**
- * A text of at most so many characters. Names of replicas differ at their end, so that stays.
+ * A text of at most the given number of characters. Names of replicas differ at their end, so that stays.
  * @param {string} text
  * @param {number} most
  */

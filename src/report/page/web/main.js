@@ -6,5 +6,5 @@ import { Page } from './page.js';
 
 const page = new Page(readDocument(JSON.parse(document.getElementById('document')?.textContent ?? '{"tags":[],"runs":[]}')));
 page.start(document.body);
-// What tests ask, and whoever looks at a run from the browser's console.
+// For tests and the browser's console.
 Object.assign(window, { partita: page });

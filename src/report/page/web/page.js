@@ -90,7 +90,7 @@ export class Page {
         /** @type {(() => void)[]} */
         this.takeDown = [];
         this.ended = new AbortController();
-        /** The views by their ids, for whoever asks what is shown. */
+        /** The views by their ids, for inspecting what is shown. */
         this.views = Object.fromEntries(VIEWS.map((view) => [view.id, view]));
     }
 
@@ -102,7 +102,7 @@ export class Page {
         const bar = element('div', { class: 'bar' }, this.lead, this.links, this.choice(), present, theme);
         place.replaceChildren(bar, this.main);
         this.setTheme(this.theme());
-        // Whoever comes by a link to the verdict wants to see it.
+        // A link to the verdict reveals it.
         const moment = readAddress(location.hash);
         const isTold = moment ? moment.told : ['#verdict', '#anomaly'].includes(location.hash);
         this.tell(isTold || !this.runs.some(({ question }) => question));

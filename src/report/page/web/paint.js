@@ -120,7 +120,7 @@ function veil(ctx, scene, ink, look) {
 }
 
 /**
- * Of so many messages in the window every so manieth has an arrow.
+ * The n such that every n-th of the `count` messages in the window has an arrow.
  * @param {number} count
  */
 export function arrowStep(count) {
@@ -324,7 +324,7 @@ function paintLight(ctx, scene, ink, light) {
     for (const event of light.all) {
         const lane = scene.laneOf[events.node[event]];
         const message = messageOf(scene.run, event);
-        // What died has reached nobody.
+        // A dropped message has reached no node.
         if (isLost(message)) deaths(ctx, scene, [message], ink.loss, 1.1);
         else if (lane) dot(ctx, scene.x(scene.axis.of(event)), lane.y, event === light.center ? 5 : 3, isCause.has(event) ? ink.kinds[4] : ink.kinds[2]);
     }

@@ -6,7 +6,7 @@ import { TAG } from './model.js';
 
 /**
  * A stretch of the run in which the same links are cut: `cut` holds `from * nodes + to` of each. Those on one side are cut off
- * from the same nodes; who is on no side reaches everybody.
+ * from the same nodes; a node on no side reaches all others.
  * @typedef {{ from: number, to: number, cut: Set<number>, sides: number[][] }} Parting
  */
 

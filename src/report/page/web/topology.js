@@ -1,5 +1,5 @@
 // @ts-check
-// The topology at an instant: hosts in their zones, services and who talks to whom; what a partition has parted stands apart.
+// The topology at an instant: hosts in their zones, services and their traffic; what a partition has parted stands apart.
 
 import { element, table } from './bus.js';
 import { LEADING } from './bands.js';
@@ -272,7 +272,7 @@ export class Topology {
         this.goTo(this.instant());
     }
 
-    /** The play head; before anybody has moved it, the middle of what the diagram shows. */
+    /** The play head; before its first move, the middle of what the diagram shows. */
     instant() {
         const { from, to } = this.bus.get('window');
         return this.bus.get('playhead') || Math.max(0, Math.min(this.run.end, (from + to) / 2));
@@ -292,7 +292,7 @@ export class Topology {
         return element('div', { class: 'legend' }, chip('whole', 'talk to each other'), chip('lost', 'cut by a partition'), chip('ring', 'leads'), chip('hatched', 'down'));
     }
 
-    /** The same as a table, while somebody looks at that. */
+    /** The same as a table, while it is visible. */
     tell() {
         if (!this.details.open) return;
         this.twin.replaceChildren(this.map.table());
@@ -303,7 +303,7 @@ export class Topology {
 export const TOPOLOGY = {
     id: 'topology',
     title: 'Topology',
-    lead: 'Who talks to whom at an instant. It plays with the diagram; when the network is parted, the sides move apart.',
+    lead: 'The traffic at an instant. It plays with the diagram; when the network is parted, the sides move apart.',
     topology: null,
     isWanted: (run) => run.messages.count > 0 && run.nodes.length <= 60,
     mount(place, run, bus) {

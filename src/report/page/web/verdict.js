@@ -86,7 +86,7 @@ function faultTable(run, bus) {
         element('button', { class: 'link', onclick: () => bus.set('selection', { kind: 'fault', index }) }, fault.id),
         fault.kind,
         fault.started ? `${timeWords(fault.from, 1e6)} to ${fault.isOpen ? 'the end' : timeWords(fault.to, 1e6)}` : 'never triggered',
-        fault.targets.map((node) => nodeName(run, node)).join(', ') || 'nobody',
+        fault.targets.map((node) => nodeName(run, node)).join(', ') || 'none',
         fault.touches || '0',
     ]);
     const more = run.faults.length - rows.length;

@@ -123,7 +123,7 @@ fn a_lease_survives_the_restart_of_a_follower() {
         store.restart(follower);
     }
     store.run_for(MS(20));
-    assert_eq!(leader(&store), old, "nobody else before the lease is over");
+    assert_eq!(leader(&store), old, "no other leader before the lease is over");
     store.run_for(MS(100));
     assert_ne!(leader(&store), old);
 }

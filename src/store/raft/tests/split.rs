@@ -27,7 +27,7 @@ fn at_least(least: u32, n: u32, p: f64) -> f64 {
 }
 
 /// Of `standing` replicas that wait, `majority` votes are needed, and a request for a vote takes a part `delta` of the range
-/// of waits to arrive: the chance that nobody wins.
+/// of waits to arrive: the chance that no candidate wins.
 fn split(standing: u32, majority: u32, delta: f64) -> f64 {
     at_least(standing - majority + 1, standing, delta)
 }
@@ -36,7 +36,7 @@ fn split(standing: u32, majority: u32, delta: f64) -> f64 {
 /// synced, and a message takes a millisecond.
 const REQUEST_MICROS: u64 = 20 + 1_000 + 1_000;
 
-/// A service of so many replicas whose requests take a part `delta` of the range of waits.
+/// A service of `replicas` nodes whose requests take a part `delta` of the range of waits.
 fn service(replicas: usize, delta: f64) -> Harness {
     let range = Span::from_nanos((REQUEST_MICROS as f64 * 1_000.0 / delta) as u64);
     let election_timeout_min = Span::from_millis(40);
