@@ -22,8 +22,8 @@ use super::timed::quietly;
 /// Compares two scenarios, or one before and after a change, under one seed, or statistically under many.
 ///
 /// With --seeds, every seed runs under both scenarios. The result has the mean difference within a seed, with the interval of the
-/// paired t-test, and the difference of the rates of holding, with Newcombe's interval and McNemar's exact test. Exit code: that of
-/// the gravest verdict; 130 if interrupted, with the results of the seeds that ran under both.
+/// paired t-test, and the difference in the share of runs that hold, with Newcombe's interval and McNemar's exact test. Exit code:
+/// that of the worst verdict; 130 if interrupted, with the results of the seeds that ran under both.
 #[derive(Args)]
 pub(super) struct Arguments {
     /// A scenario file, or the name of a bundled scenario.
@@ -32,7 +32,7 @@ pub(super) struct Arguments {
     /// Another scenario; with --set-b, the same one by default.
     #[arg(value_name = "FILE|NAME", required_unless_present = "changes_b")]
     other: Option<String>,
-    /// The seed of both; by default that of the first file.
+    /// The seed of both; by default the first file's.
     #[arg(long, value_name = "N", allow_negative_numbers = true)]
     seed: Option<u64>,
     /// Many seeds: 0..1000 means 0 to 999.
@@ -40,7 +40,7 @@ pub(super) struct Arguments {
     seeds: Option<Range<u64>>,
     #[command(flatten)]
     effort: Effort,
-    /// Changes a value of both files, by JSON Pointer and JSON text, such as /network/loss="5%".
+    /// Changes a value of both files, by JSON Pointer and JSON text, such as '/network/loss="5%"'.
     #[arg(long = "set", value_name = "/POINTER=JSON")]
     changes: Vec<String>,
     /// Changes a value of the second scenario only.

@@ -16,7 +16,7 @@ use super::files::Chosen;
 use super::ending::INTERRUPTED;
 use super::output::{Failure, Format, Output};
 
-/// Crashes a process after every step of one request, in a run each.
+/// Crashes a process after every step of a request, one run per step.
 ///
 /// For every step that the request causes in a process, that process is killed right after it, and starts again a second later. Exit code:
 /// 0 if no crash refutes the hypothesis, 1 if any does, 130 if interrupted.

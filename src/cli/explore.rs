@@ -18,7 +18,7 @@ use super::leftovers;
 use super::many::progress;
 use super::output::{Failure, Format, Output};
 
-/// Makes every run of a small scenario within a bound of deviations, such as late messages.
+/// Runs every schedule of a small scenario within a bound of deviations, such as late messages.
 ///
 /// A deviation delays a message until after the next event at its receiver (at the same instant; with --deliveries a little later),
 /// or starts a fault of --move at another instant. Exit code: 1 if any run is refuted; 3 if any is inconclusive, the budget is

@@ -24,10 +24,10 @@ pub(super) struct Chosen {
     /// A scenario file, or the name of a bundled scenario.
     #[arg(value_name = "FILE|NAME")]
     pub(super) scenario: String,
-    /// The seed; by default that of the (first) file.
+    /// The seed; by default the (first) file's.
     #[arg(long, value_name = "N", allow_negative_numbers = true)]
     pub(super) seed: Option<u64>,
-    /// Changes a value of the file, by JSON Pointer and JSON text, such as /network/loss="5%".
+    /// Changes a value of the file, by JSON Pointer and JSON text, such as '/network/loss="5%"'.
     #[arg(long = "set", value_name = "/POINTER=JSON")]
     pub(super) changes: Vec<String>,
 }

@@ -11,7 +11,7 @@ use super::output::{Failure, Output};
 use crate::course::bundled;
 use crate::course::lessons::{LESSONS, Lesson, Try};
 
-/// Lists the lessons of a course of ninety minutes, or prints one of them.
+/// Lists the lessons of a 90-minute course, or prints one of them.
 ///
 /// Each lesson has a scenario to predict and run, changes to try, and a question to discuss.
 #[derive(Args)]
@@ -21,7 +21,7 @@ pub(super) struct Arguments {
     /// Prints the whole course in Markdown, as in docs/workshop.md
     #[arg(long, conflicts_with = "lesson")]
     markdown: bool,
-    /// Explains the words of the course
+    /// Explains the terms of the course
     #[arg(long, conflicts_with_all = ["lesson", "markdown"])]
     words: bool,
 }

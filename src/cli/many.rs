@@ -25,7 +25,7 @@ pub(super) struct Effort {
     /// The number of parallel runs; by default one per core.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     jobs: Option<u16>,
-    /// Repeats every N-th run, and the first of each point, and compares all of it; 0: none.
+    /// Repeats every N-th run, and the first of each point, and compares them in full; 0: none.
     #[arg(long, value_name = "N", default_value_t = 20)]
     recheck: u64,
     /// The confidence of the intervals.
@@ -124,7 +124,7 @@ pub(super) fn bounded(sweep: &Sweep) -> Result<(), Failure> {
     if sweep.is_empty() { Err(Failure::usage("error: there is no seed to run")) } else { Ok(()) }
 }
 
-/// The exit code of runs that were all made: that of the gravest verdict.
+/// The exit code of runs that were all made: that of the worst verdict.
 pub(super) fn exit_code(rows: &Rows) -> u8 {
     let any = |verdict: &str| rows.values().any(|row| row.verdict == verdict);
     if any("refuted") {

@@ -52,7 +52,7 @@ use output::{Failure, Output, wants_colours};
 /// A deterministic simulator of distributed systems: a scenario file, one seed, a verdict.
 ///
 /// Exit codes: 0 the hypothesis holds; 1 it is refuted; 2 the command line or a file is wrong, or a result could not be written; 3
-/// something was not put to the test; 4 two runs of one seed differed.
+/// the run is inconclusive; 4 two runs of one seed differed.
 #[derive(Parser)]
 #[command(name = "partita", version, propagate_version = true)]
 struct Arguments {

@@ -25,7 +25,7 @@ pub(super) struct Arguments {
     /// The folder that `sweep --out` or `collect` wrote.
     #[arg(value_name = "DIR")]
     folder: PathBuf,
-    /// The folder for the files; by default `plots` in that of the sweep.
+    /// The folder for the files; by default `plots` in the sweep's folder.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
     /// The confidence of the intervals.

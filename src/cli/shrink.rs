@@ -34,10 +34,10 @@ pub(super) struct Arguments {
     /// The largest number of runs, such as 2000 or "2000 runs", or a duration, such as 60s, for any number of runs.
     #[arg(long, value_name = "RUNS|DURATION", default_value = "2000 runs", value_parser = budget)]
     budget: Budget,
-    /// A limit of time besides that of runs, such as 60s.
+    /// A time limit in addition to the run limit, such as 60s.
     #[arg(long, value_name = "DURATION", value_parser = duration)]
     time: Option<Span>,
-    /// Also shrinks an inconclusive run, to the reason why its hypothesis was not put to the test.
+    /// Also shrinks an inconclusive run, to the reason why it is inconclusive.
     #[arg(long)]
     inconclusive: bool,
 }

@@ -38,7 +38,7 @@ pub(super) struct Arguments {
     /// A scenario file, or the name of a bundled scenario.
     #[arg(value_name = "FILE|NAME")]
     scenario: String,
-    /// The seeds: 0..1000 means 0 to 999. By default those of the file.
+    /// The seeds: 0..1000 means 0 to 999. By default the file's.
     #[arg(long, value_name = "A..B", value_parser = seeds)]
     seeds: Option<Range<u64>>,
     /// Changes a value of the file, as for `run`.
@@ -60,7 +60,7 @@ pub(super) struct Arguments {
     /// Writes series.csv: availability, rate and latency over time, in buckets of this width.
     #[arg(long, value_name = "WIDTH", requires = "out", value_parser = bucket)]
     series: Option<Span>,
-    /// Writes an HTML page: rates, curves over time and over what is varied, and failures by kind.
+    /// Writes an HTML page: rates, curves over time and over the varied values, and failures by kind.
     #[arg(long, value_name = "PAGE.html")]
     report: Option<PathBuf>,
     /// Writes requests.csv: every request of every run.
@@ -72,7 +72,7 @@ pub(super) struct Arguments {
     /// Adds the lowest seed of each kind of failure to this corpus.
     #[arg(long, value_name = "FILE")]
     corpus: Option<PathBuf>,
-    /// Stops at the first seed at which the interval of the rate of holding is this narrow. For one point, without shards.
+    /// Stops once the interval for the share of runs that hold is this narrow. For one point, without shards.
     #[arg(long, value_name = "WIDTH", conflicts_with = "shard", conflicts_with = "varied", value_parser = share)]
     until_width: Option<f64>,
     /// Stops after this many successive seeds without new coverage: no new rare path, role or state hit by a fault. For one point,

@@ -17,10 +17,10 @@ use super::files;
 use super::many::{self, Effort, Rows};
 use super::output::{Failure, Format, Output};
 
-/// Finds the value at which the hypothesis starts to fail, such as the loss of messages.
+/// Finds the value of a setting, such as message loss, at which the hypothesis fails.
 ///
 /// Tests five points over the range, then bisects the interval with the first failure. Each point uses the same seeds until a
-/// sequential test decides: at least the share of --holding holds, or less by more than --margin. Exit code: 0 if a value is
+/// sequential test decides: the share of runs that hold reaches --holding, or is over --margin below it. Exit code: 0 if a value is
 /// tolerated, 1 if not even the first one is, 3 if undecided; 130 if interrupted, with the results so far.
 #[derive(Args)]
 pub(super) struct Arguments {

@@ -20,7 +20,7 @@ pub(super) struct Arguments {
     /// A scenario file, or the name of a bundled scenario.
     #[arg(value_name = "FILE|NAME")]
     file: String,
-    /// Also computes how likely clients are served, if each replica is up for this share of the time, independently of the others.
+    /// Also computes the availability for clients, if each replica is up for this share of the time, independently of the others.
     #[arg(long, value_name = "SHARE", value_parser = share)]
     replica: Option<f64>,
     /// The same for the replicas of one service; may be repeated.

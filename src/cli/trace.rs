@@ -34,7 +34,7 @@ pub(super) struct Arguments {
     /// Only events before this time.
     #[arg(long, value_name = "TIME", value_parser = instant)]
     until: Option<Time>,
-    /// Prints the causes of the event with this number, the first one first.
+    /// Prints the causes of the event with this number, earliest first.
     #[arg(long, value_name = "EVENT", conflicts_with_all = ["form", "nodes", "kinds", "operations", "from", "until"])]
     why: Option<usize>,
     /// The number of causes that --why prints; 0 for all.

@@ -9,7 +9,7 @@ use super::output::{Failure, Output};
 
 /// Checks scenario files without running them.
 ///
-/// Shows all mistakes with their places and corrections, and warns of valid settings that are probably not intended. Exit code: 0
+/// Shows all errors with their locations and fixes, and warns of valid settings that are probably not intended. Exit code: 0
 /// if all files are valid, else 2.
 #[derive(Args)]
 pub(super) struct Arguments {

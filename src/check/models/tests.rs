@@ -468,7 +468,7 @@ proptest! {
     }
 }
 
-/// A queue into which elements are put at these times and for these durations (the outcome of some is unknown, and with `twins` some are
+/// A queue with puts at these times and of these durations (the outcome of some is unknown, and with `twins` some are
 /// put in twice); drains, which end empty or not, take those of `order` one after the other, in the order of the numbers if that is
 /// asked for, and a consumer takes an element alone, finds none, or does not know.
 fn drained(

@@ -28,8 +28,8 @@ impl Causes<'_> {
         Some(format!(", which could not keep up: {its} cores were busy {busy}% of the time{waiting}.{trigger}"))
     }
 
-    /// How many requests were at nodes that had time left, or that the work itself is too slow; to end a sentence. Nothing if they did not
-    /// measure that.
+    /// How many requests were at nodes that had time left, or that the work itself is too slow; to end a sentence. Nothing if
+    /// they did not measure that.
     pub(super) fn crowd(&self, nodes: &[NodeId], stops: &[Stop]) -> Option<String> {
         // This many requests at once are unusual without a queue.
         const CROWD: u64 = 50;
