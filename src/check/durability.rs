@@ -11,7 +11,7 @@ use super::sentence::{clause, list};
 use super::verdict::Edge;
 use super::writes::{Kinds, Writers, Written, is_acknowledged_write, siblings, written};
 use crate::host::{Key, Value};
-use crate::kernel::Time;
+use crate::kernel::{Arrange, Gather, Time};
 use crate::load::{History, Operation, Outcome};
 
 /// What the live replicas of a service hold when the run is over.
@@ -94,7 +94,7 @@ pub fn lost_writes(history: &History, end: &FinalState) -> LostWrites {
             answer.by_final_state(&object, acknowledged, end, key);
         }
     }
-    answer.lost.sort_by_key(|lost| lost.write);
+    answer.lost.arrange_by_key(|lost| lost.write);
     answer
 }
 
@@ -130,7 +130,7 @@ pub fn resurrected(history: &History, end: &FinalState) -> Resurrected {
     }
     for (key, object) in known_objects(history) {
         let values = end.values(key);
-        let elements: BTreeSet<i64> = object.operations.iter().filter_map(|&write| object.element(write)).collect();
+        let elements: BTreeSet<i64> = object.operations.iter().filter_map(|&write| object.element(write)).gather();
         let seen = object.first_seen();
         for &write in &object.operations {
             let operation = &history.operations[write];
@@ -160,7 +160,7 @@ pub fn resurrected(history: &History, end: &FinalState) -> Resurrected {
             }
         }
     }
-    answer.found.sort_by_key(|found| found.write);
+    answer.found.arrange_by_key(|found| found.write);
     answer
 }
 

@@ -28,7 +28,7 @@ use super::verdict::{Check, Class, Edge, Verdict};
 use super::window::{Phase, Windows};
 use super::writes::can_be_lost;
 use crate::host::{Request, Value};
-use crate::kernel::Span;
+use crate::kernel::{Arrange, Span};
 use crate::load::{History, Outcome};
 use finding::Finding;
 use versions::limit;
@@ -492,7 +492,7 @@ impl Evidence<'_> {
             if operation.outcome.is_answered() { span } else { Span::MAX }
         };
         let mut bad: Vec<usize> = self.operations_in(phase).filter(|&index| lasted(index) > at_most).collect();
-        bad.sort_by_key(|&index| (std::cmp::Reverse(lasted(index)), index));
+        bad.arrange_by_key(|&index| (std::cmp::Reverse(lasted(index)), index));
         bad.truncate(NAMED);
         let slowest = match bad.first() {
             Some(&slowest) => format!("; the slowest: {}", clause(self.history, slowest)),
@@ -522,7 +522,7 @@ impl Evidence<'_> {
     fn stale_reads(&self, phase: Phase, at_most: u64) -> Finding {
         let mut stale = stale_reads(self.history);
         stale.retain(|stale| self.counts(phase, stale.read));
-        stale.sort_by_key(|stale| (std::cmp::Reverse(stale.by), stale.read));
+        stale.arrange_by_key(|stale| (std::cmp::Reverse(stale.by), stale.read));
         let story = match stale.first() {
             None => "Every read returned what was acknowledged before it began, or something newer.".into(),
             Some(worst) => format!(
@@ -566,7 +566,7 @@ impl Evidence<'_> {
         }
         let mut stale: Vec<_> =
             reads.iter().filter_map(|read| read.stale).filter(|stale| stale.by >= after).collect();
-        stale.sort_by_key(|stale| (std::cmp::Reverse(stale.by), stale.read));
+        stale.arrange_by_key(|stale| (std::cmp::Reverse(stale.by), stale.read));
         let (all, bad) = (reads.len() as u64, stale.len() as u64);
         let reached = reaches(at_least, AVAILABILITY_ALLOWANCE, all, bad);
         let worst = match stale.first() {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::host::Request;
-use crate::kernel::{Span, Time};
+use crate::kernel::{Gather, Span, Time};
 use crate::load::{History, Operation};
 
 use super::sentence::{count, list};
@@ -54,7 +54,7 @@ impl Recovery {
             None => operation.request.kind().to_owned(),
         };
         let client = |index: u32| self.probes.clients.get(index as usize).map_or("?", String::as_str);
-        let clients: BTreeSet<u32> = stuck.iter().map(|operation| operation.client).collect();
+        let clients: BTreeSet<u32> = stuck.iter().map(|operation| operation.client).gather();
         let sentences = clients.into_iter().map(|index| {
             let on: Vec<_> = stuck.iter().filter(|operation| operation.client == index).map(what).collect();
             format!("{} on {}", client(index), list(&on, NAMED))

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::host::{Key, Request};
-use crate::kernel::Time;
+use crate::kernel::{Arrange, Time};
 use crate::load::{History, Operation, Outcome};
 
 /// Whether `a` was over before `b` began. Strict: operations of two sessions that touch at one instant are
@@ -39,7 +39,7 @@ pub(super) fn series(history: &History, operations: &[usize]) -> Vec<Vec<usize>>
     let operation = |index: usize| &history.operations[index];
     let mut takings: Vec<usize> = operations.to_vec();
     takings.retain(|&index| operation(index).is_in_series_with(operation(index)));
-    takings.sort_by_key(|&index| {
+    takings.arrange_by_key(|&index| {
         let Operation { session, invoked, completed, number, .. } = operation(index);
         (*session, *invoked, *completed, *number)
     });
@@ -62,7 +62,7 @@ pub(super) fn objects_by(history: &History, object: impl Fn(&Request) -> Option<
         }
     }
     for operations in objects.values_mut() {
-        operations.sort_by_key(|&index| history.operations[index].invoked);
+        operations.arrange_by_key(|&index| history.operations[index].invoked);
     }
     objects
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::metrics::Metrics;
 use super::staleness::freshness;
 use crate::host::{DropCause, Tag};
-use crate::kernel::{Fact, Record, Span, Time, Trace};
+use crate::kernel::{Arrange, Fact, Record, Span, Time, Trace};
 use crate::load::{History, Operation};
 
 /// One slice of a run's time.
@@ -27,7 +27,7 @@ pub fn series(history: &History, width: Span) -> Vec<Slice> {
     let width = width.as_nanos().max(1);
     let slice_of = |operation: &Operation| operation.intended.as_nanos() / width;
     let mut operations: Vec<_> = history.operations.iter().collect();
-    operations.sort_by_key(|operation| operation.intended);
+    operations.arrange_by_key(|operation| operation.intended);
     let slices = operations.last().map_or(0, |last| slice_of(last) + 1);
     let mut rest = operations.as_slice();
     let slice = |number: u64| {

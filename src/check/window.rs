@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::kernel::{Span, Time};
+use crate::kernel::{Arrange, Span, Time};
 
 /// A part of a run that expectations speak of.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -124,7 +124,7 @@ impl Windows {
 }
 
 fn union(mut intervals: Vec<Interval>) -> Vec<Interval> {
-    intervals.sort_unstable();
+    intervals.arrange();
     let mut merged: Vec<Interval> = Vec::new();
     for interval in intervals {
         match merged.last_mut() {

@@ -8,7 +8,7 @@ use clap::{Args, Subcommand};
 
 use crate::check::Verdict;
 use crate::explore::{Entry, Summary, Sweep, merge};
-use crate::kernel::{NotText, decode};
+use crate::kernel::{Gather, NotText, decode};
 use crate::report::{Replayed, corpus_document, corpus_story};
 use crate::scenario::{Registry, RunError, RunOptions};
 
@@ -124,7 +124,7 @@ pub(super) fn add_failures(
 fn add(path: &Path, entries: Vec<Entry>, output: &mut Output<'_>) -> Result<(), Failure> {
     let old = if path.exists() { read(path)? } else { Vec::new() };
     let run = |entry: &Entry| (entry.scenario_digest, entry.seed);
-    let added: BTreeSet<_> = entries.iter().map(run).collect();
+    let added: BTreeSet<_> = entries.iter().map(run).gather();
     let old = old.into_iter().map(|(_, entry)| entry).filter(|entry| !added.contains(&run(entry)));
     write(path, old.chain(entries).collect(), output)
 }
@@ -167,7 +167,7 @@ fn run(registry: &Registry, arguments: &Run, output: &mut Output<'_>) -> Result<
     }
     // Before anything is compared, it is said what comparing is worth.
     let others = entries.iter().map(|(_, entry, _)| entry).filter(|entry| !entry.is_of_this_version());
-    let others: BTreeSet<_> = others.map(|entry| entry.partita.clone()).collect();
+    let others: BTreeSet<_> = others.map(|entry| entry.partita.clone()).gather();
     for version in others {
         output.hint(&format!(
             "warning: runs of version {version} are among them, and this is {}: their digests may differ and are not compared",

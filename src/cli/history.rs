@@ -21,6 +21,7 @@ use crate::check::{
 };
 use crate::host::Value;
 use crate::import::{self, Format, Imported, Nil, ObjectKind, Words};
+use crate::kernel::Gather;
 use crate::load::History;
 
 use super::encoding::in_utf8;
@@ -348,7 +349,7 @@ impl Arguments {
                 ))
             })?,
         };
-        let kinds: BTreeSet<QueueAnomaly> = self.allowed.iter().map(|&(kind, _)| kind).collect();
+        let kinds: BTreeSet<QueueAnomaly> = self.allowed.iter().map(|&(kind, _)| kind).gather();
         if kinds.len() < self.allowed.len() {
             return Err(Failure::usage("error: --allow names a kind of anomaly twice"));
         }

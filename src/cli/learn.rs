@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 
 use clap::Args;
 
+use crate::kernel::Gather;
 use crate::report::{shell_word, wrap};
 
 use super::output::{Failure, Output};
@@ -88,7 +89,7 @@ fn told(number: usize, lesson: &Lesson, program: &str, width: usize) -> String {
 
 /// The words of all lessons with their meanings, in alphabetical order.
 fn words() -> BTreeMap<&'static str, &'static str> {
-    LESSONS.iter().flat_map(|lesson| lesson.words).copied().collect()
+    LESSONS.iter().flat_map(|lesson| lesson.words).copied().gather()
 }
 
 fn explained(width: usize) -> String {

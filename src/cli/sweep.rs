@@ -9,7 +9,7 @@ use clap::Args;
 use serde_json::json;
 
 use crate::explore::{Coverage, Detail, Plateau, Point, Row, Shard, Summary, Sweep, histogram_log, pooled, rate};
-use crate::kernel::{Span, stable_hash_str};
+use crate::kernel::{Gather, Span, stable_hash_str};
 use crate::report::{
     PointSummary, Runs, Subject, coverage_story, figures_table, integer, requests, results, series, sweep_document,
     sweep_story,
@@ -195,7 +195,7 @@ fn add_rows(
     rows: &mut Rows,
     mut journal: Option<&mut Journal>,
 ) -> Result<Ended, Failure> {
-    let done: BTreeSet<u64> = rows.keys().copied().collect();
+    let done: BTreeSet<u64> = rows.keys().copied().gather();
     let mut prefix = Prefix::default();
     let mut decided = |rows: &Rows| prefix.enough(rows, arguments);
     let (mut failure, mut enough) = (None, decided(rows));

@@ -9,6 +9,7 @@ use clap::Args;
 use crate::explore::{
     Detail, Endurance, Point, Scale, Search, SequentialTest, Shard, Sweep, TestedPoint, Tolerance, Trial,
 };
+use crate::kernel::Arrange;
 use crate::report::{Subject, tolerance_document, tolerance_story, tolerance_table};
 use crate::scenario::{Registry, Scenario, check_pointer};
 
@@ -88,7 +89,7 @@ pub(super) fn tolerate(registry: &Registry, arguments: &Arguments, output: &mut 
         let confidence = arguments.effort.confidence;
         points.push((step, TestedPoint::new(value, endurance, rows.values(), confidence)));
     }
-    points.sort_by_key(|&(step, _)| step);
+    points.arrange_by_key(|&(step, _)| step);
     let place = |step: u64| points.iter().position(|&(tested, _)| tested == step);
     let cliff = search.cliff().and_then(|(below, above)| place(below).zip(place(above)));
     let tolerance = Tolerance {

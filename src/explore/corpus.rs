@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 
-use crate::kernel::stable_hash_str;
+use crate::kernel::{Arrange, stable_hash_str};
 use crate::scenario::{Document, Problems, Registry, Run, RunError, RunOptions, Scenario};
 
 use super::row::{Failure, Row};
@@ -201,7 +201,7 @@ pub fn merge(entries: impl IntoIterator<Item = Entry>) -> Vec<Entry> {
         }
     }
     let mut kept: Vec<_> = kept.into_values().collect();
-    kept.sort_by(|one, other| one.name.cmp(&other.name));
+    kept.arrange_by(|one, other| one.name.cmp(&other.name));
     kept
 }
 

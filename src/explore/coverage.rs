@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::kernel::Gather;
 use crate::scenario::{Aspect, Covered};
 
 use super::row::Row;
@@ -35,7 +36,7 @@ impl Coverage {
             }
         }
         let coverable = coverable.iter().map(|(aspect, name)| (aspect, name.to_owned()));
-        let never = coverable.filter(|one| !seen.contains_key(one)).collect();
+        let never = coverable.filter(|one| !seen.contains_key(one)).gather();
         Self { seen, never }
     }
 

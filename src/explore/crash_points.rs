@@ -6,7 +6,7 @@ use serde_json::{Value as Json, json};
 
 use crate::check::{Check, Verdict};
 use crate::host::{Exchange, IdempotencyKey, NodeId, Tag, Terms};
-use crate::kernel::{Span, Time};
+use crate::kernel::{Gather, Span, Time};
 use crate::load::{History, Operation, Outcome};
 use crate::scenario::{Document, Registry, Run, RunError, RunOptions, Scenario};
 
@@ -155,7 +155,7 @@ fn chosen(history: &History, request: Option<&str>, settled: Time) -> Result<usi
 /// queue.
 fn calls_for(scenario: &Scenario, run: &Run, place: usize) -> BTreeSet<u64> {
     let mut calls: BTreeSet<u64> =
-        run.recording.calls.get(place).into_iter().flatten().map(|call| call.number()).collect();
+        run.recording.calls.get(place).into_iter().flatten().map(|call| call.number()).gather();
     let key = |exchange: &Exchange| exchange.asked.1.idempotency;
     let mut by_key: BTreeMap<IdempotencyKey, Vec<u64>> = BTreeMap::new();
     for (number, exchange) in (0..).zip(&run.exchanges) {

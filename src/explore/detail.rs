@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::check::Phase;
-use crate::kernel::{Span, Time};
+use crate::kernel::{Arrange, Span, Time};
 use crate::load::Outcome;
 use crate::scenario::Run;
 
@@ -118,7 +118,7 @@ pub struct WithinRun {
 pub(super) fn within_run(run: &Run) -> [Option<WithinRun>; 2] {
     let measured = |operation: &&crate::load::Operation| run.windows.contains(Phase::Always, operation.intended);
     let mut operations: Vec<_> = run.load_operations().iter().filter(measured).collect();
-    operations.sort_by_key(|operation| operation.intended);
+    operations.arrange_by_key(|operation| operation.intended);
     let answered = operations.iter().filter(|operation| operation.outcome.is_answered());
     let latencies: Vec<f64> =
         answered.map(|operation| operation.completed.since(operation.intended).as_nanos() as f64).collect();

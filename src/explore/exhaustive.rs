@@ -12,7 +12,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use crate::kernel::{Span, stable_hash_str};
+use crate::kernel::{Gather, Span, stable_hash_str};
 use crate::scenario::{Choice, Run, RunError, RunInProgress, Scenario};
 
 use super::quiet::quietly;
@@ -175,7 +175,7 @@ impl Exhaustive<'_> {
 
     /// The run at its start, with each set of the faults that may move put off.
     fn starts<'s>(&self, own: &RunInProgress<'s>) -> Result<Vec<RunInProgress<'s>>, ExploreError> {
-        let ids: BTreeSet<_> = self.moved.iter().collect();
+        let ids: BTreeSet<_> = self.moved.iter().gather();
         let mut starts = vec![own.clone()];
         for id in ids {
             for number in 0..starts.len() {

@@ -5,6 +5,8 @@
 
 use std::collections::BTreeMap;
 
+use crate::kernel::Gather;
+
 use super::row::{Row, Unit, figure_columns};
 use super::statistics::{Estimate, PairedCounts, mean};
 
@@ -48,9 +50,9 @@ impl Paired {
     /// Pairs the rows of two scenarios by their seeds; rows without a partner are left out.
     #[must_use]
     pub fn of<'a>(one: impl Iterator<Item = &'a Row>, other: impl Iterator<Item = &'a Row>, confidence: f64) -> Self {
-        let one: BTreeMap<u64, &Row> = one.map(|row| (row.seed, row)).collect();
+        let one: BTreeMap<u64, &Row> = one.map(|row| (row.seed, row)).gather();
         let others = other.filter_map(|row| Some([*one.get(&row.seed)?, row]));
-        let pairs: BTreeMap<u64, [&Row; 2]> = others.map(|pair| (pair[0].seed, pair)).collect();
+        let pairs: BTreeMap<u64, [&Row; 2]> = others.map(|pair| (pair[0].seed, pair)).gather();
         let (mut holding, mut verdicts) = (PairedCounts::default(), BTreeMap::<_, Vec<u64>>::new());
         for (&seed, [a, b]) in &pairs {
             match (a.holds(), b.holds()) {

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::check::Verdict;
+use crate::kernel::Arrange;
 
 use super::figures::{FigureMean, figure_means};
 use super::latencies::Latencies;
@@ -114,7 +115,7 @@ fn groups<'a>(rows: impl Iterator<Item = &'a Row>) -> Vec<FailureGroup> {
         }
     }
     let mut groups: Vec<_> = groups.into_values().collect();
-    groups.sort_by_key(|group| std::cmp::Reverse(group.runs));
+    groups.arrange_by_key(|group| std::cmp::Reverse(group.runs));
     groups
 }
 

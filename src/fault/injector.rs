@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::host::{Cut, NodeId, NodeSet, Simulation, Tally, class};
-use crate::kernel::{Class, Purpose, Stream, Streams, Time};
+use crate::kernel::{Class, Gather, Purpose, Stream, Streams, Time};
 
 use super::budget::{Out, cut_off, granted, within};
 use super::found::{Found, hit_by_cut, note_states};
@@ -302,7 +302,7 @@ impl Injector {
         self.due.clear();
         let by_id = |(number, tracked): (usize, &Tracked)| (tracked.fault.id.clone(), number);
         let faults = self.faults.iter().enumerate();
-        let at_work: BTreeSet<_> = faults.filter(|(_, tracked)| tracked.is_at_work()).map(by_id).collect();
+        let at_work: BTreeSet<_> = faults.filter(|(_, tracked)| tracked.is_at_work()).map(by_id).gather();
         at_work.into_iter().for_each(|(_, number)| self.end(simulation, number));
     }
 

@@ -1,7 +1,7 @@
 //! A fault of links while it lasts.
 
 use crate::host::{Cut, FaultId, LinkFault, Links, MessageFault, NodeId, NodeSet, Simulation};
-use crate::kernel::{Draw, Span, Time};
+use crate::kernel::{Arrange, Draw, Span, Time};
 
 use super::budget::{Out, links_within, within, without_majority};
 use super::found::{Found, hit_by_links, note_states};
@@ -69,7 +69,7 @@ impl LinkHit {
                     [(now + from, false, node), (now + until, true, node)]
                 };
                 let mut steps: Vec<_> = cloggings.iter().flat_map(both).collect();
-                steps.sort_unstable();
+                steps.arrange();
                 let targets = cloggings.iter().map(|clogging| clogging.node).collect();
                 let explicit = LinkEffect::SwizzleClog(Swizzle::Explicit(cloggings));
                 let mut hit = Self { explicit, targets, progress: Progress::Swizzle(steps) };

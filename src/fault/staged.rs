@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::host::{CrashSettings, FaultId, NodeId, NodeSet, Simulation};
-use crate::kernel::{Draw, Sampler, Span, Time};
+use crate::kernel::{Draw, Gather, Sampler, Span, Time};
 
 use super::budget::{Out, within, within_by_turns};
 use super::family::{DISK_KEEPS, Family, Parameter, SILENT, TO, WHERE, parameter};
@@ -331,7 +331,7 @@ impl StagedHit {
         };
         let now = simulation.now();
         let both = |stage: &Stage| [(now + stage.from, true, stage.node), (now + stage.until, false, stage.node)];
-        let steps = stages.iter().flat_map(both).collect();
+        let steps = stages.iter().flat_map(both).gather();
         let mut started = Self { stages, what, steps, hit: BTreeSet::new() };
         started.step(fault, simulation, found);
         started

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::kernel::{Draw, FateKey, Purpose, Span, Table, Time};
+use crate::kernel::{Arrange, Draw, FateKey, Purpose, Span, Table, Time};
 
 use super::event::Packet;
 use super::links::{BurstLoss, ConnectionFault, Cut, CutAt, LinkFault, Links, MessageDeed, MessageFault, OldPlace};
@@ -223,7 +223,7 @@ impl LinkFaults {
     fn let_go(&mut self, which: impl Fn(FaultId, &Packet) -> bool) -> Vec<Packet> {
         let held = self.held.extract_if(.., |(holder, packet)| which(*holder, packet));
         let mut released: Vec<_> = held.map(|(_, packet)| packet).collect();
-        released.sort_by_key(|packet| (packet.from, packet.to, packet.number));
+        released.arrange_by_key(|packet| (packet.from, packet.to, packet.number));
         released
     }
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::kernel::Time;
+use crate::kernel::{Gather, Time};
 
 use super::{NodeId, Simulation};
 
@@ -77,7 +77,7 @@ impl Simulation {
     pub fn gauges(&self, nodes: &[NodeId]) -> BTreeSet<&'static str> {
         let series = self.core.readings.series.iter().flatten();
         let gauges = series.filter(|((node, _), series)| series.kind == ReadingKind::Gauge && nodes.contains(node));
-        gauges.map(|(&(_, name), _)| name).collect()
+        gauges.map(|(&(_, name), _)| name).gather()
     }
 
     /// What a node has measured of itself under a name, in the order of time: each change of a gauge

@@ -15,7 +15,7 @@ use super::edn::{Edn, Form};
 use super::event::{Event, EventStage, Process};
 use super::flaw::Flaw;
 use super::meaning::{DEQUEUE, DRAIN};
-use crate::kernel::Time;
+use crate::kernel::{Arrange, Time};
 
 /// An invocation, and its end as far as it is known. Places are those of events in the file.
 pub(super) struct ImportedCall {
@@ -147,7 +147,7 @@ pub(super) fn calls(events: impl Iterator<Item = Result<Event, Flaw>>) -> Result
     }
     let notes = pairing.notes();
     let mut calls = pairing.finish();
-    calls.sort_by_key(|call| (call.from, call.number));
+    calls.arrange_by_key(|call| (call.from, call.number));
     Ok(Calls { calls, clock, notes })
 }
 

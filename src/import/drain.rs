@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 
 use super::flaw::Flaw;
 use crate::host::{Key, Request, Value};
+use crate::kernel::Gather;
 use crate::load::{Operation, Outcome};
 
 /// The largest number of takes reported for drains of unknown outcome.
@@ -39,7 +40,7 @@ pub(super) fn unknown_takings(operations: Vec<Operation>, drains: &[(usize, usiz
         );
         return Err(Flaw::new(at, says));
     }
-    let copies: BTreeMap<usize, usize> = drains.iter().map(|&(place, _)| (place, takings(place))).collect();
+    let copies: BTreeMap<usize, usize> = drains.iter().map(|&(place, _)| (place, takings(place))).gather();
     let mut told = Vec::with_capacity(operations.len() + all);
     for (place, operation) in operations.into_iter().enumerate() {
         match copies.get(&place) {

@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use crate::kernel::Arrange;
+
 /// A value, and the byte at which it begins.
 #[derive(Clone, Debug)]
 pub(super) struct Form {
@@ -79,13 +81,13 @@ impl Form {
             Edn::Sequence(elements) => format!("[{}]", all(elements).join(" ")),
             Edn::Set(elements) => {
                 let mut elements = all(elements);
-                elements.sort_unstable();
+                elements.arrange();
                 elements.dedup();
                 format!("#{{{}}}", elements.join(" "))
             }
             Edn::Map(entries) => {
                 let mut entries: Vec<String> = entries.chunks(2).map(|entry| all(entry).join(" ")).collect();
-                entries.sort_unstable();
+                entries.arrange();
                 format!("{{{}}}", entries.join(", "))
             }
             Edn::Tagged(tag, form) => format!("#{tag} {}", form.identity()),

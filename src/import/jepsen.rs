@@ -15,6 +15,7 @@ use super::teller::{Clients, Teller, name, still_open};
 use super::transactions::MicroModel;
 use super::words::Words;
 use crate::host::{Request, Value};
+use crate::kernel::Arrange;
 use crate::load::{History, Operation, Outcome};
 
 /// The operations of these events, which are in the order in which they happened.
@@ -33,7 +34,7 @@ pub(super) fn history(
         _ => teller.single_operations(&calls, words, (kind, nil))?,
     };
     let Teller { clients, mut operations, .. } = teller;
-    operations.sort_by_key(|operation| (operation.invoked, operation.client, operation.number));
+    operations.arrange_by_key(|operation| (operation.invoked, operation.client, operation.number));
     let history = History { clients: clients.names, operations };
     Ok(Imported { history, format: Format::Edn, is_timed: clock.is_timed(), names: keys.into_names(), words, notes })
 }

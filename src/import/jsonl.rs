@@ -12,7 +12,7 @@ use super::transactions::MicroModel;
 use super::words::Words;
 use crate::check::GENERATE;
 use crate::host::{Key, Request, Value};
-use crate::kernel::Time;
+use crate::kernel::{Arrange, Time};
 use crate::load::{History, Operation, Outcome};
 
 /// One operation. What follows the outcome depends on the operation; what is absent is null.
@@ -90,7 +90,7 @@ pub(super) fn read(text: &str, words: Words, kind: ObjectKind, nil: Nil) -> Resu
         let operation = read.operation(&mut values, nil, &mut client).map_err(|says| Flaw::new(at, says))?;
         operations.push((at, operation));
     }
-    operations.sort_by_key(|(_, operation)| (operation.invoked, operation.client, operation.number));
+    operations.arrange_by_key(|(_, operation)| (operation.invoked, operation.client, operation.number));
     one_at_a_time(&operations)?;
     let operations = operations.into_iter().map(|(_, operation)| operation).collect();
     let history = History { clients, operations };

@@ -6,6 +6,7 @@ use super::edn::{Edn, Form};
 use super::event::{Event, EventStage};
 use super::flaw::Flaw;
 use crate::host::Key;
+use crate::kernel::Gather;
 use crate::load::Outcome;
 
 /// Which objects the operations are about. A history is keyed, as Jepsen's `independent` makes them, if every
@@ -59,7 +60,7 @@ impl Keys {
 
     /// What the file calls its objects, if those are other names than numbers.
     pub(super) fn into_names(self) -> BTreeMap<Key, String> {
-        self.numbers.into_iter().flatten().map(|(name, key)| (key, name)).collect()
+        self.numbers.into_iter().flatten().map(|(name, key)| (key, name)).gather()
     }
 }
 

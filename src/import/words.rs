@@ -4,6 +4,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::kernel::Gather;
+
 use super::edn::{Edn, Form};
 use super::forms::Forms;
 
@@ -24,7 +26,7 @@ impl Words {
     /// For the history in this text, before any value of it is read.
     pub(super) fn of(text: &str) -> Self {
         let taken = digits(text).filter_map(|(from, to)| text[..to].get(from.checked_sub(1)?..)?.parse().ok());
-        Self { taken: taken.collect(), ..Self::default() }
+        Self { taken: taken.gather(), ..Self::default() }
     }
 
     /// The number of a value, from its identity (equal values have equal ones) and how it is spelled. Numbers count from the

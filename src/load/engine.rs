@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::call::{Attempt, Balance, Directive, Guard, Ticket};
 use crate::host::{CallError, CausalContext, GuardAccount, NodeId, Reply, Simulation, class};
-use crate::kernel::{Streams, Time};
+use crate::kernel::{Gather, Streams, Time};
 
 use super::client::{Client, Ended, Reaction};
 use super::operations::MOST_CLIENTS;
@@ -210,7 +210,7 @@ impl Load {
         let now = simulation.now();
         if is_up {
             self.client(client).restart();
-            let planned: BTreeSet<_> = self.planned(client).collect();
+            let planned: BTreeSet<_> = self.planned(client).gather();
             for next in self.client(client).plan.again(now, &planned) {
                 self.plan(simulation, client, next);
             }

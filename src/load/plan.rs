@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::host::{NodeId, Request};
-use crate::kernel::{Purpose, Sampler, Stream, StreamClash, Streams, Time};
+use crate::kernel::{Arrange, Purpose, Sampler, Stream, StreamClash, Streams, Time};
 
 use super::arrivals::Instants;
 use super::operations::unique_value;
@@ -77,7 +77,7 @@ impl Plan {
             Workload::Generated(generated) => generated.clone(),
             Workload::Scripted(operations) => {
                 let mut operations = operations.clone();
-                operations.sort_by_key(|operation| (operation.at, operation.number));
+                operations.arrange_by_key(|operation| (operation.at, operation.number));
                 return Ok(Self::Script(operations.into_iter()));
             }
         };

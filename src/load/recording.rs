@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::host::{CallId, NodeId};
+use crate::kernel::{Arrange, permute};
 
 use super::client::Ended;
 use super::plan::Planned;
@@ -90,7 +91,8 @@ impl Recording {
             let Operation { invoked, client, number, .. } = operations[place];
             (invoked, client, number)
         });
-        arrange(&mut order, |one, other| {
+        // In place: a long history leaves no room for a second one.
+        permute(order, &mut |one, other| {
             operations.swap(one, other);
             self.contacts.swap(one, other);
             self.calls.swap(one, other);
@@ -149,42 +151,7 @@ impl Recording {
             })
             .chain(self.unstarted.iter().filter(|(of, _)| *of == client).map(|(_, planned)| planned.clone()))
             .collect();
-        script.sort_by_key(|operation| (operation.at, operation.number));
+        script.arrange_by_key(|operation| (operation.at, operation.number));
         script
-    }
-}
-
-/// Swaps items until each place has the one that stood where `order` says. Long histories fill the memory, so there is no room for a
-/// second one.
-fn arrange(order: &mut [usize], mut swap: impl FnMut(usize, usize)) {
-    for start in 0..order.len() {
-        let mut place = start;
-        loop {
-            let from = std::mem::replace(&mut order[place], place);
-            if from == start {
-                break;
-            }
-            swap(place, from);
-            place = from;
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use proptest::prelude::*;
-
-    use super::arrange;
-
-    proptest! {
-        #[test]
-        fn every_item_gets_to_its_place(mut items in prop::collection::vec(any::<u8>(), 0..50)) {
-            let mut order: Vec<usize> = (0..items.len()).collect();
-            order.sort_by_key(|&place| items[place]);
-            let mut sorted = items.clone();
-            sorted.sort_unstable();
-            arrange(&mut order, |one, other| items.swap(one, other));
-            prop_assert_eq!(items, sorted);
-        }
     }
 }

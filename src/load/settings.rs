@@ -5,7 +5,7 @@ use std::fmt;
 
 use crate::call::Policy;
 use crate::host::{NodeId, Request};
-use crate::kernel::{Span, StreamClash, Time};
+use crate::kernel::{Gather, Span, StreamClash, Time};
 
 use super::{Arrivals, Keys, Mix, Transactions};
 
@@ -72,7 +72,7 @@ impl Workload {
                     Request::Transaction(parts) => parts.iter().filter_map(Request::key).collect::<Vec<_>>(),
                     alone => alone.key().into_iter().collect(),
                 };
-                script.iter().flat_map(parts).collect::<BTreeSet<_>>().len() as u64
+                script.iter().flat_map(parts).gather::<BTreeSet<_>>().len() as u64
             }
         }
     }

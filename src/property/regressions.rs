@@ -5,6 +5,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Once;
 use std::{fs, io};
 
+use crate::kernel::Arrange;
+
 /// The kept failures of one test.
 pub(super) struct Regressions {
     folder: PathBuf,
@@ -21,7 +23,7 @@ impl Regressions {
     pub(super) fn files(&self) -> Result<Vec<PathBuf>, String> {
         let mut paths = self.all()?;
         paths.retain(|path| owner(path) == Some(&self.prefix));
-        paths.sort();
+        paths.arrange();
         Ok(paths)
     }
 
@@ -37,7 +39,7 @@ impl Regressions {
     fn orphans(&self, package: &Path) -> Vec<String> {
         let mut paths = self.all().unwrap_or_default();
         paths.retain(|path| owner(path).is_some_and(|owner| owner != self.prefix));
-        paths.sort();
+        paths.arrange();
         if paths.is_empty() {
             return Vec::new();
         }

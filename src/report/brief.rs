@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use crate::check::{Check, Class, Phase, Quantity, Verdict, served_by_phase};
 use crate::fault::FaultReport;
-use crate::kernel::{Span, Time};
+use crate::kernel::{Arrange, Span, Time};
 use crate::load::{Operation, Outcome};
 use crate::scenario::{Run, Scenario, duration, escaped};
 
@@ -263,7 +263,7 @@ fn line(begins: &str, says: &str, width: usize) -> String {
 fn operations(run: &Run, places: &[usize], width: usize) -> String {
     let history = run.history();
     let mut shown = places.to_vec();
-    shown.sort_unstable();
+    shown.arrange();
     shown.dedup();
     let shown: Vec<&Operation> = shown.into_iter().filter_map(|index| history.operations.get(index)).collect();
     let first = shown.iter().map(|operation| operation.invoked).min().unwrap_or(Time::ZERO);

@@ -6,6 +6,7 @@ use std::fmt::Write;
 use crate::check::GENERATE;
 use crate::host::{Key, Request, Value};
 use crate::import::Imported;
+use crate::kernel::Arrange;
 use crate::load::{History, Operation, Outcome};
 
 /// The events of a history, a line each. If there are objects beside number 0, values are pairs of object and value, as
@@ -44,7 +45,7 @@ fn events(history: &History, name: impl Fn(Key) -> String) -> String {
         events.push((invoked, rank, index, false));
         events.push((completed, end_rank, index, true));
     }
-    events.sort_unstable();
+    events.arrange();
     let mut text = String::new();
     for (place, (time, _, index, is_end)) in events.into_iter().enumerate() {
         let operation = &history.operations[index];

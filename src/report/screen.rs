@@ -1,5 +1,7 @@
 //! Reports that fit a screen: each part has shorter forms, and the least important part gives way first.
 
+use crate::kernel::Arrange;
+
 /// The lines of a usual terminal.
 pub(super) const LINES: usize = 24;
 
@@ -23,7 +25,7 @@ impl Part {
 /// The parts below each other within a number of lines of a width, if their shortest forms are that short.
 pub(super) fn fitted(mut parts: Vec<Part>, (lines, width): (usize, usize)) -> String {
     let mut order: Vec<usize> = (0..parts.len()).rev().collect();
-    order.sort_by_key(|&place| parts[place].weight);
+    order.arrange_by_key(|&place| parts[place].weight);
     let kept: Vec<usize> = parts.iter().map(|part| part.forms.len().saturating_sub(part.spare).max(1)).collect();
     for blanks in [Blanks::Between, Blanks::AtEnds, Blanks::None] {
         for &place in &order {

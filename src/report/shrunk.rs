@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::explore::Shrunk;
 use crate::fault::FaultReport;
 use crate::host::{NodeId, Tag};
-use crate::kernel::Time;
+use crate::kernel::{Arrange, Time};
 use crate::load::{Operation, Outcome};
 use crate::scenario::Run;
 
@@ -97,7 +97,7 @@ fn steps(run: &Run) -> Vec<StoryLine> {
     let history = run.history();
     let mut instants: Vec<Time> = steps.iter().map(|step| step.at).collect();
     instants.extend(history.operations.iter().flat_map(|operation| [operation.invoked, operation.completed]));
-    instants.sort_unstable();
+    instants.arrange();
     let deciding = run.checks.iter().find(|check| check.verdict == run.verdict);
     let named = deciding.map(|check| check.operations.as_slice()).unwrap_or_default();
     for (place, operation) in history.operations.iter().enumerate() {
@@ -115,7 +115,7 @@ fn steps(run: &Run) -> Vec<StoryLine> {
             steps.push(StoryLine { at: *completed, says: format!("{id} {end}"), is_needed });
         }
     }
-    steps.sort_by_key(|step| step.at);
+    steps.arrange_by_key(|step| step.at);
     steps
 }
 

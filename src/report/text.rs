@@ -4,7 +4,7 @@
 use std::fmt::Write as _;
 
 use crate::check::{Check, Quantity, Subject, Verdict};
-use crate::kernel::Span;
+use crate::kernel::{Arrange, Span};
 use crate::load::{Operation, Outcome};
 use crate::scenario::{Run, Scenario};
 
@@ -235,7 +235,7 @@ fn evidence(text: &mut String, run: &Run, check: &Check) {
     }
     let history = run.history();
     let mut shown: Vec<_> = check.operations.iter().take(SHOWN).copied().collect();
-    shown.sort_unstable();
+    shown.arrange();
     shown.dedup();
     for operation in shown.into_iter().filter_map(|index| history.operations.get(index)) {
         let _ = writeln!(

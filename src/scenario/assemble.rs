@@ -7,6 +7,7 @@ use serde_json::Value;
 
 use crate::check::Expectation;
 use crate::host::{Link, NodeId, ZoneId};
+use crate::kernel::Gather;
 use crate::load::Workload;
 
 use super::clients::WrittenClient;
@@ -192,7 +193,7 @@ fn roles(
 ) {
     let read = services.map(|services| services.iter().map(|(_, deployed)| deployed.as_ref()).collect());
     let Some(Some(read)) = read.map(|read: Vec<_>| read.into_iter().collect::<Option<Vec<_>>>()) else { return };
-    let declared: BTreeSet<&str> = read.iter().flat_map(|(what, ..)| what.roles()).copied().collect();
+    let declared: BTreeSet<&str> = read.iter().flat_map(|(what, ..)| what.roles()).copied().gather();
     for role in named.iter().filter(|role| !declared.is_empty() && !declared.contains(role.value.as_str())) {
         problems.add(Problem::unknown_name(&role.place, "role", &role.value, declared.iter().copied()));
     }

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 
 use crate::host::ZoneId;
-use crate::kernel::{Draw, Purpose, Span, Stream, Streams, Time};
+use crate::kernel::{Arrange, Draw, Purpose, Span, Stream, Streams, Time};
 use crate::store::Crashes;
 
 use super::document::Document;
@@ -56,7 +56,7 @@ const ORDER: &str = "crash power restart pause split one-way drift step clog swi
 fn doses() -> Vec<(&'static str, &'static Dose)> {
     let doses = entries(Timing::Nemesis).flat_map(|entry| entry.chaos.iter().map(|dose| (entry.family.name, dose)));
     let mut doses: Vec<_> = doses.collect();
-    doses.sort_by_cached_key(|(_, dose)| ORDER.split(' ').position(|name| name == dose.name).unwrap_or(usize::MAX));
+    doses.arrange_by_key(|(_, dose)| ORDER.split(' ').position(|name| name == dose.name).unwrap_or(usize::MAX));
     doses
 }
 

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::fault::{CLIENT, Effect, Fault, FaultReport, RECOVERING, SERVING};
 use crate::host::{NodeId, Simulation};
-use crate::kernel::Time;
+use crate::kernel::{Gather, Time};
 
 use super::chaos::Chaos;
 use super::deploy::RunOptions;
@@ -90,16 +90,16 @@ impl Covered {
     /// What a run covered. A fault that touched nothing hit no node.
     pub(super) fn by(simulation: &Simulation, homes: &[Home], faults: &[FaultReport]) -> Self {
         let roles: BTreeSet<_> =
-            simulation.roles().iter().map(|taken| (service(homes, taken.node), taken.role)).collect();
+            simulation.roles().iter().map(|taken| (service(homes, taken.node), taken.role)).gather();
         let hits: BTreeSet<_> = faults
             .iter()
             .filter(|fault| fault.touched > 0)
             .flat_map(|fault| fault.found.iter().map(|&(node, state)| (fault.kind, service(homes, node), state)))
-            .collect();
+            .gather();
         Self {
-            paths: simulation.reached().map(|(name, _)| name.to_owned()).collect(),
-            roles: roles.into_iter().map(|(service, role)| state(service, role)).collect(),
-            hits: hits.into_iter().map(|(kind, service, found)| hit(kind, service, found)).collect(),
+            paths: simulation.reached().map(|(name, _)| name.to_owned()).gather(),
+            roles: roles.into_iter().map(|(service, role)| state(service, role)).gather(),
+            hits: hits.into_iter().map(|(kind, service, found)| hit(kind, service, found)).gather(),
         }
     }
 }
@@ -142,7 +142,7 @@ impl Scenario {
 
     /// The possible states of the nodes that a fault might hit. One that is there from the first instant finds them all starting.
     fn hits(&self, what: &Effect, is_first: bool, simulation: &Simulation, homes: &[Home]) -> BTreeSet<String> {
-        let whom: BTreeSet<_> = what.may_hit(simulation).iter().map(|node| service(homes, node)).collect();
+        let whom: BTreeSet<_> = what.may_hit(simulation).iter().map(|node| service(homes, node)).gather();
         let mut hits = BTreeSet::new();
         for of in whom {
             let Some(kind) = of.and_then(|of| self.services().find(|(name, _)| *name == of)).map(|(_, kind)| kind)

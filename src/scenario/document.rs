@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
-use crate::kernel::{NotText, decode, packed};
+use crate::kernel::{Arrange, NotText, decode, packed};
 
 use super::parse::{Flaw, parse};
 use super::problem::{Place, Problem, Problems, Source, closest, quoted};
@@ -112,7 +112,7 @@ impl Document {
     pub fn set_all<'a>(&self, changes: impl IntoIterator<Item = (&'a str, &'a str)>) -> Result<Self, String> {
         let (mut removals, others): (Vec<_>, Vec<_>) =
             changes.into_iter().partition(|(_, json)| json.trim() == "null");
-        removals.sort_by_cached_key(|(pointer, _)| Reverse(by_place(pointer)));
+        removals.arrange_by_key(|(pointer, _)| Reverse(by_place(pointer)));
         let mut document = self.clone();
         for (pointer, json) in others.into_iter().chain(removals) {
             document = document.set(pointer, json).map_err(|says| format!("{pointer}={json}: {says}"))?;

@@ -9,7 +9,7 @@ use crate::check::{
     Replica, Verdict, Windows, diverged_as_asked, service_figures,
 };
 use crate::host::{Request, RoleTaken, Simulation, Violation};
-use crate::kernel::stable_hash;
+use crate::kernel::{Gather, stable_hash};
 use crate::load::{History, Outcome};
 
 use super::clock_order;
@@ -234,7 +234,7 @@ fn captured(scenario: &Scenario, simulation: &Simulation) -> BTreeSet<u64> {
     let services = scenario.services.iter().enumerate();
     let in_front = services.filter(|&(place, _)| scenario.holder(place) != place).map(|(_, service)| &service.name);
     let live = in_front.flat_map(|name| simulation.replicas(name)).filter(|&node| simulation.is_up(node));
-    live.flat_map(|node| simulation.inspect(node).captured).map(|request| stable_hash(&request)).collect()
+    live.flat_map(|node| simulation.inspect(node).captured).map(|request| stable_hash(&request)).gather()
 }
 
 /// Where the operations stand in the history that are about the objects of one service.
@@ -288,9 +288,9 @@ pub(super) fn live_replicas(scenario: &Scenario, service: usize, simulation: &Si
         (!view.hides_objects).then_some((node, view.entries))
     });
     let views: Vec<_> = views.collect::<Option<_>>()?;
-    let keys: BTreeSet<_> = views.iter().flat_map(|(_, entries)| entries.iter().map(|(key, ..)| *key)).collect();
+    let keys: BTreeSet<_> = views.iter().flat_map(|(_, entries)| entries.iter().map(|(key, ..)| *key)).gather();
     let replica = |(node, entries)| {
-        let elsewhere = keys.iter().copied().filter(|key| !service.what.holds(*key, node, &nodes)).collect();
+        let elsewhere = keys.iter().copied().filter(|key| !service.what.holds(*key, node, &nodes)).gather();
         Replica { node: simulation.name(node).to_owned(), entries, elsewhere }
     };
     Some(views.into_iter().map(replica).collect())

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 
 use crate::host::{Key, Request, Value as Held};
+use crate::kernel::Gather;
 use crate::load::OperationKind;
 
 use super::input::Spanned;
@@ -22,7 +23,7 @@ pub(super) struct Flow<'a> {
 impl<'a> Flow<'a> {
     pub(super) fn new(written: &'a [(Spanned<String>, Option<Deployed>)], resolved: &'a Value) -> Self {
         let known = written.iter().filter_map(|(name, deployed)| Some((name.value.as_str(), deployed.as_ref()?)));
-        Self { written, known: known.collect(), resolved }
+        Self { written, known: known.gather(), resolved }
     }
 
     fn is(&self, kind: &str, service: &str) -> bool {
@@ -47,7 +48,7 @@ impl<'a> Flow<'a> {
             let needed: Vec<_> = needed.collect();
             circles(needed.iter().map(|(from, to)| [*from, to.as_str()]))
         });
-        let certain: BTreeSet<_> = certain.collect();
+        let certain: BTreeSet<_> = certain.gather();
         let mut calls = Vec::new();
         for (name, (what, ..)) in &self.known {
             let queue = what.takes_from().filter(|queue| self.is("queue", queue));

@@ -1,7 +1,7 @@
 //! What services and clients have shown of themselves over time, for the charts of a run.
 
 use crate::host::{FOR_CORE, MESSAGES, NodeId, REQUESTS, Simulation, WAITING};
-use crate::kernel::Time;
+use crate::kernel::{Arrange, Time};
 
 use super::model::Scenario;
 
@@ -33,7 +33,7 @@ pub(super) fn gauges(scenario: &Scenario, simulation: &Simulation) -> Vec<Gauge>
         (first.iter().position(|name| *name == gauge.name).unwrap_or(first.len()), gauge.name)
     };
     gauges.retain(|gauge| gauge.steps.iter().any(|(_, value)| *value > 0));
-    gauges.sort_by_key(rank);
+    gauges.arrange_by_key(rank);
     gauges
 }
 
@@ -44,7 +44,7 @@ fn sum(nodes: &[NodeId], gauge: &'static str, simulation: &Simulation) -> Vec<(T
         changes.extend(simulation.readings(node, gauge).iter().map(|&(at, value)| (at, place, value)));
     }
     // Within an instant, the last reading of a node counts.
-    changes.sort_by_key(|&(at, ..)| at);
+    changes.arrange_by_key(|&(at, ..)| at);
     let (mut values, mut total, mut steps) = (vec![0; nodes.len()], 0, Vec::<(Time, u64)>::new());
     for (at, place, value) in changes {
         total = total - std::mem::replace(&mut values[place], value) + value;

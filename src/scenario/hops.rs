@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::host::{CallError, Exchange, IdempotencyKey, NodeId, Reply, Request, Simulation, Value};
-use crate::kernel::Time;
+use crate::kernel::{Arrange, Gather, Time};
 use crate::load::{History, Operation, Outcome};
 
 use super::model::Scenario;
@@ -22,7 +22,7 @@ pub(super) fn history(
     let mut callers: BTreeMap<NodeId, u32> = BTreeMap::new();
     let mut known: BTreeMap<IdempotencyKey, usize> = BTreeMap::new();
     let mut history = History::default();
-    let clients: BTreeSet<_> = scenario.clients.iter().map(|client| client.node).collect();
+    let clients: BTreeSet<_> = scenario.clients.iter().map(|client| client.node).gather();
     let by_services = received.filter(|exchange| !clients.contains(&exchange.caller) && is_meant(&exchange.asked.0));
     for exchange in by_services {
         let (request, terms) = &*exchange.asked;
@@ -64,7 +64,7 @@ pub(super) fn with_calls(history: History, places: &[usize], calls: History) -> 
         ..operation
     });
     let mut all: Vec<_> = known.chain(added.map(|operation| (operation, None))).collect();
-    all.sort_by_key(|(operation, _)| (operation.invoked, operation.client, operation.number));
+    all.arrange_by_key(|(operation, _)| (operation.invoked, operation.client, operation.number));
     let (operations, places) = all.into_iter().unzip();
     (History { clients, operations }, places)
 }

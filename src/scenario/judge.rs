@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::check::{Check, Class, Evidence, Expectation, Phase, Recovery, Verdict, Windows};
 use crate::fault::{Demand, Effect, FaultReport, Targets};
 use crate::host::{End, NodeId, NodeSet, Point, Simulation};
+use crate::kernel::Gather;
 use crate::load::{History, Operation, Recording};
 use crate::store::{Crashes, Tolerance};
 
@@ -329,7 +330,7 @@ fn idle_nemeses(scenario: &Scenario, faults: &[FaultReport]) -> Vec<Check> {
     let named = scenario.nemeses.iter().map(|generator| (generator.nemesis.name.as_str(), 0));
     // A swarm may leave every family out.
     let chaos = matches!(scenario.chaos, Some(Chaos::Preset(_))).then_some((CHAOS, 0));
-    let mut touched: BTreeMap<&str, u64> = named.chain(chaos).collect();
+    let mut touched: BTreeMap<&str, u64> = named.chain(chaos).gather();
     for fault in faults {
         if let Some(nemesis) = &fault.nemesis {
             *touched.entry(nemesis).or_default() += fault.touched;

@@ -9,7 +9,7 @@ use serde_json::Value;
 use crate::check::Budget;
 use crate::fault::Plan;
 use crate::host::{Limits, Link, NodeId, PrioritySettings, Request, ZoneId};
-use crate::kernel::{Span, Time};
+use crate::kernel::{Gather, Span, Time};
 use crate::load::ClientSettings;
 
 use super::chaos::Chaos;
@@ -183,7 +183,7 @@ impl Scenario {
             next.extend(self.services.iter().position(|other| other.what.takes_from().as_ref() == Some(&known.name)));
         }
         let holders: BTreeSet<usize> =
-            next.into_iter().map(|next| self.holder_behind(next, &mut seen.clone())).collect();
+            next.into_iter().map(|next| self.holder_behind(next, &mut seen.clone())).gather();
         let mut holders = holders.into_iter();
         holders.next().filter(|_| holders.next().is_none()).unwrap_or(service)
     }

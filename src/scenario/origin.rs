@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::check::{Check, Verdict};
+use crate::kernel::Gather;
 
 use super::evidence::ServiceEvidence;
 use super::model::Scenario;
@@ -27,7 +28,7 @@ fn begins_in(
     visited.insert(service.to_owned());
     let what = &scenario.services.iter().find(|known| known.name == service)?.what;
     let names: BTreeSet<_> =
-        what.calls().into_iter().map(|call| call.service).filter(|name| !visited.contains(name)).collect();
+        what.calls().into_iter().map(|call| call.service).filter(|name| !visited.contains(name)).gather();
     let behind = services.iter().filter(|evidence| names.contains(evidence.name()) && evidence.operations() > 0);
     let (mut kept, mut unknown) = (Vec::new(), Vec::new());
     for evidence in behind {

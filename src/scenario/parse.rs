@@ -5,6 +5,8 @@
 
 use std::ops::Range;
 
+use crate::kernel::Arrange;
+
 use super::problem::quoted;
 use super::tree::{Member, Node, Tree};
 
@@ -46,7 +48,7 @@ struct Repeated {
 
 /// One pass over the text, however many keys are repeated.
 fn flaws_of(text: &str, mut repeated: Vec<Repeated>) -> Vec<Flaw> {
-    repeated.sort_by_key(|again| again.first);
+    repeated.arrange_by_key(|again| again.first);
     let (mut line, mut at) = (1, 0);
     let flaw = |again: Repeated| {
         line += text[at..again.first].matches('\n').count();
@@ -180,7 +182,7 @@ impl Parser<'_> {
 
     fn find_repeated(&mut self, members: &[Member]) {
         let mut order: Vec<&Member> = members.iter().collect();
-        order.sort_by(|a, b| a.key.cmp(&b.key));
+        order.arrange_by(|a, b| a.key.cmp(&b.key));
         for same in order.chunk_by(|a, b| a.key == b.key) {
             let repeat = |again: &&Member| Repeated {
                 key: again.key.clone(),

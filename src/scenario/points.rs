@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use serde_json::{Value, json};
 
 use crate::host::{Builder, Simulation};
-use crate::kernel::{Span, Time};
+use crate::kernel::{Gather, Span, Time};
 use crate::store::RarePoint;
 
 use super::input::{Shape, Spanned, boolean, duration, either, named, object, point_names, ratio};
@@ -61,7 +61,7 @@ pub(super) fn points(known: &[RarePoint]) -> Shape<Vec<(Spanned<String>, Written
 
 /// Every point that some kind declares, by name.
 pub(super) fn all<'a>(of_kinds: impl IntoIterator<Item = &'a [RarePoint]>) -> Vec<RarePoint> {
-    let by_name: BTreeMap<_, _> = of_kinds.into_iter().flatten().map(|point| (point.name, *point)).collect();
+    let by_name: BTreeMap<_, _> = of_kinds.into_iter().flatten().map(|point| (point.name, *point)).gather();
     by_name.into_values().collect()
 }
 

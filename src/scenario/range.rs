@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
+use crate::kernel::Gather;
+
 /// The numbers from `low` to `high`, counted in `10^-decimals` of the unit.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Range {
@@ -62,7 +64,7 @@ impl Range {
             (low / step..=high / step).map(|steps| steps * step).collect()
         };
         let inside = between.into_iter().filter(|&count| low < count && count < high);
-        let counts: BTreeSet<u64> = inside.chain([low, high]).collect();
+        let counts: BTreeSet<u64> = inside.chain([low, high]).gather();
         let short = |mut count: u64| {
             let mut decimals = self.decimals;
             while decimals > 0 && count.is_multiple_of(10) {

@@ -5,6 +5,8 @@ use std::fmt::Write as _;
 
 use serde_json::{Map, Value};
 
+use crate::kernel::{Arrange, Gather};
+
 use super::model::Scenario;
 use super::registry::Registry;
 
@@ -82,8 +84,8 @@ impl<'a> Found<'a> {
                 }
             }
         }
-        found.sort_by_key(|(.., count)| *count);
-        found.into_iter().filter(|(.., count)| *count > 2).map(|(name, field, _)| (name, field)).collect()
+        found.arrange_by_key(|(.., count)| *count);
+        found.into_iter().filter(|(.., count)| *count > 2).map(|(name, field, _)| (name, field)).gather()
     }
 
     /// How many rows its fields take, without those that are known.

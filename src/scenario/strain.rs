@@ -9,7 +9,7 @@ use crate::host::{
     COMPUTED, EXPIRED_AT_WORK, Exchange, FOR_CORE, IdempotencyKey, MESSAGES, NodeId, Reply, ReplyTo, Request,
     Simulation, WAITED, WAITING,
 };
-use crate::kernel::{Span, Table, Time, stable_hash};
+use crate::kernel::{Arrange, Span, Table, Time, stable_hash};
 use crate::load::{History, Recording};
 
 use super::hops;
@@ -295,7 +295,7 @@ impl<'a> Load<'a> {
         });
         let mut changes: Vec<(Time, usize, u64)> = readings.collect();
         // Within an instant, the last reading of a line counts.
-        changes.sort_by_key(|&(at, ..)| at);
+        changes.arrange_by_key(|&(at, ..)| at);
         let (mut lengths, mut levels) = ([0; 3], Vec::<(Time, u64)>::new());
         for (at, line, length) in changes {
             lengths[line] = length;

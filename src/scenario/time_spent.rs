@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::host::{Exchange, IdempotencyKey, Simulation, Terms};
-use crate::kernel::{Span, Time};
+use crate::kernel::{Arrange, Span, Time};
 
 use super::model::Scenario;
 
@@ -35,7 +35,7 @@ pub(super) fn note(scenario: &Scenario, simulation: &Simulation) -> Option<Strin
     }
     let keyed = simulation.exchanges().iter().filter_map(|call| Some((call.asked.1.idempotency?, call)));
     let mut by_key: Vec<Keyed<'_>> = keyed.collect();
-    by_key.sort_by_key(|&(key, _)| key);
+    by_key.arrange_by_key(|&(key, _)| key);
     let is_client = |exchange: &Exchange| scenario.clients.iter().any(|client| client.node == exchange.caller);
     let mut requests: Vec<(Span, IdempotencyKey)> = by_key
         .chunk_by(|(one, _), (other, _)| one == other)

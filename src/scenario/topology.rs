@@ -7,7 +7,7 @@ use petgraph::graph::{DiGraph, NodeIndex};
 
 use crate::call::Guard;
 use crate::host::{Key, NodeId, NodeSet, Request, Value};
-use crate::kernel::Span;
+use crate::kernel::{Arrange, Span};
 
 use super::model::{Scenario, Service};
 use super::reach::Connections;
@@ -367,11 +367,11 @@ pub(super) fn circles<'n>(calls: impl Iterator<Item = [&'n str; 2]>) -> Vec<Vec<
         |part: &Vec<NodeIndex>| part.len() > 1 || part.iter().any(|&place| graph.contains_edge(place, place));
     let names = |part: Vec<NodeIndex>| {
         let mut names: Vec<_> = part.into_iter().map(|place| graph[place].to_owned()).collect();
-        names.sort_unstable();
+        names.arrange();
         names
     };
     let mut circles: Vec<_> = tarjan_scc(&graph).into_iter().filter(is_circle).map(names).collect();
-    circles.sort_unstable();
+    circles.arrange();
     circles
 }
 

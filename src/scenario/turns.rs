@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::check::Phase;
 use crate::host::{Exchange, FOR_CORE, Key, MESSAGES, NodeId, Tag, WAITING};
-use crate::kernel::{Record, Span, Time};
+use crate::kernel::{Gather, Record, Span, Time};
 use crate::load::Operation;
 
 use super::outcome::Run;
@@ -274,7 +274,7 @@ impl Run {
 
     /// Replicas that are added, or come back by themselves.
     fn started(&self) -> Vec<Turn> {
-        let hit: BTreeSet<u32> = self.faults.iter().flat_map(|fault| &fault.targets).map(|node| node.0).collect();
+        let hit: BTreeSet<u32> = self.faults.iter().flat_map(|fault| &fault.targets).map(|node| node.0).gather();
         let fresh = self.records(Tag::Start).filter(|record| !hit.contains(&record.fact.a)).take(2);
         let turn = |at, node| Turn { from: at, to: at, change: Change::Started(NodeId(node)) };
         fresh.map(|record| turn(record.fact.time, record.fact.a)).collect()

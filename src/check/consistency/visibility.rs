@@ -17,6 +17,7 @@ use crate::check::anomaly::FUTURE_READ;
 use crate::check::linearizable::Budget;
 use crate::check::sentence::{clause, list};
 use crate::host::{Key, Value};
+use crate::kernel::Arrange;
 use crate::load::History;
 
 /// Which session guarantees are to hold.
@@ -179,7 +180,7 @@ impl View<'_> {
     /// second. With `only_last`, of a session's writes only the last that the read sees: the others come before it.
     fn forced(&self, order: &[usize], only_last: bool, budget: Budget) -> Result<Forced, Consistent> {
         let mut writes: Vec<usize> = (0..self.nodes.len()).filter(|&node| self.nodes[node].writes).collect();
-        writes.sort_by_key(|&node| (self.nodes[node].key, self.nodes[node].session, node));
+        writes.arrange_by_key(|&node| (self.nodes[node].key, self.nodes[node].session, node));
         let mut forced = Forced::new();
         let mut steps = budget.steps;
         for chunk in writes.chunks(64) {

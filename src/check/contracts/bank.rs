@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use crate::check::sentence::{clause, count};
 use crate::host::{Key, Request, Value};
+use crate::kernel::Gather;
 use crate::load::{History, Outcome};
 
 /// How a read of all accounts can be wrong; of several ways the first.
@@ -65,7 +66,7 @@ pub fn bank(history: &History, total: Option<i64>) -> BankReport {
             continue;
         }
         let shown = || parts.iter().filter_map(Request::key);
-        let accounts = accounts.get_or_insert_with(|| transferred(history).chain(shown()).collect());
+        let accounts = accounts.get_or_insert_with(|| transferred(history).chain(shown()).gather());
         let balance = |value: &Value| if let Value::Int(balance) = value { Some(i128::from(*balance)) } else { None };
         let sum: i128 = balances.iter().filter_map(balance).sum();
         let expected = *report.total.get_or_insert(sum);

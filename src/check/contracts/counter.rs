@@ -4,7 +4,7 @@
 use crate::check::precedence::objects;
 use crate::check::sentence::clause;
 use crate::host::{Request, Value};
-use crate::kernel::Time;
+use crate::kernel::{Arrange, Time};
 use crate::load::{History, Outcome};
 
 /// What was found of the counters of a history.
@@ -134,6 +134,6 @@ pub fn counter_bounds(
             }
         }
     }
-    report.out_of_bounds.sort_by_key(|sum| sum.operation);
+    report.out_of_bounds.arrange_by_key(|sum| sum.operation);
     report
 }

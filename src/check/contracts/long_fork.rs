@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::check::sentence::clause;
 use crate::host::{Key, Request, Value};
+use crate::kernel::{Arrange, Gather};
 use crate::load::{History, Operation, Outcome};
 
 /// What was found of the reads of a history. Operations are indices into it.
@@ -40,19 +41,19 @@ pub fn long_forks(history: &History) -> LongForks {
                 found.rewritten.get_or_insert(key);
             }
         }
-        let keys: BTreeSet<Key> = read.iter().map(|&(key, _)| key).collect();
-        let seen: BTreeSet<Key> = written().map(|&(key, _)| key).collect();
+        let keys: BTreeSet<Key> = read.iter().map(|&(key, _)| key).gather();
+        let seen: BTreeSet<Key> = written().map(|&(key, _)| key).gather();
         found.reads += 1;
         found.telling += u64::from(!seen.is_empty() && seen.len() < keys.len());
         groups.entry(keys).or_default().push((seen, index));
     }
     for reads in groups.values_mut() {
         // If each has seen what the next smaller one has, then so has any.
-        reads.sort_by_key(|(seen, index)| (seen.len(), *index));
+        reads.arrange_by_key(|(seen, index)| (seen.len(), *index));
         let fork = reads.windows(2).find(|pair| !pair[0].0.is_subset(&pair[1].0));
         found.forks.extend(fork.map(|pair| [pair[0].1.min(pair[1].1), pair[0].1.max(pair[1].1)]));
     }
-    found.forks.sort_unstable();
+    found.forks.arrange();
     found
 }
 

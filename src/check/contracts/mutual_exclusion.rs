@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use crate::check::precedence::{objects, precedes};
 use crate::check::sentence::clause;
 use crate::host::{Request, Value};
-use crate::kernel::Time;
+use crate::kernel::{Arrange, Time};
 use crate::load::{History, Outcome};
 
 /// What was found of the locks of a history. Operations are indices into it.
@@ -50,7 +50,7 @@ pub fn mutual_exclusion(history: &History) -> MutualExclusion {
         found.is_shared |= holds.windows(2).any(|pair| session(&pair[0]) != session(&pair[1]));
         // Tokens: of all that were told before, the greatest.
         let mut told: Vec<&Hold> = holds.iter().filter(|hold| hold.token.is_some()).collect();
-        told.sort_by_key(|hold| (hold.from, hold.acquire));
+        told.arrange_by_key(|hold| (hold.from, hold.acquire));
         let mut greatest: Vec<&Hold> = Vec::with_capacity(told.len());
         for &hold in &told {
             let last = greatest.last().copied().filter(|last| last.token >= hold.token);
@@ -68,7 +68,7 @@ pub fn mutual_exclusion(history: &History) -> MutualExclusion {
         }
         // Holds: of all that began before, the one that lasts longest.
         holds.retain(|hold| hold.from < hold.until);
-        holds.sort_by_key(|hold| (hold.from, hold.acquire));
+        holds.arrange_by_key(|hold| (hold.from, hold.acquire));
         let mut longest: Option<&Hold> = None;
         for hold in &holds {
             match longest {
@@ -78,8 +78,8 @@ pub fn mutual_exclusion(history: &History) -> MutualExclusion {
             longest = longest.filter(|other| other.until >= hold.until).or(Some(hold));
         }
     }
-    found.together.sort_unstable();
-    found.tokens.sort_unstable();
+    found.together.arrange();
+    found.tokens.arrange();
     found
 }
 

@@ -7,7 +7,7 @@ use crate::check::convergence::Replica;
 use crate::check::precedence::{objects, precedes, series};
 use crate::check::sentence::{clause, count, list};
 use crate::host::{Key, Request, Value};
-use crate::kernel::Time;
+use crate::kernel::{Arrange, Gather, Time};
 use crate::load::{History, Outcome};
 
 /// A way in which a queue breaks its contract.
@@ -156,7 +156,7 @@ pub fn queue_contract(history: &History, replicas: &[Replica]) -> QueueReport {
         queue.find_lost(held(replicas, key), &mut report);
         queue.find_reordered(&mut report);
     }
-    report.anomalies.sort();
+    report.anomalies.arrange();
     report
 }
 
@@ -168,7 +168,7 @@ fn held(replicas: &[Replica], key: Key) -> Option<BTreeSet<i64>> {
         Value::Int(element) => vec![*element],
         _ => Vec::new(),
     });
-    (!replicas.is_empty()).then(|| elements.collect())
+    (!replicas.is_empty()).then(|| elements.gather())
 }
 
 /// How many of the operations that explain why another one is one too many are named.
@@ -234,7 +234,7 @@ impl<'h> Queue<'h> {
             let puts = self.puts.get(element).map_or(&[][..], Vec::as_slice);
             let mut by_choice: Vec<(usize, usize)> =
                 takings.iter().map(|&taking| (self.in_time(taking, puts), taking)).collect();
-            by_choice.sort_by_key(|&(in_time, _)| in_time);
+            by_choice.arrange_by_key(|&(in_time, _)| in_time);
             // Whatever precedes a taking, the one that was over first does, or the first of its session.
             let over_first = takings.iter().copied().min_by_key(|&taking| self.history.operations[taking].completed);
             let mut first_of: BTreeMap<u64, usize> = BTreeMap::new();
@@ -274,7 +274,7 @@ impl<'h> Queue<'h> {
         for (element, puts) in &self.puts {
             let mut acknowledged: Vec<usize> =
                 puts.iter().copied().filter(|&put| self.is_acknowledged(put)).collect();
-            acknowledged.sort_by_key(|&put| self.history.operations[put].completed);
+            acknowledged.arrange_by_key(|&put| self.history.operations[put].completed);
             let taken = self.takings.get(element).map_or(0, Vec::len);
             let is_held = held.as_ref().map(|held| held.contains(element));
             // Of what was put in again and again, those that were in last are the ones that are missing.
@@ -288,7 +288,7 @@ impl<'h> Queue<'h> {
                 }
             }
         }
-        lost.sort();
+        lost.arrange();
         let certain = lost.len().saturating_sub(self.unknown);
         report.anomalies.extend(lost.into_iter().take(certain).map(|shown_by| (QueueAnomaly::Lost, shown_by)));
     }
@@ -302,7 +302,7 @@ impl<'h> Queue<'h> {
                 elements.push((put, takings[0]));
             }
         }
-        elements.sort_by_key(|&(put, _)| (time(put).invoked, put));
+        elements.arrange_by_key(|&(put, _)| (time(put).invoked, put));
         // The taking that ended first among the elements from each place on.
         let mut first_out: Vec<(usize, usize)> = elements.clone();
         for place in (1..first_out.len()).rev() {
@@ -330,7 +330,7 @@ impl<'h> Queue<'h> {
     /// Of each series the takings that came after one of an element that was put in later, with that put and taking; of
     /// several the one that was put in last. `elements` are puts with their takings.
     fn overtaken_in_series(&self, elements: &[(usize, usize)]) -> BTreeMap<usize, (usize, usize)> {
-        let put_of: BTreeMap<usize, usize> = elements.iter().map(|&(put, taking)| (taking, put)).collect();
+        let put_of: BTreeMap<usize, usize> = elements.iter().map(|&(put, taking)| (taking, put)).gather();
         let time = |index: usize| &self.history.operations[index];
         let mut overtaken = BTreeMap::new();
         for series in &self.series {

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::check::precedence::objects;
 use crate::check::sentence::{clause, count};
 use crate::host::{Key, Request, Value};
-use crate::kernel::{Span, Time};
+use crate::kernel::{Arrange, Gather, Span, Time};
 use crate::load::{History, Operation, Outcome};
 
 /// The fate of an element.
@@ -116,9 +116,9 @@ impl<'h> Life<'h> {
 
     /// From the last read back to the first. An element waits until a read lacks it, or began before it was inserted.
     fn follow(&mut self) {
-        let mut waiting: BTreeSet<usize> = (0..self.elements.len()).collect();
+        let mut waiting: BTreeSet<usize> = (0..self.elements.len()).gather();
         let mut by_insertion: Vec<usize> = (0..self.elements.len()).collect();
-        by_insertion.sort_by_key(|&place| self.invoked(self.elements[place].inserted));
+        by_insertion.arrange_by_key(|&place| self.invoked(self.elements[place].inserted));
         for (read, found) in std::mem::take(&mut self.reads).into_iter().rev() {
             let (invoked, completed) = (self.invoked(read), self.history.operations[read].completed);
             while let Some(&last) = by_insertion.last()

@@ -4,6 +4,7 @@ use super::{FinalState, LostWrite, LostWrites, ObjectWrites, holdings};
 use crate::check::sentence::clause;
 use crate::check::writes::siblings;
 use crate::host::{Key, Request, Value};
+use crate::kernel::Arrange;
 use crate::load::Outcome;
 
 /// What a counter holds; nothing is 0.
@@ -56,7 +57,7 @@ impl LostWrites {
         let mut acknowledged: Vec<usize> = object.operations.iter().copied().filter(is_acknowledged).collect();
         self.examined += acknowledged.len();
         let sum = acknowledged.iter().fold(0i64, |sum, &index| sum.saturating_add(size(delta(index))));
-        acknowledged.sort_by_key(|&index| (size(delta(index)), operations[index].completed));
+        acknowledged.arrange_by_key(|&index| (size(delta(index)), operations[index].completed));
         let mut missing = sum.saturating_sub(shown);
         while missing > 0
             && let Some(write) = acknowledged.pop()

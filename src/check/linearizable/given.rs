@@ -20,7 +20,7 @@ use super::super::models::{Counter, FencedLock, Queue};
 use super::super::precedence::{objects, objects_by, precedes};
 use super::super::writes::{Kind, Kinds};
 use crate::host::{Key, Request};
-use crate::kernel::stable_hash;
+use crate::kernel::{Arrange, stable_hash};
 use crate::load::{History, Operation, Outcome};
 
 /// How many choices are taken back before an order is given up.
@@ -153,7 +153,7 @@ impl<'h, M: Model> Placing<'h, M> {
         let operations: Vec<&Operation> = operations.filter(|operation| may_matter(operation)).collect();
         let is_answered = |&index: &usize| operations[index].outcome.is_answered();
         let mut by_end: Vec<usize> = (0..operations.len()).filter(is_answered).collect();
-        by_end.sort_by_key(|&index| (operations[index].completed, index));
+        by_end.arrange_by_key(|&index| (operations[index].completed, index));
         let (mut looks, mut alike): (Vec<usize>, BTreeMap<u64, Alike>) = (Vec::new(), BTreeMap::new());
         for (index, operation) in operations.iter().enumerate() {
             if changes_nothing(model, operation) {
@@ -239,7 +239,7 @@ impl<'h, M: Model> Placing<'h, M> {
         let legal = |&index: &usize| Some((index, self.step(state, index)?));
         let mut answered: Vec<_> =
             answered.iter().take_while(begun).filter(may_be).filter_map(legal).collect::<Vec<_>>();
-        answered.sort_by_key(|&(index, _)| (self.operations[index].completed, index));
+        answered.arrange_by_key(|&(index, _)| (self.operations[index].completed, index));
         // Of those with one answer the first to end, and what ends with it.
         let mut first: Vec<usize> = Vec::new();
         answered.retain(|&(index, _)| {

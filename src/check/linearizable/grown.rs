@@ -17,7 +17,7 @@ use crate::check::precedence::precedes;
 use crate::check::sentence::clause;
 use crate::check::writes::{Kind, Written, written};
 use crate::host::{Request, Value};
-use crate::kernel::Time;
+use crate::kernel::{Arrange, Time};
 use crate::load::{History, Outcome};
 
 /// Decides about the operations of one log or set.
@@ -68,7 +68,7 @@ impl<'h> Grown<'h> {
                 reads.push((index, found));
             }
         }
-        reads.sort_by_key(|(_, found)| elements(found).map(<[i64]>::len));
+        reads.arrange_by_key(|(_, found)| elements(found).map(<[i64]>::len));
         Some(Self { history, kind, operations, writers, reads })
     }
 
@@ -192,7 +192,7 @@ impl<'h> Grown<'h> {
         let places = self.places();
         let mut order: Vec<usize> = places.keys().copied().collect();
         let operation = |index: usize| &self.history.operations[index];
-        order.sort_by_key(|&index| (places[&index], operation(index).invoked, operation(index).number));
+        order.arrange_by_key(|&index| (places[&index], operation(index).invoked, operation(index).number));
         let mut held: Vec<i64> = order
             .iter()
             .filter_map(|&index| match written(operation(index)) {
@@ -213,7 +213,7 @@ impl<'h> Grown<'h> {
         let time = |&index: &usize| self.history.operations[index].completed;
         let mut by_completion: Vec<usize> = places.keys().copied().collect();
         by_completion.retain(|&index| self.history.operations[index].outcome.is_answered());
-        by_completion.sort_by_key(time);
+        by_completion.arrange_by_key(time);
         let until = |at: Time| by_completion.partition_point(|index| time(index) < at);
         // The operation with the last place among those completed first.
         let mut last_of: Vec<usize> = Vec::with_capacity(by_completion.len());

@@ -31,7 +31,7 @@ use super::memo::{Bits, Memo};
 use super::object::{Action, Entry, INITIAL, Object, Price};
 use crate::check::model::Model;
 use crate::check::precedence::predecessors;
-use crate::kernel::Time;
+use crate::kernel::{Arrange, Time};
 use crate::load::History;
 
 /// What a search found.
@@ -194,7 +194,7 @@ impl<'s, 'h, M: Model> OrderSearch<'s, 'h, M> {
     fn new(object: &'s mut Object<'h, M>, entries: &'s [Entry], facts: Facts) -> Self {
         let length = small(entries.len());
         let mut deadlines: Vec<u32> = (0..length).filter(|&e| !entries[e as usize].is_open()).collect();
-        deadlines.sort_by_key(|&e| entries[e as usize].deadline());
+        deadlines.arrange_by_key(|&e| entries[e as usize].deadline());
         let by_call = |time: Time| small(entries.partition_point(|entry| entry.call <= time));
         let invoked = deadlines.iter().map(|&e| by_call(entries[e as usize].deadline())).collect();
         let (slots, width) = assign_slots(entries, &deadlines);
@@ -344,7 +344,7 @@ impl<'s, 'h, M: Model> OrderSearch<'s, 'h, M> {
         let entries = self.entries;
         let deadline = |e: u32| entries[e as usize].deadline();
         let found = &mut self.choices[first..];
-        found.sort_by_key(|&e| (deadline(e), e));
+        found.arrange_by_key(|&e| (deadline(e), e));
         let bounded = found.partition_point(|&e| !entries[e as usize].is_open());
         let mut kept: Vec<u32> = Vec::with_capacity(found.len());
         for (index, &e) in found.iter().enumerate() {

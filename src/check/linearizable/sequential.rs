@@ -18,6 +18,7 @@ use crate::check::model::Model;
 use crate::check::precedence::objects_by;
 use crate::check::sentence::{clause, count, list};
 use crate::host::Request;
+use crate::kernel::{Arrange, Gather};
 use crate::load::{History, Operation, Outcome};
 
 /// How many operations of a core a sentence tells.
@@ -65,7 +66,7 @@ where
     for (object, entries) in objects.iter().map(|object| &object.entries).enumerate() {
         nodes.extend(entries.iter().map(|&entry| Node { object, entry }));
     }
-    nodes.sort_by_key(|node| {
+    nodes.arrange_by_key(|node| {
         let operation = &history.operations[node.entry.operation];
         (operation.invoked, operation.number, node.entry.operation)
     });
@@ -263,7 +264,7 @@ impl<'s, 'h, M: Model> SequentialSearch<'s, 'h, M> {
             let node = self.node(choice);
             found.extend(node.filter(|node| self.is_worth_trying(node)).map(|node| (node, choice)));
         }
-        found.sort_by_key(|(node, _)| std::cmp::Reverse((node.entry.call, node.entry.operation)));
+        found.arrange_by_key(|(node, _)| std::cmp::Reverse((node.entry.call, node.entry.operation)));
         let depth = self.done.len();
         budget.entries = budget.entries.saturating_sub(found.len() as u64 / CHOICES_PER_ENTRY);
         self.choices.extend(found.into_iter().map(|(_, choice)| (depth, choice)));
@@ -338,7 +339,7 @@ where
 /// to: what remains of an order of all is an order of the rest.
 fn without(nodes: &[Node], start: usize, size: usize) -> Vec<Node> {
     let only_model_knows = |node: &&Node| matches!(node.entry.action, Action::Step | Action::Look);
-    let stepped: BTreeSet<usize> = nodes.iter().filter(only_model_knows).map(|node| node.object).collect();
+    let stepped: BTreeSet<usize> = nodes.iter().filter(only_model_knows).map(|node| node.object).gather();
     let mut lost: BTreeSet<(usize, u32)> = BTreeSet::new();
     let mut removed = vec![false; nodes.len()];
     let mut queue: Vec<usize> = (start..nodes.len().min(start + size)).collect();

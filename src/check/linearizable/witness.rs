@@ -16,7 +16,7 @@ use crate::check::anomaly::NO_ORDER;
 use crate::check::model::{Decision, Model};
 use crate::check::sentence::{clause, count, list};
 use crate::host::Key;
-use crate::kernel::Time;
+use crate::kernel::{Arrange, Gather, Time};
 use crate::load::{History, Operation, Outcome};
 
 /// How many operations of a core a sentence tells.
@@ -176,17 +176,17 @@ impl Prefix {
         if !self.is_known {
             return Vec::new();
         }
-        let actions: BTreeMap<usize, Action> = object.entries.iter().map(|e| (e.operation, e.action)).collect();
+        let actions: BTreeMap<usize, Action> = object.entries.iter().map(|e| (e.operation, e.action)).gather();
         let led_here = self.order.iter().rev().find(|&operation| !actions[operation].is_pure());
         let origin = led_here.map_or("the initial value".into(), |&operation| clause(object.history, operation));
         let holds = format!("{} ({origin})", object.states.get(self.state));
         let end = self.refuted.iter().filter_map(|entry| entry.end).max();
-        let placed: BTreeSet<usize> = self.order.iter().copied().collect();
+        let placed: BTreeSet<usize> = self.order.iter().copied().gather();
         let is_missing = |entry: &&Entry| Some(entry.call) <= end && !placed.contains(&entry.operation);
         let mut missing: Vec<Entry> = object.entries.iter().filter(is_missing).copied().collect();
-        missing.sort_by_key(|entry| (entry.deadline(), entry.operation));
+        missing.arrange_by_key(|entry| (entry.deadline(), entry.operation));
         let to_come = || object.entries.iter().filter(|entry| !placed.contains(&entry.operation));
-        let led_to: BTreeSet<u32> = to_come().filter_map(|entry| entry.action.produced()).collect();
+        let led_to: BTreeSet<u32> = to_come().filter_map(|entry| entry.action.produced()).gather();
         let may_lead_anywhere = to_come().any(|entry| entry.action == Action::Step);
         let cannot_come = |from: u32| !(may_lead_anywhere || led_to.contains(&from));
         let is_lost = |entry: &Entry| entry.action.required().is_some_and(cannot_come);

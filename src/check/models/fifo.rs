@@ -28,6 +28,7 @@ use crate::check::model::Decision;
 use crate::check::precedence::{precedes, series};
 use crate::check::sentence::{clause, count, list};
 use crate::host::{Request, Value};
+use crate::kernel::Arrange;
 use crate::load::{History, Outcome};
 
 use super::moments::{Moments, NEVER, Slot};
@@ -139,10 +140,10 @@ impl<'h> Fifo<'h> {
             element.taken.is_none() && !matches!(history.operations[element.put].outcome, Outcome::Info(_))
         };
         let mut left: Vec<usize> = fifo.elements.values().filter(is_left).map(|element| element.put).collect();
-        left.sort_by_key(|&put| (fifo.deadline(put), put));
+        left.arrange_by_key(|&put| (fifo.deadline(put), put));
         fifo.left = left;
         let mut unknown = std::mem::take(&mut fifo.unknown);
-        unknown.sort_by_key(|&taking| fifo.invoked(taking));
+        unknown.arrange_by_key(|&taking| fifo.invoked(taking));
         fifo.unknown = unknown;
         Ok(fifo)
     }
@@ -170,7 +171,7 @@ impl<'h> Fifo<'h> {
     fn stays(&self) -> Vec<(Slot, Slot, Element)> {
         let stay = |element: &Element| Some((self.deadline(element.put), self.invoked(element.taken?), *element));
         let mut stays: Vec<_> = self.elements.values().filter_map(stay).collect();
-        stays.sort_by_key(|&(from, ..)| from);
+        stays.arrange_by_key(|&(from, ..)| from);
         stays
     }
 
@@ -179,7 +180,7 @@ impl<'h> Fifo<'h> {
         let stays = self.stays();
         let mut by_invocation: Vec<(i64, Element)> =
             self.elements.iter().map(|(&name, &element)| (name, element)).collect();
-        by_invocation.sort_by_key(|(_, element)| self.invoked(element.put));
+        by_invocation.arrange_by_key(|(_, element)| self.invoked(element.put));
         let mut put_before = stays.iter().peekable();
         let mut last_to_leave: Option<&(Slot, Slot, Element)> = None;
         for (name, late) in by_invocation {
@@ -258,7 +259,7 @@ impl<'h> Fifo<'h> {
         let taken =
             |(&name, element): (&i64, &Element)| Some((self.invoked(element.put), name, *element, element.taken?));
         let mut first: Vec<_> = self.elements.iter().filter_map(taken).collect();
-        first.sort_by_key(|&(put, name, ..)| (put, name));
+        first.arrange_by_key(|&(put, name, ..)| (put, name));
         // Of the elements that were put in then or later, the one whose taking was over first.
         let mut at = first.len();
         while at > 1 {

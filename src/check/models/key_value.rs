@@ -12,6 +12,7 @@ use crate::check::model::{Decision, Effect, Model};
 use crate::check::precedence::objects;
 use crate::check::sentence::clause;
 use crate::host::{Key, Request, Value};
+use crate::kernel::Gather;
 use crate::load::{History, Outcome};
 use texts::{EMPTY, Found, Texts, UNREAD};
 
@@ -48,7 +49,7 @@ impl KeyValue {
             let operations: Vec<_> = operations.into_iter().map(|index| &history.operations[index]).collect();
             (key, Texts::new(&operations, &text))
         };
-        Self { objects: objects(history).into_iter().map(of_key).collect() }
+        Self { objects: objects(history).into_iter().map(of_key).gather() }
     }
 
     fn texts(&self, request: &Request) -> Option<&Texts> {

@@ -6,6 +6,7 @@ use std::fmt;
 use crate::check::contracts::{MutualExclusion, mutual_exclusion};
 use crate::check::model::{Effect, Model};
 use crate::host::{Request, Value};
+use crate::kernel::Gather;
 use crate::load::{History, Operation, Outcome};
 
 /// A lock whose every holder gets a fencing token above all that were given out before (Kleppmann 2016, "How to do
@@ -104,7 +105,7 @@ impl Model for FencedLock {
             (Request::Acquire { .. }, Outcome::Ok(Value::Int(token))) => Some(*token),
             _ => None,
         };
-        let told: BTreeSet<i64> = refuted.operations.iter().filter_map(token_of).collect();
+        let told: BTreeSet<i64> = refuted.operations.iter().filter_map(token_of).gather();
         let is_strange = |operation: &Operation| match (&operation.request, &operation.outcome) {
             (Request::Release { token, .. }, Outcome::Ok(_)) => !told.contains(token),
             _ => false,

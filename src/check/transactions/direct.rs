@@ -9,6 +9,7 @@ use super::objects::{Found, Object, Read, Version, Writer};
 use crate::check::sentence::list;
 use crate::check::verdict::Edge;
 use crate::host::{Key, Value};
+use crate::kernel::Gather;
 
 /// How many transactions a story names.
 const NAMED: usize = 5;
@@ -22,7 +23,7 @@ pub(super) struct Direct<'h> {
 /// The first anomaly of each kind that shows without a cycle.
 pub(super) fn direct(history: &TransactionHistory, objects: &[Object<'_>]) -> Vec<Anomaly> {
     let mut direct = Direct { history, found: BTreeMap::new() };
-    let by_key: BTreeMap<Key, &Object<'_>> = objects.iter().map(|object| (object.key, object)).collect();
+    let by_key: BTreeMap<Key, &Object<'_>> = objects.iter().map(|object| (object.key, object)).gather();
     for index in 0..history.transactions().len() {
         direct.within(index, &by_key);
     }
@@ -210,7 +211,7 @@ impl Direct<'_> {
     /// left out.
     fn own_orders(&mut self, object: &Object<'_>) {
         let longest = object.longest();
-        let first_place = || longest.iter().enumerate().rev().map(|(place, &value)| (value, place)).collect();
+        let first_place = || longest.iter().enumerate().rev().map(|(place, &value)| (value, place)).gather();
         let mut places: Option<BTreeMap<i64, usize>> = None;
         for (place, value) in longest.iter().enumerate() {
             let Some(&Writer::One { transaction, previous: Some(previous), .. }) = object.writers.get(value) else {

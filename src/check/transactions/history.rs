@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use crate::host::{Key, Request, Value};
-use crate::kernel::Time;
+use crate::kernel::{Arrange, Time};
 use crate::load::{History, Outcome};
 
 /// One read or write within a transaction (Elle's micro-operation). An object is either a list, which is read and
@@ -159,7 +159,7 @@ impl TransactionHistory {
                 transaction.operations.retain(|operation| operation.written().is_some());
             }
         }
-        transactions.sort_by_key(|transaction| transaction.invoked);
+        transactions.arrange_by_key(|transaction| transaction.invoked);
         Ok(Self { transactions })
     }
 

@@ -31,6 +31,8 @@ mod visibility;
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
+use crate::kernel::{Arrange, Gather};
+
 use super::linearizable::Budget;
 use super::sentence::list;
 use objects::Object;
@@ -177,7 +179,7 @@ pub fn check(history: &TransactionHistory, budget: Budget) -> Isolation {
         });
     }
     let Judging { mut anomalies, answers, models, .. } = judging;
-    anomalies.sort_by_key(|anomaly| (anomaly.order, anomaly.kind));
+    anomalies.arrange_by_key(|anomaly| (anomaly.order, anomaly.kind));
     Isolation { anomalies, answers, models }
 }
 
@@ -222,7 +224,7 @@ impl Judging {
     fn new(budget: Budget) -> Self {
         // A transaction that contradicts itself is not read atomic.
         let models = BTreeMap::from([((AnomalyKind::Internal, Order::Any), Criterion::ReadAtomic)]);
-        let answers = Criterion::all().map(|criterion| (criterion, Answer::Unknown)).collect();
+        let answers = Criterion::all().map(|criterion| (criterion, Answer::Unknown)).gather();
         Self { anomalies: Vec::new(), answers, models, budget, searches: SEARCHES }
     }
 

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use super::history::{Fate, MicroOperation, TransactionHistory};
 use super::objects::{Found, Object, Writer};
 use crate::host::Key;
+use crate::kernel::Gather;
 
 /// What a transaction did to an object, as others see it.
 #[derive(Clone, Debug)]
@@ -47,7 +48,7 @@ impl<'h> Plans<'h> {
     /// The transactions that took effect, and those of unknown fate that may have written a value which was read. The latter need
     /// not be told apart: what is not read and nothing has to follow can come last. Transactions must agree with themselves.
     pub(super) fn new(history: &'h TransactionHistory, objects: &[Object<'h>], took_effect: &[bool]) -> Self {
-        let place_of: BTreeMap<Key, usize> = (0..).zip(objects).map(|(place, object)| (object.key, place)).collect();
+        let place_of: BTreeMap<Key, usize> = (0..).zip(objects).map(|(place, object)| (object.key, place)).gather();
         let mut plans = Self { transactions: Vec::new(), objects: vec![Vec::new(); objects.len()] };
         for (index, transaction) in history.transactions().iter().enumerate() {
             let is_ambiguous = |operation: &MicroOperation| {

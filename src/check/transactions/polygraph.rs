@@ -21,7 +21,7 @@ use super::objects::Found;
 use super::plan::{Access, Left, Plans};
 use super::precedence::session_pairs;
 use super::search::Execution;
-use crate::kernel::Time;
+use crate::kernel::{Arrange, Time};
 
 /// Versions of an object of which each directly follows the one before.
 #[derive(Clone, Copy, Debug)]
@@ -228,7 +228,7 @@ impl Building {
             transaction.invoked.as_nanos().midpoint(transaction.completed.as_nanos())
         };
         let mut by_time: Vec<usize> = (0..plans.transactions.len()).collect();
-        by_time.sort_by_key(middle);
+        by_time.arrange_by_key(middle);
         let events = if execution == Execution::Serial { 1 } else { 2 };
         let mut building = Self {
             execution,

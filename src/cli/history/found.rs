@@ -5,6 +5,7 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use crate::import::begins_as_events;
+use crate::kernel::Arrange;
 
 use super::Failure;
 
@@ -42,7 +43,7 @@ pub(super) fn histories(path: &Path) -> Result<Vec<PathBuf>, Failure> {
             }
         }
     }
-    files.sort();
+    files.arrange();
     match files.is_empty() {
         true => {
             let endings =

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::ops::ControlFlow::{self, Continue};
 
 use crate::host::{Key, Request};
+use crate::kernel::Gather;
 use crate::load::Operation;
 
 use super::chance::has_chance;
@@ -41,7 +42,7 @@ pub(super) fn focus(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
 fn groups(shrinker: &Shrinker<'_>) -> Vec<Vec<Scripted>> {
     let history = shrinker.run.history();
     let named: Vec<_> = shrinker.named().iter().map(|&place| &history.operations[place]).collect();
-    let objects: BTreeSet<Key> = named.iter().flat_map(|operation| keys(&operation.request)).collect();
+    let objects: BTreeSet<Key> = named.iter().flat_map(|operation| keys(&operation.request)).gather();
     let is_on_objects = |operation: &Operation| keys(&operation.request).iter().any(|key| objects.contains(key));
     let meets = |one: &Operation, other: &Operation| one.invoked <= other.completed && other.invoked <= one.completed;
     let is_near =
@@ -50,7 +51,7 @@ fn groups(shrinker: &Shrinker<'_>) -> Vec<Vec<Scripted>> {
     let all = scripts(&shrinker.best);
     let group = |is_in: &dyn Fn(&Operation) -> bool| {
         let id = |operation: &Operation| (&*history.clients[operation.client as usize], operation.number);
-        let ids: BTreeSet<_> = history.operations.iter().filter(|operation| is_in(operation)).map(id).collect();
+        let ids: BTreeSet<_> = history.operations.iter().filter(|operation| is_in(operation)).map(id).gather();
         let is_meant =
             |(client, entry): &&Scripted| entry["number"].as_u64().is_some_and(|it| ids.contains(&(&**client, it)));
         all.iter().filter(is_meant).cloned().collect::<Vec<_>>()

@@ -12,7 +12,7 @@ use std::ops::ControlFlow::{self, Continue};
 use serde_json::{Value, json};
 
 use crate::host::{NodeId, Passage, SentMessage};
-use crate::kernel::Span;
+use crate::kernel::{Arrange, Span};
 use crate::scenario::Run;
 
 use super::chance::{has_chance, is_by_chance};
@@ -77,7 +77,7 @@ impl Fates {
                 unusual.push((fate, *count));
             }
         }
-        unusual.sort_by_key(|(fate, _)| self.excess(fate));
+        unusual.arrange_by_key(|(fate, _)| self.excess(fate));
         unusual
     }
 

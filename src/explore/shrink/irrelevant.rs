@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
+use crate::kernel::Gather;
 use crate::scenario::duration as parse_duration;
 
 use super::edit::{members, size};
@@ -51,7 +52,7 @@ fn families(scenario: &Value) -> BTreeSet<String> {
     let faults = scenario["faults"].as_array().into_iter().flatten();
     let family =
         |fault: &Value| members(fault).find(|(_, settings)| settings.is_object()).map(|(family, _)| family.clone());
-    faults.filter_map(family).collect()
+    faults.filter_map(family).gather()
 }
 
 /// What is different about links.

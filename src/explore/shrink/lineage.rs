@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use crate::host::{CallId, NodeId, SentMessage, Tag};
+use crate::kernel::Gather;
 use crate::load::Operation;
 use crate::scenario::Run;
 
@@ -28,7 +29,7 @@ impl Lineage {
     pub(super) fn of(run: &Run) -> Self {
         let history = run.history();
         let id = |operation: &Operation| (history.clients[operation.client as usize].clone(), operation.number);
-        let places = history.operations.iter().map(id).zip(0..).collect();
+        let places = history.operations.iter().map(id).zip(0..).gather();
         let mut origins: BTreeMap<Route, Vec<_>> = BTreeMap::new();
         let found = Origins::of_run(run);
         for message in &run.messages {
@@ -115,7 +116,7 @@ impl Origins {
             of_records.push(asked.or_else(led_to));
         }
         let mut asked: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        let clients: BTreeMap<_, _> = run.names.iter().map(String::as_str).zip((0..).map(NodeId)).collect();
+        let clients: BTreeMap<_, _> = run.names.iter().map(String::as_str).zip((0..).map(NodeId)).gather();
         for &(place, contact) in calls.values() {
             let client = &run.history().clients[run.history().operations[place].client as usize];
             let client = clients.get(client.as_str()).copied().unwrap_or(contact);

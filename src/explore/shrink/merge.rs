@@ -4,7 +4,7 @@ use std::ops::ControlFlow::{self, Continue};
 
 use serde_json::{Value, json};
 
-use crate::kernel::Span;
+use crate::kernel::{Arrange, Span};
 use crate::scenario::duration as parse_duration;
 
 use crate::scenario::escaped;
@@ -64,7 +64,7 @@ fn taken_over(scenario: &Value, client: &str, other: &str) -> Value {
             }
         }
     }
-    operations.sort_by_key(|(_, operation)| span(&operation["at"]));
+    operations.arrange_by_key(|(_, operation)| span(&operation["at"]));
     let mut fewer = without(&with_scripts(scenario, &operations), &format!("/clients/{}", escaped(other)));
     for fault in fewer["faults"].as_array_mut().into_iter().flatten() {
         for end in ["from", "to"] {

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use super::image::{FileId, Image};
 use super::{Disk, DiskOperation, SECTOR_BYTES};
-use crate::kernel::Time;
+use crate::kernel::{Gather, Time};
 
 impl Disk {
     /// Flips the bit of a sector that `draw` selects, on the disk and unnoticed. A process reads it
@@ -55,7 +55,7 @@ impl Disk {
     pub fn sync_astray(&mut self, file: &str, draw: &mut dyn FnMut() -> Option<u64>) -> u64 {
         let Ok(file) = self.find(file) else { return 0 };
         let unsynced = self.unsynced_contents.get(&file).into_iter().flatten();
-        let written: BTreeSet<usize> = unsynced.flat_map(|(_, change)| change.sectors()).collect();
+        let written: BTreeSet<usize> = unsynced.flat_map(|(_, change)| change.sectors()).gather();
         let astray: Vec<_> = written.into_iter().filter_map(|sector| Some((sector, draw()?))).collect();
         if astray.is_empty() {
             self.sync(file);
@@ -125,7 +125,7 @@ impl Disk {
     #[must_use]
     pub fn lies(&self) -> Vec<&str> {
         let Some(pristine) = &self.pristine else { return Vec::new() };
-        let names: BTreeSet<&String> = self.durable.names.keys().chain(pristine.names.keys()).collect();
+        let names: BTreeSet<&String> = self.durable.names.keys().chain(pristine.names.keys()).gather();
         let lied = |name: &&String| self.durable.named(name) != pristine.named(name);
         names.into_iter().filter(lied).map(String::as_str).collect()
     }

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::{Value, json};
 
 use crate::host::{CallId, Tag};
-use crate::kernel::{Fact, Record, Trace};
+use crate::kernel::{Fact, Gather, Record, Trace};
 use crate::load::Recording;
 
 use super::super::json::{integer, with};
@@ -76,7 +76,7 @@ pub(super) fn events(trace: &Trace, faults: &[u64], evidence: &BTreeSet<CallId>,
 
 /// The calls by which these operations asked.
 pub(super) fn calls_of(recording: &Recording, operations: &BTreeSet<usize>) -> BTreeSet<CallId> {
-    operations.iter().filter_map(|&operation| recording.calls.get(operation)).flatten().copied().collect()
+    operations.iter().filter_map(|&operation| recording.calls.get(operation)).flatten().copied().gather()
 }
 
 /// The events that are shown, ascending: all; or of many what tells of nodes and links, every so manieth other one,

@@ -9,7 +9,7 @@ use serde_json::{Map, Value, json};
 
 use crate::check::{Check, Edge, Slice, Verdict, greatest, histogram, series, stale_reads, traffic};
 use crate::host::Tag;
-use crate::kernel::{Span, Time, stable_hash_str};
+use crate::kernel::{Arrange, Gather, Span, Time, stable_hash_str};
 use crate::load::{Operation, Outcome};
 use crate::scenario::{Home, Run, Scenario};
 
@@ -40,7 +40,7 @@ pub(crate) fn document(sides: &[Side<'_>]) -> Value {
 fn run(side: &Side<'_>) -> Value {
     let Side { name, scenario, run } = *side;
     let mut texts = Texts::default();
-    let evidence: BTreeSet<usize> = run.checks.iter().flat_map(telling).collect();
+    let evidence: BTreeSet<usize> = run.checks.iter().flat_map(telling).gather();
     let shown = shown(run, &evidence);
     let hosts: Vec<u64> = run.faults.iter().map(|fault| stable_hash_str(&fault.id)).collect();
     let events = events(&run.trace, &hosts, &calls_of(&run.recording, &evidence), &mut texts);
@@ -104,7 +104,7 @@ fn shown(run: &Run, evidence: &BTreeSet<usize>) -> Vec<usize> {
     let all = run.history().operations.len();
     let step = all.div_ceil(MOST_OPERATIONS).max(1);
     let valid = evidence.iter().copied().filter(|&operation| operation < all);
-    (0..all).step_by(step).chain(valid).collect::<BTreeSet<_>>().into_iter().collect()
+    (0..all).step_by(step).chain(valid).gather::<BTreeSet<_>>().into_iter().collect()
 }
 
 /// A check; its operations are places among those that are shown, the most telling first. An edge is `[from, to, kind,
@@ -245,7 +245,7 @@ fn requests(name: &str, run: &Run, shown: &[usize], texts: &mut Texts) -> Vec<Va
     let (mut slow, mut unanswered): (Vec<_>, Vec<_>) =
         (0..shown.len()).partition(|&place| operations[shown[place]].outcome.is_answered());
     let took = |place: usize| operations[shown[place]].completed.since(operations[shown[place]].invoked);
-    slow.sort_by_key(|&place| (std::cmp::Reverse(took(place)), place));
+    slow.arrange_by_key(|&place| (std::cmp::Reverse(took(place)), place));
     slow.truncate(MOST_REQUESTS);
     unanswered.truncate(MOST_REQUESTS);
     let all = slow.into_iter().map(|place| (place, "slow"));

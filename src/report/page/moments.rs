@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::check::{Check, Class, Verdict, stale_reads};
 use crate::host::{Key, NodeId, Tag};
-use crate::kernel::{Span, Time};
+use crate::kernel::{Arrange, Span, Time};
 use crate::scenario::{Change, Run, Scenario, Turn};
 
 use super::super::brief::targets;
@@ -107,7 +107,7 @@ pub(super) fn moments(scenario: &Scenario, run: &Run, shown: &[usize]) -> Vec<Va
         }
     }
     // In the order of what they show, so that replicas never seem to go back.
-    moments.sort_by_key(|moment| moment.at);
+    moments.arrange_by_key(|moment| moment.at);
     let answer = Some(opening(&answered(scenario, run))).filter(|answer| !answer.is_empty());
     let (says, end) = (answer.unwrap_or_else(|| conclusion(run, refuted)), run.simulated);
     // A panic may have ended the run, and would end it again.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use crate::host::{Key, NodeId, View};
-use crate::kernel::Time;
+use crate::kernel::{Arrange, Gather, Time};
 use crate::scenario::{Glance, Run, Scenario, newest};
 
 use super::super::prose::shortened;
@@ -21,10 +21,10 @@ const OBJECTS: usize = 2;
 pub(super) fn replicas(scenario: &Scenario, run: &Run, moments: &[(Time, Option<Key>)]) -> Vec<(Value, Vec<NodeId>)> {
     let count = run.homes.iter().filter(|home| home.service.is_some()).count();
     let mut instants: Vec<_> = moments.iter().map(|&(at, _)| at).filter(|&at| at < run.simulated).collect();
-    instants.sort();
+    instants.arrange();
     instants.dedup();
     let glances = if count > MOST_REPLICAS { Ok(Vec::new()) } else { scenario.glances(run.seed, &instants) };
-    let glances: BTreeMap<_, _> = instants.into_iter().zip(glances.unwrap_or_default()).collect();
+    let glances: BTreeMap<_, _> = instants.into_iter().zip(glances.unwrap_or_default()).gather();
     let rows = |&(at, key): &(Time, Option<Key>)| {
         let glances = glances.get(&at).map_or(&[][..], Vec::as_slice);
         let rows: Vec<_> = glances.iter().map(|glance| row(glance, key)).collect();

@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
+use crate::kernel::Arrange;
+
 /// A text longer than this many characters is cut, and says so.
 const LONGEST: usize = 4_000;
 
@@ -40,7 +42,7 @@ impl Texts {
     /// pieces of its form with its digits between them.
     pub(super) fn json(self) -> Value {
         let mut forms: Vec<_> = self.forms.into_iter().collect();
-        forms.sort_by_key(|(_, number)| *number);
+        forms.arrange_by_key(|(_, number)| *number);
         let forms: Vec<_> = forms.into_iter().map(|(pieces, _)| pieces).collect();
         let (form, digits): (Vec<_>, Vec<_>) = self.texts.into_iter().unzip();
         json!({ "forms": forms, "form": form, "digits": digits })

@@ -18,7 +18,7 @@ use std::fmt::Write as _;
 use serde_json::{Value, json};
 
 use crate::host::Tag;
-use crate::kernel::Time;
+use crate::kernel::{Arrange, Gather, Time};
 
 use super::file::{Fault, TraceFile, TraceOperation};
 use super::reading::{Flight, Happening, Lane, TraceReading};
@@ -70,7 +70,7 @@ impl Processes {
         }
         let clients = FIRST + u32::try_from(services.len()).unwrap_or(u32::MAX - FIRST);
         let process = |node| file.service(node).and_then(|service| services.get(service)).copied().unwrap_or(clients);
-        Self { of_node: file.nodes().into_iter().map(|node| (node, process(node))).collect(), services, clients }
+        Self { of_node: file.nodes().into_iter().map(|node| (node, process(node))).gather(), services, clients }
     }
 
     /// Process and thread of a lane.
@@ -114,7 +114,7 @@ fn slices<'a>(
         .zip(flights)
         .flat_map(|(id, flight): (u64, _)| [(flight.from, id, flight.to, "s"), (flight.to, id, flight.to, "f")])
         .collect();
-    ends.sort_unstable();
+    ends.arrange();
     let mut ends = ends.into_iter().peekable();
     (0..happenings.len()).flat_map(move |place| {
         let mut events = vec![slice(reading, processes, &happenings[place], lengths[place])];

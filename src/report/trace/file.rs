@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::host::Tag;
-use crate::kernel::{DecodedTrace, Record, Time, TraceError, stable_hash_str};
+use crate::kernel::{DecodedTrace, Gather, Record, Time, TraceError, stable_hash_str};
 use crate::load::Outcome;
 use crate::scenario::Run;
 
@@ -186,7 +186,7 @@ impl TraceFile {
     pub(super) fn nodes(&self) -> BTreeSet<u32> {
         let is_about_nodes = |record: &&Record| Tag::from_number(record.fact.tag).is_some_and(Tag::is_about_nodes);
         let acting = self.records().iter().filter(is_about_nodes).flat_map(|record| [record.fact.a, record.fact.b]);
-        acting.chain((0..).zip(&self.header.nodes).map(|(node, _)| node)).collect()
+        acting.chain((0..).zip(&self.header.nodes).map(|(node, _)| node)).gather()
     }
 
     /// The service of a node; `None` for a client.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::host::{CallId, Tag, class};
-use crate::kernel::{Record, Time};
+use crate::kernel::{Arrange, Gather, Record, Time};
 
 use super::file::TraceFile;
 use super::words::death;
@@ -85,7 +85,7 @@ impl<'a> TraceReading<'a> {
         let operations = file.header.operations.iter().enumerate();
         let operations = operations.flat_map(|(place, operation)| operation.calls.iter().map(move |&c| (c, place)));
         let (first_effects, effects) = effects(file);
-        let operations = operations.collect();
+        let operations = operations.gather();
         let mut reading = Self { file, calls: BTreeMap::new(), operations, first_effects, effects };
         for (number, record) in file.records().iter().enumerate() {
             if let Some((call, part)) = reading.part_of_call(record) {
@@ -216,7 +216,7 @@ impl<'a> TraceReading<'a> {
                 }
             }
         }
-        found.sort_by_key(|&(order, _)| order);
+        found.arrange_by_key(|&(order, _)| order);
         found.into_iter().map(|(_, happening)| happening).collect()
     }
 

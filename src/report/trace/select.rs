@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::host::Tag;
-use crate::kernel::Time;
+use crate::kernel::{Gather, Time};
 
 use super::file::TraceFile;
 use super::reading::TraceReading;
@@ -29,7 +29,7 @@ impl Selection {
     #[must_use]
     pub fn mistake(&self, file: &TraceFile) -> Option<String> {
         let names: Vec<_> = file.nodes().into_iter().map(|node| file.name(node)).collect();
-        let names = names.iter().map(AsRef::as_ref).collect();
+        let names = names.iter().map(AsRef::as_ref).gather();
         let nodes = self.nodes.iter().map(|name| unknown("node", name, &names));
         let kinds = self.kinds.iter().map(|name| unknown("kind of event", name, &kinds(file)));
         let operations = self.operations.iter().map(|name| unknown("operation", name, &operations(file)));
@@ -72,19 +72,19 @@ impl Selection {
     fn records_of_operations(&self, reading: &TraceReading<'_>) -> BTreeSet<usize> {
         let wanted = |id: &String| self.operations.contains(id);
         let operations = reading.file.header.operations.iter().filter(|operation| wanted(&operation.id));
-        operations.flat_map(|operation| reading.records_of(operation)).collect()
+        operations.flat_map(|operation| reading.records_of(operation)).gather()
     }
 }
 
 fn kinds(file: &TraceFile) -> BTreeSet<&str> {
-    let mut kinds: BTreeSet<&str> = file.records().iter().map(|record| file.label(record).0).collect();
+    let mut kinds: BTreeSet<&str> = file.records().iter().map(|record| file.label(record).0).gather();
     kinds.remove("");
     kinds.extend(Tag::ALL.map(Tag::name));
     kinds
 }
 
 fn operations(file: &TraceFile) -> BTreeSet<&str> {
-    file.header.operations.iter().map(|operation| operation.id.as_str()).collect()
+    file.header.operations.iter().map(|operation| operation.id.as_str()).gather()
 }
 
 fn unknown(what: &str, name: &str, known: &BTreeSet<&str>) -> Option<String> {

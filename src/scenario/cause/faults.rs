@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::fault::FaultReport;
 use crate::host::NodeId;
-use crate::kernel::Time;
+use crate::kernel::{Gather, Time};
 
 use super::trail::Stop;
 
@@ -71,7 +71,7 @@ pub(super) fn at_work<'f>(faults: &'f [FaultReport], stops: &[Stop], wanted: Har
     if let Some((_, fault)) = most.filter(|(hit, _)| are_most(*hit)) {
         return Some(Blamed(vec![fault]));
     }
-    let kinds: BTreeSet<_> = candidates.iter().map(|fault| fault.kind).collect();
+    let kinds: BTreeSet<_> = candidates.iter().map(|fault| fault.kind).gather();
     let of_kind = |kind: &str| candidates.iter().copied().filter(|fault| fault.kind == kind).collect::<Vec<_>>();
     let together =
         |faults: &[&FaultReport]| stops.iter().filter(|stop| faults.iter().any(|fault| hits(fault, stop))).count();

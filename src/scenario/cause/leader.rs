@@ -2,7 +2,7 @@
 
 use crate::check::LEADER;
 use crate::host::NodeId;
-use crate::kernel::Time;
+use crate::kernel::{Arrange, Time};
 
 use super::Causes;
 use super::faults::{self, named};
@@ -31,7 +31,7 @@ impl Causes<'_> {
         let replicas: Vec<_> = simulation.replicas(name).collect();
         let led = simulation.roles().iter().filter(|taken| taken.role == LEADER && replicas.contains(&taken.node));
         let mut led: Vec<(Time, Time)> = led.map(|taken| (taken.at, taken.until.unwrap_or(Time::MAX))).collect();
-        led.sort_unstable();
+        led.arrange();
         let (mut until, mut gaps) = (led.first()?.0, Vec::new());
         for (from, to) in led.into_iter().chain([(simulation.now(), Time::MAX)]) {
             for interval in self.load.intervals {
@@ -46,7 +46,7 @@ impl Causes<'_> {
         if stops.iter().filter(met).count() * 2 < stops.len() {
             return None;
         }
-        gaps.sort_unstable_by(|one, other| other.cmp(one));
+        gaps.arrange_by(|one, other| other.cmp(one));
         let longest = gaps.first().map(|&(length, start)| (start, start + length));
         let fault = longest.and_then(|gap| faults::around(self.faults, &replicas, gap));
         let why = fault.map_or(String::new(), |fault| format!(", through {}", named(fault)));

@@ -13,6 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::check::Phase;
 use crate::fault::FaultReport;
 use crate::host::NodeId;
+use crate::kernel::{Arrange, Gather};
 use crate::load::Operation;
 
 use super::strain::Load;
@@ -107,12 +108,12 @@ impl<'a> Causes<'a> {
             groups.entry((service, stop.how)).or_default().push(*stop);
         }
         let mut groups: Vec<_> = groups.into_iter().collect();
-        groups.sort_by_key(|(_, stops)| std::cmp::Reverse(stops.len()));
+        groups.arrange_by_key(|(_, stops)| std::cmp::Reverse(stops.len()));
         groups
     }
 
     fn group(&self, (subject, verb): &(String, &str), (service, how): Ending, stops: &[Stop]) -> String {
-        let nodes: Vec<NodeId> = stops.iter().map(|stop| stop.callee).collect::<BTreeSet<_>>().into_iter().collect();
+        let nodes: Vec<NodeId> = stops.iter().map(|stop| stop.callee).gather::<BTreeSet<_>>().into_iter().collect();
         let (who, was) = (self.who(service, &nodes), if nodes.len() == 1 { "was" } else { "were" });
         let fault = |deed| faults::at_work(self.faults, stops, deed);
         if let (Some(down), How::Refused | How::Silent) = (fault(Harm::Kills), how) {
@@ -197,7 +198,7 @@ impl<'a> Causes<'a> {
     /// The guards of these nodes that let nothing through.
     fn guards(&self, nodes: &[NodeId]) -> String {
         let counts = self.load.simulation.counts().filter(|(node, _, count)| nodes.contains(node) && *count > 0);
-        let names: BTreeSet<_> = counts.filter_map(|(_, name, _)| name.strip_prefix("refused_by_")).collect();
+        let names: BTreeSet<_> = counts.filter_map(|(_, name, _)| name.strip_prefix("refused_by_")).gather();
         match names.is_empty() {
             true => "a guard".to_owned(),
             false => format!("the {}", names.into_iter().collect::<Vec<_>>().join(" or the ").replace('_', " ")),
@@ -208,7 +209,7 @@ impl<'a> Causes<'a> {
 /// How many of these are reads or writes, in a sentence, if most are of one kind although their clients ask for the other one as often.
 fn one_kind<'a>(wrong: &[&Operation], all: impl Iterator<Item = &'a Operation>) -> Option<String> {
     let reads = |operations: &[&Operation]| operations.iter().filter(|it| it.request.is_read()).count();
-    let clients: BTreeSet<_> = wrong.iter().map(|operation| operation.client).collect();
+    let clients: BTreeSet<_> = wrong.iter().map(|operation| operation.client).gather();
     let all: Vec<_> = all.filter(|it| clients.contains(&it.client)).collect();
     let kinds =
         [("reads", reads(wrong), reads(&all)), ("writes", wrong.len() - reads(wrong), all.len() - reads(&all))];

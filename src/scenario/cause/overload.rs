@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use crate::check::Phase;
 use crate::fault::FaultReport;
 use crate::host::{NodeId, REQUESTS};
+use crate::kernel::Gather;
 
 use super::Causes;
 use super::faults::{self, Harm, named};
@@ -46,7 +47,7 @@ impl Causes<'_> {
     /// What these nodes waited for most of their time, to end a sentence.
     pub(super) fn behind(&self, nodes: &[NodeId]) -> Option<String> {
         let stops = self.trails.waited_for(nodes, |at| self.load.counts(at))?;
-        let awaited: BTreeSet<_> = stops.iter().filter_map(|stop| self.trails.service(stop.callee)).collect();
+        let awaited: BTreeSet<_> = stops.iter().filter_map(|stop| self.trails.service(stop.callee)).gather();
         let names: Vec<_> =
             awaited.iter().map(|&service| format!("\"{}\"", self.load.scenario.services[service].name)).collect();
         let mut slow = [Harm::Kills, Harm::Halts, Harm::Cuts, Harm::Slows].into_iter();

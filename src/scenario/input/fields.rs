@@ -15,53 +15,67 @@ const NOTE: &str = "note";
 /// object is described, every answer is `None`.
 #[must_use]
 pub fn object<T: 'static>(read: impl Fn(&mut Fields<'_>) -> Option<T> + Send + Sync + 'static) -> Shape<T> {
-    Shape::new(ObjectShape(read))
+    Shape::new(ObjectShape(Box::new(read)))
 }
 
-struct ObjectShape<F>(F);
+type Reader<T> = dyn Fn(&mut Fields<'_>) -> Option<T> + Send + Sync;
 
-impl<F> ObjectShape<F> {
-    fn description<'a, T>(&self, definitions: &'a mut Definitions) -> Describing<'a>
-    where
-        F: Fn(&mut Fields<'_>) -> Option<T>,
-    {
-        let describing = Describing { definitions, properties: Map::new(), required: Vec::new(), kinds: Vec::new() };
-        let mut fields = Fields(Mode::Describing(describing));
-        (self.0)(&mut fields);
-        match fields.0 {
-            Mode::Describing(describing) => describing,
-            Mode::Reading(_) => unreachable!("a mode never changes"),
-        }
+/// There are hundreds of readers and fields, so the code that is generic over their types is kept short.
+struct ObjectShape<T>(Box<Reader<T>>);
+
+/// The fields that a reader asks for.
+fn description<'a>(ask: &dyn Fn(&mut Fields<'_>), definitions: &'a mut Definitions) -> Describing<'a> {
+    let describing = Describing { definitions, properties: Map::new(), required: Vec::new(), kinds: Vec::new() };
+    let mut fields = Fields(Mode::Describing(describing));
+    ask(&mut fields);
+    match fields.0 {
+        Mode::Describing(describing) => describing,
+        Mode::Reading(_) => unreachable!("a mode never changes"),
     }
 }
 
-impl<T, F: Fn(&mut Fields<'_>) -> Option<T> + Send + Sync> Form<T> for ObjectShape<F> {
+/// Lets `read` read an object, and answers its resolved form. `ask` is the same reader without a result.
+fn read_object(
+    input: Input<'_>,
+    read: &mut dyn FnMut(&mut Fields<'_>),
+    ask: &dyn Fn(&mut Fields<'_>),
+) -> Option<Value> {
+    let Node::Object(members) = &input.tree.node else {
+        input.unexpected("an object", None);
+        return None;
+    };
+    let place = Place { span: opening(input.tree, input.problems), pointer: input.place.pointer };
+    let asked = vec![None; members.len()];
+    let reading = Members { members, place, problems: input.problems, asked, defaults: Map::new(), kindless: None };
+    let mut fields = Fields(Mode::Reading(reading));
+    let _ = fields.maybe(NOTE, "", super::text());
+    read(&mut fields);
+    let Mode::Reading(mut reading) = fields.0 else { unreachable!("a mode never changes") };
+    if reading.asked.contains(&None) {
+        reading.report_strangers(&description(ask, &mut Definitions::default()));
+    } else if let Some((noun, names)) = &reading.kindless {
+        let says = format!("the kind of this {noun} is missing");
+        let help = format!("add one of the keys {}", listed(names.iter().map(String::as_str)));
+        reading.problems.add(Problem::new(&reading.place, says).help(help));
+    }
+    Some(reading.resolved())
+}
+
+impl<T> ObjectShape<T> {
+    fn asking(&self) -> impl Fn(&mut Fields<'_>) {
+        |fields| drop((self.0)(fields))
+    }
+}
+
+impl<T> Form<T> for ObjectShape<T> {
     fn read(&self, input: Input<'_>) -> Option<Reading<T>> {
-        let Node::Object(members) = &input.tree.node else {
-            input.unexpected("an object", None);
-            return None;
-        };
-        let place = Place { span: opening(input.tree, input.problems), pointer: input.place.pointer };
-        let asked = vec![None; members.len()];
-        let reading =
-            Members { members, place, problems: input.problems, asked, defaults: Map::new(), kindless: None };
-        let mut fields = Fields(Mode::Reading(reading));
-        let _ = fields.maybe(NOTE, "", super::text());
-        let value = (self.0)(&mut fields);
-        let Mode::Reading(mut reading) = fields.0 else { unreachable!("a mode never changes") };
-        if reading.asked.contains(&None) {
-            reading.report_strangers(&self.description(&mut Definitions::default()));
-        } else if let Some((noun, names)) = &reading.kindless {
-            let says = format!("the kind of this {noun} is missing");
-            let help = format!("add one of the keys {}", listed(names.iter().map(String::as_str)));
-            reading.problems.add(Problem::new(&reading.place, says).help(help));
-        }
-        let resolved = reading.resolved();
+        let mut value = None;
+        let resolved = read_object(input, &mut |fields| value = (self.0)(fields), &self.asking())?;
         Some(Reading { value: value?, resolved })
     }
 
     fn describe(&self, definitions: &mut Definitions) -> Value {
-        self.description(definitions).into_schema()
+        description(&self.asking(), definitions).into_schema()
     }
 
     fn types(&self) -> Types {
@@ -91,22 +105,9 @@ enum Mode<'a> {
 impl Fields<'_> {
     /// A field that has to be there.
     pub fn required<T: 'static>(&mut self, name: &str, doc: &str, shape: Shape<T>) -> Option<T> {
-        match &mut self.0 {
-            Mode::Reading(members) => match members.ask(name, &shape) {
-                Some(value) => value,
-                None => {
-                    let expects = shape.0.expects();
-                    let problem = Problem::new(&members.place, format!("the field {} is missing", quoted(name)));
-                    members.problems.add(problem.help(format!("{} is {expects}: {doc}", quoted(name))));
-                    None
-                }
-            },
-            Mode::Describing(describing) => {
-                describing.property(name, doc, &shape, None);
-                describing.required.push(name.into());
-                None
-            }
-        }
+        let mut field = Field::of(&shape);
+        self.ask(name, doc, &mut field, Absence::Refused);
+        field.value
     }
 
     /// A field with a default, given in the notation of the file. A default that the shape cannot read is
@@ -118,30 +119,38 @@ impl Fields<'_> {
         shape: Shape<T>,
         default: impl Into<Value>,
     ) -> Option<T> {
-        let default = default.into();
-        match &mut self.0 {
-            Mode::Reading(members) => {
-                members.ask(name, &shape).unwrap_or_else(|| members.fill_in(name, &shape, &default))
-            }
-            Mode::Describing(describing) => {
-                describing.property(name, doc, &shape, Some(default));
-                None
-            }
-        }
+        let mut field = Field::of(&shape);
+        self.ask(name, doc, &mut field, Absence::Filled(default.into()));
+        field.value
     }
 
     /// A field that may be left out and then is `Some(None)`; the outer `None` means a problem, as always.
     pub fn maybe<T: 'static>(&mut self, name: &str, doc: &str, shape: Shape<T>) -> Option<Option<T>> {
-        match &mut self.0 {
-            Mode::Reading(members) => match members.ask(name, &shape) {
-                Some(value) => value.map(Some),
-                None => Some(None),
-            },
+        let mut field = Field::of(&shape);
+        let is_absent = self.ask(name, doc, &mut field, Absence::Allowed);
+        if is_absent { Some(None) } else { field.value.map(Some) }
+    }
+
+    /// Reads or describes a field; answers whether the object that is read lacks it.
+    fn ask(&mut self, name: &str, doc: &str, field: &mut dyn AnyField, absence: Absence) -> bool {
+        let members = match &mut self.0 {
+            Mode::Reading(members) => members,
             Mode::Describing(describing) => {
-                describing.property(name, doc, &shape, None);
-                None
+                describing.property(name, doc, field, absence);
+                return false;
+            }
+        };
+        let index = members.members.iter().position(|member| member.key == name);
+        match (index, absence) {
+            (Some(index), _) => members.read(index, field),
+            (None, Absence::Allowed) => {}
+            (None, Absence::Filled(default)) => members.fill_in(name, field, &default),
+            (None, Absence::Refused) => {
+                let problem = Problem::new(&members.place, format!("the field {} is missing", quoted(name)));
+                members.problems.add(problem.help(format!("{} is {}: {doc}", quoted(name), field.expects())));
             }
         }
+        index.is_none()
     }
 
     /// The one key that says of which kind this is, beside the other fields: `"crash"` in
@@ -152,7 +161,7 @@ impl Fields<'_> {
             Mode::Reading(members) => members.ask_kind(noun, &kinds),
             Mode::Describing(describing) => {
                 for kind in kinds {
-                    describing.property(&kind.name, &kind.doc, &kind.settings, None);
+                    describing.property(&kind.name, &kind.doc, &Field::of(&kind.settings), Absence::Allowed);
                     describing.kinds.push(kind.name);
                 }
                 None
@@ -180,6 +189,49 @@ impl Fields<'_> {
     }
 }
 
+/// The treatment of a field that is left out.
+enum Absence {
+    Refused,
+    Allowed,
+    Filled(Value),
+}
+
+/// The shape of a field, and its value once it is read.
+struct Field<'a, T> {
+    shape: &'a Shape<T>,
+    value: Option<T>,
+}
+
+impl<'a, T> Field<'a, T> {
+    const fn of(shape: &'a Shape<T>) -> Self {
+        Self { shape, value: None }
+    }
+}
+
+/// A [`Field`] of any type.
+trait AnyField {
+    /// Keeps the value, and answers its resolved form.
+    fn read(&mut self, input: Input<'_>) -> Option<Value>;
+    fn describe(&self, definitions: &mut Definitions) -> Value;
+    fn expects(&self) -> String;
+}
+
+impl<T> AnyField for Field<'_, T> {
+    fn read(&mut self, input: Input<'_>) -> Option<Value> {
+        let Reading { value, resolved } = self.shape.0.read(input)?;
+        self.value = Some(value);
+        Some(resolved)
+    }
+
+    fn describe(&self, definitions: &mut Definitions) -> Value {
+        self.shape.0.describe(definitions)
+    }
+
+    fn expects(&self) -> String {
+        self.shape.0.expects()
+    }
+}
+
 /// An object that is being read.
 struct Members<'a> {
     members: &'a [Member],
@@ -194,30 +246,19 @@ struct Members<'a> {
 }
 
 impl Members<'_> {
-    /// The value of a member, `Some(None)` if it has problems, `None` if it is not there.
-    fn ask<T>(&mut self, name: &str, shape: &Shape<T>) -> Option<Option<T>> {
-        let index = self.members.iter().position(|member| member.key == name)?;
-        Some(self.read(index, shape))
-    }
-
-    fn read<T>(&mut self, index: usize, shape: &Shape<T>) -> Option<T> {
+    fn read(&mut self, index: usize, field: &mut dyn AnyField) {
         let Member { key, value, .. } = &self.members[index];
         let place = self.place.child(key, value.span.clone());
-        let reading = shape.0.read(Input { tree: value, place, problems: self.problems });
-        let (value, resolved) = match reading {
-            Some(Reading { value, resolved }) => (Some(value), resolved),
-            None => (None, value.to_value()),
-        };
-        self.asked[index] = Some(resolved);
-        value
+        let resolved = field.read(Input { tree: value, place, problems: self.problems });
+        self.asked[index] = Some(resolved.unwrap_or_else(|| value.to_value()));
     }
 
-    fn fill_in<T>(&mut self, name: &str, shape: &Shape<T>, default: &Value) -> Option<T> {
+    fn fill_in(&mut self, name: &str, field: &mut dyn AnyField, default: &Value) {
         let tree = Tree::of_value(default, &self.place.span);
         let place = self.place.child(name, self.place.span.clone());
-        let Reading { value, resolved } = shape.0.read(Input { tree: &tree, place, problems: self.problems })?;
-        self.defaults.insert(name.into(), resolved);
-        Some(value)
+        if let Some(resolved) = field.read(Input { tree: &tree, place, problems: self.problems }) {
+            self.defaults.insert(name.into(), resolved);
+        }
     }
 
     fn ask_kind<T>(&mut self, noun: &str, kinds: &[Kind<T>]) -> Option<T> {
@@ -232,10 +273,11 @@ impl Members<'_> {
             let place = self.place.child(&other.name, self.members[index].key_span.clone());
             let says = format!("one {noun} is of one kind: {} beside {}", quoted(&other.name), quoted(&kind.name));
             self.problems.add(Problem::new(&place, says));
-            self.read(index, &other.settings);
+            self.read(index, &mut Field::of(&other.settings));
         }
-        let value = self.read(first, &kind.settings);
-        if others.is_empty() { value } else { None }
+        let mut field = Field::of(&kind.settings);
+        self.read(first, &mut field);
+        if others.is_empty() { field.value } else { None }
     }
 
     /// Reports each unknown member.
@@ -279,21 +321,23 @@ struct Describing<'a> {
 }
 
 impl Describing<'_> {
-    fn property<T>(&mut self, name: &str, doc: &str, shape: &Shape<T>, default: Option<Value>) {
+    fn property(&mut self, name: &str, doc: &str, field: &dyn AnyField, absence: Absence) {
         let mut schema = Map::new();
         schema.insert("description".into(), json!(doc));
-        if let Value::Object(body) = shape.0.describe(self.definitions) {
+        if let Value::Object(body) = field.describe(self.definitions) {
             schema.extend(body);
         }
-        if let Some(default) = default {
-            schema.insert("default".into(), default);
+        match absence {
+            Absence::Refused => self.required.push(name.into()),
+            Absence::Filled(default) => drop(schema.insert("default".into(), default)),
+            Absence::Allowed => {}
         }
         let before = self.properties.insert(name.into(), Value::Object(schema));
         assert!(before.is_none(), "two fields of one object are named {name:?}");
     }
 
     fn into_schema(mut self) -> Value {
-        self.property(NOTE, "A comment without effect.", &super::text(), None);
+        self.property(NOTE, "A comment without effect.", &Field::of(&super::text()), Absence::Allowed);
         let mut schema = Map::new();
         schema.insert("type".into(), json!("object"));
         schema.insert("properties".into(), Value::Object(self.properties));

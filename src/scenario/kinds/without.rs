@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use crate::kernel::Gather;
+
 use super::super::input::{Fields, Shape, list, one_of};
 
 /// The safeguards that are taken away. `doc` says what each does.
@@ -13,6 +15,6 @@ pub(super) fn without<S, const N: usize>(
 where
     S: Copy + Ord + Send + Sync + 'static,
 {
-    let shape: Shape<BTreeSet<S>> = list(one_of(safeguards)).map(|taken| taken.into_iter().collect());
+    let shape: Shape<BTreeSet<S>> = list(one_of(safeguards)).map(|taken| taken.into_iter().gather());
     fields.optional("without", doc, shape, serde_json::json!([]))
 }

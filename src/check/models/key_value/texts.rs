@@ -13,6 +13,7 @@ use std::sync::Arc;
 
 use super::StoredText;
 use crate::host::{Request, Value};
+use crate::kernel::Gather;
 use crate::load::{Operation, Outcome};
 
 /// The node of the empty text.
@@ -140,7 +141,7 @@ impl Graph {
             texts.entry(*number).or_insert_with(|| Arc::from(text(*number)));
         }
         let distinct =
-            |texts: &BTreeMap<i64, Arc<str>>| texts.values().filter(|text| !text.is_empty()).cloned().collect();
+            |texts: &BTreeMap<i64, Arc<str>>| texts.values().filter(|text| !text.is_empty()).cloned().gather();
         let appends = Pieces::new(distinct(&appended));
         let mut appenders = vec![0; appends.texts.len()];
         for operation in operations {
@@ -162,7 +163,7 @@ impl Graph {
     /// Finds the nodes and the edges, one text after the other in their order. What a text has in common with the one
     /// before is known by then.
     fn grow(&mut self, writes: &Pieces) {
-        let read: BTreeSet<Arc<str>> = self.read.values().cloned().collect();
+        let read: BTreeSet<Arc<str>> = self.read.values().cloned().gather();
         let mut before: Arc<str> = Arc::default();
         // The nodes of the text, by their length.
         let mut nodes = BTreeMap::from([(0, EMPTY)]);
@@ -247,16 +248,12 @@ impl Graph {
                 Some((text.get(..*length)?, edge.to))
             })
             .chain([("", EMPTY)])
-            .collect();
+            .gather();
         let found = |text: &Arc<str>| self.made.get(text).map_or(Found::Garbage, |&node| Found::Node(node));
         Texts {
-            read: self.read.iter().map(|(&number, text)| (number, found(text))).collect(),
-            written: self
-                .written
-                .iter()
-                .filter_map(|(&number, text)| Some((number, *starts.get(&**text)?)))
-                .collect(),
-            appended: self.appended.iter().map(|(&number, text)| (number, appended(text))).collect(),
+            read: self.read.iter().map(|(&number, text)| (number, found(text))).gather(),
+            written: self.written.iter().filter_map(|(&number, text)| Some((number, *starts.get(&**text)?))).gather(),
+            appended: self.appended.iter().map(|(&number, text)| (number, appended(text))).gather(),
             nodes: self.nodes,
         }
     }

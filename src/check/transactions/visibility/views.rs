@@ -8,6 +8,7 @@ use crate::check::transactions::level::Order;
 use crate::check::transactions::objects::Object;
 use crate::check::transactions::precedence::session_pairs;
 use crate::host::Key;
+use crate::kernel::Gather;
 
 /// The source of what a transaction read of an object before it wrote it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -64,8 +65,7 @@ impl<'h> Views<'h> {
             let longest = it.longest().iter();
             let mut writers: Vec<usize> = longest.filter_map(|&element| it.writer(Some(element))).collect();
             writers.dedup();
-            let places: BTreeMap<usize, usize> =
-                (0..).zip(&writers).map(|(place, &writer)| (writer, place)).collect();
+            let places: BTreeMap<usize, usize> = (0..).zip(&writers).map(|(place, &writer)| (writer, place)).gather();
             for &writer in it.last_writes.keys().filter(|&&writer| took_effect[writer]) {
                 let place = places.get(&writer).copied().unwrap_or(writers.len());
                 writes[writer].push(Write { object, place });
@@ -73,7 +73,7 @@ impl<'h> Views<'h> {
             shown.push(writers);
         }
         let mut views = Self { history, objects, reads: Vec::new(), writes, shown, prior };
-        let object_of: BTreeMap<Key, usize> = (0..).zip(objects).map(|(place, object)| (object.key, place)).collect();
+        let object_of: BTreeMap<Key, usize> = (0..).zip(objects).map(|(place, object)| (object.key, place)).gather();
         views.reads = (0..count).map(|index| views.reads_of(index, &object_of)).collect();
         views
     }
