@@ -1,7 +1,5 @@
 //! Whatever stands in a scenario file, it is refused or it is run: nothing panics.
 
-#![recursion_limit = "256"]
-
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use partita::scenario::{Document, Registry, RunOptions, Scenario};

@@ -1,9 +1,7 @@
 //! Dependencies are as `docs/architecture.md` says: a module uses lower layers only, and no run depends on the outside
 //! world.
 
-#[path = "architecture/circles.rs"]
 mod circles;
-#[path = "architecture/source.rs"]
 mod source;
 
 use std::collections::BTreeSet;

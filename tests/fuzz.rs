@@ -6,7 +6,6 @@
 //!
 //! The coverage of libFuzzer needs a nightly compiler. Here the forms of answers and error texts stand in for branches.
 
-#[path = "fuzz/fuzzer.rs"]
 mod fuzzer;
 
 use std::path::{Path, PathBuf};

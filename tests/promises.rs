@@ -1,21 +1,14 @@
 //! What users have stored, typed and written since the first release works with this one. `promises/make.sh` made what is stored.
 
-#[path = "promises/api.rs"]
 mod api;
-#[path = "promises/commands.rs"]
 mod commands;
-#[expect(dead_code, reason = "other tests use the rest")]
-#[path = "cli/harness.rs"]
-mod harness;
-#[path = "promises/program.rs"]
 mod program;
-#[path = "promises/stored.rs"]
 mod stored;
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use harness::Folder;
+use crate::cli::harness::Folder;
 
 /// Where the promises are.
 fn promises(name: &str) -> PathBuf {

@@ -1,24 +1,14 @@
 //! Services in front of others: queueing against closed forms, calls, guards, and the hop at which a refutation begins.
 
-#[path = "services/caches.rs"]
 mod caches;
-#[path = "services/causes.rs"]
 mod causes;
-#[path = "services/hops.rs"]
 mod hops;
-#[path = "services/notices.rs"]
 mod notices;
-#[path = "services/overload.rs"]
 mod overload;
-#[path = "services/queueing.rs"]
 mod queueing;
-#[path = "services/strain.rs"]
 mod strain;
-#[path = "services/strategies.rs"]
 mod strategies;
-#[path = "services/swarm.rs"]
 mod swarm;
-#[path = "services/waiting.rs"]
 mod waiting;
 
 use partita::check::{Check, Quantity, Subject};

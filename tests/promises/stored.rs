@@ -7,8 +7,8 @@ use partita::property::Property;
 use partita::scenario::{Registry, RunOptions, Scenario};
 use serde_json::Value;
 
-use super::harness::Folder;
 use super::{copy, files, promises};
+use crate::cli::harness::Folder;
 
 /// Scenarios that together use each field, kind and word of format 1, one a line behind the digest of its run.
 /// A digest may change where the run itself was wrong: then here too, with a line in the changelog.

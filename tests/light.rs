@@ -1,0 +1,37 @@
+//! Integration tests that are the same in every profile, as one program: each further one would be linked with the whole library.
+
+mod architecture;
+mod cli;
+mod contracts;
+mod coverage;
+mod docs;
+mod explore;
+mod families;
+mod faults;
+mod liveness;
+mod own_kind;
+mod own_model;
+mod pending;
+mod points;
+mod priorities;
+mod promises;
+mod quorum;
+mod raft;
+mod replicas;
+mod roles;
+mod schema;
+mod shrink;
+mod touched;
+mod witness;
+
+#[test]
+fn every_file_of_tests_is_compiled() {
+    let roots = [include_str!("light.rs"), include_str!("heavy.rs"), include_str!("../Cargo.toml")].concat();
+    for entry in std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests")).expect("a folder") {
+        let file = entry.expect("an entry").file_name();
+        if let Some(name) = file.to_string_lossy().strip_suffix(".rs") {
+            let is_named = roots.contains(&format!("mod {name};")) || roots.contains(&format!("name = \"{name}\""));
+            assert!(is_named, "add `mod {name};` to tests/light.rs or tests/heavy.rs");
+        }
+    }
+}
