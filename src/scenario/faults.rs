@@ -1,4 +1,4 @@
-//! The `faults` part of a scenario. Each family of faults has an [`Entry`].
+//! The `faults` part of a scenario. Each family of faults has an [`FamilyEntry`].
 
 mod entry;
 mod explicit;
@@ -17,7 +17,7 @@ use super::input::{Fields, Kind, Shape, Spanned, boolean, count, either, list, n
 use super::layout::Layout;
 use super::problem::{Place, Problem, Problems};
 use super::trigger::Begins;
-pub(super) use entry::{FamilyEntry, Services, Timed, Timing};
+pub(super) use entry::{FamilyEntry, Harm, Services, Timed, Timing};
 pub(super) use explicit::explicit;
 pub(super) use names::{Names, Unresolved};
 
@@ -39,6 +39,11 @@ pub(super) fn entries(timing: Timing) -> impl Iterator<Item = &'static FamilyEnt
     let of_nodes = [nodes::ENTRIES, links::ENTRIES, replicas::ENTRIES, staged::ENTRIES, settings::ENTRIES];
     let all = partition::ENTRIES.iter().chain(of_nodes.into_iter().flatten());
     all.filter(move |entry| timing == Timing::Own || entry.family.name != links::MESSAGE)
+}
+
+/// The harm of the family with this name.
+pub(super) fn harm(family: &str) -> Option<Harm> {
+    entries(Timing::Own).find(|entry| entry.family.name == family).map(|entry| entry.harm)
 }
 
 /// The kinds of faults.

@@ -5,40 +5,9 @@ use std::collections::BTreeSet;
 use crate::fault::FaultReport;
 use crate::host::NodeId;
 use crate::kernel::{Gather, Time};
+use crate::scenario::faults::{Harm, harm};
 
 use super::trail::Stop;
-
-/// What a fault does to those who call a node that it hits.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Harm {
-    /// The process is gone for a while.
-    Kills,
-    /// It does nothing for a while.
-    Halts,
-    /// Nothing gets through.
-    Cuts,
-    /// Some calls break off.
-    Breaks,
-    /// Some messages get lost.
-    Loses,
-    /// Clients ask for more.
-    Loads,
-    /// Everything else: work or messages take longer, or fail.
-    Slows,
-}
-
-pub(super) fn deed(fault: &FaultReport) -> Harm {
-    match fault.kind {
-        "crash" | "restart" | "crash_loop" | "correlated_crash" | "rolling_restart" | "rolling_upgrade"
-        | "wrong_settings" | "panic" | "memory_limit" => Harm::Kills,
-        "pause" | "pauses" | "disk_stall" => Harm::Halts,
-        "partition" | "clog" | "swizzle_clog" | "flapping" | "stale_name" => Harm::Cuts,
-        "connections" => Harm::Breaks,
-        "loss" | "burst_loss" | "corruption" | "message" => Harm::Loses,
-        "surge" => Harm::Loads,
-        _ => Harm::Slows,
-    }
-}
 
 /// One fault, or several of one kind.
 pub(super) struct Blamed<'f>(Vec<&'f FaultReport>);
@@ -61,7 +30,8 @@ impl Blamed<'_> {
 /// The fault with this effect that was at work at most of these stops: on the node that was asked, or on its links. If none was alone, those
 /// of one kind that were together.
 pub(super) fn at_work<'f>(faults: &'f [FaultReport], stops: &[Stop], wanted: Harm) -> Option<Blamed<'f>> {
-    let candidates: Vec<_> = faults.iter().filter(|fault| fault.touched > 0 && deed(fault) == wanted).collect();
+    let candidates: Vec<_> =
+        faults.iter().filter(|fault| fault.touched > 0 && harm(fault.kind) == Some(wanted)).collect();
     let are_most = |hit: usize| hit > 0 && hit * 2 >= stops.len();
     let alone = |fault: &FaultReport| stops.iter().filter(|stop| hits(fault, stop)).count();
     let most = candidates

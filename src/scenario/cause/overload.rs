@@ -6,9 +6,10 @@ use crate::check::Phase;
 use crate::fault::FaultReport;
 use crate::host::{NodeId, REQUESTS};
 use crate::kernel::Gather;
+use crate::scenario::faults::Harm;
 
 use super::Causes;
-use super::faults::{self, Harm, named};
+use super::faults::{self, named};
 use super::trail::Stop;
 
 /// From this share of the time on, in percent, a core has no time left.

@@ -21,6 +21,8 @@ pub(in crate::scenario) type Services = Vec<Kind<Arc<dyn Deployable>>>;
 pub(in crate::scenario) struct FamilyEntry {
     /// Its name, and the descriptions of its fields.
     pub(in crate::scenario) family: &'static Family,
+    /// Its part in explanations of refuted availability and latency.
+    pub(super) harm: Harm,
     /// The reader of its fields, which asks for all of them before it uses any.
     pub(super) read: fn(&mut FaultFields<'_, '_>) -> Option<Timed>,
     /// Its use by `chaos` and `swarm`.
@@ -40,6 +42,25 @@ pub(in crate::scenario) enum Timing {
     Own,
     /// The nemesis that makes it.
     Nemesis,
+}
+
+/// The effect of a fault on the callers of its targets.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(in crate::scenario) enum Harm {
+    /// The process is gone for a while.
+    Kills,
+    /// It does nothing for a while.
+    Halts,
+    /// Nothing gets through.
+    Cuts,
+    /// Some calls break off.
+    Breaks,
+    /// Some messages get lost.
+    Loses,
+    /// Clients ask for more.
+    Loads,
+    /// Everything else: work or messages take longer, or fail.
+    Slows,
 }
 
 impl FamilyEntry {

@@ -13,12 +13,13 @@ use crate::scenario::input::{
 };
 use crate::scenario::trigger::Begins;
 
-use super::entry::{FamilyEntry, FaultFields, Timed};
+use super::entry::{FamilyEntry, FaultFields, Harm, Timed};
 use super::names::{Names, Timetable, Turn, Unresolved, links};
 
 pub(super) const ENTRIES: &[FamilyEntry] = &[
     FamilyEntry {
         family: family("clog"),
+        harm: Harm::Cuts,
         read: |fault| fault.on_links(|_| Some(LinkFault::Clog)),
         chaos: &[Dose {
             faults: [1, 4, 12],
@@ -29,6 +30,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("swizzle_clog"),
+        harm: Harm::Cuts,
         read: swizzle,
         chaos: &[Dose {
             keeps: Keeps::UnlessHarsh,
@@ -37,6 +39,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("loss"),
+        harm: Harm::Loses,
         read: |fault| fault.on_links(|fault| Some(LinkFault::Loss { ppb: share(fault)? })),
         chaos: &[Dose {
             strength: Some(([1, 5, 30], "% of the messages")),
@@ -45,6 +48,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("burst_loss"),
+        harm: Harm::Loses,
         read: |fault| fault.on_links(burst_loss),
         chaos: &[Dose {
             strength: Some(([1, 2, 10], "% of the messages begin a burst of ten")),
@@ -56,6 +60,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("duplication"),
+        harm: Harm::Slows,
         read: |fault| {
             fault.on_links(|fault| {
                 let ppb = share(fault);
@@ -74,6 +79,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("reordering"),
+        harm: Harm::Slows,
         read: |fault| {
             fault.on_links(|fault| {
                 let ppb = share(fault);
@@ -91,6 +97,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("corruption"),
+        harm: Harm::Loses,
         read: |fault| {
             fault.on_links(|fault| {
                 let ppb = share(fault);
@@ -108,6 +115,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("latency"),
+        harm: Harm::Slows,
         read: |fault| fault.on_links(latency),
         chaos: &[Dose {
             faults: [1, 4, 12],
@@ -118,6 +126,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("bandwidth"),
+        harm: Harm::Slows,
         read: |fault| {
             fault.on_links(|fault| {
                 let rate = fault.required("rate", bandwidth());
@@ -136,6 +145,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("flapping"),
+        harm: Harm::Cuts,
         read: flapping,
         chaos: &[Dose {
             lasts_ms: Some([200, 1_500, 4_000]),
@@ -145,6 +155,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("connections"),
+        harm: Harm::Breaks,
         read: |fault| {
             fault.on_links(|fault| {
                 let ppb = fault.optional("share", ratio(), 1);
@@ -177,11 +188,13 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("tampering"),
+        harm: Harm::Slows,
         read: |fault| fault.on_links(|fault| Some(LinkFault::Tampering { ppb: share(fault)? })),
         chaos: &[],
     },
     FamilyEntry {
         family: family("stale_name"),
+        harm: Harm::Cuts,
         read: stale_name,
         chaos: &[Dose {
             lasts_ms: Some([200, 1_000, 3_000]),
@@ -189,7 +202,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
             ..dose("stale-name", messages, |of, _| json!({ "links": { "to": of.one() } }))
         }],
     },
-    FamilyEntry { family: family(MESSAGE), read: message, chaos: &[] },
+    FamilyEntry { family: family(MESSAGE), harm: Harm::Loses, read: message, chaos: &[] },
 ];
 
 /// The family of faults of one message. No nemesis makes them, since they count from the start of the run.

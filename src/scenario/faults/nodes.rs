@@ -8,12 +8,13 @@ use crate::kernel::Time;
 use crate::scenario::dose::{Dose, Keeps, Subject, clocks, crashes, damage, dose, pauses};
 use crate::scenario::input::{Fields, boolean, drift, duration, either, named, object, one_of, signed_duration};
 
-use super::entry::{FamilyEntry, FaultFields, on_nodes};
+use super::entry::{FamilyEntry, FaultFields, Harm, on_nodes};
 use super::replicas::{NO_LONGER, factor};
 
 pub(super) const ENTRIES: &[FamilyEntry] = &[
     FamilyEntry {
         family: family("crash"),
+        harm: Harm::Kills,
         read: |fault| fault.on_nodes(|fault| Some(NodeEffect::Crash(death(fault)?))),
         chaos: &[
             Dose {
@@ -49,6 +50,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("restart"),
+        harm: Harm::Kills,
         read: |fault| {
             let targets = fault.nodes();
             let how = death(fault);
@@ -76,6 +78,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("pause"),
+        harm: Harm::Halts,
         read: |fault| fault.on_nodes(|_| Some(NodeEffect::Pause)),
         chaos: &[
             Dose {
@@ -89,6 +92,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("clock_offset"),
+        harm: Harm::Slows,
         read: |fault| fault.on_nodes(|fault| Some(NodeEffect::ClockOffset { nanos: shift(fault)? })),
         chaos: &[Dose {
             lasts_ms: Some([2_000, 5_000, 10_000]),
@@ -98,6 +102,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("clock_drift"),
+        harm: Harm::Slows,
         read: |fault| {
             fault.on_nodes(|fault| {
                 let rate = fault.required("rate", drift())?;
@@ -122,6 +127,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("clock_step"),
+        harm: Harm::Slows,
         read: |fault| {
             let targets = fault.nodes();
             let at = fault.at("happens");
@@ -137,6 +143,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("surge"),
+        harm: Harm::Loads,
         read: |fault| {
             fault.on_nodes(|fault| match fault.required("factor", factor())? {
                 NO_LONGER => fault.refuse("factor", "a load times 1 is the usual one"),

@@ -7,11 +7,12 @@ use crate::host::CutAt;
 use crate::scenario::dose::{Dose, Keeps, Subject, dose, partitions};
 use crate::scenario::input::{Kind, Spanned, count, kind, list, object, one_of};
 
-use super::entry::{FamilyEntry, FaultFields, Timed};
+use super::entry::{FamilyEntry, FaultFields, Harm, Timed};
 use super::names::{Unresolved, links, of, side};
 
 pub(super) const ENTRIES: &[FamilyEntry] = &[FamilyEntry {
     family: family("partition"),
+    harm: Harm::Cuts,
     read: partition,
     chaos: &[
         Dose {

@@ -9,11 +9,12 @@ use crate::scenario::dose::{Dose, Keeps, Subject, clocks, crashes, damage, dose,
 use crate::scenario::input::{Shape, boolean, count, duration, name, number, one_of, positive_duration, ratio, size};
 use crate::store::{Crashes, Tolerance};
 
-use super::entry::{FamilyEntry, FaultFields};
+use super::entry::{FamilyEntry, FaultFields, Harm};
 
 pub(super) const ENTRIES: &[FamilyEntry] = &[
     FamilyEntry {
         family: family("slow"),
+        harm: Harm::Slows,
         read: |fault| fault.on_nodes(slow),
         chaos: &[Dose {
             faults: [1, 3, 8],
@@ -24,6 +25,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("clock_sync_loss"),
+        harm: Harm::Slows,
         read: |fault| fault.on_nodes(|_| Some(NodeEffect::ClockSyncLoss)),
         chaos: &[Dose {
             faults: [1, 2, 4],
@@ -37,6 +39,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("clock_bound"),
+        harm: Harm::Slows,
         read: |fault| {
             fault.on_nodes(|fault| Some(NodeEffect::ClockBound { bound: fault.required("bound", duration())? }))
         },
@@ -47,6 +50,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("panic"),
+        harm: Harm::Kills,
         read: |fault| fault.on_nodes(panic),
         chaos: &[Dose {
             faults: [1, 2, 8],
@@ -62,6 +66,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("memory_limit"),
+        harm: Harm::Kills,
         read: |fault| {
             fault.on_nodes(|fault| {
                 let bytes = fault.required("limit", size());
@@ -88,6 +93,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("switch"),
+        harm: Harm::Slows,
         read: |fault| {
             fault.on_nodes(|fault| {
                 let switch = fault.required("name", name());
@@ -104,16 +110,19 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("bit_rot"),
+        harm: Harm::Slows,
         read: |fault| fault.on_nodes(|fault| disk(DiskFault::BitRot { ppb: share(fault)? })),
         chaos: &[of_disks("rot", damage, "% of the sectors that are read", [1, 2, 10])],
     },
     FamilyEntry {
         family: family("misdirected_writes"),
+        harm: Harm::Slows,
         read: |fault| fault.on_nodes(|fault| disk(DiskFault::Misdirection { ppb: share(fault)? })),
         chaos: &[of_disks("astray", damage, "% of the sectors that are written", [1, 2, 10])],
     },
     FamilyEntry {
         family: family("disk_errors"),
+        harm: Harm::Slows,
         read: |fault| {
             fault.on_nodes(|fault| {
                 let accesses =
@@ -130,6 +139,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("failed_sync"),
+        harm: Harm::Slows,
         read: |fault| {
             fault.on_nodes(|fault| {
                 let ppb = share(fault);
@@ -141,6 +151,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("disk_full"),
+        harm: Harm::Slows,
         read: |fault| fault.on_nodes(|_| disk(DiskFault::Full)),
         chaos: &[Dose {
             lasts_ms: Some([200, 1_000, 3_000]),
@@ -150,6 +161,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("disk_slow"),
+        harm: Harm::Slows,
         read: |fault| {
             fault.on_nodes(|fault| match fault.required("factor", factor())? {
                 NO_LONGER => fault.refuse("factor", "a disk that takes as long as before is not slow"),
@@ -165,6 +177,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("disk_stall"),
+        harm: Harm::Halts,
         read: |fault| fault.on_nodes(|_| disk(DiskFault::Stall)),
         chaos: &[Dose {
             faults: [1, 3, 8],

@@ -11,11 +11,12 @@ use crate::scenario::input::{Spanned, named, object};
 use crate::scenario::problem::Problem;
 use crate::scenario::registry::Deployable;
 
-use super::entry::{FamilyEntry, FaultFields};
+use super::entry::{FamilyEntry, FaultFields, Harm};
 use super::names::{Names, Unresolved};
 
 pub(super) const ENTRIES: &[FamilyEntry] = &[FamilyEntry {
     family: family("wrong_settings"),
+    harm: Harm::Kills,
     read: |fault| {
         let targets = fault.nodes();
         let to = other_settings(fault);

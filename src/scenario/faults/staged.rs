@@ -8,7 +8,7 @@ use crate::scenario::distribution::distribution;
 use crate::scenario::dose::{Dose, Keeps, clocks, crashes, dose, pauses};
 use crate::scenario::input::{Fields, duration, name, positive_duration, ratio};
 
-use super::entry::{FamilyEntry, FaultFields, Timed};
+use super::entry::{FamilyEntry, FaultFields, Harm, Timed};
 use super::names::{Names, Timetable, Turn, Unresolved};
 use super::nodes::{death, shift};
 use super::settings::{number, other_settings, slow_timings};
@@ -16,6 +16,7 @@ use super::settings::{number, other_settings, slow_timings};
 pub(super) const ENTRIES: &[FamilyEntry] = &[
     FamilyEntry {
         family: family("pauses"),
+        harm: Harm::Halts,
         read: |fault| {
             staged(fault, |fault| {
                 let gap = fault.required("every", distribution());
@@ -35,6 +36,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("crash_loop"),
+        harm: Harm::Kills,
         read: |fault| {
             staged(fault, |fault| {
                 let how = death(fault);
@@ -51,6 +53,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("correlated_crash"),
+        harm: Harm::Kills,
         read: |fault| {
             staged(fault, |fault| {
                 let how = death(fault);
@@ -72,6 +75,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("clock_strobe"),
+        harm: Harm::Slows,
         read: |fault| {
             staged(fault, |fault| {
                 let by = shift(fault);
@@ -90,6 +94,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("rolling_restart"),
+        harm: Harm::Kills,
         read: |fault| {
             let stages = fault.timetable(turn);
             let (how, (down, gap)) = (death(fault), pace(fault));
@@ -111,6 +116,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
     FamilyEntry {
         family: family("rolling_upgrade"),
+        harm: Harm::Kills,
         read: |fault| {
             let stages = fault.timetable(turn);
             let (how, (down, gap)) = (death(fault), pace(fault));
