@@ -42,7 +42,8 @@ pub fn answer(request: &str, tell: &mut dyn FnMut(&str)) -> String {
             runs::shrink(&registry, &of, budget, &mut tell).unwrap_or_else(texts::problems)
         }
     };
-    reply.to_string()
+    // Not through `Display`, which makes a call for each number and comma.
+    serde_json::to_string(&reply).expect("a value is JSON")
 }
 
 #[cfg(test)]

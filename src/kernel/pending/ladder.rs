@@ -13,6 +13,8 @@ const RUN_TARGET: usize = 24;
 const RUN_SHARE: usize = 8;
 /// A run with this many keys gives its later part back to the wheel before it takes another one.
 const RUN_LIMIT: usize = 96;
+/// A key that belongs among this many first keys of the run is inserted without a binary search.
+const NEAR: usize = 12;
 
 /// Keys in a wheel and a run; see the module's documentation.
 ///
@@ -119,12 +121,26 @@ impl Ladder {
 
     #[inline]
     fn insert(&mut self, key: EventKey) {
-        if self.run.len() == self.run.capacity() && self.head >= self.run.len() / 2 {
-            self.run.drain(..self.head);
-            self.head = 0;
+        if self.head > 0 && self.sorted().get(NEAR).is_none_or(|&other| key < other) {
+            // A message before many timers: the few earlier keys move into the room that pops have left.
+            self.head -= 1;
+            let keys = &mut self.run[self.head..];
+            let mut place = 0;
+            while let Some(&next) = keys.get(place + 1)
+                && next < key
+            {
+                keys[place] = next;
+                place += 1;
+            }
+            keys[place] = key;
+            return;
         }
-        self.run.push(key);
-        sink_last(&mut self.run[self.head..]);
+        let earlier = self.sorted().partition_point(|&other| other < key);
+        self.run.insert(self.head + earlier, key);
+        if self.run.len() == self.run.capacity() && self.head > NEAR.max(self.run.len() / 2) {
+            self.run.drain(NEAR..self.head);
+            self.head = NEAR;
+        }
     }
 
     /// Takes a key within reach while the run is full.
@@ -156,7 +172,7 @@ impl Ladder {
             return;
         }
         self.reach = reach;
-        let cut = self.run.partition_point(|key| key.time() <= reach);
+        let cut = self.head + self.sorted().partition_point(|key| key.time() <= reach);
         for key in self.run.drain(cut..) {
             self.wheel.push(key);
         }
@@ -202,16 +218,4 @@ impl Ladder {
             self.reach = reach;
         }
     }
-}
-
-/// Moves the last key to its place among the others, which ascend.
-#[inline]
-fn sink_last(keys: &mut [EventKey]) {
-    let Some(&key) = keys.last() else { return };
-    let mut place = keys.len() - 1;
-    while place > 0 && keys[place - 1] > key {
-        keys[place] = keys[place - 1];
-        place -= 1;
-    }
-    keys[place] = key;
 }

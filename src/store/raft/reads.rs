@@ -128,8 +128,8 @@ impl RaftNode {
             let others = leadership.peers.iter().filter(|peer| peer.round >= round && members.contains(&peer.id));
             others.count() + usize::from(members.contains(&me))
         };
-        let mut rounds = leadership.rounds.open.iter().rev().map(|&(number, _)| number);
-        let Some(round) = rounds.find(|&round| answered(round) >= majority) else { return };
+        let rounds = leadership.rounds.open.iter().map(|&(number, _)| number);
+        let Some(round) = rounds.take_while(|&round| answered(round) >= majority).last() else { return };
         for read in leadership.rounds.confirm(round) {
             cx.reply(read.id, Reply::Ok(self.machine.read(read.key)));
         }
