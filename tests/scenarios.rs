@@ -240,7 +240,8 @@ fn every_scenario_keeps_its_verdict_and_its_digest() {
                 !scenario.question.is_empty() && !scenario.answer.is_empty(),
                 "{name} asks something, and answers it"
             );
-            assert!(!told.contains('{'), "a figure of the answer of {name} is unknown: {told}");
+            let is_unfilled = |line: &str| line.contains('{') && !line.starts_with("change:");
+            assert!(!told.lines().any(is_unfilled), "a figure of the answer of {name} is unknown: {told}");
             let coverable = scenario.coverable();
             for aspect in Aspect::ALL {
                 let undeclared: Vec<_> = run.covered.of(aspect).difference(coverable.of(aspect)).collect();

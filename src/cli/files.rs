@@ -25,11 +25,15 @@ pub(super) struct Chosen {
     #[arg(value_name = "FILE|NAME")]
     pub(super) scenario: String,
     /// The seed; by default the (first) file's.
-    #[arg(long, value_name = "N", allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = seed)]
     pub(super) seed: Option<u64>,
     /// Changes a value of the file, by JSON Pointer and JSON text, such as '/network/loss="5%"'.
     #[arg(long = "set", value_name = "/POINTER=JSON")]
     pub(super) changes: Vec<String>,
+}
+
+fn seed(text: &str) -> Result<u64, String> {
+    text.parse().map_err(|_| format!("a seed is a whole number from 0 to {}", u64::MAX))
 }
 
 impl Chosen {

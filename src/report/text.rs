@@ -276,7 +276,7 @@ fn next_commands(text: &mut String, run: &Run, audience: &Audience<'_>) {
     }
     let _ = writeln!(text, "look:     {again} --report run.html");
     if let Verdict::Refuted(_) = run.verdict {
-        let _ = writeln!(text, "shrink:   {}", again.replacen(" run ", " shrink ", 1));
+        let _ = writeln!(text, "shrink:   {} --out small.json", again.replacen(" run ", " shrink ", 1));
     }
 }
 
