@@ -23,7 +23,7 @@ pub(super) enum Request {
         #[serde(default)]
         to_failure: bool,
     },
-    /// The smallest scenario that fails alike, within so many runs.
+    /// The smallest scenario that fails alike, within `budget` runs.
     Shrink { of: Written, budget: u64 },
 }
 

@@ -1,4 +1,4 @@
-// Uses the playground as a participant of a workshop would: node playground.mjs PLAYGROUND.html [test]
+// Uses the playground as a participant of a workshop would: node playground.mjs PLAYGROUND.html [test | --images | --times]
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -33,6 +33,21 @@ const open = (page, name) => after(page, () => page.evaluate((name) => void wind
 async function showPanel(page, name) {
     const button = page.locator(`[data-panel="${name}"]`);
     if ((await button.getAttribute('aria-expanded')) !== 'true') await button.click();
+}
+
+/** Runs in a worker: its module ends at the first request as one that panics does. No bundled kind has a known panic. */
+function trapping(panic) {
+    const { instantiate } = WebAssembly;
+    WebAssembly.instantiate = async (module, { env }) => {
+        const { exports } = await instantiate(module, { env });
+        const answer = () => {
+            const at = exports.reserve(panic.length);
+            new TextEncoder().encodeInto(panic, new Uint8Array(exports.memory.buffer, at));
+            env.panicked(at, panic.length);
+            throw new WebAssembly.RuntimeError('unreachable');
+        };
+        return { exports: { ...exports, answer } };
+    };
 }
 
 const tests = {
@@ -214,6 +229,22 @@ const tests = {
         await page.locator('[data-seeds="Next seed"]').click();
     },
 
+    async 'a panic of a node refutes, another end of the engine does not, and the next run has a new one'({ page }) {
+        const { digest } = await open(page, 'first/one-node');
+        const ends = [['panicked at src/store/single/mod.rs:1:1: oops', /^Refuted: the code of a node panicked.*oops/], ['panicked at src/report/text.rs:1:1: oops', /^No verdict.*defect/], ['', /^No verdict.*memory/]];
+        for (const [panic, says] of ends) {
+            await page.evaluate(([trapping, panic]) => {
+                const { engine } = window.playground;
+                const script = `(${trapping})(${JSON.stringify(panic)});${document.getElementById('worker').textContent}`;
+                engine.end();
+                engine.worker = new engine.constructor(engine.module, URL.createObjectURL(new Blob([script]))).worker;
+                return window.playground.reseed('77');
+            }, [String(trapping), panic]);
+            assert.match((await settled(page)).failure, says);
+            assert.equal((await open(page, 'first/one-node')).digest, digest);
+        }
+    },
+
     async 'a long run can be stopped, and the page goes on'({ page }) {
         await page.evaluate(() => void window.playground.open({ name: 'soak/raft', seed: null, text: null }));
         await page.locator('[data-dock="Stop the run"]').click();
@@ -241,9 +272,31 @@ async function picture(browser, file) {
     await page.screenshot({ path: join(ROOT, 'docs/images/playground.png') });
 }
 
+/** Prints the time from opening the file to its first picture, and from a choice to the next, in a fresh page each. */
+async function times(browser, file) {
+    for (let turn = 0; turn < 5; turn++) {
+        const { page } = await browser.open(file, { reveal: false });
+        await settled(page);
+        const first = await page.evaluate(() => performance.now());
+        await page.locator('.pick').click();
+        await page.locator('.offer').first().waitFor();
+        await page.keyboard.press('Escape');
+        const [next, engine] = await page.evaluate(async () => {
+            const begin = performance.now();
+            await window.playground.open({ name: 'cap/partition-raft', seed: null, text: null });
+            await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+            return [performance.now() - begin, window.playground.took];
+        });
+        console.log(`first run ${first.toFixed()} ms; cap/partition-raft ${next.toFixed()} ms, of which the engine ${engine.toFixed()} ms`);
+        await page.close();
+    }
+}
+
 const browser = await Browser.start();
-if (only === '--images') {
-    await picture(browser, file);
+const task = { '--images': picture, '--times': times }[only];
+if (task) {
+    await task(browser, file);
+    await browser.stop();
     process.exit();
 }
 const failed = await withFolder(async (folder) => {

@@ -1,10 +1,10 @@
 // @ts-check
-// What lies on the desk: a scenario, its changes, and the page of its last run. Whoever shows a part of it hears of changes.
+// What lies on the desk: a scenario, its changes, and the page of its last run. Its panels hear of changes.
 
 import { element } from '../../report/page/web/bus.js';
 import { readDocument } from '../../report/page/web/model.js';
 import { Page } from '../../report/page/web/page.js';
-import { Panicked, Stopped } from './engine.js';
+import { Stopped } from './engine.js';
 import { outcome } from './outcome.js';
 import { addressOf } from './share.js';
 
@@ -223,7 +223,7 @@ export class Desk extends EventTarget {
         } catch (error) {
             if (error instanceof Stopped) return false;
             this.setBusy(false);
-            this.failure = error instanceof Panicked ? `Refuted: the code of a node panicked. ${error.message}` : String(error);
+            this.failure = String(error);
             this.tell('problems');
             return false;
         }

@@ -1,14 +1,28 @@
 // @ts-check
 // The engine as the page sees it: questions and answers. It works in a worker, so the page never waits, and a run can be stopped.
 
-/** The memory of a module never shrinks: above so many bytes, the next request gets a fresh one. */
+/** The memory of a module never shrinks: above this many bytes, the next request gets a fresh one. */
 const MOST_MEMORY = 400 << 20;
+
+/** A panic in these modules is one of a node, which refutes the run as on the command line. */
+const NODE_CODE = /^panicked at .*src[/\\](store|service|call|host)[/\\]/;
 
 /** What a request ends with if another took its place, or the run was stopped. */
 export class Stopped extends Error {}
 
-/** What a defect ends with: a node's code has panicked, and the module with it. */
-export class Panicked extends Error {}
+/** The end of a request whose module has ended: by a panic, or without memory. Its message is for the reader. */
+export class Trapped extends Error {
+    /** @param {{ trap: string, panic: string }} end the browser's error, and the panic's place and message if there was one */
+    constructor({ trap, panic }) {
+        if (!panic) super(`No verdict: the engine has stopped, probably without memory. Try a shorter run, or the command line. (${trap})`);
+        else if (NODE_CODE.test(panic)) super(`Refuted: the code of a node ${panic}`);
+        else super(`No verdict: this is a defect of Partita. It ${panic}`);
+    }
+
+    toString() {
+        return this.message;
+    }
+}
 
 export class Engine {
     /**
@@ -59,8 +73,8 @@ export class Engine {
                 worker.onmessage = ({ data }) => {
                     if (data.progress) return tell?.(JSON.parse(data.progress));
                     this.refuse = null;
-                    if (data.panic || data.memory > MOST_MEMORY) this.end();
-                    if (data.panic) reject(new Panicked(data.panic));
+                    if (data.trap || data.memory > MOST_MEMORY) this.end();
+                    if (data.trap) reject(new Trapped(data));
                     else resolve(JSON.parse(data.reply));
                 };
                 worker.postMessage({ request: JSON.stringify(request) });

@@ -18,7 +18,7 @@ const MOST_SQUARES = 7;
 /** Smaller than this, names cannot be read. */
 const LEAST_SCALE = 0.78;
 
-/** The width of a text of so many letters. @param {string} text @param {number} size */
+/** The width of a text of this many letters. @param {string} text @param {number} size */
 const widthOf = (text, size) => text.length * size * 0.6;
 
 /** A guard on its arrow. @param {Guard} guard */

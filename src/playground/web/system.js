@@ -1,5 +1,5 @@
 // @ts-check
-// The system that a scenario file describes: its clients and services, and who calls whom behind which guards.
+// The system that a scenario file describes: its clients and services, and their calls with the guards.
 
 /**
  * A service, or the clients of one name.

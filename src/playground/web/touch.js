@@ -31,7 +31,7 @@ export function touch(desk) {
     );
     /** @type {(() => void)[]} */
     let ends = [];
-    /** What is offered, and to whom. */
+    /** The offers, and their targets. */
     let shown = '';
 
     function choose() {

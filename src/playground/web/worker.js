@@ -42,6 +42,6 @@ addEventListener('message', async ({ data }) => {
         const reply = ask(exports, data.request);
         postMessage({ reply, memory: exports.memory.buffer.byteLength });
     } catch (error) {
-        postMessage({ panic: panic || String(error) });
+        postMessage({ trap: String(error), panic });
     }
 });
