@@ -61,6 +61,7 @@ fn every_kind_declares_its_rare_paths_and_roles() {
 
 /// Those that are bundled are held to the same by `tests/scenarios.rs`, which runs them anyway.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn what_the_profiles_of_safeguards_cover_is_declared() {
     for path in files("examples/safeguards", ".json") {
         let text = std::fs::read(&path).expect("a scenario");

@@ -94,6 +94,7 @@ fn printed(command: &str, folder: &Path) -> String {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn what_the_pages_quote_is_printed() {
     let mut quoted = 0;
     for page in [

@@ -74,6 +74,7 @@ fn majority_register() -> Value {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn ties_are_explored_as_if_from_the_start() {
     check_replays(&tied(&majority_register(), &json!({})), &Wish { bound: 2, budget: 250, ..WISH }, 150);
     // Several deviations delay one message again and again, and several messages.
@@ -107,6 +108,7 @@ fn what_else_happens_makes_no_difference() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn faults_start_at_every_instant_of_those_whom_they_may_hit() {
     let faults = json!([
         { "id": "power", "crash": { "where": { "one": { "of": "store" } }, "at": "20ms", "for": "5ms" } },

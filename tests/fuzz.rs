@@ -2,7 +2,7 @@
 //!
 //! Each target begins with real files, damages them, and keeps what it has not seen before; the draws are the same each
 //! time. `PARTITA_FUZZ_CASES` says how many inputs each target tries, so that a long run is one environment variable
-//! away: `PARTITA_FUZZ_CASES=1000000 cargo test --test fuzz`. A panic is shown with the smallest input that was found.
+//! away: `PARTITA_FUZZ_CASES=1000000 cargo test --test heavy fuzz`. A panic is shown with the smallest input that was found.
 //!
 //! The coverage of libFuzzer needs a nightly compiler. Here the forms of answers and error texts stand in for branches.
 
@@ -438,9 +438,10 @@ fn open_operations(count: u64, function: &str) -> String {
 }
 
 /// How many operations are open: a million in optimised code.
-const OPEN: u64 = if cfg!(debug_assertions) { 5_000 } else { 1_000_000 };
+const OPEN: u64 = 1_000_000;
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn many_open_operations_are_judged() {
     let check = |function: &str, kind: ObjectKind, read_of: &str, is_certain: bool| {
         let end = format!(

@@ -3,26 +3,18 @@
 mod architecture;
 mod cli;
 mod contracts;
-mod coverage;
-mod docs;
-mod explore;
 mod families;
 mod faults;
 mod liveness;
 mod own_kind;
 mod own_model;
 mod pending;
-mod points;
 mod priorities;
 mod promises;
-mod quorum;
 mod raft;
 mod replicas;
 mod roles;
 mod schema;
-mod shrink;
-mod touched;
-mod witness;
 
 #[test]
 fn every_file_of_tests_is_compiled() {

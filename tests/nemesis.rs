@@ -367,6 +367,7 @@ fn chaos_is_one_line() {
 /// Every family that a kind tolerates meets something of that kind, in one of a few runs. A family that cannot would give false
 /// confidence for ever, since no fault of chaos has to touch anything.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn every_family_of_chaos_touches_something() {
     let stores = [
         // A log as short as one that a few seconds fill: limits of memory go by its usual length.

@@ -146,6 +146,7 @@ fn rows() -> Vec<Row> {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn every_point_matters() {
     let declared: BTreeSet<_> = points().values().flat_map(|points| points.iter().map(|point| point.name)).collect();
     let tried: BTreeSet<_> = rows().iter().map(|row| row.0).collect();
@@ -253,6 +254,7 @@ fn keep_promises(seeds: std::ops::Range<u64>) {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn stores_keep_their_promises_with_all_points_on() {
     keep_promises(0..24);
 }

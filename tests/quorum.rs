@@ -68,6 +68,7 @@ fn overlap_matters() {
 
 /// The parts that bring replicas together again, each alone against none.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn each_repair_matters() {
     let without = "/services/store/quorum/without";
     let none = "[\"read_repair\", \"hinted_handoff\", \"anti_entropy\"]";
@@ -131,6 +132,7 @@ fn holding(seeds: std::ops::Range<u64>) -> u64 {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn what_it_promises_holds_whatever_breaks() {
     assert!(holding(0..12) >= 10);
 }
@@ -144,6 +146,7 @@ fn what_it_promises_holds_over_a_thousand_seeds() {
 /// A write takes an exponentially distributed time from the replica that acknowledges it to the one that is read, 1 ms on average:
 /// after ln(1000) = 6.9 ms one read in a thousand misses it (`docs/validation.md`).
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn how_soon_a_write_is_seen_does_not_depend_on_the_load() {
     let client = |prefer: &str, arrivals: serde_json::Value, what: &str| json!({ "calls": "store", "prefer": prefer, "arrivals": arrivals, "operations": { what: 1 } });
     for writes in ["40/s", "100/s"] {

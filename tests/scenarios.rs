@@ -308,6 +308,7 @@ fn turn_all(name: &str, end: fn(&Control) -> usize) {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn every_control_changes_the_run() {
     let next = AtomicUsize::new(0);
     let all: Vec<_> = names().into_iter().map(|name| (scenario(&name, &[]), name)).collect();
@@ -316,7 +317,7 @@ fn every_control_changes_the_run() {
         while let Some((file, name)) = all.get(next.fetch_add(1, Ordering::Relaxed)) {
             turn_all(name, |_| 0);
             turn_all(name, |control| control.settings.len() - 1);
-            if cfg!(debug_assertions) && !name.starts_with("first/") || file.controls.is_empty() {
+            if file.controls.is_empty() {
                 continue;
             }
             let digest = run(file, file.seed).digest().value();
@@ -337,6 +338,7 @@ fn every_control_changes_the_run() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn the_majority_register_holds_whatever_the_seed() {
     let scenario = scenario("first/majority-register", &[]);
     for seed in 0..20 {
@@ -348,6 +350,7 @@ fn the_majority_register_holds_whatever_the_seed() {
 /// Each fallacy of distributed computing refutes the design that believes in it, and not the mended one, by no luck of a
 /// seed; and both designs meet the same faults.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn every_fallacy_refutes_the_naive_design_and_not_its_twin() {
     let naive: Vec<_> = names().into_iter().filter(|name| name.starts_with("fallacies/")).collect();
     let naive: Vec<_> = naive.iter().filter(|name| !name.ends_with("-mended")).collect();
@@ -365,6 +368,7 @@ fn every_fallacy_refutes_the_naive_design_and_not_its_twin() {
 
 /// With the safeguards that are left out, a scenario is refuted; with them, it is not.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn every_safeguard_matters() {
     let mut shown = BTreeSet::new();
     let mut check = |name: &str, pointer: &str, without: &str, seed: u64, changes: &[(&str, &str)]| {

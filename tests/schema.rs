@@ -4,6 +4,7 @@
 mod validator;
 
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
 
 use partita::scenario::input::count;
 use partita::scenario::{Document, Registry, Scenario, reference_page};
@@ -14,8 +15,9 @@ fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).to_owned()
 }
 
-fn schema() -> Value {
-    Scenario::schema(&Registry::standard())
+fn schema() -> &'static Value {
+    static SCHEMA: LazyLock<Value> = LazyLock::new(|| Scenario::schema(&Registry::standard()));
+    &SCHEMA
 }
 
 fn read(path: &Path) -> String {
@@ -47,7 +49,7 @@ fn accept(name: &str, text: &str) {
     if let Err(problems) = Scenario::read(&document, &Registry::standard()) {
         panic!("{problems}");
     }
-    assert_eq!(validator::violation(&schema(), &document.tree().to_value()), None, "{name}");
+    assert_eq!(validator::violation(schema(), &document.tree().to_value()), None, "{name}");
 }
 
 #[test]
@@ -98,7 +100,7 @@ fn examples_keep_to_the_schema_but_for_their_own_kinds() {
                 service.as_object().and_then(|service| service.values().find_map(|kind| kind["replicas"].as_u64()));
             *service = json!({ "majority_register": { "replicas": replicas.map_or(3, |replicas| replicas.max(3)) } });
         }
-        assert_eq!(validator::violation(&schema(), &scenario), None, "{}", file.display());
+        assert_eq!(validator::violation(schema(), &scenario), None, "{}", file.display());
     }
 }
 
@@ -226,7 +228,7 @@ fn each_broken_scenario_is_refused_by_reader_and_schema() {
         let refused = Scenario::read(&broken, &Registry::standard()).err();
         let problems = refused.unwrap_or_else(|| panic!("the reader accepts {pointer} = {json}"));
         assert!(!problems.is_empty());
-        let violation = validator::violation(&schema(), &broken.tree().to_value());
+        let violation = validator::violation(schema(), &broken.tree().to_value());
         assert!(violation.is_some(), "the schema accepts {pointer} = {json}");
     }
 }

@@ -83,6 +83,7 @@ fn points_that_do_not_matter_are_switched_off() {
 /// A register without write-back fails only when messages overtake each other. What is left names these messages, on a network
 /// that is otherwise the same for all.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn messages_that_matter_are_named() {
     let text = json!({
         "version": 1, "title": "Overtaking", "duration": "400ms",
@@ -113,6 +114,7 @@ fn a_register_that_goes_back_in_time_does_so_in_three_operations() {
 /// Transactions that are half lost contradict each other in many ways, and which of them a checker names depends on what else there
 /// was. One transaction is enough for all.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn a_failure_is_the_same_whatever_shows_it() {
     let crash = |number: u64| {
         json!({ "id": format!("power-{number}"), "crash": { "where": [format!("store-{number}")], "at": format!("{}ms", 500 + 500 * number),
@@ -178,6 +180,7 @@ fn faults_that_follow_each_other_become_one() {
 /// Whatever it is that fails, shrinking ends: nothing is kept that is not less. Here a run fails if it is long enough, has so many
 /// operations, and is lucky.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn shrinking_ends_whatever_fails() {
     const ENDLESS: u64 = 200_000;
     let mut runner = TestRunner::deterministic();
@@ -440,6 +443,7 @@ fn shrinking_what_a_register_does_not_ask_is_sound() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn shrinking_what_a_log_forgets_is_sound() {
     check_soundness(&FAMILIES[2]);
 }

@@ -80,6 +80,7 @@ fn seen(run: &Run) -> Vec<Fact> {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn a_fault_that_touched_nothing_changed_nothing() {
     let stores = [
         json!({ "quorum": { "replicas": 3, "versions": "last_writer_wins" } }),

@@ -135,6 +135,7 @@ fn the_order_of_a_service_explains_what_clients_saw() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn no_order_explains_a_bug_of_the_service() {
     explains_no_bug(|| Single { without: without(SingleSafeguard::SyncBeforeAck), ..Single::default() }, 1);
     // What it was told to lose is no bug of its own, and none of ours.

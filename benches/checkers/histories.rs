@@ -21,7 +21,7 @@ struct Plan {
     to: u64,
 }
 
-/// So many sessions that are busy most of the time.
+/// This many sessions that are busy most of the time.
 fn plans(length: u64, sessions: u64, draws: &mut SplitMix64) -> Vec<Plan> {
     let mut free_at = vec![0; sessions as usize];
     let plan = |number: u64| {

@@ -93,7 +93,7 @@ impl Store {
         Open { began: self.states.len(), operations }
     }
 
-    /// The first to commit wins: false if somebody else has written one of the registers meanwhile.
+    /// The first to commit wins: false if another transaction has written one of the registers meanwhile.
     fn commit(&mut self, open: &Open, is_careless: bool) -> bool {
         let (mut state, commit) = (self.latest().clone(), self.states.len());
         for operation in &open.operations {

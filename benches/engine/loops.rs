@@ -8,7 +8,7 @@ use std::time::Instant;
 use partita::host::{Builder, Context, HostSettings, Link, Message, Node, NodeId, Simulation, ZoneId};
 use partita::kernel::{Draw, FateKey, Purpose, Sampler, Span, SplitMix64};
 
-/// The time of one unit of work, if `work` does so many.
+/// The time of one unit of work, if `work` does `units` of them.
 pub fn per_unit(units: u64, work: impl FnOnce()) -> f64 {
     let start = Instant::now();
     work();
@@ -20,7 +20,7 @@ fn delay() -> Sampler {
     Sampler::exponential(Span::from_millis(1), Span::from_micros(100)).expect("a positive mean")
 }
 
-/// What becomes of a ball in PHOLD: to whom it goes, and when it arrives there.
+/// The receiver and the arrival of each ball in PHOLD.
 pub struct Throws {
     draws: SplitMix64,
     delay: Sampler,
@@ -83,7 +83,7 @@ impl Message for Ball {
 #[derive(Clone)]
 struct Player {
     serves: u32,
-    /// To whom: any of so many players from itself on.
+    /// The receivers: this many players from itself on.
     among: u64,
     players: u64,
     draws: SplitMix64,

@@ -147,7 +147,7 @@ fn one_of_each(start: &Start) -> Plan {
     Plan { faults: effects.into_iter().enumerate().map(fault).collect() }
 }
 
-/// Faults of single messages that never come, one on each of so many links.
+/// Faults of single messages that never come, one on each of this many links.
 fn one_message_each(links: u32) -> Plan {
     let fault = |number: u32| {
         let (from, to) = (NodeId(number % 5), NodeId((number % 5 + 1 + number / 5) % 5));

@@ -34,7 +34,7 @@ pub enum PanicOn {
 pub struct PlantedPanic {
     /// What it is doing then.
     pub on: PanicOn,
-    /// It dies at every so many-th of these events, counted from the start of the fault; at least 1.
+    /// It dies at every n-th of these events, counted from the start of the fault; at least 1.
     pub nth: u32,
     /// How often it dies at most, while the fault lasts.
     pub times: u32,
@@ -206,7 +206,7 @@ impl Simulation {
         (self.core.state(node).service != CLIENT).then_some(node)
     }
 
-    /// Makes a node's processor slower: work takes so many billionths of its time, from what begins now on, until
+    /// Makes a node's processor slower: work takes this many billionths of its time, from what begins now on, until
     /// [`Self::end_slowness`]. Slowness of several faults multiplies.
     pub fn begin_slowness(&mut self, fault: FaultId, node: NodeId, factor_ppb: u64) {
         self.core.part(node).ails.slowdowns.push((fault, factor_ppb));

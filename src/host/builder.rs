@@ -204,7 +204,7 @@ impl Builder {
         self
     }
 
-    /// Switches a point of [`super::Context::maybe`] on, to be taken so many of 10^9 times.
+    /// Switches a point of [`super::Context::maybe`] on, to be taken this many of 10^9 times.
     pub fn switch_on(&mut self, name: &str, ppb: u64) -> &mut Self {
         self.switch_on_between(name, ppb, Time::ZERO, Time::MAX)
     }

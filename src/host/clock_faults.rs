@@ -62,7 +62,7 @@ impl ClockFaults {
 }
 
 impl Core {
-    /// Counts that a node depends on its clocks, so many times, for each fault by which that is another time.
+    /// Counts that a node depends on its clocks, this many times, for each fault by which that is another time.
     pub(crate) fn touch_clocks(&mut self, node: NodeId, reach: Reach, what: Touch, times: u64) {
         if times > 0 {
             let Self { parts, touched, .. } = self;

@@ -185,7 +185,7 @@ impl Core {
         }
     }
 
-    /// Counts that a fault touched something, or so many things.
+    /// Counts that a fault touched `times` things.
     pub(crate) fn touch(&mut self, fault: FaultId, what: Touch, times: u64) {
         if times > 0 {
             self.touched.entry(fault).or_default().add(what, times);

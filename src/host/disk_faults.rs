@@ -47,7 +47,7 @@ pub enum DiskFault {
     Full,
     /// Operations that are asked for meanwhile take longer.
     Slow {
-        /// So many billionths of their time.
+        /// This many billionths of their time.
         factor_ppb: u64,
     },
     /// Nothing happens until the fault ends.

@@ -1,4 +1,4 @@
-//! What can be done to links from outside, and what becomes of messages that do not simply arrive.
+//! What can be done to links from outside, and the fate of messages that do not simply arrive.
 
 use crate::kernel::{Span, Table, Time, stable_hash};
 

@@ -293,7 +293,7 @@ impl Simulation {
         self.clock_changed(node, -drift.ppb(), 0);
     }
 
-    /// Moves a node's wall clock by so many nanoseconds at once. Its monotonic clock does not step.
+    /// Moves a node's wall clock by this many nanoseconds at once. Its monotonic clock does not step.
     pub fn step_clock(&mut self, fault: FaultId, node: NodeId, nanoseconds: i64) {
         let part = self.core.part(node);
         part.clock.step(nanoseconds);

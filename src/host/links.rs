@@ -119,7 +119,7 @@ pub enum LinkFault {
     Latency {
         /// Which share.
         ppb: u64,
-        /// The latency is so many billionths of what it would be ...
+        /// The latency is this many billionths of what it would be ...
         factor_ppb: u64,
         /// ... and so much more.
         add: Sampler,
@@ -135,7 +135,7 @@ pub enum LinkFault {
     Connections {
         /// Which share.
         ppb: u64,
-        /// What becomes of the call.
+        /// The fate of the call.
         how: ConnectionFault,
     },
     /// An attacker on the way changes what messages say, and knows how: no checksum finds that. Where links are
@@ -181,7 +181,7 @@ pub struct BurstLoss {
     pub between: u64,
 }
 
-/// What becomes of a call over a faulty connection.
+/// The fate of a call over a faulty connection.
 /// The ways differ in what the caller may conclude.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ConnectionFault {
@@ -206,11 +206,11 @@ pub struct MessageFault {
     /// Which one, from 1: of all of this kind that the sender sends to the receiver in the run, lost ones included
     /// and the network's copies not.
     pub nth: u64,
-    /// What becomes of it.
+    /// Its fate.
     pub deed: MessageDeed,
 }
 
-/// What becomes of a single message.
+/// The fate of a single message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MessageDeed {
     /// It is lost.

@@ -1,4 +1,4 @@
-//! The network: what becomes of a message between being sent and arriving.
+//! The network: the fate of a message between being sent and arriving.
 //!
 //! There is no table of N x N links. A message's link settings follow from the zones of its ends, with
 //! overrides for single links; its fate (latency, loss, duplication, corruption, each a draw of its own) is a

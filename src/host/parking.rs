@@ -27,7 +27,7 @@ impl Simulation {
         self.replicas(service).filter(|&node| !self.is_parked(node))
     }
 
-    /// Lets callers know only the first replicas of a service, so many.
+    /// Lets callers know only the first replicas of a service, up to this number.
     pub fn list(&mut self, service: &str, count: u32) {
         self.core.listed.insert(service.to_owned(), count);
     }

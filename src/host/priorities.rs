@@ -32,7 +32,7 @@ use super::network::Journey;
 pub struct PrioritySettings {
     /// The depth of the bugs that are looked for: one more than there are change points; at least 1.
     pub depth: u32,
-    /// The change points lie among so many messages, the first of the run; at least 1.
+    /// The change points lie among this many messages, the first of the run; at least 1.
     pub messages: u64,
     /// Chains hold messages for up to this, change points for up to twice as long; above zero.
     pub spread: Span,

@@ -14,6 +14,7 @@ fn explanation(name: &str) -> String {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn a_refusal_is_explained_by_its_cause() {
     let check = |name: &str, cause: &str| {
         let found = explanation(name);

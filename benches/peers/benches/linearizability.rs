@@ -2,6 +2,8 @@
 //! prints how long each takes. The tester remembers nothing and copies the history at each step, so it is given so much time
 //! and no more.
 
+#![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "a bench measures the wall clock")]
+
 #[path = "../../checkers/histories.rs"]
 #[expect(dead_code, reason = "transactions are not compared")]
 mod histories;
@@ -58,7 +60,7 @@ fn theirs(history: &History) -> Option<Duration> {
     let judge = move || {
         let start = Instant::now();
         let is_consistent = tester.is_consistent();
-        // Nobody listens any more if it took too long.
+        // The receiver is gone if it took too long.
         let _ = done.send((is_consistent, start.elapsed()));
     };
     std::thread::Builder::new().stack_size(STACK_BYTES).spawn(judge).expect("a thread");

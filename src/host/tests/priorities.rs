@@ -29,7 +29,7 @@ const WORDS: Play = |memory, heard, cx| match heard {
     _ => {}
 };
 
-/// Under how many of so many seeds node 1 is surprised so many times.
+/// Under how many of this many seeds node 1 is surprised this many times.
 fn surprised(times: usize, depth: Option<u32>, seeds: u64) -> u64 {
     let mut builder = Builder::new(0);
     actors(&mut builder, "n", 2, &HostSettings::default(), WORDS);

@@ -24,7 +24,7 @@ const WORKER: Play = |rounds, heard, cx| match heard {
     _ => {}
 };
 
-/// What becomes of the worker under some deeds, and what the other hears.
+/// The fate of the worker under some deeds, and what the other hears.
 fn worker(deeds: &[Deed<'_>]) -> (Vec<String>, Vec<String>, u64) {
     let mut simulation = stage(2, WORKER);
     run(&mut simulation, deeds);

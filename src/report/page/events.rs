@@ -79,7 +79,7 @@ pub(super) fn calls_of(recording: &Recording, operations: &BTreeSet<usize>) -> B
     operations.iter().filter_map(|&operation| recording.calls.get(operation)).flatten().copied().gather()
 }
 
-/// The events that are shown, ascending: all; or of many what tells of nodes and links, every so manieth other one,
+/// The events that are shown, ascending: all; or of many what tells of nodes and links, every n-th other one,
 /// what belongs to `evidence`, and what sent the messages among these.
 fn shown(trace: &Trace, evidence: &BTreeSet<CallId>, most: usize) -> Vec<usize> {
     let records = trace.records();

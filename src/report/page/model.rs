@@ -99,7 +99,7 @@ fn own(check: &Check) -> impl Iterator<Item = usize> {
     check.operations.iter().copied().take(if check.verdict == Verdict::Holds { 0 } else { 100 })
 }
 
-/// The operations that are shown, ascending: all, or of many every so manieth and the evidence.
+/// The operations that are shown, ascending: all, or of many every n-th and the evidence.
 fn shown(run: &Run, evidence: &BTreeSet<usize>) -> Vec<usize> {
     let all = run.history().operations.len();
     let step = all.div_ceil(MOST_OPERATIONS).max(1);

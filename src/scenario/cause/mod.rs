@@ -15,9 +15,9 @@ use crate::fault::FaultReport;
 use crate::host::NodeId;
 use crate::kernel::{Arrange, Gather};
 use crate::load::Operation;
+use crate::scenario::faults::Harm;
 
 use super::strain::Load;
-use faults::Harm;
 use trail::{How, Stop, Trails};
 
 /// How many groups of requests are told of.

@@ -118,7 +118,7 @@ fn scenario(text: &str) -> Scenario {
     Scenario::parse("bench", text.as_bytes(), &Registry::standard()).expect("a scenario")
 }
 
-/// Rows of a sweep with one thread, so many in a turn, each of so many units.
+/// Rows of a sweep with one thread, `seeds` in a turn, each of `units` units.
 fn sweep(text: &str, seeds: u64, units: u64) -> impl FnMut() -> f64 {
     let points = vec![Point { values: Vec::new(), scenario: scenario(text) }];
     let mut sweep =

@@ -89,7 +89,7 @@ fn run(draws: &[Draw], lists: (bool, bool), unique: bool) -> TransactionHistory 
     TransactionHistory::new(transactions).expect("each object of one type")
 }
 
-/// A read that finds something else: of which transaction, the how manieth, and what is wrong with it.
+/// A read that finds something else: of which transaction, its position, and what is wrong with it.
 type Lie = (usize, usize, usize);
 
 fn lies() -> impl Strategy<Value = Vec<Lie>> {

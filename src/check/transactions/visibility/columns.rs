@@ -12,7 +12,7 @@ use super::views::Views;
 /// Columns, in the order in which they begin.
 pub(super) struct Columns {
     pub(super) count: usize,
-    /// Of each transaction the columns that it is in, and the how manieth it is there, from 1 on.
+    /// Of each transaction the columns that it is in, and its position there, from 1 on.
     pub(super) places: Vec<Vec<(usize, u32)>>,
     /// Of each object and column the transactions that write the object, in the order of the column.
     pub(super) writers: BTreeMap<(usize, usize), Vec<(u32, usize)>>,
