@@ -16,9 +16,16 @@ function bundled(name, format) {
     return built.outputFiles[0].text.replaceAll('</script', '<\\/script');
 }
 
+/** The licences of the packages in the page, each text once. */
+function licences() {
+    const packages = Object.entries(JSON.parse(read('package-lock.json')).packages).filter(([path, { dev }]) => path && !dev);
+    return [...new Set(packages.map(([path]) => read(path, 'LICENSE')))].join('\n');
+}
+
 const styles = [...['head.css', 'page.css', 'views.css'].map((name) => read('../report/page/web', name)), read('web', 'playground.css'), read('web', 'build.css')];
 /** @type {Record<string, string>} */
 const parts = {
+    licences: licences(),
     style: styles.join(''),
     worker: bundled('worker.js', 'iife'),
     engine: gzipSync(readFileSync(engine), { level: 9 }).toString('base64'),

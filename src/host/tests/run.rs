@@ -41,6 +41,28 @@ fn every_end_has_a_name() {
     assert_eq!((node, record, message.as_str()), (NodeId(1), 1, "no such epoch"));
 }
 
+#[test]
+fn limits_hold_to_the_event_also_while_events_are_read_ahead() {
+    let flood: Play = |_, heard, cx| match heard {
+        Heard::Start => (0..5_000).for_each(|word| cx.send(NodeId(1 - cx.me().0), Word(word))),
+        Heard::Word(from, word) => cx.send(from, Word(word)),
+        _ => {}
+    };
+    // Two starts, and then 10,000 messages at each instant.
+    for (events, events_at_one_instant, delivered) in [(2, 9, 0), (12_345, 10_000, 12_343), (u64::MAX, 9_999, 9_999)]
+    {
+        let mut builder = Builder::new(1);
+        builder.limits(Limits { events, events_at_one_instant });
+        actors(&mut builder, "n", 2, &HostSettings::default(), flood);
+        let mut simulation = builder.finish().expect("names are unique");
+        for seed in [2, 3] {
+            simulation.run();
+            assert_eq!(simulation.census().delivered, delivered);
+            simulation.reset(seed);
+        }
+    }
+}
+
 /// What it has seen of all replicas: the highest sum of what one holds.
 #[derive(Clone)]
 struct Greatest(u32);
