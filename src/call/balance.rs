@@ -93,7 +93,7 @@ pub(crate) struct Balancer {
     balance: Balance,
     /// Never empty.
     replicas: Arc<[NodeId]>,
-    known: Vec<Known>,
+    known: Vec<KnownReplica>,
     /// How many of them are there: the first ones.
     listed: usize,
     /// The place of the next in turn.
@@ -106,7 +106,7 @@ pub(crate) struct Balancer {
 
 /// What a caller knows of one replica.
 #[derive(Clone, Copy, Debug, Default)]
-struct Known {
+struct KnownReplica {
     busy: u32,
     failures_in_a_row: u32,
     ejections_in_a_row: u32,
@@ -123,7 +123,7 @@ impl Balancer {
     /// If there are no replicas.
     pub(crate) fn new(replicas: Arc<[NodeId]>, balance: Balance, first: usize) -> Self {
         assert!(!replicas.is_empty(), "a service has replicas");
-        let known = vec![Known::default(); replicas.len()];
+        let known = vec![KnownReplica::default(); replicas.len()];
         let (turn, listed) = (first % replicas.len(), replicas.len());
         Self { balance, replicas, known, listed, turn, named: None, compared: Time::ZERO }
     }
@@ -311,7 +311,7 @@ impl Balancer {
         }
     }
 
-    fn known(&mut self, replica: NodeId) -> Option<&mut Known> {
+    fn known(&mut self, replica: NodeId) -> Option<&mut KnownReplica> {
         let place = self.replicas.iter().position(|&node| node == replica)?;
         self.known.get_mut(place)
     }

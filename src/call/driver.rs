@@ -101,12 +101,12 @@ pub struct Driver {
     policy: Policy,
     /// The target of the next attempt.
     current: NodeId,
-    operation: Progress,
+    operation: OpenOperation,
 }
 
 /// The operation under way.
 #[derive(Clone, Debug, Default)]
-struct Progress {
+struct OpenOperation {
     is_read: bool,
     may_resend: bool,
     timeout: Span,
@@ -132,7 +132,7 @@ impl Driver {
     /// A connection that asks `first` first, and fails over within `targets` in their order.
     #[must_use]
     pub fn new(first: NodeId, targets: Arc<[NodeId]>, policy: Policy) -> Self {
-        Self { targets, policy, current: first, operation: Progress::default() }
+        Self { targets, policy, current: first, operation: OpenOperation::default() }
     }
 
     /// Makes the next operation begin at `target`, whichever target answered last. From there it fails over as it always does.

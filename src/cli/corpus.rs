@@ -25,11 +25,11 @@ use super::timed::quietly;
 #[derive(Args)]
 pub(super) struct Arguments {
     #[command(subcommand)]
-    command: Command,
+    command: CorpusCommand,
 }
 
 #[derive(Subcommand)]
-enum Command {
+enum CorpusCommand {
     Run(Run),
     Merge(Merge),
     Add(Add),
@@ -73,8 +73,8 @@ struct Add {
 
 pub(super) fn corpus(registry: &Registry, arguments: &Arguments, output: &mut Output<'_>) -> Result<u8, Failure> {
     match &arguments.command {
-        Command::Run(arguments) => run(registry, arguments, output),
-        Command::Merge(arguments) => {
+        CorpusCommand::Run(arguments) => run(registry, arguments, output),
+        CorpusCommand::Merge(arguments) => {
             let mut entries = Vec::new();
             for path in &arguments.files {
                 entries.extend(read(path)?.into_iter().map(|(_, entry)| entry));
@@ -82,7 +82,7 @@ pub(super) fn corpus(registry: &Registry, arguments: &Arguments, output: &mut Ou
             write(&arguments.out, entries, output)?;
             Ok(0)
         }
-        Command::Add(arguments) => {
+        CorpusCommand::Add(arguments) => {
             let (scenario, seed) = arguments.chosen.read(registry)?;
             let options = RunOptions { seed, keep_trace: false };
             let played = quietly(|| Ok(scenario.run(options)))?.0;

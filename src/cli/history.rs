@@ -178,7 +178,7 @@ const MUTUAL_EXCLUSION: &str = "mutual-exclusion";
 
 /// What is to be found out.
 #[derive(Clone, Copy)]
-enum Task {
+enum Inquiry {
     Contract(Contract),
     Operations(Consistency),
     Transactions(Criterion),
@@ -323,9 +323,9 @@ pub(super) fn history(arguments: &Arguments, output: &mut Output<'_>) -> Result<
             "version": 1,
             "model": arguments.model.name(),
             "consistency": match task {
-                Task::Contract(contract) => contract.to_string(),
-                Task::Operations(consistency) => consistency.to_string(),
-                Task::Transactions(criterion) => criterion.to_string(),
+                Inquiry::Contract(contract) => contract.to_string(),
+                Inquiry::Operations(consistency) => consistency.to_string(),
+                Inquiry::Transactions(criterion) => criterion.to_string(),
             },
             "verdicts": counts,
             "files": files,
@@ -338,7 +338,7 @@ pub(super) fn history(arguments: &Arguments, output: &mut Output<'_>) -> Result<
 
 impl Arguments {
     /// What is asked for, if the command line goes together.
-    fn task(&self) -> Result<Task, Failure> {
+    fn task(&self) -> Result<Inquiry, Failure> {
         let task = match &self.consistency {
             None => self.usual_task(),
             Some(goal) => self.task_of(goal).ok_or_else(|| {
@@ -376,32 +376,32 @@ impl Arguments {
     }
 
     /// What is asked for without --consistency.
-    fn usual_task(&self) -> Task {
+    fn usual_task(&self) -> Inquiry {
         match self.model {
-            ModelName::Queue => Task::Contract(Contract::of_queue(&self.allowed)),
-            ModelName::UniqueIds => Task::Contract(Contract::UniqueIds),
-            ModelName::SetFull => Task::Contract(Contract::SetFull { is_strict: false }),
-            ModelName::LongFork => Task::Contract(Contract::LongFork),
-            ModelName::Bank => Task::Contract(Contract::Bank {
+            ModelName::Queue => Inquiry::Contract(Contract::of_queue(&self.allowed)),
+            ModelName::UniqueIds => Inquiry::Contract(Contract::UniqueIds),
+            ModelName::SetFull => Inquiry::Contract(Contract::SetFull { is_strict: false }),
+            ModelName::LongFork => Inquiry::Contract(Contract::LongFork),
+            ModelName::Bank => Inquiry::Contract(Contract::Bank {
                 total: self.total_amount,
                 allows_negative: self.allow_negative_balances,
             }),
-            model if model.is_of_transactions() => Task::Transactions(Level::STRICT_SERIALIZABLE.into()),
-            _ => Task::Operations(Consistency::Linearizable),
+            model if model.is_of_transactions() => Inquiry::Transactions(Level::STRICT_SERIALIZABLE.into()),
+            _ => Inquiry::Operations(Consistency::Linearizable),
         }
     }
 
     /// What --consistency asks for, if the model has it.
-    fn task_of(&self, goal: &Goal) -> Option<Task> {
+    fn task_of(&self, goal: &Goal) -> Option<Inquiry> {
         if self.model.is_contract() {
             return None;
         }
         if self.model.is_of_transactions() {
-            return goal.of_transactions.map(Task::Transactions);
+            return goal.of_transactions.map(Inquiry::Transactions);
         }
         if self.model == ModelName::SetFull {
             let is_strict = goal.of_operations == Some(Consistency::Linearizable);
-            return is_strict.then_some(Task::Contract(Contract::SetFull { is_strict }));
+            return is_strict.then_some(Inquiry::Contract(Contract::SetFull { is_strict }));
         }
         let objects = self.model.objects();
         let contract = match (goal.text.as_str(), objects) {
@@ -413,10 +413,10 @@ impl Arguments {
         };
         let is_everywhere = |consistency| matches!(consistency, Consistency::Linearizable | Consistency::Sequential);
         let of_operations = goal.of_operations.filter(|&it| objects == ObjectKind::Register || is_everywhere(it));
-        contract.map(Task::Contract).or(of_operations.map(Task::Operations))
+        contract.map(Inquiry::Contract).or(of_operations.map(Inquiry::Operations))
     }
 
-    fn judge(&self, path: &Path, task: Task, budget: Budget) -> Result<Judged, Failure> {
+    fn judge(&self, path: &Path, task: Inquiry, budget: Budget) -> Result<Judged, Failure> {
         let bytes = in_utf8(files::read(path)?);
         let format = self.input_format.map(|format| match format {
             FormatName::Jsonl => Format::Jsonl,
@@ -437,12 +437,14 @@ impl Arguments {
         let initial = imported.words.value(&self.initial).map_err(Failure::usage)?;
         let refused = |error: String| Failure::usage(format!("error: {}: {error}", path.display()));
         let said = match task {
-            Task::Contract(contract) => Said::Operations { answer: contract.judge(&imported.history), prefix: None },
-            Task::Operations(consistency) => {
+            Inquiry::Contract(contract) => {
+                Said::Operations { answer: contract.judge(&imported.history), prefix: None }
+            }
+            Inquiry::Operations(consistency) => {
                 let (answer, prefix) = self.answer(consistency, (&imported, &initial), budget);
                 Said::Operations { answer, prefix }
             }
-            Task::Transactions(criterion) => {
+            Inquiry::Transactions(criterion) => {
                 let begins = imported.begin_with(&initial);
                 begins.map_err(|error| refused(format!("{error}; --model multi-register judges such registers")))?;
                 let judged = Judgement::of(&imported.history, criterion, budget);
@@ -452,7 +454,7 @@ impl Arguments {
         let vacuous = vacuous(&imported.history, self.model.objects());
         let hints = self.hints(&said, &imported.history);
         let details = match task {
-            Task::Contract(contract) if self.format == Printed::Json => contract.details(&imported.history),
+            Inquiry::Contract(contract) if self.format == Printed::Json => contract.details(&imported.history),
             _ => None,
         };
         Ok(Judged { imported, said, vacuous, hints, details })

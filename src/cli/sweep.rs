@@ -196,7 +196,7 @@ fn add_rows(
     mut journal: Option<&mut Journal>,
 ) -> Result<Ended, Failure> {
     let done: BTreeSet<u64> = rows.keys().copied().gather();
-    let mut prefix = Prefix::default();
+    let mut prefix = SweepPrefix::default();
     let mut decided = |rows: &Rows| prefix.enough(rows, arguments);
     let (mut failure, mut enough) = (None, decided(rows));
     let mut ended = Ended::default();
@@ -221,13 +221,13 @@ fn add_rows(
 
 /// The longest prefix of the sweep, in the order of the seeds, that is finished.
 #[derive(Default)]
-struct Prefix {
+struct SweepPrefix {
     runs: u64,
     held: u64,
     plateau: Plateau,
 }
 
-impl Prefix {
+impl SweepPrefix {
     /// After how many runs there were enough: the interval was narrow, or nothing new was covered. None if there is no such wish.
     fn enough(&mut self, rows: &Rows, arguments: &Arguments) -> Option<u64> {
         if arguments.until_width.is_none() && arguments.until_plateau.is_none() {

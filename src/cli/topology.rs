@@ -31,11 +31,11 @@ pub(super) struct Arguments {
     measure: bool,
     /// The format of the result.
     #[arg(long, value_enum, default_value = "human")]
-    format: Format,
+    format: TopologyFormat,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum Format {
+enum TopologyFormat {
     /// Tables and sentences.
     Human,
     /// One document.
@@ -67,9 +67,9 @@ pub(super) fn topology(registry: &Registry, arguments: &Arguments, output: &mut 
     let expected = arguments.expected(&scenario);
     let measured = if arguments.measure { measured(&scenario)? } else { Vec::new() };
     match arguments.format {
-        Format::Human => output.say(&human(&topology, &expected, &measured)),
-        Format::Json => output.say(&format!("{:#}\n", document(&topology, &expected, &measured))),
-        Format::Dot => output.say(&dot(&topology)),
+        TopologyFormat::Human => output.say(&human(&topology, &expected, &measured)),
+        TopologyFormat::Json => output.say(&format!("{:#}\n", document(&topology, &expected, &measured))),
+        TopologyFormat::Dot => output.say(&dot(&topology)),
     }?;
     Ok(0)
 }

@@ -43,7 +43,7 @@ pub struct Entry {
 }
 
 /// What makes two entries one: the scenario, and by what its run fails.
-type Kind = (u64, Option<Failure>);
+type EntryIdentity = (u64, Option<Failure>);
 
 impl Entry {
     /// The version of the form of entries.
@@ -148,7 +148,7 @@ impl Entry {
         Ok(Replay { failure, digest, outcome })
     }
 
-    fn kind(&self) -> Kind {
+    fn kind(&self) -> EntryIdentity {
         (self.scenario_digest, self.failure.clone())
     }
 
@@ -192,7 +192,7 @@ pub enum Outcome {
 /// entries come, and however often.
 #[must_use]
 pub fn merge(entries: impl IntoIterator<Item = Entry>) -> Vec<Entry> {
-    let mut kept = BTreeMap::<Kind, Entry>::new();
+    let mut kept = BTreeMap::<EntryIdentity, Entry>::new();
     for entry in entries {
         match kept.get_mut(&entry.kind()) {
             Some(found) if entry.rank() < found.rank() => *found = entry,

@@ -5,7 +5,7 @@ use crate::kernel::{Draw, Purpose, Span, Stream};
 use super::call_packet::CallPacket;
 use super::clock_faults::Reach;
 use super::core::Core;
-use super::event::{Body, Effect};
+use super::event::{Body, Outgoing};
 use super::pool::Pool;
 use super::record::Tag;
 use super::sign::Seen;
@@ -75,7 +75,7 @@ impl<'a, N: Node> Context<'a, N> {
             no_replica(to);
         }
         let slot = self.messages.put(message);
-        self.core.outbox.push(Effect::Send { to, body: Body::Message(slot) });
+        self.core.outbox.push(Outgoing::Send { to, body: Body::Message(slot) });
     }
 
     /// Asks a node of another service. [`Node::answer`] hears the reply, or after `timeout` of this node's
@@ -89,7 +89,7 @@ impl<'a, N: Node> Context<'a, N> {
     /// of them for one that has seen nothing.
     pub fn call_on_terms(&mut self, to: NodeId, request: Request, terms: Terms, timeout: Span) -> CallId {
         let (call, body) = self.core.open_call(self.me, to, (request, terms), timeout, 0);
-        self.core.outbox.push(Effect::Send { to, body });
+        self.core.outbox.push(Outgoing::Send { to, body });
         call
     }
 
@@ -177,7 +177,7 @@ impl<'a, N: Node> Context<'a, N> {
     /// Tells a client that a request is done, after an earlier answer that it is under way. Nothing repeats a notice that gets lost.
     pub fn notify(&mut self, ReplyTo { client, key }: ReplyTo) {
         let body = Body::Call(self.core.posts.put(CallPacket::Notice { key }));
-        self.core.outbox.push(Effect::Send { to: client, body });
+        self.core.outbox.push(Outgoing::Send { to: client, body });
     }
 
     /// Whether the caller of a request may still wait. A process that ends closes its connections, unless its machine falls silent.
@@ -188,7 +188,7 @@ impl<'a, N: Node> Context<'a, N> {
     fn answer(&mut self, id: RequestId, reply: Reply, seen: Option<CausalContext>) {
         self.core.calls.note_answered(id.call, self.core.agenda.now(), &reply);
         let body = Body::Call(self.core.posts.put(CallPacket::Answer { call: id.call, result: Ok(reply), seen }));
-        self.core.outbox.push(Effect::Send { to: id.from, body });
+        self.core.outbox.push(Outgoing::Send { to: id.from, body });
     }
 
     /// Sets a timer to fire after `after` of this node's monotonic clock, instead of any earlier setting of it.
@@ -253,7 +253,7 @@ impl<'a, N: Node> Context<'a, N> {
     pub fn disk(&mut self, what: DiskOperation) -> DiskId {
         let operation = self.core.part(self.me).drive.number();
         let slot = self.core.disk_operations.put(what);
-        self.core.outbox.push(Effect::Disk { operation, slot });
+        self.core.outbox.push(Outgoing::Disk { operation, slot });
         operation
     }
 
@@ -262,7 +262,7 @@ impl<'a, N: Node> Context<'a, N> {
     /// ends it.
     pub fn compute(&mut self, work: Span) -> ComputationId {
         let id = self.core.part(self.me).computations.number();
-        self.core.outbox.push(Effect::Compute { id, work });
+        self.core.outbox.push(Outgoing::Compute { id, work });
         id
     }
 

@@ -11,7 +11,7 @@ use crate::kernel::{
 use super::call::{Call, Calls};
 use super::call_packet::{CallPacket, Expiry};
 use super::clock_faults::Reach;
-use super::event::{Body, Effect, Event, Packet, Task, TimerHandle, class};
+use super::event::{Body, Event, Outgoing, Packet, Task, TimerHandle, class};
 use super::network::{Network, next_ordinal};
 use super::parts::{NodeParts, NodeState};
 use super::point::Point;
@@ -106,7 +106,7 @@ pub(crate) struct Core {
     /// Every role that was taken on, in the order of time.
     pub(crate) roles: Vec<RoleTaken>,
     pub(crate) stamps: Vec<Stamp>,
-    pub(crate) outbox: Vec<Effect>,
+    pub(crate) outbox: Vec<Outgoing>,
     /// Parts of calls on their way.
     pub(crate) posts: Pool<CallPacket>,
     /// Disk operations that wait in an outbox.
@@ -286,7 +286,7 @@ impl Core {
         if self.moment.work.is_zero() && self.nodes[node.0 as usize].is_plain {
             match self.outbox[..] {
                 [] => {}
-                [Effect::Send { to, body }] => {
+                [Outgoing::Send { to, body }] => {
                     self.outbox.clear();
                     self.send(node, to, body, bodies);
                 }
@@ -304,7 +304,7 @@ impl Core {
             self.discard(&effects, bodies);
             return;
         }
-        let leaves = |effect: &&Effect| matches!(effect, Effect::Send { to, .. } if *to != node);
+        let leaves = |effect: &&Outgoing| matches!(effect, Outgoing::Send { to, .. } if *to != node);
         let sent = self.outbox.iter().filter(leaves).count() as u64;
         let (work, part) = (self.moment.work, self.part(node));
         let work = work + part.send_cpu.times(sent);
@@ -338,9 +338,9 @@ impl Core {
         let mut next = 0;
         while let Some(effect) = self.outbox.get(next) {
             match *effect {
-                Effect::Send { to, body } => self.send(node, to, body, bodies),
-                Effect::Disk { operation, slot } => self.start_disk(node, operation, slot),
-                Effect::Compute { id, work } => self.compute(node, id, work),
+                Outgoing::Send { to, body } => self.send(node, to, body, bodies),
+                Outgoing::Disk { operation, slot } => self.start_disk(node, operation, slot),
+                Outgoing::Compute { id, work } => self.compute(node, id, work),
             }
             next += 1;
         }
@@ -348,12 +348,12 @@ impl Core {
     }
 
     /// Frees what effects carry that will not happen.
-    pub(crate) fn discard(&mut self, effects: &[Effect], bodies: &mut dyn Bodies) {
+    pub(crate) fn discard(&mut self, effects: &[Outgoing], bodies: &mut dyn Bodies) {
         for effect in effects {
             match *effect {
-                Effect::Send { body, .. } => self.free(body, bodies),
-                Effect::Disk { slot, .. } => drop(self.disk_operations.take(slot)),
-                Effect::Compute { .. } => {}
+                Outgoing::Send { body, .. } => self.free(body, bodies),
+                Outgoing::Disk { slot, .. } => drop(self.disk_operations.take(slot)),
+                Outgoing::Compute { .. } => {}
             }
         }
     }

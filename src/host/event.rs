@@ -178,7 +178,7 @@ pub(crate) struct TimerHandle {
 
 /// What a handler asked for; it takes effect when the handler's work ends.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Effect {
+pub(crate) enum Outgoing {
     Send {
         to: NodeId,
         body: Body,

@@ -8,7 +8,7 @@ use crate::kernel::{Draw, Purpose, Span};
 
 use super::clock_faults::Reach;
 use super::core::{CLIENT, Moment, NO_RECORD, open_stream};
-use super::event::{Body, Effect, Event, Task, class};
+use super::event::{Body, Event, Outgoing, Task, class};
 use super::record::Tag;
 use super::run_queue::Ends;
 use super::service::NoBodies;
@@ -242,7 +242,7 @@ impl Simulation {
 
     /// A client's request leaves.
     pub(crate) fn leave(&mut self, client: NodeId, to: NodeId, body: Body) {
-        self.core.outbox.push(Effect::Send { to, body });
+        self.core.outbox.push(Outgoing::Send { to, body });
         self.core.flush(client, &mut NoBodies);
     }
 

@@ -5,13 +5,13 @@ use std::mem::replace;
 /// Values in reusable slots, the last freed slot first, so that a reply takes the memory of its request.
 #[derive(Clone, Debug)]
 pub(crate) struct Pool<T> {
-    slots: Vec<Slot<T>>,
+    slots: Vec<PoolSlot<T>>,
     /// The head of the list of free slots, which ends with the number of all slots.
     free: usize,
 }
 
 #[derive(Clone, Debug)]
-enum Slot<T> {
+enum PoolSlot<T> {
     Used(T),
     /// A whole word: beside half a word, values are copied in pieces that stall the processor.
     Free {
@@ -34,8 +34,8 @@ impl<T> Pool<T> {
             self.add_slot();
         }
         let place = &mut self.slots[slot];
-        let Slot::Free { next } = *place else { misused() };
-        *place = Slot::Used(value);
+        let PoolSlot::Free { next } = *place else { misused() };
+        *place = PoolSlot::Used(value);
         self.free = next;
         slot as u32
     }
@@ -43,33 +43,35 @@ impl<T> Pool<T> {
     #[cold]
     fn add_slot(&mut self) {
         assert!(self.free < u32::MAX as usize, "fewer values on their way than event slots");
-        self.slots.push(Slot::Free { next: self.free + 1 });
+        self.slots.push(PoolSlot::Free { next: self.free + 1 });
     }
 
     /// Takes the value out of a slot, which may then be used again.
     #[inline(always)]
     pub(crate) fn take(&mut self, slot: u32) -> T {
         let next = replace(&mut self.free, slot as usize);
-        let Slot::Used(value) = replace(&mut self.slots[slot as usize], Slot::Free { next }) else { misused() };
+        let PoolSlot::Used(value) = replace(&mut self.slots[slot as usize], PoolSlot::Free { next }) else {
+            misused()
+        };
         value
     }
 
     /// Whether there is a value in a slot.
     #[inline]
     pub(crate) fn holds(&self, slot: u32) -> bool {
-        matches!(self.slots[slot as usize], Slot::Used(_))
+        matches!(self.slots[slot as usize], PoolSlot::Used(_))
     }
 
     /// The value in a slot.
     #[inline]
     pub(crate) fn get(&self, slot: u32) -> &T {
-        let Slot::Used(value) = &self.slots[slot as usize] else { misused() };
+        let PoolSlot::Used(value) = &self.slots[slot as usize] else { misused() };
         value
     }
 
     /// The value in a slot, to change it.
     pub(crate) fn get_mut(&mut self, slot: u32) -> &mut T {
-        let Slot::Used(value) = &mut self.slots[slot as usize] else { misused() };
+        let PoolSlot::Used(value) = &mut self.slots[slot as usize] else { misused() };
         value
     }
 

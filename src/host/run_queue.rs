@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use crate::kernel::{EventId, Span, Time};
 
-use super::event::{Effect, Task};
+use super::event::{Outgoing, Task};
 use super::record::Tag;
 use super::{FaultId, NodeId, Simulation};
 
@@ -17,7 +17,7 @@ use super::{FaultId, NodeId, Simulation};
 pub(crate) struct Job {
     /// The record of the handler.
     pub(crate) cause: u64,
-    pub(crate) effects: Vec<Effect>,
+    pub(crate) effects: Vec<Outgoing>,
     pub(crate) ends: Ends,
 }
 

@@ -44,7 +44,7 @@ pub struct Birth {
 pub(crate) type Factory<N> = Arc<dyn Fn(Birth) -> N + Send + Sync>;
 
 /// A request, its terms, and when its caller stops waiting, on the callee's monotonic clock.
-pub(crate) type Asked<'a> = (&'a Request, &'a Terms, Option<u64>);
+pub(crate) type ArrivedRequest<'a> = (&'a Request, &'a Terms, Option<u64>);
 
 /// One service, its types erased.
 pub(crate) trait Service {
@@ -52,7 +52,7 @@ pub(crate) trait Service {
     fn receive(&mut self, core: &mut Core, packet: &Packet, slot: u32);
     /// Reads a replica and a message for it, and does nothing with them.
     fn read_ahead(&self, node: NodeId, slot: u32);
-    fn request(&mut self, core: &mut Core, node: NodeId, id: RequestId, asked: Asked<'_>);
+    fn request(&mut self, core: &mut Core, node: NodeId, id: RequestId, asked: ArrivedRequest<'_>);
     /// `seen` is what the reply says that the caller has seen of the object.
     fn answer(
         &mut self,
@@ -172,7 +172,13 @@ impl<N: Node> Service for Group<N> {
         black_box((self.nodes[self.local(node)].is_some(), self.messages.holds(slot)));
     }
 
-    fn request(&mut self, core: &mut Core, node: NodeId, id: RequestId, (request, terms, expires): Asked<'_>) {
+    fn request(
+        &mut self,
+        core: &mut Core,
+        node: NodeId,
+        id: RequestId,
+        (request, terms, expires): ArrivedRequest<'_>,
+    ) {
         self.run_on_terms(core, node, (terms, expires), |state, cx| state.request(id, request, cx));
     }
 

@@ -32,7 +32,7 @@ pub(super) struct ImportedCall {
 /// All calls of a history in the order in which they began, and what the file leaves open.
 pub(super) struct Calls {
     pub(super) calls: Vec<ImportedCall>,
-    pub(super) clock: Clock,
+    pub(super) clock: EventTimes,
     /// What the file does not say, in sentences.
     pub(super) notes: Vec<String>,
 }
@@ -57,7 +57,7 @@ impl Open {
 
 /// What one process does.
 #[derive(Default)]
-struct Session {
+struct ProcessState {
     open: Option<Open>,
     /// A drain some of whose takings are recorded. What it takes next it takes after `from`.
     drain: Option<Open>,
@@ -66,7 +66,7 @@ struct Session {
     is_retired: bool,
 }
 
-impl Session {
+impl ProcessState {
     fn begin(&mut self, process: u64, place: usize, event: Event) -> Result<(), Flaw> {
         let function = event.function.as_str();
         let fault = |says: String| Err(Flaw::new(event.at, says));
@@ -135,7 +135,7 @@ impl Session {
 /// Pairs invocations with their ends.
 pub(super) fn calls(events: impl Iterator<Item = Result<Event, Flaw>>) -> Result<Calls, Flaw> {
     let mut pairing = Pairing::default();
-    let mut clock = Clock::new();
+    let mut clock = EventTimes::new();
     for (place, event) in events.enumerate() {
         let event = event?;
         clock.tick(event.time);
@@ -154,7 +154,7 @@ pub(super) fn calls(events: impl Iterator<Item = Result<Event, Flaw>>) -> Result
 #[derive(Default)]
 struct Pairing {
     ended: Vec<ImportedCall>,
-    sessions: BTreeMap<u64, Session>,
+    sessions: BTreeMap<u64, ProcessState>,
     /// What is open of events that name no process.
     unnamed: Vec<Open>,
     has_invocations: bool,
@@ -258,7 +258,7 @@ impl Pairing {
     /// All calls, with those that are open at the end.
     fn finish(self) -> Vec<ImportedCall> {
         let mut calls = self.ended;
-        for (process, Session { open, drain, .. }) in self.sessions {
+        for (process, ProcessState { open, drain, .. }) in self.sessions {
             calls.extend(open.or(drain).map(|open| open.ended(Some(process), None)));
         }
         calls.extend(self.unnamed.into_iter().map(|open| open.ended(None, None)));
@@ -283,14 +283,14 @@ fn is_answered_by(asked: &Form, answer: &Form) -> bool {
 
 /// When events happened: the times of the file if each event has one and none is before the one before it, else one
 /// nanosecond apart. Events of one time are put a nanosecond apart too: the file says which came first.
-pub(super) struct Clock {
+pub(super) struct EventTimes {
     times: Option<Vec<u64>>,
     /// The latest time in the file.
     latest: u64,
     events: usize,
 }
 
-impl Clock {
+impl EventTimes {
     const fn new() -> Self {
         Self { times: Some(Vec::new()), latest: 0, events: 0 }
     }

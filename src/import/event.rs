@@ -60,12 +60,12 @@ pub(super) struct Event {
 }
 
 /// The fields of an event by their names.
-struct Fields {
+struct EventFields {
     at: usize,
     fields: BTreeMap<String, Form>,
 }
 
-impl Fields {
+impl EventFields {
     /// Names are keywords in EDN, texts in JSON.
     fn of(form: Form) -> Result<Self, Flaw> {
         let at = form.at;
@@ -111,7 +111,7 @@ impl Event {
     /// `{:process 0, :type :invoke, :f :read, :value nil, :time 17, :error :timeout}`, whatever else it has. A `:key` is
     /// the object that the value belongs to.
     pub(super) fn of_map(form: Form) -> Result<Self, Flaw> {
-        let mut fields = Fields::of(form)?;
+        let mut fields = EventFields::of(form)?;
         let at = fields.at;
         let Some(kind) = fields.take("type") else { return Err(fields.without_type()) };
         let process = match fields.take("process").map(Form::into_untagged) {

@@ -15,7 +15,7 @@ pub(super) enum Syntax {
 }
 
 /// What is open.
-struct Frame {
+struct OpenForm {
     at: usize,
     kind: FormKind,
     parts: Vec<Form>,
@@ -63,7 +63,7 @@ pub(super) struct Forms<'t> {
     at: usize,
     /// The outermost list or vector.
     outermost: Option<(usize, FormKind)>,
-    frames: Vec<Frame>,
+    frames: Vec<OpenForm>,
 }
 
 impl Iterator for Forms<'_> {
@@ -106,11 +106,11 @@ impl<'t> Forms<'t> {
                 loop {
                     match self.frames.last_mut() {
                         None => return Ok(Some(form)),
-                        Some(&mut Frame { kind: FormKind::Tag, at, .. }) => {
+                        Some(&mut OpenForm { kind: FormKind::Tag, at, .. }) => {
                             let tag = token(&self.text[at + 1..]).to_owned();
                             form = Form { at, value: Edn::Tagged(tag, Box::new(form)) };
                         }
-                        Some(Frame { kind: FormKind::Discard, .. }) => {
+                        Some(OpenForm { kind: FormKind::Discard, .. }) => {
                             self.frames.pop();
                             break;
                         }
@@ -183,13 +183,13 @@ impl<'t> Forms<'t> {
             FormKind::Tag => 1 + token(&self.text[at + 1..]).len(),
             _ => 1,
         };
-        self.frames.push(Frame { at, kind, parts: Vec::new() });
+        self.frames.push(OpenForm { at, kind, parts: Vec::new() });
         Ok(None)
     }
 
     fn close(&mut self, next: char) -> Result<Form, Flaw> {
         let at = self.at;
-        let Some(Frame { at: start, kind, parts }) = self.frames.pop() else {
+        let Some(OpenForm { at: start, kind, parts }) = self.frames.pop() else {
             return Err(Flaw::new(at, format!("{next} closes nothing")));
         };
         if kind.closing() != Some(next) {

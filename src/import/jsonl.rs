@@ -33,14 +33,14 @@ struct Line {
     element: Option<Json>,
     delta: Option<i64>,
     token: Option<i64>,
-    parts: Option<Vec<Part>>,
+    parts: Option<Vec<TransactionPart>>,
     reason: Option<String>,
 }
 
 /// One request of a transaction.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Part {
+struct TransactionPart {
     operation: String,
     key: Count,
     value: Option<Json>,
@@ -206,7 +206,7 @@ impl Line {
     }
 }
 
-impl Part {
+impl TransactionPart {
     fn request(&self, values: &mut Values) -> Result<Request, String> {
         let key = Key(self.key.value()?);
         Ok(match (self.operation.as_str(), &self.element) {

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use super::calls::{Clock, ImportedCall};
+use super::calls::{EventTimes, ImportedCall};
 use crate::host::Request;
 use crate::load::{Operation, Outcome};
 
 /// Tells the operations that calls are.
 pub(super) struct Teller<'c> {
-    pub(super) clock: &'c Clock,
+    pub(super) clock: &'c EventTimes,
     pub(super) clients: Clients,
     pub(super) operations: Vec<Operation>,
 }

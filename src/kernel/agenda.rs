@@ -57,7 +57,7 @@ impl std::error::Error for Full {}
 pub struct Agenda<E, Q = Ladder> {
     now: Time,
     sequence: u64,
-    entries: Vec<Entry<E>>,
+    entries: Vec<EventSlot<E>>,
     /// The head of the list of slots without a key, the last one freed first. It ends with the number of all slots.
     free: u32,
     tombstones: usize,
@@ -66,7 +66,7 @@ pub struct Agenda<E, Q = Ladder> {
 
 /// One slot: free or a tombstone without an event.
 #[derive(Clone, Debug)]
-struct Entry<E> {
+struct EventSlot<E> {
     generation: u32,
     /// The next free slot, while this one is free.
     next_free: u32,
@@ -161,7 +161,7 @@ impl<E, Q: Pending> Agenda<E, Q> {
 
     #[cold]
     fn add_slot(&mut self) {
-        self.entries.push(Entry { generation: 0, next_free: self.free + 1, event: None });
+        self.entries.push(EventSlot { generation: 0, next_free: self.free + 1, event: None });
     }
 
     /// Takes the next event and moves the present instant to it.
@@ -281,7 +281,7 @@ impl<E, Q: Pending> Agenda<E, Q> {
     pub fn look_through(&mut self, mut see: impl FnMut(EventId, Time, Class, &E)) {
         let entries = &self.entries;
         self.pending.retain(|key| {
-            let Entry { generation, event, .. } = &entries[key.slot() as usize];
+            let EventSlot { generation, event, .. } = &entries[key.slot() as usize];
             if let Some(event) = event {
                 see(EventId { slot: key.slot(), generation: *generation }, key.time(), key.class(), event);
             }

@@ -21,13 +21,13 @@ enum Distribution {
     Normal { mean: f64, deviation: f64 },
     Lognormal { median: f64, sigma: f64 },
     Pareto { scale: f64, exponent: f64 },
-    Empirical(Box<[Point]>),
+    Empirical(Box<[Knot]>),
     Mixture(Box<[MixturePart]>),
 }
 
 /// A known point of a distribution function: the span, in nanoseconds, that a share of all samples does not exceed.
 #[derive(Clone, Debug, PartialEq)]
-struct Point {
+struct Knot {
     share: f64,
     span: f64,
 }
@@ -138,7 +138,7 @@ impl Sampler {
         require(rising, "the quantiles of an empirical distribution must rise, each given once")?;
         let ordered = quantiles.windows(2).all(|pair| pair[0].1 <= pair[1].1);
         require(ordered, "a higher quantile of an empirical distribution must not have a shorter span")?;
-        let point = |&(parts, span): &(u64, Span)| Point { share: parts as f64 / 1e9, span: span.as_nanos() as f64 };
+        let point = |&(parts, span): &(u64, Span)| Knot { share: parts as f64 / 1e9, span: span.as_nanos() as f64 };
         Ok(Self(Distribution::Empirical(quantiles.iter().map(point).collect())))
     }
 
@@ -194,7 +194,7 @@ fn uniform(low: u64, width: u64, word: u64) -> Span {
 }
 
 /// The span at a share in [0, 1), on the straight line between the points around it.
-fn interpolate(points: &[Point], share: f64) -> f64 {
+fn interpolate(points: &[Knot], share: f64) -> f64 {
     // The first point is at 0 and the last at 1, so there is one on each side.
     let above = points.partition_point(|point| point.share <= share);
     let (low, high) = (&points[above - 1], &points[above]);

@@ -52,7 +52,7 @@ pub struct Record {
 #[derive(Clone, Debug)]
 pub struct Trace {
     digest: Digest,
-    kept: Option<Kept>,
+    kept: Option<KeptRecords>,
 }
 
 impl Trace {
@@ -65,7 +65,7 @@ impl Trace {
     /// A trace that also keeps every record.
     #[must_use]
     pub fn keeping() -> Self {
-        Self { digest: Digest::new(), kept: Some(Kept::default()) }
+        Self { digest: Digest::new(), kept: Some(KeptRecords::default()) }
     }
 
     /// Whether records are kept. If not, labels are not looked at, and need not be put together.
@@ -151,12 +151,12 @@ impl Trace {
 }
 
 #[derive(Clone, Debug, Default)]
-struct Kept {
+struct KeptRecords {
     records: Vec<Record>,
     labels: Labels,
 }
 
-impl Kept {
+impl KeptRecords {
     #[cold]
     fn keep(&mut self, fact: Fact, cause: Option<u64>, label: &str) {
         let label = self.labels.intern(label);

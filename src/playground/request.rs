@@ -41,13 +41,13 @@ pub(super) struct Written {
     pub(super) seed: Option<u64>,
     /// Changes to the text, in their order.
     #[serde(default)]
-    pub(super) changes: Vec<Change>,
+    pub(super) changes: Vec<TextChange>,
 }
 
 /// A change of a text.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Change {
+pub(super) struct TextChange {
     /// A JSON Pointer.
     pub(super) at: String,
     /// The value there; without it, or with `null`, the place is taken out of the text.

@@ -29,7 +29,7 @@ const MOST_ROWS: usize = 10;
 pub fn reference_page(registry: &Registry) -> String {
     let schema = Scenario::schema(registry);
     let mut page = INTRO.to_owned();
-    section(&mut page, "", &Found { suffix: String::new(), object: &schema, words: Vec::new() });
+    section(&mut page, "", &NestedObject { suffix: String::new(), object: &schema, words: Vec::new() });
     for (name, definition) in schema["$defs"].as_object().into_iter().flatten().filter(|(name, _)| *name != SETTINGS)
     {
         let _ = write!(page, "\n## {name}\n\nWritten as {}.\n", words(definition));
@@ -47,10 +47,10 @@ const SETTINGS: &str = "settings";
 type Field<'a> = (&'a Value, bool);
 
 /// Fields by name.
-type Fields<'a> = BTreeMap<&'a str, Field<'a>>;
+type FieldsByName<'a> = BTreeMap<&'a str, Field<'a>>;
 
 /// An object with fields, somewhere inside a value.
-struct Found<'a> {
+struct NestedObject<'a> {
     /// How the path to its fields goes on from the value: `[]` within a list.
     suffix: String,
     object: &'a Value,
@@ -58,7 +58,7 @@ struct Found<'a> {
     words: Vec<&'a str>,
 }
 
-impl<'a> Found<'a> {
+impl<'a> NestedObject<'a> {
     fn fields(&self) -> impl Iterator<Item = (&'a str, Field<'a>)> + use<'a> {
         let required = self.object["required"].as_array();
         let is_required = move |name: &str| required.is_some_and(|names| names.iter().any(|it| it == name));
@@ -74,10 +74,10 @@ impl<'a> Found<'a> {
     }
 
     /// The fields that at least three kinds have in common.
-    fn shared(&self) -> Fields<'a> {
+    fn shared(&self) -> FieldsByName<'a> {
         let mut found: Vec<(&str, Field<'_>, usize)> = Vec::new();
         for (_, (kind, _)) in self.fields().filter(|(name, _)| self.is_kind(name)) {
-            for (name, field) in inner(kind).iter().flat_map(Found::fields) {
+            for (name, field) in inner(kind).iter().flat_map(NestedObject::fields) {
                 match found.iter_mut().find(|(other, of, _)| *other == name && *of == field) {
                     Some((.., count)) => *count += 1,
                     None => found.push((name, field, 1)),
@@ -89,7 +89,7 @@ impl<'a> Found<'a> {
     }
 
     /// How many rows its fields take, without those that are known.
-    fn rows(&self, known: &Fields<'_>) -> usize {
+    fn rows(&self, known: &FieldsByName<'_>) -> usize {
         let shared = self.shared();
         let mut known_within = known.clone();
         known_within.extend(shared.clone());
@@ -100,15 +100,15 @@ impl<'a> Found<'a> {
 }
 
 /// The object with fields that a value is or has in it.
-fn inner(schema: &Value) -> Option<Found<'_>> {
+fn inner(schema: &Value) -> Option<NestedObject<'_>> {
     if let Some(choices) = schema["anyOf"].as_array() {
         let words = choices.iter().flat_map(|choice| choice["enum"].as_array().into_iter().flatten());
         // Of two notations the one with more fields has those of the other: see links.
         let found = choices.iter().filter_map(inner).max_by_key(|found| found.fields().count())?;
-        return Some(Found { words: words.filter_map(Value::as_str).collect(), ..found });
+        return Some(NestedObject { words: words.filter_map(Value::as_str).collect(), ..found });
     }
     let within = |part: &'static str, of: &str| {
-        inner(&schema[part]).map(|found| Found { suffix: format!("{of}{}", found.suffix), ..found })
+        inner(&schema[part]).map(|found| NestedObject { suffix: format!("{of}{}", found.suffix), ..found })
     };
     if schema["type"] == "array" {
         return within("items", "[]");
@@ -116,7 +116,7 @@ fn inner(schema: &Value) -> Option<Found<'_>> {
     if schema["additionalProperties"].is_object() {
         return within("additionalProperties", ".*");
     }
-    let found = Found { suffix: String::new(), object: schema, words: Vec::new() };
+    let found = NestedObject { suffix: String::new(), object: schema, words: Vec::new() };
     found.fields().next().is_some().then_some(found)
 }
 
@@ -209,19 +209,22 @@ fn title(of: &str, field: &str) -> String {
 }
 
 /// An object's table with its heading, and those of the large objects in it.
-fn section(page: &mut String, name: &str, found: &Found<'_>) {
+fn section(page: &mut String, name: &str, found: &NestedObject<'_>) {
     let _ = write!(page, "\n## {}\n", if name.is_empty() { "Top level" } else { name });
     table(page, name, found);
 }
 
-fn table(page: &mut String, name: &str, found: &Found<'_>) {
+fn table(page: &mut String, name: &str, found: &NestedObject<'_>) {
     // A nemesis has the families of faults, which need no second table.
     let without_kinds = without_kinds(found.object);
     let is_nemesis = name == "nemesis";
-    let found =
-        if is_nemesis { &Found { object: &without_kinds, suffix: String::new(), words: Vec::new() } } else { found };
+    let found = if is_nemesis {
+        &NestedObject { object: &without_kinds, suffix: String::new(), words: Vec::new() }
+    } else {
+        found
+    };
     let mut table = Table { name, text: String::new(), apart: Vec::new() };
-    table.rows(found, "", &Fields::new());
+    table.rows(found, "", &FieldsByName::new());
     let Table { text, apart, .. } = table;
     let _ = write!(page, "\n| field | value | default | meaning |\n|---|---|---|---|\n{text}");
     if is_nemesis {
@@ -235,7 +238,7 @@ fn table(page: &mut String, name: &str, found: &Found<'_>) {
 }
 
 fn without_kinds(object: &Value) -> Value {
-    let found = Found { suffix: String::new(), object, words: Vec::new() };
+    let found = NestedObject { suffix: String::new(), object, words: Vec::new() };
     let others = found.fields().filter(|(name, _)| !found.is_kind(name));
     let others: Map<_, _> = others.map(|(name, (schema, _))| (name.to_owned(), schema.clone())).collect();
     serde_json::json!({ "properties": others, "required": object["required"] })
@@ -246,12 +249,12 @@ struct Table<'a, 'b> {
     name: &'b str,
     text: String,
     /// What gets a table of its own, with its title.
-    apart: Vec<(String, Found<'a>)>,
+    apart: Vec<(String, NestedObject<'a>)>,
 }
 
 impl<'a> Table<'a, '_> {
     /// The rows of an object's fields, but for those that are known from the objects around it.
-    fn rows(&mut self, found: &Found<'a>, path: &str, known: &Fields<'a>) {
+    fn rows(&mut self, found: &NestedObject<'a>, path: &str, known: &FieldsByName<'a>) {
         let is_known = |name: &str, field: &Field<'_>| known.get(name) == Some(field);
         let mut known_within = known.clone();
         known_within.extend(found.fields().filter(|(name, _)| !found.is_kind(name)));
@@ -260,7 +263,7 @@ impl<'a> Table<'a, '_> {
         }
         let shared = found.shared();
         for (name, field) in shared.iter().filter(|(name, field)| !is_known(name, field)) {
-            self.row(&format!("{path}<kind>.{name}"), *field, &Fields::new(), "");
+            self.row(&format!("{path}<kind>.{name}"), *field, &FieldsByName::new(), "");
         }
         known_within.extend(shared);
         for (name, field) in found.fields().filter(|(name, _)| found.is_kind(name)) {
@@ -270,7 +273,7 @@ impl<'a> Table<'a, '_> {
     }
 
     /// The row of one field, and those of the object that it is or has in it. `word` is the text that may stand for it.
-    fn row(&mut self, path: &str, (schema, is_required): Field<'a>, known: &Fields<'a>, word: &str) {
+    fn row(&mut self, path: &str, (schema, is_required): Field<'a>, known: &FieldsByName<'a>, word: &str) {
         let found = inner(schema);
         // The parts of a file and the kinds of service are looked up by their names.
         let most = if ["", "services"].contains(&self.name) { 0 } else { MOST_ROWS };

@@ -129,7 +129,7 @@ struct View<'v> {
 
 /// What of the writes of one chunk is seen by, or by way of, a node, as bits.
 #[derive(Clone, Copy, Default)]
-struct Seen {
+struct SeenWrites {
     /// By its read.
     read: u64,
     /// By the nodes that see its write, that write included.
@@ -216,8 +216,8 @@ impl View<'_> {
     }
 
     /// What of a chunk of writes is seen by each node.
-    fn seen(&self, order: &[usize], chunk: &[usize]) -> Vec<Seen> {
-        let mut seen = vec![Seen::default(); self.nodes.len()];
+    fn seen(&self, order: &[usize], chunk: &[usize]) -> Vec<SeenWrites> {
+        let mut seen = vec![SeenWrites::default(); self.nodes.len()];
         for (bit, &write) in chunk.iter().enumerate() {
             seen[write].write = 1 << bit;
         }

@@ -150,7 +150,7 @@ impl QueueReport {
 pub fn queue_contract(history: &History, replicas: &[Replica]) -> QueueReport {
     let mut report = QueueReport::default();
     for (key, operations) in objects(history) {
-        let queue = Queue::new(history, &operations);
+        let queue = QueueOperations::new(history, &operations);
         report.deliveries += queue.takings.values().map(|takings| takings.len() as u64).sum::<u64>();
         queue.count_takings(&mut report);
         queue.find_lost(held(replicas, key), &mut report);
@@ -175,7 +175,7 @@ fn held(replicas: &[Replica], key: Key) -> Option<BTreeSet<i64>> {
 const SHOWN: usize = 10;
 
 /// The operations of one queue.
-struct Queue<'h> {
+struct QueueOperations<'h> {
     history: &'h History,
     /// By element: who put it in, or may have, in the order of invocation.
     puts: BTreeMap<i64, Vec<usize>>,
@@ -189,7 +189,7 @@ struct Queue<'h> {
     series: Vec<Vec<usize>>,
 }
 
-impl<'h> Queue<'h> {
+impl<'h> QueueOperations<'h> {
     fn new(history: &'h History, operations: &[usize]) -> Self {
         let mut queue = Self {
             history,

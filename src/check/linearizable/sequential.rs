@@ -62,9 +62,9 @@ where
     let operations: Vec<Vec<usize>> = objects_by(history, |request| model.object(request)).into_values().collect();
     let mut objects: Vec<Object<'_, M>> =
         operations.iter().map(|operations| Object::new(model, history, operations)).collect();
-    let mut nodes: Vec<Node> = Vec::new();
+    let mut nodes: Vec<KeyedEntry> = Vec::new();
     for (object, entries) in objects.iter().map(|object| &object.entries).enumerate() {
-        nodes.extend(entries.iter().map(|&entry| Node { object, entry }));
+        nodes.extend(entries.iter().map(|&entry| KeyedEntry { object, entry }));
     }
     nodes.arrange_by_key(|node| {
         let operation = &history.operations[node.entry.operation];
@@ -79,7 +79,7 @@ where
 
 /// An operation, and the object that it is about.
 #[derive(Clone, Copy)]
-struct Node {
+struct KeyedEntry {
     object: usize,
     entry: Entry,
 }
@@ -87,7 +87,7 @@ struct Node {
 /// Looks for an order. `None`: the budget was spent; `Some(None)`: there is none.
 fn search<M: Model>(
     objects: &mut [Object<'_, M>],
-    nodes: &[Node],
+    nodes: &[KeyedEntry],
     budget: &mut Budget,
 ) -> Option<Option<Vec<usize>>> {
     SequentialSearch::new(objects, nodes).run(budget)
@@ -96,7 +96,7 @@ fn search<M: Model>(
 struct SequentialSearch<'s, 'h, M: Model> {
     objects: &'s mut [Object<'h, M>],
     facts: Vec<Facts>,
-    sessions: Vec<Session>,
+    sessions: Vec<SessionProgress>,
     open: Vec<Open>,
     /// The state of each object.
     states: Vec<u32>,
@@ -109,14 +109,14 @@ struct SequentialSearch<'s, 'h, M: Model> {
 }
 
 /// The bounded operations of one session, and how many of them are done.
-struct Session {
-    nodes: Vec<Node>,
+struct SessionProgress {
+    nodes: Vec<KeyedEntry>,
     done: usize,
 }
 
 /// An open operation: it comes after the first `after` operations of its session.
 struct Open {
-    node: Node,
+    node: KeyedEntry,
     session: Option<usize>,
     after: usize,
     is_done: bool,
@@ -132,19 +132,19 @@ enum SequentialChoice {
 
 struct Done {
     choice: SequentialChoice,
-    node: Node,
+    node: KeyedEntry,
     /// The state of its object before.
     before: u32,
 }
 
 impl<'s, 'h, M: Model> SequentialSearch<'s, 'h, M> {
-    fn new(objects: &'s mut [Object<'h, M>], nodes: &[Node]) -> Self {
+    fn new(objects: &'s mut [Object<'h, M>], nodes: &[KeyedEntry]) -> Self {
         let mut entries: Vec<Vec<Entry>> = vec![Vec::new(); objects.len()];
         nodes.iter().for_each(|node| entries[node.object].push(node.entry));
         let facts = objects.iter().zip(&entries).map(|(object, entries)| Facts::new(entries, object.states.len()));
         let facts: Vec<Facts> = facts.collect();
         let mut numbers: BTreeMap<u64, usize> = BTreeMap::new();
-        let (mut sessions, mut open): (Vec<Session>, Vec<Open>) = (Vec::new(), Vec::new());
+        let (mut sessions, mut open): (Vec<SessionProgress>, Vec<Open>) = (Vec::new(), Vec::new());
         for &node in nodes {
             let session = numbers.get(&node.entry.session).copied();
             if node.entry.is_open() {
@@ -156,7 +156,7 @@ impl<'s, 'h, M: Model> SequentialSearch<'s, 'h, M> {
             }
             let session = session.unwrap_or_else(|| {
                 numbers.insert(node.entry.session, sessions.len());
-                sessions.push(Session { nodes: Vec::new(), done: 0 });
+                sessions.push(SessionProgress { nodes: Vec::new(), done: 0 });
                 sessions.len() - 1
             });
             sessions[session].nodes.push(node);
@@ -198,7 +198,7 @@ impl<'s, 'h, M: Model> SequentialSearch<'s, 'h, M> {
     }
 
     /// The state of the operation's object after it, if it may come now.
-    fn step(&mut self, node: &Node) -> Option<u32> {
+    fn step(&mut self, node: &KeyedEntry) -> Option<u32> {
         let object = &mut self.objects[node.object];
         let next = object.step(self.states[node.object], &node.entry);
         let Price { steps, entries } = object.states.take_unpaid();
@@ -208,7 +208,7 @@ impl<'s, 'h, M: Model> SequentialSearch<'s, 'h, M> {
     }
 
     /// The operation of a choice, if it may come next.
-    fn node(&mut self, choice: SequentialChoice) -> Option<Node> {
+    fn node(&mut self, choice: SequentialChoice) -> Option<KeyedEntry> {
         self.unpaid.steps += 1;
         match choice {
             SequentialChoice::Next(session) => {
@@ -255,7 +255,7 @@ impl<'s, 'h, M: Model> SequentialSearch<'s, 'h, M> {
     fn gather(&mut self, budget: &mut Budget) {
         let next = (0..self.sessions.len()).map(SequentialChoice::Next);
         let all: Vec<SequentialChoice> = next.chain((0..self.open.len()).map(SequentialChoice::Open)).collect();
-        let mut found: Vec<(Node, SequentialChoice)> = Vec::new();
+        let mut found: Vec<(KeyedEntry, SequentialChoice)> = Vec::new();
         for choice in all {
             self.pay(budget);
             if budget.is_spent() {
@@ -270,7 +270,7 @@ impl<'s, 'h, M: Model> SequentialSearch<'s, 'h, M> {
         self.choices.extend(found.into_iter().map(|(_, choice)| (depth, choice)));
     }
 
-    fn is_worth_trying(&mut self, node: &Node) -> bool {
+    fn is_worth_trying(&mut self, node: &KeyedEntry) -> bool {
         let state = self.states[node.object];
         let Some(next) = self.step(node) else { return false };
         let facts = &self.facts[node.object];
@@ -303,7 +303,7 @@ impl<'s, 'h, M: Model> SequentialSearch<'s, 'h, M> {
 }
 
 /// Takes operations out as long as the rest has no order, as for linearizability.
-fn refuted<M: Model>(objects: &mut [Object<'_, M>], mut core: Vec<Node>, mut budget: Budget) -> Sequential
+fn refuted<M: Model>(objects: &mut [Object<'_, M>], mut core: Vec<KeyedEntry>, mut budget: Budget) -> Sequential
 where
     M::State: Display,
 {
@@ -337,20 +337,20 @@ where
 
 /// `nodes` without those from `start` on, at most `size`, and without what requires a state that a removed one leads
 /// to: what remains of an order of all is an order of the rest.
-fn without(nodes: &[Node], start: usize, size: usize) -> Vec<Node> {
-    let only_model_knows = |node: &&Node| matches!(node.entry.action, Action::Step | Action::Look);
+fn without(nodes: &[KeyedEntry], start: usize, size: usize) -> Vec<KeyedEntry> {
+    let only_model_knows = |node: &&KeyedEntry| matches!(node.entry.action, Action::Step | Action::Look);
     let stepped: BTreeSet<usize> = nodes.iter().filter(only_model_knows).map(|node| node.object).gather();
     let mut lost: BTreeSet<(usize, u32)> = BTreeSet::new();
     let mut removed = vec![false; nodes.len()];
     let mut queue: Vec<usize> = (start..nodes.len().min(start + size)).collect();
     while !queue.is_empty() {
         for index in queue.drain(..) {
-            let Node { object, entry } = nodes[index];
+            let KeyedEntry { object, entry } = nodes[index];
             removed[index] = entry.action.is_pure() || !stepped.contains(&object);
             lost.extend(entry.action.produced().filter(|_| removed[index]).map(|state| (object, state)));
         }
         let requires_lost = |index: &usize| {
-            let Node { object, entry } = nodes[*index];
+            let KeyedEntry { object, entry } = nodes[*index];
             !removed[*index] && entry.action.required().is_some_and(|state| lost.contains(&(object, state)))
         };
         queue = (0..nodes.len()).filter(requires_lost).collect();

@@ -14,7 +14,7 @@ use crate::check::sentence::clause;
 use crate::host::{Key, Request, Value};
 use crate::kernel::Gather;
 use crate::load::{History, Outcome};
-use texts::{EMPTY, Found, Texts, UNREAD};
+use texts::{EMPTY, FoundText, Texts, UNREAD};
 
 /// Texts by their keys, as in Porcupine's model of a key-value store: a read (`get`) answers the text, a write
 /// (`put`) sets it, an append puts a text at its end. A key that was never written holds the empty text, which is
@@ -57,9 +57,9 @@ impl KeyValue {
     }
 
     /// What a read found there.
-    fn found(&self, request: &Request, found: &Value) -> Option<Found> {
+    fn found(&self, request: &Request, found: &Value) -> Option<FoundText> {
         match found {
-            Value::Nil => Some(Found::Node(EMPTY)),
+            Value::Nil => Some(FoundText::Node(EMPTY)),
             Value::Int(number) => self.texts(request)?.read.get(number).copied(),
             _ => None,
         }
@@ -101,7 +101,7 @@ impl Model for KeyValue {
         match (request, answer) {
             (Request::Read { .. }, None) | (_, Some(Outcome::No(_))) => Effect::Nothing,
             (Request::Read { .. }, Some(Outcome::Ok(found))) => match self.found(request, found) {
-                Some(Found::Node(node)) => Effect::Observe(texts.text(node)),
+                Some(FoundText::Node(node)) => Effect::Observe(texts.text(node)),
                 _ => Effect::Never,
             },
             (Request::Write { value: Value::Int(number), .. }, _) => {
@@ -129,11 +129,11 @@ impl Model for KeyValue {
             let operation = &history.operations[index];
             match (&operation.request, &operation.outcome) {
                 (Request::Read { .. }, Outcome::Ok(found)) => match self.found(&operation.request, found) {
-                    Some(Found::Node(_)) => None,
-                    Some(Found::Aborted) => {
+                    Some(FoundText::Node(_)) => None,
+                    Some(FoundText::Aborted) => {
                         Some((index, ABORTED_READ, "that takes a write or an append that certainly did not happen"))
                     }
-                    Some(Found::Garbage) | None => {
+                    Some(FoundText::Garbage) | None => {
                         Some((index, GARBAGE_READ, "no writes and appends make this text"))
                     }
                 },

@@ -48,14 +48,14 @@ pub(super) fn direct(history: &TransactionHistory, objects: &[Object<'_>]) -> Ve
 
 /// What a transaction knows of an object from its own operations.
 #[derive(Default)]
-struct Known<'h> {
+struct OwnView<'h> {
     /// What it last read or, of a register, wrote.
     held: Option<Found<'h>>,
     /// What it appended since then.
     appended: Vec<i64>,
 }
 
-impl Known<'_> {
+impl OwnView<'_> {
     fn allows(&self, found: Found<'_>) -> bool {
         match (self.held, found) {
             (Some(Found::List(held)), Found::List(found)) => {
@@ -81,7 +81,7 @@ impl Direct<'_> {
 
     /// Whether a transaction agrees with itself.
     fn within(&mut self, index: usize, objects: &BTreeMap<Key, &Object<'_>>) {
-        let mut known: BTreeMap<Key, Known<'_>> = BTreeMap::new();
+        let mut known: BTreeMap<Key, OwnView<'_>> = BTreeMap::new();
         let name = self.history.name(index);
         for (place, operation) in self.history.transactions()[index].operations.iter().enumerate() {
             let key = operation.key();
@@ -115,7 +115,7 @@ impl Direct<'_> {
                 let story = || format!("{name} reads {} from {key}, {}.", shown(found), expectation(known, found));
                 self.add(AnomalyKind::Internal, vec![index], story);
             }
-            *known = Known { held: Some(found), appended: Vec::new() };
+            *known = OwnView { held: Some(found), appended: Vec::new() };
         }
     }
 
@@ -312,7 +312,7 @@ fn shown(found: Found<'_>) -> String {
 }
 
 /// What a read should have found.
-fn expectation(known: &Known<'_>, found: Found<'_>) -> String {
+fn expectation(known: &OwnView<'_>, found: Found<'_>) -> String {
     match (known.held, found) {
         (None, _) => format!("although it has just appended {:?}", known.appended),
         (Some(Found::List(held)), _) => {

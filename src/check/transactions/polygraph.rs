@@ -118,7 +118,7 @@ impl Polygraph {
 
 /// Whose version of an object a transaction found.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Source {
+enum VersionSource {
     /// It did not look.
     Unasked,
     /// The first version (0), or that of an access, by its place and one more.
@@ -152,22 +152,22 @@ fn writers_of(writers: &[(i64, usize)], value: i64) -> impl Iterator<Item = usiz
 }
 
 /// Whose value of a register each access found; `None` if there is a value without a writer.
-fn sources_of_register(accesses: &[Access<'_>]) -> Option<Vec<Source>> {
+fn sources_of_register(accesses: &[Access<'_>]) -> Option<Vec<VersionSource>> {
     let writers = writers(accesses);
     let source = |(place, access): (usize, &Access<'_>)| match access.found {
         Some(Found::Register(Some(value))) => {
             let mut others = writers_of(&writers, value).filter(|&writer| writer != place);
             let first = others.next()?;
-            Some(if others.next().is_none() { Source::Version(first + 1) } else { Source::Unclear })
+            Some(if others.next().is_none() { VersionSource::Version(first + 1) } else { VersionSource::Unclear })
         }
-        Some(_) => Some(Source::Version(0)),
-        None => Some(Source::Unasked),
+        Some(_) => Some(VersionSource::Version(0)),
+        None => Some(VersionSource::Unasked),
     };
     accesses.iter().enumerate().map(source).collect()
 }
 
 /// Whose version of a list each access found, or followed as the longest list shows; `None` if no versions make these lists.
-fn sources_of_list(accesses: &[Access<'_>]) -> Option<Vec<Source>> {
+fn sources_of_list(accesses: &[Access<'_>]) -> Option<Vec<VersionSource>> {
     let found = |access: &Access<'_>| match access.found {
         Some(Found::List(elements)) => Some(elements.len()),
         _ => None,
@@ -178,10 +178,10 @@ fn sources_of_list(accesses: &[Access<'_>]) -> Option<Vec<Source>> {
             Found::List(elements) if elements.len() > longest.len() => elements,
             _ => longest,
         });
-    let mut sources = vec![Source::Unasked; accesses.len()];
+    let mut sources = vec![VersionSource::Unasked; accesses.len()];
     if longest.iter().any(|&element| writers_of(&writers, element).nth(1).is_some()) {
         for (source, access) in sources.iter_mut().zip(accesses) {
-            *source = found(access).map_or(Source::Unasked, |_| Source::Unclear);
+            *source = found(access).map_or(VersionSource::Unasked, |_| VersionSource::Unclear);
         }
         return Some(sources);
     }
@@ -191,7 +191,8 @@ fn sources_of_list(accesses: &[Access<'_>]) -> Option<Vec<Source>> {
     while let Some(&element) = longest.get(length) {
         let writer = writers_of(&writers, element).next()?;
         let Some(Left::Elements(elements)) = &accesses[writer].left else { return None };
-        let is_first = std::mem::replace(&mut sources[writer], Source::Version(version)) == Source::Unasked;
+        let is_first =
+            std::mem::replace(&mut sources[writer], VersionSource::Version(version)) == VersionSource::Unasked;
         if !is_first || !longest[length..].starts_with(elements) {
             return None;
         }
@@ -201,9 +202,9 @@ fn sources_of_list(accesses: &[Access<'_>]) -> Option<Vec<Source>> {
     for (source, access) in sources.iter_mut().zip(accesses) {
         if let Some(Found::List(elements)) = access.found {
             let place = versions.binary_search_by_key(&elements.len(), |&(length, _)| length).ok()?;
-            let found = Source::Version(versions[place].1);
+            let found = VersionSource::Version(versions[place].1);
             let expected = std::mem::replace(source, found);
-            if !longest.starts_with(elements) || expected != Source::Unasked && expected != found {
+            if !longest.starts_with(elements) || expected != VersionSource::Unasked && expected != found {
                 return None;
             }
         }
@@ -304,14 +305,14 @@ impl Building {
     }
 
     /// Adds what is known of an object, and what is open; `None` if two replaced one version.
-    fn object(&mut self, object: usize, accesses: &[Access<'_>], sources: &[Source]) -> Option<()> {
+    fn object(&mut self, object: usize, accesses: &[Access<'_>], sources: &[VersionSource]) -> Option<()> {
         let execution = self.execution;
         let transaction = |place: usize| accesses[place].transaction;
         // Who replaced each version, and who only read it.
         let mut next: Vec<Option<usize>> = vec![None; accesses.len() + 1];
         let mut readers: Vec<(usize, usize)> = Vec::new();
         for (place, &source) in sources.iter().enumerate() {
-            let Source::Version(version) = source else { continue };
+            let VersionSource::Version(version) = source else { continue };
             if let Some(writer) = version.checked_sub(1) {
                 self.edges.push((self.commit(transaction(writer)), self.begin(transaction(place))));
             }
@@ -329,7 +330,7 @@ impl Building {
                 .take_while(move |&&(other, _)| other == version)
                 .map(|&(_, place)| transaction(place))
         };
-        let is_known = |place: usize| matches!(sources[place], Source::Version(_));
+        let is_known = |place: usize| matches!(sources[place], VersionSource::Version(_));
         let blind = (0..accesses.len()).filter(|&place| accesses[place].left.is_some() && !is_known(place));
         let mut chains: Vec<Chain> = Vec::new();
         for start in std::iter::once(0).chain(blind.map(|place| place + 1)) {
@@ -391,12 +392,12 @@ impl Building {
     }
 
     /// Notes what has to be replayed, since what was found does not tell its writer.
-    fn unclear(&mut self, object: usize, accesses: &[Access<'_>], sources: &[Source]) {
-        if !sources.contains(&Source::Unclear) {
+    fn unclear(&mut self, object: usize, accesses: &[Access<'_>], sources: &[VersionSource]) {
+        if !sources.contains(&VersionSource::Unclear) {
             return;
         }
         for (place, (access, &source)) in accesses.iter().zip(sources).enumerate() {
-            if source == Source::Unclear {
+            if source == VersionSource::Unclear {
                 self.tasks.push((self.begin(access.transaction), Task::Find { object, access: place }));
             }
             if access.left.is_some() {

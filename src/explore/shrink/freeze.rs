@@ -34,13 +34,13 @@ pub(super) struct Fates {
     /// What a message takes.
     usual: Span,
     /// In the order in which they were sent.
-    messages: Vec<Fate>,
+    messages: Vec<FrozenFate>,
     /// The names of nodes.
     names: Vec<String>,
 }
 
 /// How a message fared.
-struct Fate {
+struct FrozenFate {
     route: (NodeId, NodeId, &'static str),
     origin: Option<Place>,
     passage: Passage,
@@ -55,7 +55,7 @@ impl Fates {
             Passage::Lost | Passage::Barred => None,
         };
         let usual = run.messages.iter().filter_map(time).min().unwrap_or(USUAL).min(USUAL);
-        let fate = |message: &SentMessage| Fate {
+        let fate = |message: &SentMessage| FrozenFate {
             route: (message.from, message.to, message.kind),
             origin: lineage.origin(message, run),
             passage: message.passage.clone(),
@@ -66,7 +66,7 @@ impl Fates {
 
     /// The messages that fared otherwise than they would, of these operations or of none, the slightest first; each with its
     /// number on its route.
-    fn unusual(&self, operations: &[Scripted]) -> Vec<(&Fate, u64)> {
+    fn unusual(&self, operations: &[Scripted]) -> Vec<(&FrozenFate, u64)> {
         let present = self.lineage.present(operations);
         let mut counts = BTreeMap::<_, u64>::new();
         let mut unusual = Vec::new();
@@ -82,7 +82,7 @@ impl Fates {
     }
 
     /// By how much a message differs from one that takes the usual time; one that is lost differs most.
-    fn excess(&self, fate: &Fate) -> Span {
+    fn excess(&self, fate: &FrozenFate) -> Span {
         match &fate.passage {
             Passage::Takes { time, copies } if copies.is_empty() => *time - self.usual,
             Passage::Barred => Span::ZERO,
@@ -91,12 +91,12 @@ impl Fates {
     }
 
     /// How much later than usual a message comes, if it does.
-    fn late(&self, fate: &Fate) -> Span {
+    fn late(&self, fate: &FrozenFate) -> Span {
         if let Passage::Takes { time, .. } = fate.passage { time - self.usual } else { Span::ZERO }
     }
 
     /// The faults that make a message fare as it did; or, if it was late, later.
-    fn named(&self, (fate, nth): &(&Fate, u64), later: Option<Span>) -> Vec<Value> {
+    fn named(&self, (fate, nth): &(&FrozenFate, u64), later: Option<Span>) -> Vec<Value> {
         let deeds = match &fate.passage {
             Passage::Barred => Vec::new(),
             Passage::Lost => vec![("drop", json!(true))],
@@ -135,7 +135,7 @@ pub(super) fn freeze_only(
         return Continue(false);
     }
     let still = with_scripts(&without_chance(&shrinker.best, fates.usual), operations);
-    let with = |chosen: &[(&Fate, u64)], late: Option<Span>| {
+    let with = |chosen: &[(&FrozenFate, u64)], late: Option<Span>| {
         let named = chosen.iter().flat_map(|message| fates.named(message, late)).zip(1u64..);
         let named = named.map(|(mut fault, number)| {
             fault["id"] = json!(format!("message-{number}"));

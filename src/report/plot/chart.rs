@@ -43,14 +43,14 @@ const LEGEND: f64 = 150.0;
 const MARKS: usize = 8;
 
 /// From values to places on the drawing.
-struct Frame {
+struct Projection {
     x: (f64, f64),
     y: (f64, f64),
     is_logarithmic: bool,
     right: f64,
 }
 
-impl Frame {
+impl Projection {
     fn x(&self, value: f64) -> f64 {
         let scale = |value: f64| if self.is_logarithmic { libm::log10(value.max(1.0)) } else { value };
         let (low, high) = (scale(self.x.0), scale(self.x.1));
@@ -73,7 +73,7 @@ impl Chart {
         let values = || self.curves.iter().flat_map(|curve| curve.points.iter());
         let heights = values().map(|&(_, y)| y).chain(self.curves.iter().flat_map(ends));
         let ticks = ticks(range(heights), self.unit);
-        let frame = Frame {
+        let frame = Projection {
             x: range(values().map(|&(x, _)| x).chain(self.marks.iter().map(|&(x, _)| x))),
             y: (ticks[0], ticks[ticks.len() - 1]),
             is_logarithmic: self.is_logarithmic,
@@ -111,7 +111,7 @@ impl Chart {
     }
 
     /// Bands behind the curves, each with its name at the top.
-    fn faults(&self, drawing: &mut Drawing, frame: &Frame) {
+    fn faults(&self, drawing: &mut Drawing, frame: &Projection) {
         let (first, last) = frame.x;
         for (name, start, end) in self.faults.iter().filter(|(_, start, end)| *start < last && *end >= first) {
             let (left, right) = (frame.x(start.max(first)), frame.x(end.min(last)));
@@ -121,7 +121,7 @@ impl Chart {
         }
     }
 
-    fn axes(&self, drawing: &mut Drawing, frame: &Frame, ticks: &[f64]) {
+    fn axes(&self, drawing: &mut Drawing, frame: &Projection, ticks: &[f64]) {
         let floor = HEIGHT - BOTTOM;
         for &tick in ticks {
             let y = frame.y(tick);

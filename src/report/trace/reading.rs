@@ -91,11 +91,11 @@ impl<'a> TraceReading<'a> {
             if let Some((call, part)) = reading.part_of_call(record) {
                 let known = reading.calls.entry(call).or_default();
                 let place = match part {
-                    Part::Request => &mut known.request,
-                    Part::LostRequest => &mut known.lost_request,
-                    Part::Answer => &mut known.answer,
-                    Part::LostAnswer => &mut known.lost_answer,
-                    Part::GivenUp => &mut known.given_up,
+                    CallPart::Request => &mut known.request,
+                    CallPart::LostRequest => &mut known.lost_request,
+                    CallPart::Answer => &mut known.answer,
+                    CallPart::LostAnswer => &mut known.lost_answer,
+                    CallPart::GivenUp => &mut known.given_up,
                 };
                 place.get_or_insert(number);
             }
@@ -125,17 +125,17 @@ impl<'a> TraceReading<'a> {
         self.part_of_call(record).map(|(call, _)| call)
     }
 
-    fn part_of_call(&self, record: &Record) -> Option<(u64, Part)> {
+    fn part_of_call(&self, record: &Record) -> Option<(u64, CallPart)> {
         let call = record.fact.c;
         match Tag::from_number(record.fact.tag)? {
-            Tag::Request => Some((call, Part::Request)),
-            Tag::Answer => Some((call, Part::Answer)),
-            Tag::CallTimeout => Some((call, Part::GivenUp)),
+            Tag::Request => Some((call, CallPart::Request)),
+            Tag::Answer => Some((call, CallPart::Answer)),
+            Tag::CallTimeout => Some((call, CallPart::GivenUp)),
             Tag::Drop => {
                 // What dies of a call says which one; messages of replicas are labelled by their own kinds.
                 let CallId(number) = CallId::of_dropped(self.file.trace.label(record.label))?;
                 let is_request = self.file.label(record).0 == "request";
-                Some((number, if is_request { Part::LostRequest } else { Part::LostAnswer }))
+                Some((number, if is_request { CallPart::LostRequest } else { CallPart::LostAnswer }))
             }
             _ => None,
         }
@@ -233,7 +233,7 @@ impl<'a> TraceReading<'a> {
 }
 
 /// What a record tells of a call.
-enum Part {
+enum CallPart {
     Request,
     LostRequest,
     Answer,

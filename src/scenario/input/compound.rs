@@ -126,14 +126,14 @@ pub(in crate::scenario) fn point_names<T: 'static>(
 
 struct Entrywise<T> {
     shape: Shape<T>,
-    keys: Keys,
+    keys: KeyRule,
     /// Keys that the schema tells of, each with what it is.
     known: Vec<(String, String)>,
 }
 
 /// What the keys of an object may be.
 #[derive(Clone, Copy)]
-struct Keys {
+struct KeyRule {
     /// One of them.
     noun: &'static str,
     /// All of them.
@@ -144,14 +144,19 @@ struct Keys {
     flaw: fn(&str) -> Option<&'static str>,
 }
 
-const NAMES: Keys = Keys { noun: "a name", plural: "names", pattern: NAME_PATTERN, flaw: name_flaw };
+const NAMES: KeyRule = KeyRule { noun: "a name", plural: "names", pattern: NAME_PATTERN, flaw: name_flaw };
 
-const POINTERS: Keys = Keys { noun: "a JSON Pointer", plural: "JSON Pointers", pattern: "^/", flaw: pointer_flaw };
+const POINTERS: KeyRule =
+    KeyRule { noun: "a JSON Pointer", plural: "JSON Pointers", pattern: "^/", flaw: pointer_flaw };
 
-const TITLES: Keys = Keys { noun: "a title", plural: "titles", pattern: "^\\S", flaw: title_flaw };
+const TITLES: KeyRule = KeyRule { noun: "a title", plural: "titles", pattern: "^\\S", flaw: title_flaw };
 
-const POINTS: Keys =
-    Keys { noun: "the name of a point", plural: "names of points", pattern: "^[a-z][a-z0-9_.-]*$", flaw: point_flaw };
+const POINTS: KeyRule = KeyRule {
+    noun: "the name of a point",
+    plural: "names of points",
+    pattern: "^[a-z][a-z0-9_.-]*$",
+    flaw: point_flaw,
+};
 
 fn point_flaw(text: &str) -> Option<&'static str> {
     let flaw = name_flaw(&text.replace('.', "_"));

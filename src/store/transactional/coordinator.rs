@@ -23,7 +23,7 @@ pub(super) struct Coordinator {
     /// The number of the next question to the oracle.
     pub(super) next: u64,
     /// What waits for its snapshot, by the number of the question.
-    beginning: BTreeMap<u64, Asked>,
+    beginning: BTreeMap<u64, ClientRequest>,
     open: BTreeMap<Timestamp, Transaction>,
     /// What is committed, and the shards that have not said yet that they have it.
     decided: BTreeMap<Timestamp, (Timestamp, BTreeSet<NodeId>)>,
@@ -31,7 +31,7 @@ pub(super) struct Coordinator {
 
 /// What a client asked for.
 #[derive(Clone, Debug)]
-struct Asked {
+struct ClientRequest {
     by: RequestId,
     request: Request,
     /// When it is given up, on the monotonic clock.
@@ -41,7 +41,7 @@ struct Asked {
 /// A transaction that is not decided, or whose decision is not known yet.
 #[derive(Clone, Debug)]
 struct Transaction {
-    asked: Asked,
+    asked: ClientRequest,
     progress: Progress,
     phase: Phase,
 }
@@ -78,14 +78,14 @@ pub(super) fn parts(request: &Request) -> &[Request] {
 }
 
 /// What comes next in a transaction.
-enum Next {
+enum NextStep {
     Read { place: u32, key: Key },
     Commit,
 }
 
 impl Progress {
     /// Carries out what needs no other node, from the operation at `place` on.
-    fn go_on(&mut self, request: &Request, place: u32, isolation: Isolation) -> Next {
+    fn go_on(&mut self, request: &Request, place: u32, isolation: Isolation) -> NextStep {
         let Self { answers, seen, writes } = self;
         for (place, part) in (0u32..).zip(parts(request)).skip(place as usize) {
             let put = match part {
@@ -98,7 +98,7 @@ impl Progress {
                         Some((value, _)) if isolation >= Isolation::Snapshot || !own.is_empty() => value.clone(),
                         // What it wrote replaces whatever was there.
                         _ if own.iter().any(|put| matches!(put, Put::Value(_))) => Value::Nil,
-                        _ => return Next::Read { place, key },
+                        _ => return NextStep::Read { place, key },
                     };
                     answers.push(own.iter().fold(base, |held, put| put.apply(held)));
                     continue;
@@ -108,7 +108,7 @@ impl Progress {
                 writes.entry(key).or_default().push(put);
             }
         }
-        Next::Commit
+        NextStep::Commit
     }
 
     /// What each shard has to do with its commit.
@@ -194,7 +194,7 @@ impl TransactionalNode {
         let number = self.coordinator.next;
         self.coordinator.next = number.wrapping_add(1);
         let deadline = cx.monotonic_now().saturating_add(self.settings.timeout.as_nanos());
-        self.coordinator.beginning.insert(number, Asked { by, request: request.clone(), deadline });
+        self.coordinator.beginning.insert(number, ClientRequest { by, request: request.clone(), deadline });
         cx.set_timer(Timer::GiveUpBegin(number), self.settings.timeout);
         self.ask_to_begin(number, cx);
     }
@@ -235,15 +235,15 @@ impl TransactionalNode {
     }
 
     /// Carries a transaction on from the operation at `place`.
-    fn go_on(&mut self, id: Timestamp, asked: Asked, mut progress: Progress, place: u32, cx: &mut Cx<'_>) {
+    fn go_on(&mut self, id: Timestamp, asked: ClientRequest, mut progress: Progress, place: u32, cx: &mut Cx<'_>) {
         let phase = match progress.go_on(&asked.request, place, self.settings.isolation) {
-            Next::Read { place, key } => Phase::Reading { place, key },
+            NextStep::Read { place, key } => Phase::Reading { place, key },
             // What only reads has seen what it may see, and needs no more.
-            Next::Commit if progress.writes.is_empty() => {
+            NextStep::Commit if progress.writes.is_empty() => {
                 cx.cancel_timer(Timer::GiveUp(id));
                 return answer(asked, progress, cx);
             }
-            Next::Commit => {
+            NextStep::Commit => {
                 let nodes: Vec<_> = cx.replicas().collect();
                 let missing = progress.shares(id, &self.settings, &nodes);
                 let shards = missing.keys().copied().collect();
@@ -399,7 +399,7 @@ impl TransactionalNode {
 }
 
 /// Answers that a transaction is committed, and what it read.
-fn answer(Asked { by, request, .. }: Asked, mut progress: Progress, cx: &mut Cx<'_>) {
+fn answer(ClientRequest { by, request, .. }: ClientRequest, mut progress: Progress, cx: &mut Cx<'_>) {
     let found = match request {
         Request::Transaction(_) => Value::Answers(progress.answers),
         _ => progress.answers.pop().unwrap_or_default(),

@@ -23,7 +23,7 @@ pub(super) const UNREAD: u32 = u32::MAX;
 
 /// What a read found.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Found {
+pub(super) enum FoundText {
     Node(u32),
     /// It could only be made with an operation that failed.
     Aborted,
@@ -46,7 +46,7 @@ pub(super) struct Appended {
 pub(super) struct Texts {
     /// By node: a text that was read, and how much of it the node is.
     nodes: Vec<(Arc<str>, usize)>,
-    pub(super) read: BTreeMap<i64, Found>,
+    pub(super) read: BTreeMap<i64, FoundText>,
     /// The nodes that writes lead to, where they count.
     pub(super) written: BTreeMap<i64, u32>,
     pub(super) appended: BTreeMap<i64, Appended>,
@@ -56,12 +56,12 @@ impl Texts {
     pub(super) fn new(operations: &[&Operation], text: &impl Fn(i64) -> String) -> Self {
         let happened: Vec<&Operation> =
             operations.iter().copied().filter(|operation| !matches!(operation.outcome, Outcome::Fail(_))).collect();
-        let mut texts = Graph::new(&happened, text).texts();
-        if happened.len() < operations.len() && texts.read.values().any(|&found| found == Found::Garbage) {
-            let with_failed = Graph::new(operations, text).texts();
+        let mut texts = TextGraph::new(&happened, text).texts();
+        if happened.len() < operations.len() && texts.read.values().any(|&found| found == FoundText::Garbage) {
+            let with_failed = TextGraph::new(operations, text).texts();
             for (number, found) in &mut texts.read {
-                if *found == Found::Garbage && with_failed.read.get(number) != Some(&Found::Garbage) {
-                    *found = Found::Aborted;
+                if *found == FoundText::Garbage && with_failed.read.get(number) != Some(&FoundText::Garbage) {
+                    *found = FoundText::Aborted;
                 }
             }
         }
@@ -114,7 +114,7 @@ struct TextEdge {
 }
 
 /// How the texts that were read can be made.
-struct Graph {
+struct TextGraph {
     read: BTreeMap<i64, Arc<str>>,
     written: BTreeMap<i64, Arc<str>>,
     appended: BTreeMap<i64, Arc<str>>,
@@ -127,7 +127,7 @@ struct Graph {
     made: BTreeMap<Arc<str>, u32>,
 }
 
-impl Graph {
+impl TextGraph {
     fn new(operations: &[&Operation], text: &impl Fn(i64) -> String) -> Self {
         let (mut read, mut written, mut appended) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
         for operation in operations {
@@ -249,7 +249,7 @@ impl Graph {
             })
             .chain([("", EMPTY)])
             .gather();
-        let found = |text: &Arc<str>| self.made.get(text).map_or(Found::Garbage, |&node| Found::Node(node));
+        let found = |text: &Arc<str>| self.made.get(text).map_or(FoundText::Garbage, |&node| FoundText::Node(node));
         Texts {
             read: self.read.iter().map(|(&number, text)| (number, found(text))).gather(),
             written: self.written.iter().filter_map(|(&number, text)| Some((number, *starts.get(&**text)?))).gather(),
