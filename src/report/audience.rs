@@ -39,6 +39,11 @@ pub(super) fn typed(audience: &Audience<'_>, seed: Option<u64>) -> String {
     words.chain(options.iter().copied().map(shell_word)).collect::<Vec<_>>().join(" ")
 }
 
+/// The command that shrinks the run of this command.
+pub(super) fn shrink_line(run: &str) -> String {
+    format!("shrink:   {} --out small.json\n", run.replacen(" run ", " shrink ", 1))
+}
+
 /// A word as a POSIX shell reads it: in single quotes if anything in it could mean something else.
 pub(crate) fn shell_word(word: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./=:,@%+".contains(c);

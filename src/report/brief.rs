@@ -10,7 +10,7 @@ use crate::kernel::{Arrange, Span, Time};
 use crate::load::{Operation, Outcome};
 use crate::scenario::{Run, Scenario, duration, escaped};
 
-use super::audience::{Audience, shell_word, typed, verdict, wrap};
+use super::audience::{Audience, shell_word, shrink_line, typed, verdict, wrap};
 use super::prose::{answered, brief, sentences, shortened};
 use super::screen::{LINES, Part, columns, fitted, height};
 use super::visible::Paint;
@@ -317,7 +317,7 @@ fn end(scenario: &Scenario, run: &Run, audience: &Audience<'_>, failed: usize) -
     });
     let mut forms = vec![format!("{text}{changed}"), text];
     if let Verdict::Refuted(_) = run.verdict {
-        let shrink = format!("{}shrink:   {}\n", forms[0], again.replacen(" run ", " shrink ", 1));
+        let shrink = format!("{}{}", forms[0], shrink_line(&again));
         forms.insert(0, shrink);
     }
     Part { spare: forms.len(), forms, weight: 2 }

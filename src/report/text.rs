@@ -8,7 +8,7 @@ use crate::kernel::{Arrange, Span};
 use crate::load::{Operation, Outcome};
 use crate::scenario::{Run, Scenario};
 
-use super::audience::{Audience, shell_word, typed, verdict, wrap};
+use super::audience::{Audience, shell_word, shrink_line, typed, verdict, wrap};
 use super::brief::{opening, outcome};
 use super::figures::{early, quantity, words};
 use super::visible::Paint;
@@ -276,7 +276,7 @@ fn next_commands(text: &mut String, run: &Run, audience: &Audience<'_>) {
     }
     let _ = writeln!(text, "look:     {again} --report run.html");
     if let Verdict::Refuted(_) = run.verdict {
-        let _ = writeln!(text, "shrink:   {} --out small.json", again.replacen(" run ", " shrink ", 1));
+        text.push_str(&shrink_line(&again));
     }
 }
 
