@@ -34,6 +34,7 @@ pub fn answer(request: &str, tell: &mut dyn FnMut(&str)) -> String {
         Err(error) => json!({ "misused": error.to_string() }),
         Ok(Request::Catalogue {}) => catalogue::catalogue(&registry),
         Ok(Request::Read(written)) => runs::read(&registry, &written).unwrap_or_else(texts::problems),
+        Ok(Request::File(written)) => texts::file(&registry, written).unwrap_or_else(texts::problems),
         Ok(Request::Run { sides }) => runs::run(&registry, &sides).unwrap_or_else(texts::problems),
         Ok(Request::Sweep { of, first, count, to_failure }) => {
             runs::sweep(&registry, &of, (first, count, to_failure), &mut tell).unwrap_or_else(texts::problems)

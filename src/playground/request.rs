@@ -11,6 +11,8 @@ pub(super) enum Request {
     Catalogue {},
     /// Whether a scenario is right, without a run.
     Read(Written),
+    /// The text of a scenario with its seed in it.
+    File(Written),
     /// A run, or two beside each other.
     Run { sides: Vec<Written> },
     /// Runs with at most `count` seeds, or until one fails.

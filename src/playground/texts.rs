@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::course::bundled::find;
 use crate::scenario::{Document, Node, Place, Problem, Problems, Registry, RunError, Scenario, escaped};
 
-use super::request::{Change, Written};
+use super::request::{TextChange, Written};
 
 /// The end of a list, in a pointer.
 const END: &str = "/-";
@@ -26,7 +26,13 @@ impl Written {
     }
 }
 
-impl Change {
+/// The text with its seed in it, which is the same run on the command line.
+pub(super) fn file(registry: &Registry, mut written: Written) -> Result<Value, Problems> {
+    written.changes.extend(written.seed.map(|seed| TextChange { at: "/seed".into(), value: Some(seed.into()) }));
+    written.scenario(registry).map(|(document, _)| json!({ "text": document.source().text }))
+}
+
+impl TextChange {
     /// The document with this change.
     fn made(&self, document: &Document) -> Result<Document, String> {
         let is_there = |pointer: &str| document.tree().pointer(pointer).is_some();

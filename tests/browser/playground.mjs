@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { Browser, GOLDEN, ROOT, drawn, withFolder } from './browser.mjs';
 import { build, buildPage } from './build.mjs';
@@ -29,6 +30,8 @@ async function after(page, act) {
 }
 
 const open = (page, name) => after(page, () => page.evaluate((name) => void window.playground.open({ name, seed: null, text: null }), name));
+
+const offer = (page, name) => page.locator(`.offer[data-name="${name}"]`).last();
 
 async function showPanel(page, name) {
     const button = page.locator(`[data-panel="${name}"]`);
@@ -85,12 +88,34 @@ const tests = {
 
     async 'a saved scenario has the same digest on the command line'({ page, folder }) {
         await open(page, 'first/unsynced');
-        const here = await after(page, () => page.evaluate(() => void window.playground.change([{ at: '/services/store/single/without', value: [] }])));
-        const [saved] = await Promise.all([page.waitForEvent('download'), page.locator('[data-dock^="The scenario as a file"]').click()]);
-        const path = join(folder, saved.suggestedFilename());
-        await saved.saveAs(path);
-        const run = JSON.parse(execFileSync(process.env.PARTITA ?? 'partita', ['run', path, '--seed', here.seed, '--format', 'json'], { encoding: 'utf8', maxBuffer: 1 << 28 }));
-        assert.deepEqual([run.digest, run.verdict], [here.digest, here.verdict]);
+        await after(page, () => page.evaluate(() => void window.playground.change([{ at: '/services/store/single/without', value: [] }])));
+        for (const seed of ['77', '18446744073709551615']) {
+            const here = await after(page, () => page.evaluate((seed) => void window.playground.reseed(seed), seed));
+            const [saved] = await Promise.all([page.waitForEvent('download'), page.locator('[data-dock^="The scenario as a file"]').click()]);
+            const path = join(folder, saved.suggestedFilename());
+            await saved.saveAs(path);
+            const run = JSON.parse(execFileSync(process.env.PARTITA ?? 'partita', ['run', path, '--format', 'json'], { encoding: 'utf8', maxBuffer: 1 << 28 }));
+            assert.deepEqual([run.digest, run.verdict], [here.digest, here.verdict]);
+        }
+    },
+
+    async 'a file from disk is the same run in any encoding'({ page }) {
+        const { text, digest } = await open(page, 'first/unsynced');
+        const marked = (encoding) => Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, encoding);
+        for (const buffer of [marked('utf8'), marked('utf16le'), marked('utf16le').swap16()]) {
+            const opened = await after(page, () => page.locator('.picker input[type="file"]').setInputFiles({ name: 'mine.json', mimeType: '', buffer }));
+            assert.equal(opened.digest, digest);
+        }
+    },
+
+    async 'the scenario under the pointer starts early, and the chosen one is shown'({ page }) {
+        for (const chosen of ['first/one-node', 'first/unsynced']) {
+            await page.locator('.pick').click();
+            await offer(page, 'first/one-node').hover();
+            await page.waitForFunction(() => window.playground.engine.expected?.text.includes('one-node'));
+            const { digest } = await after(page, () => offer(page, chosen).dispatchEvent('click'));
+            assert.equal(digest, GOLDEN.get(chosen).digest);
+        }
     },
 
     async 'a click on a replica crashes it from there on, and undo brings it back'({ page }) {
@@ -229,17 +254,17 @@ const tests = {
         await page.locator('[data-seeds="Next seed"]').click();
     },
 
-    async 'a panic of a node refutes, another end of the engine does not, and the next run has a new one'({ page }) {
+    async 'a panic of a node refutes, another end of the engine does not, and the next run has a new one'({ page, file }) {
+        const [, worker] = readFileSync(file, 'utf8').match(/id="worker">(.*?)<\/script>/s);
         const { digest } = await open(page, 'first/one-node');
         const ends = [['panicked at src/store/single/mod.rs:1:1: oops', /^Refuted: the code of a node panicked.*oops/], ['panicked at src/report/text.rs:1:1: oops', /^No verdict.*defect/], ['', /^No verdict.*memory/]];
         for (const [panic, says] of ends) {
-            await page.evaluate(([trapping, panic]) => {
+            await page.evaluate((script) => {
                 const { engine } = window.playground;
-                const script = `(${trapping})(${JSON.stringify(panic)});${document.getElementById('worker').textContent}`;
                 engine.end();
                 engine.worker = new engine.constructor(engine.module, URL.createObjectURL(new Blob([script]))).worker;
                 return window.playground.reseed('77');
-            }, [String(trapping), panic]);
+            }, `(${trapping})(${JSON.stringify(panic)});${worker}`);
             assert.match((await settled(page)).failure, says);
             assert.equal((await open(page, 'first/one-node')).digest, digest);
         }
@@ -272,22 +297,24 @@ async function picture(browser, file) {
     await page.screenshot({ path: join(ROOT, 'docs/images/playground.png') });
 }
 
-/** Prints the time from opening the file to its first picture, and from a choice to the next, in a fresh page each. */
+/** Prints the time from opening the file to its first picture, and from a click to the next: at once, and after the pointer has rested. */
 async function times(browser, file) {
-    for (let turn = 0; turn < 5; turn++) {
+    const pictured = (page) => page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => setTimeout(() => resolve(performance.now())))));
+    for (const rest of [0, 300, 0, 300, 0, 300, 0, 300, 0, 300]) {
         const { page } = await browser.open(file, { reveal: false });
-        await settled(page);
-        const first = await page.evaluate(() => performance.now());
+        const first = await pictured(page);
         await page.locator('.pick').click();
-        await page.locator('.offer').first().waitFor();
-        await page.keyboard.press('Escape');
-        const [next, engine] = await page.evaluate(async () => {
+        const raft = offer(page, 'cap/partition-raft');
+        await raft.scrollIntoViewIfNeeded();
+        // The time to read the list.
+        await page.waitForTimeout(2000);
+        if (rest) await raft.hover().then(() => page.waitForTimeout(rest));
+        const begin = await raft.evaluate((button) => new Promise((resolve) => {
             const begin = performance.now();
-            await window.playground.open({ name: 'cap/partition-raft', seed: null, text: null });
-            await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
-            return [performance.now() - begin, window.playground.took];
-        });
-        console.log(`first run ${first.toFixed()} ms; cap/partition-raft ${next.toFixed()} ms, of which the engine ${engine.toFixed()} ms`);
+            window.playground.addEventListener('page', () => resolve(begin));
+            button.click();
+        }));
+        console.log(`first run ${first.toFixed()} ms; cap/partition-raft after a rest of ${rest} ms: ${((await pictured(page)) - begin).toFixed()} ms`);
         await page.close();
     }
 }

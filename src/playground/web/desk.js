@@ -98,6 +98,11 @@ export class Desk extends EventTarget {
         await this.keepAddress();
     }
 
+    /** Starts the run of a bundled scenario that is about to be opened. @param {string} name */
+    expect(name) {
+        if (!this.busy) this.engine.expect({ run: { sides: [{ name }] } });
+    }
+
     /** Takes two bundled scenarios, the second as a change of the first. @param {Side} first @param {Side} second */
     async beside(first, second) {
         await this.clear();
@@ -299,6 +304,15 @@ export class Desk extends EventTarget {
     stop() {
         this.engine.stop();
         this.setBusy(false);
+    }
+
+    /** The scenario with its seed, so that it is the same run elsewhere. A draft with problems stays as it is. */
+    async file() {
+        const { name, text, seed } = this.held;
+        if (!seed) return text;
+        const engine = this.engine.twin();
+        const reply = await engine.ask({ file: { name, text, seed } }).finally(() => engine.end());
+        return /** @type {string} */ (reply.text ?? text);
     }
 
     /** The address of what lies here. */

@@ -31,7 +31,7 @@ export class Dock {
                 { class: 'strip' },
                 element('div', { class: 'tabs' }, ...this.tabs),
                 this.status,
-                element('div', { class: 'acts' }, this.undo, this.redo, this.compare, tool('Copy link', 'A link to this scenario and seed', () => void this.share()), tool('Save', 'The scenario as a file for partita run', () => this.save())),
+                element('div', { class: 'acts' }, this.undo, this.redo, this.compare, tool('Copy link', 'A link to this scenario and seed', () => void this.share()), tool('Save', 'The scenario as a file for partita run', () => void this.save())),
             ),
         );
         desk.on(['busy', 'text', 'problems', 'page'], () => this.draw());
@@ -113,8 +113,9 @@ export class Dock {
         }
     }
 
-    save() {
-        const { name, text, seed } = this.desk.held;
+    async save() {
+        const { name, seed } = this.desk.held;
+        const text = await this.desk.file();
         const file = `${name.split('/').at(-1)?.replace(/\.json$/, '')}-${seed}.json`;
         const link = element('a', { href: URL.createObjectURL(new Blob([text], { type: 'application/json' })), download: file });
         link.click();

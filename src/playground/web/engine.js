@@ -36,6 +36,8 @@ export class Engine {
         this.worker = this.started();
         /** @type {((error: Error) => void) | null} */
         this.refuse = null;
+        /** A request that was started before it was asked. @type {{ text: string, reply: Promise<any> } | null} */
+        this.expected = null;
     }
 
     /**
@@ -57,6 +59,14 @@ export class Engine {
         return worker;
     }
 
+    /** Starts a request that is likely to be the next. @param {object} request */
+    expect(request) {
+        const reply = this.ask(request);
+        // Its failure matters only if it is asked.
+        reply.catch(() => {});
+        this.expected = { text: JSON.stringify(request), reply };
+    }
+
     /**
      * Answers a request; one that is still open is stopped.
      * @param {object} request
@@ -64,6 +74,9 @@ export class Engine {
      * @returns {Promise<any>}
      */
     async ask(request, tell) {
+        const [text, expected] = [JSON.stringify(request), this.expected];
+        this.expected = null;
+        if (expected?.text === text) return expected.reply;
         this.stop();
         const asked = (this.worker ??= this.started());
         return new Promise((resolve, reject) => {
@@ -77,13 +90,14 @@ export class Engine {
                     if (data.trap) reject(new Trapped(data));
                     else resolve(JSON.parse(data.reply));
                 };
-                worker.postMessage({ request: JSON.stringify(request) });
+                worker.postMessage({ request: text });
             }, reject);
         });
     }
 
     /** Stops what is under way. */
     stop() {
+        this.expected = null;
         if (!this.refuse) return;
         this.refuse(new Stopped());
         this.refuse = null;

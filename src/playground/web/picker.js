@@ -10,6 +10,9 @@ import { element } from '../../report/page/web/bus.js';
 /** Larger files are no scenarios, in bytes. */
 const MOST_BYTES = 2 << 20;
 
+/** A scenario starts to run when the pointer or the focus has rested on it for this many milliseconds. */
+const REST = 50;
+
 /** What groups of scenarios are about, by the first part of their names. @type {Record<string, string>} */
 const GROUPS = {
     first: 'First runs',
@@ -68,7 +71,11 @@ export class Picker {
             await this.desk.open({ name, seed: null, text: null });
             this.desk.tell(event);
         };
-        return element('button', { class: 'offer', 'data-name': name, onclick: choose }, element('span', {}, title), element('span', { class: 'quiet' }, note));
+        const consider = () => {
+            clearTimeout(this.resting);
+            this.resting = setTimeout(() => this.dialog.open && this.desk.expect(name), REST);
+        };
+        return element('button', { class: 'offer', 'data-name': name, onclick: choose, onpointerenter: consider, onfocus: consider }, element('span', {}, title), element('span', { class: 'quiet' }, note));
     }
 
     open() {
@@ -95,8 +102,15 @@ export class Picker {
         // The same file may be chosen again when it has changed.
         this.file.value = '';
         if (file.size > MOST_BYTES) return this.desk.fail(`${file.name} has ${Math.round(file.size / 1e6)} MB. A scenario has at most 2 MB.`);
-        await this.desk.open({ name: file.name, seed: null, text: await file.text() });
+        await this.desk.open({ name: file.name, seed: null, text: decoded(new Uint8Array(await file.arrayBuffer())) });
     }
+}
+
+/** The text of a file in UTF-8, or in UTF-16 as PowerShell writes it. @param {Uint8Array} bytes */
+function decoded(bytes) {
+    const [first, second] = bytes;
+    const [isLittle, isBig] = [first === 0xff || second === 0, first === 0xfe || first === 0];
+    return new TextDecoder(isLittle ? 'utf-16le' : isBig ? 'utf-16be' : 'utf-8').decode(bytes);
 }
 
 /** @param {string} title @param {HTMLElement[]} offers */

@@ -36,7 +36,8 @@ const NOBODY: i64 = -1;
 pub(super) fn events(trace: &Trace, faults: &[u64], evidence: &BTreeSet<CallId>, texts: &mut Texts) -> Value {
     let records = trace.records();
     let kept = shown(trace, evidence, MOST_EVENTS);
-    let place = |number: usize| kept.binary_search(&number).ok();
+    let place =
+        |number: usize| if kept.len() == records.len() { Some(number) } else { kept.binary_search(&number).ok() };
     let mut columns: [Vec<Value>; 7] = std::array::from_fn(|_| Vec::with_capacity(kept.len()));
     let (mut dropped_calls, mut last) = (Vec::new(), 0);
     // Most labels recur, and a text takes longer to find than its number.

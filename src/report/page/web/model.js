@@ -154,7 +154,7 @@ function readEvents(data) {
         peer: Int32Array.from(data.peer),
         cause,
         label: Uint32Array.from(data.label),
-        number: Float64Array.from(data.number, Number),
+        number: new Float64Array(data.number),
     };
 }
 
@@ -182,22 +182,24 @@ function gatherMessages(events, text) {
     }
     const sentBy = (/** @type {number} */ i) => (cause[i] < 0 ? i : cause[i]);
     ends.sort((a, b) => sentBy(a) - sentBy(b) || a - b);
-    const name = (/** @type {number} */ i) => (tag[i] === TAG.request ? 'request' : splitLabel(text(label[i]))[0] || 'message');
+    /** By label. @type {string[]} */
+    const known = [];
+    const names = ends.map((i) => (tag[i] === TAG.request ? 'request' : (known[label[i]] ??= splitLabel(text(label[i]))[0] || 'message')));
     /** @type {Map<string, number>} */
     const counts = new Map();
-    for (const i of ends) counts.set(name(i), (counts.get(name(i)) ?? 0) + 1);
+    for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
     const kinds = [...counts].map(([name, count]) => ({ name, count })).sort((a, b) => b.count - a.count || (a.name < b.name ? -1 : 1));
     const numbers = new Map(kinds.map((kind, number) => [kind.name, number]));
     const messages = {
         count: ends.length,
-        event: Uint32Array.from(ends),
-        start: Uint32Array.from(ends, sentBy),
-        sent: Float64Array.from(ends, (i) => t[sentBy(i)]),
-        ended: Float64Array.from(ends, (i) => t[i]),
-        from: Int32Array.from(ends, (i) => peer[i]),
-        to: Int32Array.from(ends, (i) => node[i]),
-        kind: Uint16Array.from(ends, (i) => numbers.get(name(i)) ?? 0),
-        fate: Uint8Array.from(ends, (i) => (tag[i] === TAG.drop ? 1 + events.number[i] : 0)),
+        event: new Uint32Array(ends),
+        start: new Uint32Array(ends.map(sentBy)),
+        sent: new Float64Array(ends.map((i) => t[sentBy(i)])),
+        ended: new Float64Array(ends.map((i) => t[i])),
+        from: new Int32Array(ends.map((i) => peer[i])),
+        to: new Int32Array(ends.map((i) => node[i])),
+        kind: new Uint16Array(names.map((name) => numbers.get(name) ?? 0)),
+        fate: new Uint8Array(ends.map((i) => (tag[i] === TAG.drop ? 1 + events.number[i] : 0))),
     };
     return { messages, kinds };
 }
