@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use super::content::FileContent;
 use super::image::{FileId, Image};
 use super::{Disk, DiskOperation, SECTOR_BYTES};
 use crate::kernel::{Gather, Time};
@@ -22,10 +23,10 @@ impl Disk {
         self.damages(file);
         let position = sector * SECTOR_BYTES as usize + (draw % bits / 8) as usize;
         let mask = 1 << (draw % 8);
-        self.durable.content_mut(file)[position] ^= mask;
+        self.durable.flip(file, position, mask);
         let unsynced = self.unsynced_contents.get(&file);
         if !unsynced.is_some_and(|changes| changes.iter().any(|(_, change)| change.covers(position))) {
-            self.cached.content_mut(file)[position] ^= mask;
+            self.cached.flip(file, position, mask);
         }
         true
     }
@@ -39,12 +40,12 @@ impl Disk {
             DiskOperation::Truncate { file, length } => (file, *length),
             _ => return false,
         };
-        end > self.cached.named(file).map_or(0, <[u8]>::len) as u64
+        end > self.cached.named(file).map_or(0, FileContent::len) as u64
     }
 
     /// The sectors of a file that a read of `length` bytes from `offset` on touches.
     pub(crate) fn sectors_read(&self, file: &str, offset: u64, length: u64) -> std::ops::Range<u64> {
-        let whole = self.cached.named(file).map_or(0, <[u8]>::len) as u64;
+        let whole = self.cached.named(file).map_or(0, FileContent::len) as u64;
         let end = offset.saturating_add(length).min(whole);
         offset.min(end) / SECTOR_BYTES..end.div_ceil(SECTOR_BYTES)
     }

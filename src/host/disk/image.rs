@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use super::SECTOR_BYTES;
+use super::content::FileContent;
 
 const SECTOR: usize = SECTOR_BYTES as usize;
 
@@ -25,7 +26,7 @@ pub(super) enum Change {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Image {
     pub(super) names: BTreeMap<String, FileId>,
-    contents: BTreeMap<FileId, Vec<u8>>,
+    contents: BTreeMap<FileId, FileContent>,
     bytes: u64,
 }
 
@@ -82,29 +83,39 @@ impl Image {
         self.contents.contains_key(&file)
     }
 
-    pub(super) fn content(&self, file: FileId) -> &[u8] {
-        self.contents.get(&file).map_or(&[], Vec::as_slice)
+    pub(super) fn content(&self, file: FileId) -> &FileContent {
+        self.contents.get(&file).unwrap_or(const { &FileContent::EMPTY })
     }
 
-    pub(super) fn content_mut(&mut self, file: FileId) -> &mut [u8] {
-        self.contents.get_mut(&file).map_or(&mut [], Vec::as_mut_slice)
+    /// Flips some bits of one byte.
+    pub(super) fn flip(&mut self, file: FileId, position: usize, mask: u8) {
+        if let &[byte] = self.content(file).piece(position, 1) {
+            self.write(file, position, &[byte ^ mask]);
+        }
+    }
+
+    /// Shares the memory of a write with another image that has it too.
+    pub(super) fn share(&mut self, other: &Self, change: &Change) {
+        if let Change::Write { file, offset, data } = change
+            && let Some(content) = self.contents.get_mut(file)
+        {
+            content.share(other.content(*file), *offset..offset + data.len());
+        }
     }
 
     /// The content of the file of that name.
-    pub(super) fn named(&self, name: &str) -> Option<&[u8]> {
+    pub(super) fn named(&self, name: &str) -> Option<&FileContent> {
         self.names.get(name).map(|&file| self.content(file))
     }
 
     /// The part of a file that lies in `sector`; shorter at the file's end.
     pub(super) fn sector(&self, file: FileId, sector: usize) -> &[u8] {
-        let content = self.content(file);
-        let start = content.len().min(sector.saturating_mul(SECTOR));
-        &content[start..content.len().min(start + SECTOR)]
+        self.content(file).piece(sector.saturating_mul(SECTOR), SECTOR)
     }
 
     /// Every sector of every file.
     pub(super) fn sectors(&self) -> impl Iterator<Item = (FileId, usize)> + '_ {
-        let of = |(&file, content): (&FileId, &Vec<u8>)| {
+        let of = |(&file, content): (&FileId, &FileContent)| {
             (0..content.len().div_ceil(SECTOR)).map(move |sector| (file, sector))
         };
         self.contents.iter().flat_map(of)
@@ -126,7 +137,7 @@ impl Image {
                 // Only where the disk lied about a file of that name.
                 let replaced = self.names.insert(name.clone(), *file);
                 self.forget(replaced);
-                self.contents.insert(*file, Vec::new());
+                self.contents.insert(*file, FileContent::EMPTY);
             }
             Change::Rename { from, to } => {
                 if let Some(file) = self.names.remove(from) {
@@ -163,29 +174,20 @@ impl Image {
 
     /// Writes a sector whose file ends after `data`: what the image still holds behind it in that sector becomes 0.
     fn write_sector(&mut self, file: FileId, sector: usize, data: &[u8]) {
-        let start = sector * SECTOR;
-        self.write(file, start, data);
-        let content = self.content_mut(file);
-        let end = content.len().min(start + SECTOR);
-        if let Some(behind) = content.get_mut(start + data.len()..end) {
-            behind.fill(0);
-        }
+        self.write(file, sector * SECTOR, data);
+        self.overwrite_sector(file, sector, data);
     }
 
     fn write(&mut self, file: FileId, offset: usize, data: &[u8]) {
         let Some(content) = self.contents.get_mut(&file) else { return };
-        let end = offset + data.len();
-        if end > content.len() {
-            self.bytes += (end - content.len()) as u64;
-            content.resize(end, 0);
-        }
-        content[offset..end].copy_from_slice(data);
+        self.bytes += (offset + data.len()).saturating_sub(content.len()) as u64;
+        content.write(offset, data);
     }
 
     fn resize(&mut self, file: FileId, length: usize) {
         if let Some(content) = self.contents.get_mut(&file) {
             self.bytes = self.bytes - content.len() as u64 + length as u64;
-            content.resize(length, 0);
+            content.resize(length);
         }
     }
 

@@ -15,6 +15,7 @@
 //!
 //! Absent here: latency, queues and failing operations. The host calls [`Disk::apply`] when an operation is done.
 
+mod content;
 mod crash;
 mod damage;
 mod image;
@@ -205,7 +206,7 @@ impl Disk {
                 let content = self.cached.content(self.find(&file)?);
                 let within = |position: u64| position.min(content.len() as u64) as usize;
                 let range = within(offset)..within(offset.saturating_add(length));
-                return Ok(DiskOutput::Data(content[range].to_vec()));
+                return Ok(DiskOutput::Data(content.read(range)));
             }
             DiskOperation::Sync { file } => {
                 let file = self.find(&file)?;
@@ -300,8 +301,10 @@ impl Disk {
         // of names removes it.
         for (_, change) in of_names.iter().chain(of_content.iter()) {
             self.durable.apply(change);
+            self.durable.share(&self.cached, change);
             if let Some(pristine) = &mut self.pristine {
                 pristine.apply(change);
+                pristine.share(&self.cached, change);
             }
         }
         of_content.clear();
