@@ -7,19 +7,23 @@ use super::NodeId;
 /// A set of nodes.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct NodeSet {
-    /// Bit `n % 64` of word `n / 64` is node `n`; the last word is never zero, so that equal sets are equal words.
-    words: Vec<u64>,
+    /// Bit `n % 64` of word `n / 64` is node `n`. Word 0 stands apart, so that sets of a usual scenario allocate nothing.
+    first: u64,
+    /// The last one is never zero, so that equal sets are equal words.
+    others: Vec<u64>,
 }
 
 impl NodeSet {
     /// Puts a node in; answers whether it was new.
+    #[inline]
     pub fn insert(&mut self, node: NodeId) -> bool {
         let (word, bit) = place(node);
-        if self.words.len() <= word {
-            self.words.resize(word + 1, 0);
+        if self.others.len() < word {
+            self.others.resize(word, 0);
         }
-        let new = self.words[word] & bit == 0;
-        self.words[word] |= bit;
+        let bits = self.word(word);
+        let new = *bits & bit == 0;
+        *bits |= bit;
         new
     }
 
@@ -28,32 +32,44 @@ impl NodeSet {
         let was_in = self.contains(node);
         if was_in {
             let (word, bit) = place(node);
-            self.words[word] &= !bit;
-            while self.words.last() == Some(&0) {
-                self.words.pop();
+            *self.word(word) &= !bit;
+            while self.others.last() == Some(&0) {
+                self.others.pop();
             }
         }
         was_in
+    }
+
+    #[inline]
+    fn word(&mut self, word: usize) -> &mut u64 {
+        if word == 0 { &mut self.first } else { &mut self.others[word - 1] }
+    }
+
+    /// All words up to the last that is not zero.
+    fn words(&self) -> impl Iterator<Item = &u64> {
+        (!self.is_empty()).then_some(&self.first).into_iter().chain(&self.others)
     }
 
     /// Whether a node is in.
     #[inline]
     #[must_use]
     pub fn contains(&self, node: NodeId) -> bool {
-        let (word, bit) = place(node);
-        self.words.get(word).is_some_and(|bits| bits & bit != 0)
+        match place(node) {
+            (0, bit) => self.first & bit != 0,
+            (word, bit) => self.others.get(word - 1).is_some_and(|bits| bits & bit != 0),
+        }
     }
 
     /// How many nodes are in.
     #[must_use]
     pub fn len(&self) -> usize {
-        self.words.iter().map(|word| word.count_ones() as usize).sum()
+        self.words().map(|word| word.count_ones() as usize).sum()
     }
 
     /// Whether none is in.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
-        self.words.is_empty()
+        self.first == 0 && self.others.is_empty()
     }
 
     /// Whether more than half of `nodes`, which are different nodes, are in.
@@ -64,8 +80,10 @@ impl NodeSet {
 
     /// The nodes in ascending order.
     pub fn iter(&self) -> impl Iterator<Item = NodeId> + '_ {
-        (0u32..).zip(&self.words).flat_map(|(word, &bits)| {
-            (0..64).filter(move |bit| bits >> bit & 1 == 1).map(move |bit| NodeId(word * 64 + bit))
+        (0u32..).zip(self.words()).flat_map(|(word, &bits)| {
+            (0..u64::BITS - bits.leading_zeros())
+                .filter(move |bit| bits >> bit & 1 == 1)
+                .map(move |bit| NodeId(word * 64 + bit))
         })
     }
 }
@@ -73,7 +91,7 @@ impl NodeSet {
 /// Word by word: the standard library hashes a slice of words as bytes, in an order that depends on the machine.
 impl Hash for NodeSet {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        self.words.iter().for_each(|word| word.hash(state));
+        self.words().for_each(|word| word.hash(state));
         state.write_u8(u8::MAX);
     }
 }

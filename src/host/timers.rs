@@ -1,5 +1,7 @@
 //! The timers of one node: a pending deadline per key, on one of the node's two clocks.
 
+use std::collections::BTreeMap;
+
 use crate::kernel::{EventId, Time};
 
 use super::Clock;
@@ -41,15 +43,15 @@ struct TimerEntry<T> {
 #[derive(Clone, Debug)]
 pub(crate) struct Timers<T> {
     entries: Vec<Option<TimerEntry<T>>>,
-    /// Slots by key.
-    by_key: Vec<(T, u32)>,
+    /// Slots by key. An overloaded node has a timer for each waiting request.
+    by_key: BTreeMap<T, u32>,
     free: Vec<u32>,
     settings: u32,
 }
 
 impl<T> Default for Timers<T> {
     fn default() -> Self {
-        Self { entries: Vec::new(), by_key: Vec::new(), free: Vec::new(), settings: 0 }
+        Self { entries: Vec::new(), by_key: BTreeMap::new(), free: Vec::new(), settings: 0 }
     }
 }
 
@@ -65,9 +67,7 @@ impl<T: Copy + Ord> Timers<T> {
             self.entries.push(Some(entry));
             u32::try_from(self.entries.len() - 1).expect("fewer timers than event slots")
         };
-        if let Err(place) = self.by_key.binary_search_by(|(other, _)| other.cmp(&key)) {
-            self.by_key.insert(place, (key, slot));
-        }
+        self.by_key.insert(key, slot);
         TimerHandle { slot, number: self.settings }
     }
 
@@ -81,8 +81,7 @@ impl<T: Copy + Ord> Timers<T> {
 
     /// Takes a key's setting away; answers its pending event, to be cancelled.
     pub(crate) fn remove(&mut self, key: T) -> Option<EventId> {
-        let place = self.by_key.binary_search_by(|(other, _)| other.cmp(&key)).ok()?;
-        let (_, slot) = self.by_key.remove(place);
+        let slot = self.by_key.remove(&key)?;
         self.free.push(slot);
         self.entries[slot as usize].take()?.event
     }
@@ -106,17 +105,17 @@ impl<T: Copy + Ord> Timers<T> {
 
     /// The events of all pending settings, in the order of their keys.
     pub(crate) fn pending(&self) -> impl Iterator<Item = EventId> + '_ {
-        self.by_key.iter().filter_map(|&(_, slot)| self.entries[slot as usize].as_ref()?.event)
+        self.by_key.values().filter_map(|&slot| self.entries[slot as usize].as_ref()?.event)
     }
 
     /// The pending settings that fire at another instant by this clock: setting, old event, new instant.
     pub(crate) fn moved(&self, clock: &Clock, now: Time) -> Vec<(TimerHandle, EventId, Time)> {
-        let moved = |&(_, slot): &(T, u32)| {
+        let moved = |&slot: &u32| {
             let entry = self.entries[slot as usize].as_ref()?;
             let at = entry.deadline.when(clock, now);
             (at != entry.at).then_some((TimerHandle { slot, number: entry.number }, entry.event?, at))
         };
-        self.by_key.iter().filter_map(moved).collect()
+        self.by_key.values().filter_map(moved).collect()
     }
 
     /// Forgets everything and keeps the memory. Numbers go on, so that nothing old is taken for new.

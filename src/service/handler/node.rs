@@ -647,7 +647,7 @@ impl Node for HandlerNode {
 
     fn observe(&self, view: &mut View) {
         view.hides_objects();
-        let jobs = self.jobs.sorted();
+        let jobs = if self.work.is_some() { self.jobs.sorted() } else { Vec::new() };
         let of_queue = jobs.iter().filter(|(_, job)| matches!(job.origin, Origin::Queue { .. }));
         of_queue.for_each(|(_, job)| view.captured(job.request.clone()));
         if !self.jobs.is_empty() {
