@@ -46,12 +46,12 @@ pub(super) fn held(replicas: &[Replica]) -> BTreeMap<Key, Vec<(u64, Value)>> {
 #[must_use]
 pub fn diverged(replicas: &[Replica]) -> Vec<Divergence> {
     let is_same = |a: &Value, b: &Value| a == b || (elements(a) == Some(&[]) && elements(b) == Some(&[]));
-    let differ = |held: &[(String, u64, Value)]| held.windows(2).any(|pair| !is_same(&pair[0].2, &pair[1].2));
     let divergence = |(key, held): (Key, Vec<(u64, Value)>)| {
-        let holders = replicas.iter().zip(held).filter(|(replica, _)| !replica.elsewhere.contains(&key));
-        let held: Vec<_> =
-            holders.map(|(replica, (version, value))| (replica.node.clone(), version, value)).collect();
-        differ(&held).then_some(Divergence { key, held })
+        let holders = replicas.iter().zip(&held).filter(|(replica, _)| !replica.elsewhere.contains(&key));
+        let mut values = holders.clone().map(|(_, (_, value))| value);
+        let first = values.next()?;
+        let held = holders.map(|(replica, (version, value))| (replica.node.clone(), *version, value.clone()));
+        values.any(|value| !is_same(first, value)).then(|| Divergence { key, held: held.collect() })
     };
     held(replicas).into_iter().filter_map(divergence).collect()
 }

@@ -125,6 +125,26 @@ pub(super) fn elements(value: &Value) -> Option<&[i64]> {
     }
 }
 
+/// The elements to take from `old` and those to add, to get the elements of `new`. An element may be among both, unless the
+/// lists ascend or one continues the other.
+///
+/// Each read repeats most of the read before it. Checks look up only the difference.
+pub(super) fn difference(mut old: &[i64], mut new: &[i64]) -> (Vec<i64>, Vec<i64>) {
+    let (mut removed, mut added) = (Vec::new(), Vec::new());
+    loop {
+        let same = old.iter().zip(new).take_while(|(old, new)| old == new).count();
+        (old, new) = (&old[same..], &new[same..]);
+        match (old, new) {
+            ([one, ..], [other, ..]) if one < other => removed.extend(old.split_off_first()),
+            ([_, ..], [_, ..]) => added.extend(new.split_off_first()),
+            _ => break,
+        }
+    }
+    removed.extend(old);
+    added.extend(new);
+    (removed, added)
+}
+
 /// How much a log or a set holds.
 fn size(state: &Value) -> u64 {
     elements(state).unwrap_or_default().len() as u64

@@ -1,8 +1,8 @@
 //! Stale reads: reads that return what had been overwritten before they began.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::growing::elements;
+use super::growing::{difference, elements};
 use super::precedence::{objects, precedes};
 use super::writes::{Kind, Kinds, Writers, Written, is_acknowledged_write, siblings, written};
 use crate::host::Value;
@@ -52,11 +52,12 @@ pub fn stale_reads(history: &History) -> Vec<StaleRead> {
 /// How fresh each answered read of a history was, by index.
 #[must_use]
 pub fn freshness(history: &History) -> Vec<Freshness> {
-    let mut all: Vec<Freshness> = Vec::new();
+    let mut all = Vec::with_capacity(history.operations.len());
     let kinds = Kinds::of(history);
     for operations in objects(history).values() {
         let Some(kind) = kinds.kind(operations) else { continue };
         let writes = Writes::new(history, operations);
+        let mut absent = None;
         for &read in operations {
             let operation = &history.operations[read];
             let (true, Outcome::Ok(found)) = (operation.request.is_read(), &operation.outcome) else { continue };
@@ -68,15 +69,19 @@ pub fn freshness(history: &History) -> Vec<Freshness> {
                     newer => (newer, writes.versions_behind(found, operation)),
                 },
                 Kind::Log | Kind::Set => {
-                    let missing = writes.missing(found, operation);
-                    (missing.first().copied(), missing.len() as u64)
+                    let absent = absent.get_or_insert_with(|| Absent::new(&writes));
+                    absent.read(found);
+                    let mut missing = writes
+                        .preceding(absent.writes.iter().map(|&place| writes.by_completion[place]), operation)
+                        .peekable();
+                    (missing.peek().copied(), missing.count() as u64)
                 }
             };
             let since = |write: usize| operation.invoked.since(history.operations[write].completed);
             let stale = newer.map(|write| StaleRead { read, overwritten_by: write, by: since(write) });
             all.push(Freshness {
                 read,
-                first_write: writes.before(operation).next().map(since),
+                first_write: writes.preceding(writes.by_completion.iter().copied(), operation).next().map(since),
                 last_write: writes.last_before(operation).map(since),
                 stale,
                 versions_behind,
@@ -85,6 +90,50 @@ pub fn freshness(history: &History) -> Vec<Freshness> {
     }
     all.sort_unstable_by_key(|freshness| freshness.read);
     all
+}
+
+/// The acknowledged writes of a log or a set that its last read does not show, kept up to date from read to read.
+#[derive(Default)]
+struct Absent {
+    /// As places in [`Writes::by_completion`].
+    writes: BTreeSet<usize>,
+    /// The elements of the last read.
+    shown: Vec<i64>,
+    /// For each acknowledged element: how often it is shown, and the places of its writes.
+    elements: BTreeMap<i64, (usize, Vec<usize>)>,
+}
+
+impl Absent {
+    fn new(writes: &Writes<'_>) -> Self {
+        let mut absent = Self::default();
+        for (place, &write) in writes.by_completion.iter().enumerate() {
+            if let Some(Written::Element(element)) = written(&writes.history.operations[write]) {
+                absent.writes.insert(place);
+                absent.elements.entry(element).or_default().1.push(place);
+            }
+        }
+        absent
+    }
+
+    fn read(&mut self, found: &Value) {
+        let shown = siblings(found).iter().filter_map(elements).collect::<Vec<_>>().concat();
+        let (removed, added) = difference(&self.shown, &shown);
+        self.shown = shown;
+        for element in added {
+            let Some((times, places)) = self.elements.get_mut(&element) else { continue };
+            if *times == 0 {
+                places.iter().for_each(|place| _ = self.writes.remove(place));
+            }
+            *times += 1;
+        }
+        for element in removed {
+            let Some((times, places)) = self.elements.get_mut(&element) else { continue };
+            *times -= 1;
+            if *times == 0 {
+                self.writes.extend(&*places);
+            }
+        }
+    }
 }
 
 /// The acknowledged writes of one object, for "which was the first to be acknowledged of those invoked after?".
@@ -140,20 +189,10 @@ impl<'h> Writes<'h> {
         self.by_completion[..ended].iter().rev().copied().find(|&write| precedes(operation(write), read))
     }
 
-    /// The acknowledged elements that precede `read` and are not in what it found, in the order in which they were
-    /// acknowledged.
-    fn missing(&self, found: &Value, read: &Operation) -> Vec<usize> {
-        let lists = siblings(found).iter().filter_map(elements);
-        let shown: BTreeSet<i64> = lists.flatten().copied().collect();
-        let is_missing = |&write: &usize| matches!(written(&self.history.operations[write]), Some(Written::Element(element)) if !shown.contains(&element));
-        self.before(read).filter(is_missing).collect()
-    }
-
-    /// The acknowledged writes that precede `read`, in the order in which they were acknowledged.
-    fn before<'w>(&'w self, read: &'w Operation) -> impl Iterator<Item = usize> + 'w {
+    /// Those of some writes, in the order in which they were acknowledged, that precede `read`.
+    fn preceding(&self, writes: impl Iterator<Item = usize>, read: &Operation) -> impl Iterator<Item = usize> {
         let operation = |index: usize| &self.history.operations[index];
-        let completed = self.by_completion.iter().copied();
-        let completed = completed.take_while(move |&write| operation(write).completed <= read.invoked);
+        let completed = writes.take_while(move |&write| operation(write).completed <= read.invoked);
         completed.filter(move |&write| precedes(operation(write), read))
     }
 

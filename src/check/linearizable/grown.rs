@@ -5,13 +5,13 @@
 //! that no read shows comes after them all. So each operation has one place, and the history has a linearization if and
 //! only if none precedes another one whose place is before its own: a pair of operations is always enough to refute it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::zones::Pattern;
 use crate::check::anomaly::{
     ABORTED_READ, CONTRADICTORY_ANSWER, DUPLICATE_ELEMENT, FUTURE_READ, GARBAGE_READ, NO_ORDER,
 };
-use crate::check::growing::elements;
+use crate::check::growing::{difference, elements};
 use crate::check::model::Decision;
 use crate::check::precedence::precedes;
 use crate::check::sentence::clause;
@@ -74,8 +74,26 @@ impl<'h> Grown<'h> {
 
     /// Why it has no linearization, if it has none.
     fn contradiction(&self) -> Option<Pattern> {
-        let in_itself = self.reads.iter().find_map(|&(read, found)| self.in_itself(read, found));
+        let in_itself = self.suspects().find_map(|&(read, found)| self.in_itself(read, found));
         in_itself.or_else(|| self.fork()).or_else(|| self.out_of_order())
+    }
+
+    /// The reads that [`Self::in_itself`] has to look at, up to the first that it refutes. The others have only written elements,
+    /// each once, and end after the invocation of their writers.
+    fn suspects(&self) -> impl Iterator<Item = &(usize, &'h Value)> {
+        let (mut last, mut shown, mut written_by) = (&[][..], BTreeSet::new(), Time::ZERO);
+        self.reads.iter().filter(move |&&(read, found)| {
+            let Some(found) = elements(found) else { return true };
+            let (removed, added) = difference(std::mem::replace(&mut last, found), found);
+            for element in removed {
+                shown.remove(&element);
+            }
+            for element in added {
+                let Some(&writer) = self.writers.get(&element).filter(|_| shown.insert(element)) else { return true };
+                written_by = written_by.max(self.history.operations[writer].invoked);
+            }
+            self.history.operations[read].completed <= written_by || self.kind == Kind::Set && !found.is_sorted()
+        })
     }
 
     fn clause(&self, operation: usize) -> String {
@@ -144,7 +162,7 @@ impl<'h> Grown<'h> {
     /// Two reads of which the longer does not continue the shorter.
     fn fork(&self) -> Option<Pattern> {
         let is_fork = |shorter: &[i64], longer: &[i64]| match self.kind {
-            Kind::Set => !shorter.iter().all(|element| longer.binary_search(element).is_ok()),
+            Kind::Set => !difference(shorter, longer).0.is_empty(),
             _ => !longer.starts_with(shorter),
         };
         let pairs = self.reads.windows(2).map(|pair| (pair[0], pair[1]));
@@ -165,17 +183,17 @@ impl<'h> Grown<'h> {
     /// The place of every operation that took effect, by index: an element's before that of the first read that shows it.
     fn places(&self) -> BTreeMap<usize, usize> {
         let mut places = BTreeMap::new();
-        let mut shown = 0;
+        let mut shown = &[][..];
         for &(read, found) in &self.reads {
             let found = elements(found).unwrap_or_default();
-            if found.len() > shown {
-                for (offset, element) in found.iter().enumerate() {
+            if found.len() > shown.len() {
+                for (offset, element) in (shown.len()..).zip(&difference(shown, found).1) {
                     let place = if self.kind == Kind::Set { found.len() } else { offset + 1 };
                     if let Some(&writer) = self.writers.get(element) {
                         places.entry(writer).or_insert(2 * place - 1);
                     }
                 }
-                shown = found.len();
+                shown = found;
             }
             places.insert(read, 2 * found.len());
         }

@@ -72,7 +72,15 @@ impl VersionedObject {
         let known = self.puts.partition_point(|&(since, _)| since <= at);
         let known = &self.puts[..known];
         let first = known.iter().rposition(|(_, put)| matches!(put, Put::Value(_))).unwrap_or(0);
-        let value = known[first..].iter().fold(Value::Nil, |held, (_, put)| put.apply(held));
+        // After two puts it is a list, and only elements follow.
+        let (start, rest) = known[first..].split_at(2.min(known.len() - first));
+        let mut value = start.iter().fold(Value::Nil, |held, (_, put)| put.apply(held));
+        if let Value::List(elements) = &mut value {
+            elements.reserve_exact(rest.len());
+            elements.extend(
+                rest.iter().filter_map(|(_, put)| if let Put::Element(one) = put { Some(one) } else { None }),
+            );
+        }
         (value, known.last().map_or_else(Timestamp::default, |&(since, _)| since))
     }
 
