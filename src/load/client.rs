@@ -228,6 +228,11 @@ impl Client {
         ended
     }
 
+    /// The requests of the operations under way.
+    pub(super) fn open_requests(&self) -> impl Iterator<Item = &Request> {
+        self.sessions.values().filter_map(|session| Some(&session.running.as_ref()?.planned.request))
+    }
+
     /// It starts again.
     pub(super) const fn restart(&mut self) {
         self.is_down = false;

@@ -4,13 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::call::{Attempt, Balance, Directive, Guard, Ticket};
-use crate::host::{CallError, CausalContext, GuardAccount, NodeId, Reply, Simulation, class};
+use crate::host::{CallError, CausalContext, GuardAccount, NodeId, Reply, Request, Simulation, class};
 use crate::kernel::{Gather, Streams, Time};
 
 use super::client::{Client, Ended, Reaction};
 use super::operations::MOST_CLIENTS;
 use super::plan::{Plan, Planned, SURGE};
-use super::recording::Parts;
 use super::{ClientSettings, LoadError, Recording, Workload};
 
 /// The clients of a run.
@@ -31,7 +30,7 @@ pub struct Load {
     wakes: BTreeMap<(u32, Ticket), Time>,
     wakes_by_time: BTreeSet<(Time, u32, Ticket)>,
     seed: u64,
-    recording: Parts,
+    recording: Recording,
     open: usize,
     /// The upper half of the tags of its calls.
     number: u32,
@@ -75,7 +74,7 @@ impl Load {
             wakes,
             wakes_by_time,
             seed,
-            recording: Parts::default(),
+            recording: Recording::default(),
             open: 0,
             number: 0,
         })
@@ -244,6 +243,13 @@ impl Load {
         self.recording.ended()
     }
 
+    /// The requests of all operations that have started, each with the number of its client.
+    pub(crate) fn requests(&self) -> impl Iterator<Item = (u32, &Request)> {
+        let ended = self.recording.history.operations.iter().map(|operation| (operation.client, &operation.request));
+        let clients = (0..).zip(&self.clients);
+        ended.chain(clients.flat_map(|(index, client)| client.open_requests().map(move |request| (index, request))))
+    }
+
     /// The work of the guards of all clients.
     #[must_use]
     pub fn guards(&self, now: Time) -> Vec<(NodeId, GuardAccount)> {
@@ -350,6 +356,7 @@ impl Load {
     }
 
     fn end(&mut self, simulation: &mut Simulation, client: u32, session: u32, ended: Ended) {
+        self.recording.make_room(ended.completed, self.clients[client as usize].stop);
         self.recording.add(client, ended);
         self.open -= 1;
         self.go_on(simulation, client, session);

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::host::{CallId, NodeId};
-use crate::kernel::{Arrange, permute};
+use crate::kernel::{Arrange, Time, permute};
 
 use super::client::Ended;
 use super::plan::Planned;
@@ -25,53 +25,43 @@ pub struct Recording {
     unstarted: Vec<(u32, ScriptedOperation)>,
 }
 
-/// What a load records while it runs, in parts: one long list would be moved again and again as it grows, and take as much room again.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Parts {
-    /// Each with [`PART`] operations.
-    full: Vec<Recording>,
-    last: Recording,
-}
+/// A recording with fewer operations says too little about their rate.
+const SAMPLE: usize = 32;
 
-/// How many operations are in one part.
-const PART: usize = 1 << 12;
-
-impl Parts {
-    /// Adds an operation that has ended, in whatever order.
-    pub(super) fn add(&mut self, client: u32, ended: Ended) {
-        if self.last.scripted.len() == PART {
-            self.full.push(std::mem::take(&mut self.last));
-        }
-        self.last.add(client, ended);
+/// The capacity for a full recording of `count` operations at `now`, if the load lasts until `stop`.
+///
+/// A list that grows is copied, and needs its memory twice meanwhile, whereas capacity that stays untouched needs none. So the
+/// capacity aims at one and a half times the expected length, and gets there in steps of 16: the last copy is a short one.
+fn capacity(count: usize, now: Time, stop: Time) -> usize {
+    let count = count as u128;
+    let mut capacity = count * u128::from(stop.as_nanos()) / u128::from(now.as_nanos().max(1)) * 3 / 2;
+    while capacity > 32 * count {
+        capacity /= 16;
     }
-
-    /// How many operations have ended.
-    pub(super) const fn ended(&self) -> usize {
-        self.full.len() * PART + self.last.scripted.len()
-    }
-
-    /// All operations of these clients, when they have ended; `unstarted` never did start, each with the number of its client.
-    pub(super) fn finish(self, clients: Vec<String>, unstarted: Vec<(u32, ScriptedOperation)>) -> Recording {
-        let all = self.ended();
-        let mut parts = self.full.into_iter().chain([self.last]);
-        let mut whole = parts.next().unwrap_or_default();
-        let more = all - whole.scripted.len();
-        whole.history.operations.reserve_exact(more);
-        whole.contacts.reserve_exact(more);
-        whole.calls.reserve_exact(more);
-        whole.scripted.reserve_exact(more);
-        for part in parts {
-            whole.history.operations.extend(part.history.operations);
-            whole.contacts.extend(part.contacts);
-            whole.calls.extend(part.calls);
-            whole.scripted.extend(part.scripted);
-        }
-        whole.finish(clients, unstarted)
-    }
+    usize::try_from(capacity.max(2 * count)).unwrap_or(usize::MAX)
 }
 
 impl Recording {
-    fn add(&mut self, client: u32, ended: Ended) {
+    /// How many operations have ended.
+    pub(super) const fn ended(&self) -> usize {
+        self.scripted.len()
+    }
+
+    /// Grows, if it is full, for the operations that are to be expected from `now` until `stop`.
+    pub(super) fn make_room(&mut self, now: Time, stop: Time) {
+        let count = self.ended();
+        if count == self.scripted.capacity() && count >= SAMPLE && stop < Time::MAX {
+            let more = capacity(count, now, stop) - count;
+            // It is only a forecast: without that much address space, the lists grow as usual.
+            let _ = self.history.operations.try_reserve_exact(more);
+            let _ = self.contacts.try_reserve_exact(more);
+            let _ = self.calls.try_reserve_exact(more);
+            let _ = self.scripted.try_reserve_exact(more);
+        }
+    }
+
+    /// Adds an operation that has ended, in whatever order.
+    pub(super) fn add(&mut self, client: u32, ended: Ended) {
         let Ended { planned, session, replaced, invoked, completed, contacts, calls, outcome } = ended;
         let Planned { number, at: intended, request, answers, .. } = planned;
         self.scripted.push((session, answers));
@@ -83,8 +73,8 @@ impl Recording {
         self.history.operations.push(operation);
     }
 
-    /// Puts the operations in order.
-    fn finish(mut self, clients: Vec<String>, unstarted: Vec<(u32, ScriptedOperation)>) -> Self {
+    /// Puts the operations in order, when all have ended. `unstarted` never did start, each with the number of its client.
+    pub(super) fn finish(mut self, clients: Vec<String>, unstarted: Vec<(u32, ScriptedOperation)>) -> Self {
         let operations = &mut self.history.operations;
         let mut order: Vec<usize> = (0..operations.len()).collect();
         order.sort_unstable_by_key(|&place| {
@@ -153,5 +143,24 @@ impl Recording {
             .collect();
         script.arrange_by_key(|operation| (operation.at, operation.number));
         script
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_steady_load_is_copied_only_while_it_is_short() {
+        for all in [1_000, 4_097, 65_537, 434_000, 10_000_000] {
+            let time = |operations: usize| Time::from_nanos(operations as u64 * 1_000);
+            let (mut room, mut copied) = (SAMPLE, 0);
+            while room < all {
+                copied += room;
+                room = capacity(room, time(room), time(all));
+            }
+            assert!(copied < all / 7 && room <= all * 3 / 2, "{all}: {copied} copied, room for {room}");
+        }
+        assert!(capacity(1_000, Time::ZERO, Time::MAX) <= 32_000, "a burst at the start");
     }
 }

@@ -2,6 +2,7 @@
 //! has a history and a final state of its own.
 
 use std::borrow::Cow;
+use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
 use crate::check::{
@@ -25,9 +26,12 @@ pub(super) struct ServiceEvidence<'a> {
     is_called: bool,
     /// Whether its checks name the service, because others are judged, too.
     is_named: bool,
-    history: Cow<'a, History>,
-    /// Where each of its operations stands in the history of the run, if it does there; `None` if that is its own.
-    places: Option<Vec<Option<usize>>>,
+    /// Its place in the scenario.
+    service: usize,
+    /// The history of the run.
+    whole: &'a History,
+    /// Made on first use: most checks and figures ask only for the services that clients call.
+    own: OnceCell<OwnHistory<'a>>,
     /// What its live replicas hold; none if they do not show their objects.
     replicas: Vec<Replica>,
     hides_objects: bool,
@@ -41,7 +45,32 @@ pub(super) struct ServiceEvidence<'a> {
     isolation: JudgedIsolation,
 }
 
+/// The operations of all callers on the objects of one service.
+struct OwnHistory<'a> {
+    history: Cow<'a, History>,
+    /// Where each of its operations stands in the history of the run, if it does there; `None` if that is its own.
+    places: Option<Vec<Option<usize>>>,
+}
+
 impl<'a> ServiceEvidence<'a> {
+    fn own(&self) -> &OwnHistory<'a> {
+        let Self { scenario, simulation, service, whole, .. } = *self;
+        self.own.get_or_init(|| {
+            let mut calls = hops::history(scenario, service, simulation, scenario.about_objects(service));
+            calls.operations.retain(|operation| !operation.is_degraded());
+            let places = places(scenario, whole, service);
+            if places.len() == whole.operations.len() && calls.operations.is_empty() {
+                return OwnHistory { history: Cow::Borrowed(whole), places: None };
+            }
+            let (history, places) = hops::with_calls(selected(whole, &places), &places, calls);
+            OwnHistory { history: Cow::Owned(history), places: Some(places) }
+        })
+    }
+
+    fn history(&self) -> &History {
+        &self.own().history
+    }
+
     /// Whether callers have sent a write again to a service that does not recognise it.
     pub(super) fn is_asked_twice(&self) -> bool {
         let recognises =
@@ -61,17 +90,6 @@ impl<'a> ServiceEvidence<'a> {
             let what = &scenario.services[service].what;
             let has_invariants = what.has_invariants();
             let violations = has_invariants.then(|| violations(simulation, name));
-            let mut calls = hops::history(scenario, service, simulation, scenario.about_objects(service));
-            calls.operations.retain(|operation| !operation.is_degraded());
-            let places = places(scenario, history, service);
-            let is_whole = places.len() == history.operations.len() && calls.operations.is_empty();
-            let (history, places) = match is_whole {
-                true => (Cow::Borrowed(history), None),
-                false => {
-                    let (history, places) = hops::with_calls(selected(history, &places), &places, calls);
-                    (Cow::Owned(history), Some(places))
-                }
-            };
             let is_called = called.contains(&service);
             let is_named = if is_called { called.len() > 1 } else { scenario.services.len() > 1 };
             let replicas = live_replicas(scenario, service, simulation);
@@ -86,8 +104,9 @@ impl<'a> ServiceEvidence<'a> {
                 name,
                 is_called,
                 is_named,
-                history,
-                places,
+                service,
+                whole: history,
+                own: OnceCell::new(),
                 replicas,
                 hides_objects,
                 violations,
@@ -108,14 +127,14 @@ impl<'a> ServiceEvidence<'a> {
 
     /// What its callers have changed, or may have.
     pub(super) fn writes(&self) -> History {
-        let mut history = self.history.clone().into_owned();
+        let mut history = self.history().clone();
         history.operations.retain(|operation| !operation.request.is_read());
         history
     }
 
     /// How many operations its callers asked for.
     pub(super) fn operations(&self) -> usize {
-        self.history.operations.len()
+        self.history().operations.len()
     }
 
     /// Whether some client calls it.
@@ -125,14 +144,14 @@ impl<'a> ServiceEvidence<'a> {
 
     /// Whether clients ask it for objects, or its replicas show some.
     pub(super) fn has_data(&self) -> bool {
-        !self.hides_objects || !self.history.operations.is_empty()
+        !self.hides_objects || !self.history().operations.is_empty()
     }
 
     /// What is measured of this service's data; `converged` says how long the replicas took to agree, if they do.
     pub(super) fn figures(&self, converged: impl FnOnce(&[Replica], bool) -> Quantity) -> Vec<Figure> {
-        let agree = diverged_as_asked(&self.history, &self.replicas).is_empty();
+        let agree = diverged_as_asked(self.history(), &self.replicas).is_empty();
         let measure = |history: &History, converged| service_figures(self.name, history, &self.replicas, converged);
-        let mut figures = measure(&self.history, converged(&self.replicas, agree));
+        let mut figures = measure(self.history(), converged(&self.replicas, agree));
         let lost = |figure: &&mut Figure| figure.name == "lost_writes" && figure.quantity != Quantity::Count(0);
         if let Some(lost) = figures.iter_mut().find(lost)
             && let Some(history) = self.without_captured()
@@ -160,7 +179,7 @@ impl<'a> ServiceEvidence<'a> {
     pub(super) fn judge(&self, phase: Phase, expectation: &Expectation, windows: &Windows, budget: Budget) -> Check {
         let violations = self.violations.as_deref();
         let evidence = Evidence {
-            history: &self.history,
+            history: self.history(),
             windows,
             replicas: &self.replicas,
             violations,
@@ -202,12 +221,12 @@ impl<'a> ServiceEvidence<'a> {
         {
             check.explanation = advice;
         }
-        clock_order::explain(&mut check, &self.history, self.simulation);
+        clock_order::explain(&mut check, self.history(), self.simulation);
         check.service = Some(self.name.to_owned());
         if self.is_named {
             check.name = format!("{}:{}", check.name, self.name);
         }
-        if let Some(places) = &self.places {
+        if let Some(places) = &self.own().places {
             check.moved_to(places);
         }
         check
@@ -219,7 +238,7 @@ impl<'a> ServiceEvidence<'a> {
         if captured.is_empty() {
             return None;
         }
-        let mut history = self.history.clone().into_owned();
+        let mut history = self.history().clone();
         for operation in &mut history.operations {
             if operation.outcome.is_answered() && captured.contains(&stable_hash(&operation.request)) {
                 operation.outcome = Outcome::Info("it waits in front of its store".to_owned());
@@ -289,8 +308,11 @@ pub(super) fn live_replicas(scenario: &Scenario, service: usize, simulation: &Si
     });
     let views: Vec<_> = views.collect::<Option<_>>()?;
     let keys: BTreeSet<_> = views.iter().flat_map(|(_, entries)| entries.iter().map(|(key, ..)| *key)).gather();
+    let keys: Vec<_> = keys.into_iter().collect();
+    let holders = service.what.holders(&keys, &nodes);
     let replica = |(node, entries)| {
-        let elsewhere = keys.iter().copied().filter(|key| !service.what.holds(*key, node, &nodes)).gather();
+        let elsewhere = keys.iter().zip(&holders).filter(|(_, holders)| !holders.contains(node));
+        let elsewhere = elsewhere.map(|(key, _)| *key).collect();
         Replica { node: simulation.name(node).to_owned(), entries, elsewhere }
     };
     Some(views.into_iter().map(replica).collect())

@@ -1,9 +1,9 @@
 //! The history of a service that other services call: what all its callers asked, as the host saw it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use crate::host::{CallError, Exchange, IdempotencyKey, NodeId, Reply, Request, Simulation, Value};
-use crate::kernel::{Arrange, Gather, Time};
+use crate::host::{CallError, Exchange, NodeId, NodeSet, Reply, Request, Simulation, Value};
+use crate::kernel::{Arrange, Time, permute};
 use crate::load::{History, Operation, Outcome};
 
 use super::model::Scenario;
@@ -17,30 +17,56 @@ pub(super) fn history(
     simulation: &Simulation,
     is_meant: impl Fn(&Request) -> bool,
 ) -> History {
-    let known = &scenario.services[service];
-    let (received, applies_once) = (received(simulation, &known.name), known.what.applies_once());
     let mut callers: BTreeMap<NodeId, u32> = BTreeMap::new();
-    let mut known: BTreeMap<IdempotencyKey, usize> = BTreeMap::new();
     let mut history = History::default();
-    let clients: BTreeSet<_> = scenario.clients.iter().map(|client| client.node).gather();
-    let by_services = received.filter(|exchange| !clients.contains(&exchange.caller) && is_meant(&exchange.asked.0));
-    for exchange in by_services {
-        let (request, terms) = &*exchange.asked;
-        let key = terms.idempotency.filter(|_| applies_once);
-        if let Some(&first) = key.and_then(|key| known.get(&key)) {
-            again(&mut history.operations[first], exchange, simulation.now());
+    for (index, exchange) in attempts(scenario, service, simulation, is_meant) {
+        if let Some(first) = history.operations.get_mut(index) {
+            again(first, exchange, simulation.now());
             continue;
         }
-        let index = history.operations.len();
-        known.extend(key.map(|key| (key, index)));
         let unused = u32::try_from(callers.len()).unwrap_or(u32::MAX);
         let client = *callers.entry(exchange.caller).or_insert_with(|| {
             history.clients.push(simulation.name(exchange.caller).to_owned());
             unused
         });
-        history.operations.push(operation((client, index as u64), request, exchange, simulation.now()));
+        history.operations.push(operation((client, index as u64), exchange, simulation.now()));
     }
     history
+}
+
+/// For each operation of that [`history`], whether it was answered.
+pub(super) fn answered(
+    scenario: &Scenario,
+    service: usize,
+    simulation: &Simulation,
+    is_meant: impl Fn(&Request) -> bool,
+) -> Vec<bool> {
+    let mut answered = Vec::new();
+    for (index, exchange) in attempts(scenario, service, simulation, is_meant) {
+        answered.resize(answered.len().max(index + 1), false);
+        answered[index] |= outcome(exchange, simulation.now()).1.is_answered();
+    }
+    answered
+}
+
+/// The calls of that [`history`], each with the index of its operation.
+fn attempts<'s>(
+    scenario: &'s Scenario,
+    service: usize,
+    simulation: &'s Simulation,
+    is_meant: impl Fn(&Request) -> bool,
+) -> impl Iterator<Item = (usize, &'s Exchange)> {
+    let service = &scenario.services[service];
+    let applies_once = service.what.applies_once();
+    let clients: NodeSet = scenario.clients.iter().map(|client| client.node).collect();
+    let (mut known, mut operations) = (BTreeMap::new(), 0);
+    let counts = move |exchange: &&Exchange| !clients.contains(exchange.caller) && is_meant(&exchange.asked.0);
+    received(simulation, &service.name).filter(counts).map(move |exchange| {
+        let key = exchange.asked.1.idempotency.filter(|_| applies_once);
+        let index = key.map_or(operations, |key| *known.entry(key).or_insert(operations));
+        operations = operations.max(index + 1);
+        (index, exchange)
+    })
 }
 
 /// The calls to the replicas of a service, by any caller.
@@ -53,25 +79,29 @@ pub(super) fn received<'s>(simulation: &'s Simulation, service: &str) -> impl It
 /// A history of clients together with the `calls` of services, and where the operations of the former stand in the history of the
 /// run: `places` says where they came from.
 pub(super) fn with_calls(history: History, places: &[usize], calls: History) -> (History, Vec<Option<usize>>) {
-    let History { mut clients, operations } = history;
+    let History { mut clients, mut operations } = history;
     let first_client = u32::try_from(clients.len()).unwrap_or(u32::MAX);
     let first_session = operations.iter().map(|operation| operation.session + 1).max().unwrap_or(0);
     clients.extend(calls.clients);
-    let known = operations.into_iter().zip(places.iter().copied().map(Some));
     let added = calls.operations.into_iter().map(|operation| Operation {
         client: first_client + operation.client,
         session: first_session + operation.session,
         ..operation
     });
-    let mut all: Vec<_> = known.chain(added.map(|operation| (operation, None))).collect();
-    all.arrange_by_key(|(operation, _)| (operation.invoked, operation.client, operation.number));
-    let (operations, places) = all.into_iter().unzip();
+    operations.extend(added);
+    let mut order: Vec<_> = (0..operations.len()).collect();
+    order.arrange_by_key(|&index| {
+        let Operation { invoked, client, number, .. } = operations[index];
+        (invoked, client, number)
+    });
+    let places = order.iter().map(|&index| places.get(index).copied()).collect();
+    permute(order, &mut |one, other| operations.swap(one, other));
     (History { clients, operations }, places)
 }
 
-fn operation((client, number): (u32, u64), request: &Request, exchange: &Exchange, now: Time) -> Operation {
+fn operation((client, number): (u32, u64), exchange: &Exchange, now: Time) -> Operation {
     let (completed, outcome) = outcome(exchange, now);
-    let request = request.clone();
+    let request = exchange.asked.0.clone();
     let made = exchange.made;
     Operation { client, number, session: number, request, intended: made, invoked: made, completed, outcome }
 }

@@ -62,6 +62,11 @@ pub trait Deployable: Send + Sync {
     fn memory_bytes(&self, objects: u64) -> Option<u64>;
     /// Whether a replica is to hold an object. See [`Protocol::holds`].
     fn holds(&self, key: Key, replica: NodeId, replicas: &[NodeId]) -> bool;
+    /// The same for many objects. See [`Protocol::holders`].
+    fn holders(&self, keys: &[Key], replicas: &[NodeId]) -> Vec<NodeSet> {
+        let holders = |&key: &Key| replicas.iter().copied().filter(|&node| self.holds(key, node, replicas)).collect();
+        keys.iter().map(holders).collect()
+    }
     /// Whether a request is about objects. See [`Protocol::is_about_objects`].
     fn is_about_objects(&self, request: &Request) -> bool;
     /// Whether it has such an operation. See [`Protocol::understands`].
@@ -188,6 +193,10 @@ impl<P: Protocol> Deployable for Deployment<P> {
 
     fn holds(&self, key: Key, replica: NodeId, replicas: &[NodeId]) -> bool {
         self.protocol.holds(key, replica, replicas)
+    }
+
+    fn holders(&self, keys: &[Key], replicas: &[NodeId]) -> Vec<NodeSet> {
+        self.protocol.holders(keys, replicas)
     }
 
     fn is_about_objects(&self, request: &Request) -> bool {

@@ -341,8 +341,7 @@ impl<'a> Driver<'a> {
         if !scenario.final_reads || settling.load().is_some() {
             return false;
         }
-        let history = load.clone().finish(simulation.now()).history;
-        settling.begin_reads(scenario, *seed, &history, simulation)
+        settling.begin_reads(scenario, *seed, load, simulation)
     }
 
     pub(super) fn finish(self, ended_early: Option<End>) -> Run {

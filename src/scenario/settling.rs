@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::check::{Quantity, Replica, diverged};
 use crate::host::{Key, Request, Simulation, Value};
 use crate::kernel::{Span, Time};
-use crate::load::{ClientSettings, History, Load, Recording, ScriptedOperation, Workload};
+use crate::load::{ClientSettings, Load, Recording, ScriptedOperation, Workload};
 
 use super::evidence::live_replicas;
 use super::model::{Scenario, client_settings};
@@ -88,12 +88,12 @@ impl Settling {
         Quantity::Time(since.since(self.healed))
     }
 
-    /// The run has settled: begins to read every key that `history` names. Answers whether there is one.
+    /// The run has settled: begins to read every key that `load` has asked for. Answers whether there is one.
     pub(super) fn begin_reads(
         &mut self,
         scenario: &Scenario,
         seed: u64,
-        history: &History,
+        load: &Load,
         simulation: &mut Simulation,
     ) -> bool {
         // Operations that begin with the last of the load would be measured with it.
@@ -101,7 +101,7 @@ impl Settling {
         let clients: Vec<_> = scenario
             .called()
             .iter()
-            .filter_map(|&service| reader(scenario, service, history, (simulation, at)))
+            .filter_map(|&service| reader(scenario, service, load, (simulation, at)))
             .collect();
         let total = clients.iter().map(|(_, settings)| scripted(&settings.workload)).sum();
         let Ok(load) = Load::new(clients, seed) else { return false };
@@ -156,22 +156,22 @@ fn scripted(workload: &Workload) -> usize {
 fn reader(
     scenario: &Scenario,
     service: usize,
-    history: &History,
+    load: &Load,
     (simulation, at): (&Simulation, Time),
 ) -> Option<(crate::host::NodeId, ClientSettings)> {
     let client = scenario.clients.iter().find(|client| client.service == service && simulation.is_up(client.node))?;
     let calls_it = |client: u32| scenario.service_of(client) == Some(service);
     let mut keys = BTreeSet::new();
-    for operation in history.operations.iter().filter(|operation| calls_it(operation.client)) {
-        add_keys(&operation.request, &mut keys);
+    for (_, request) in load.requests().filter(|&(client, _)| calls_it(client)) {
+        add_keys(request, &mut keys);
     }
     let replicas = u32::try_from(client.targets.len()).ok()?;
     let mut operations = Vec::new();
     let holder = &scenario.services[scenario.holder(service)];
-    let holders: Vec<_> = simulation.replicas(&holder.name).collect();
-    for (turn, key) in (0u64..).zip(keys) {
-        let answers = holders.iter().filter(|&&replica| holder.what.holds(key, replica, &holders)).count();
-        let answers = u32::try_from(answers).ok();
+    let keys: Vec<_> = keys.into_iter().collect();
+    let holders = holder.what.holders(&keys, &simulation.replicas(&holder.name).collect::<Vec<_>>());
+    for ((turn, key), holders) in (0u64..).zip(keys).zip(holders) {
+        let answers = u32::try_from(holders.len()).ok();
         for replica in 0..replicas {
             // Session s asks replica s first, modulo their number.
             let session = u32::try_from(turn % READS_AT_ONCE).ok()? * replicas + replica;

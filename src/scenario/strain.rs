@@ -370,11 +370,11 @@ pub(super) fn figures(scenario: &Scenario, recording: &Recording, simulation: &S
         if has_services {
             let by_clients = recording.history.operations.iter();
             let by_clients = by_clients.filter(|operation| scenario.service_of(operation.client) == Some(place));
-            let by_services = hops::history(scenario, place, simulation, is_operation).operations;
+            let by_services = hops::answered(scenario, place, simulation, is_operation);
             let (mut asked, mut answered) = (0, 0);
-            for operation in by_clients.chain(&by_services) {
+            for is_answered in by_clients.map(|operation| operation.outcome.is_answered()).chain(by_services) {
                 asked += 1;
-                answered += u64::from(operation.outcome.is_answered());
+                answered += u64::from(is_answered);
             }
             let subject = Subject::Service(service.name.clone());
             add("availability", subject.clone(), share(answered, asked));

@@ -95,6 +95,12 @@ pub trait Protocol: Send + Sync + 'static {
         true
     }
 
+    /// For each of `keys`, the replicas that [hold](Self::holds) it. Override it if many keys share work, such as building a ring.
+    fn holders(&self, keys: &[Key], replicas: &[NodeId]) -> Vec<NodeSet> {
+        let holders = |&key: &Key| replicas.iter().copied().filter(|&node| self.holds(key, node, replicas)).collect();
+        keys.iter().map(holders).collect()
+    }
+
     /// Whether a request may read or change objects, so that checks of objects have to understand it; by default each is. One
     /// that changes who the members are, say, is not.
     fn is_about_objects(&self, request: &Request) -> bool {

@@ -12,6 +12,7 @@ use crate::kernel::Draw;
 use super::merkle::{LEAVES, Leaf, Tree, TreeNode};
 use super::message::QuorumMessage as Message;
 use super::record::Change;
+use super::replica::StoredObject;
 use super::version::Versions;
 use super::{QuorumNode, QuorumTimer as Timer};
 
@@ -71,18 +72,18 @@ impl QuorumNode {
 
     /// The tree of what this node holds of the objects that both are to hold.
     fn tree(&self, partner: NodeId) -> Tree {
-        let shared = self.replica.objects().filter(|(key, _)| self.is_shared(*key, partner));
-        Tree::of(shared.map(|(key, object)| (key, object.hash)))
+        Tree::of(self.shared(partner).map(|(key, object)| (key, object.hash)))
     }
 
     fn shared_in(&self, partner: NodeId, leaves: &[Leaf]) -> Vec<(Key, Versions)> {
-        let in_leaves = |key: Key| leaves.contains(&Leaf::of(key)) && self.is_shared(key, partner);
-        let objects = self.replica.objects().filter(|(key, _)| in_leaves(*key));
+        let objects = self.shared(partner).filter(|(key, _)| leaves.contains(&Leaf::of(*key)));
         objects.map(|(key, object)| (key, object.versions.clone())).collect()
     }
 
-    fn is_shared(&self, key: Key, partner: NodeId) -> bool {
-        let preferred: Vec<_> = self.preferred(key).collect();
-        preferred.contains(&partner) && preferred.contains(&self.me)
+    fn shared(&self, partner: NodeId) -> impl Iterator<Item = (Key, &StoredObject)> {
+        self.replica.objects().filter(move |(key, object)| {
+            let holders = object.holders.get_or_init(|| self.preferred(*key).collect());
+            holders.contains(partner) && holders.contains(self.me)
+        })
     }
 }

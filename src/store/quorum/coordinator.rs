@@ -13,8 +13,9 @@ use std::collections::VecDeque;
 use crate::host::{Context, Key, NodeId, NodeSet, NotDone, Reply, Request, RequestId, Value};
 
 use super::message::{Errand, QuorumMessage as Message};
+use super::past::{Dot, Past};
 use super::points;
-use super::version::{Clock, Dot, Past, Version, Versions};
+use super::version::{Clock, Version, Versions};
 use super::{QuorumNode, QuorumSafeguard as Safeguard, QuorumTimer as Timer, TooFew, Versioning};
 
 /// An operation under way. A crash of the coordinator forgets it.

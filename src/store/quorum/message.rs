@@ -105,7 +105,7 @@ fn size_of_versions(versions: &Versions) -> u32 {
     versions.iter().fold(4, |sum: u32, version| {
         let clock = match &version.clock {
             Clock::Wall(_) => 8,
-            Clock::Past(past) => u32::try_from(past.to_context().0.len()).unwrap_or(u32::MAX).saturating_mul(16),
+            Clock::Past(past) => u32::try_from(past.pairs().len()).unwrap_or(u32::MAX).saturating_mul(16),
         };
         sum.saturating_add(25).saturating_add(clock).saturating_add(version.value.size_bytes())
     })

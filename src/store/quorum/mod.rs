@@ -14,6 +14,7 @@ mod failure_detector;
 mod hints;
 mod merkle;
 mod message;
+mod past;
 mod points;
 mod record;
 mod replica;
@@ -173,12 +174,6 @@ impl Protocol for Quorum {
         }
     }
 
-    /// An acknowledged write is on W disks, and goes only when a newer one replaces it; one that is not marked as newer stays as
-    /// a sibling. It may go with a deletion that was forgotten too early.
-    ///
-    /// Where the quorums of a read and of a write always meet, a read sees every write that was acknowledged before it.
-    /// Sloppy quorums need not meet, whatever their numbers. Never is an object linearizable: a write that has reached one
-    /// replica may be seen by a read, and not by the next.
     fn memory_bytes(&self, objects: u64) -> Option<u64> {
         Some(objects.saturating_mul(replica::OBJECT_BYTES))
     }
@@ -204,6 +199,12 @@ impl Protocol for Quorum {
         true
     }
 
+    /// An acknowledged write is on W disks, and goes only when a newer one replaces it; one that is not marked as newer stays as
+    /// a sibling. It may go with a deletion that was forgotten too early.
+    ///
+    /// Where the quorums of a read and of a write always meet, a read sees every write that was acknowledged before it.
+    /// Sloppy quorums need not meet, whatever their numbers. Never is an object linearizable: a write that has reached one
+    /// replica may be seen by a read, and not by the next.
     fn promises(&self) -> Vec<Promise> {
         let keeps_deletions = self.tombstones_for.is_none();
         let overlap = self.r + self.w > self.n && !self.sloppy;
@@ -241,23 +242,30 @@ impl Protocol for Quorum {
         self.walk(key, replicas).take(self.n as usize).any(|node| node == replica)
     }
 
+    fn holders(&self, keys: &[Key], replicas: &[NodeId]) -> Vec<NodeSet> {
+        let first = replicas.first().copied().unwrap_or(NodeId(0));
+        let ring = Ring::new(first, u32::try_from(replicas.len()).unwrap_or(u32::MAX), self.virtual_nodes);
+        keys.iter().map(|&key| ring.walk(key).take(self.n as usize).collect()).collect()
+    }
+
     /// By the numbers of the service; a request that wants other numbers is not known here.
     fn can_serve(&self, request: &Request, contact: NodeId, reachable: &NodeSet, replicas: &[NodeId]) -> bool {
         let Some(key) = request.key() else { return false };
         let needed = if request.is_read() { self.r } else { self.w };
-        let serve = if self.is_sloppy() { replicas.len() } else { self.n as usize };
-        let within_reach = self.walk(key, replicas).take(serve).filter(|node| reachable.contains(*node));
-        reachable.contains(contact) && within_reach.count() >= needed as usize
+        let is_reachable = |node: &NodeId| reachable.contains(*node);
+        let within_reach = if self.is_sloppy() || self.n as usize >= replicas.len() {
+            replicas.iter().copied().filter(is_reachable).count()
+        } else {
+            self.walk(key, replicas).take(self.n as usize).filter(is_reachable).count()
+        };
+        reachable.contains(contact) && within_reach >= needed as usize
     }
 }
 
 impl Quorum {
     /// The replicas of a service in the order in which they are to store the key.
     fn walk(&self, key: Key, replicas: &[NodeId]) -> impl Iterator<Item = NodeId> + use<> {
-        let first = replicas.first().copied().unwrap_or(NodeId(0));
-        let count = u32::try_from(replicas.len()).unwrap_or(u32::MAX);
-        let walk: Vec<_> = Ring::new(first, count, self.virtual_nodes).walk(key).collect();
-        walk.into_iter()
+        Ring::walk_once(replicas, self.virtual_nodes, key)
     }
 }
 

@@ -3,7 +3,8 @@
 use crate::host::{CausalContext, Key, NodeId};
 use crate::store::log::{Fields, Record, put_number, put_value};
 
-use super::version::{Clock, Dot, Past, Version, Versions};
+use super::past::{Dot, Past};
+use super::version::{Clock, Version, Versions};
 
 /// One change of what a replica holds.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -71,7 +72,7 @@ fn put_versions(versions: &Versions, bytes: &mut Vec<u8>) {
                 put_number(*wall, bytes);
             }
             Clock::Past(past) => {
-                let CausalContext(pairs) = past.to_context();
+                let pairs = past.pairs();
                 put_number(PAST, bytes);
                 put_number(pairs.len() as u64, bytes);
                 pairs.iter().for_each(|&(actor, counter)| {

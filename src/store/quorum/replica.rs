@@ -1,8 +1,9 @@
 //! The part of a node that holds versions and answers coordinators.
 
 use std::collections::BTreeMap;
+use std::sync::OnceLock;
 
-use crate::host::{Context, DiskId, DiskResult, Key, NodeId, View};
+use crate::host::{Context, DiskId, DiskResult, Key, NodeId, NodeSet, View};
 use crate::kernel::stable_hash;
 use crate::store::log::{Acceptance, Failure, Log, LogEvent};
 
@@ -36,6 +37,8 @@ pub(super) struct StoredObject {
     pub(super) versions: Versions,
     /// Of the versions.
     pub(super) hash: u64,
+    /// Its preference list, once anti-entropy has asked: each exchange goes through all objects.
+    pub(super) holders: OnceLock<NodeSet>,
 }
 
 type Cx<'a> = Context<'a, QuorumNode>;

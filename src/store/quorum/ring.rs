@@ -19,11 +19,30 @@ impl Ring {
     /// The ring of `replicas` nodes, from number `first` on, with `virtual_nodes` places each. Places depend on a replica's
     /// number in its service alone, so that they do not change when another service is added to a scenario.
     pub(super) fn new(first: NodeId, replicas: u32, virtual_nodes: u32) -> Self {
-        let place = |replica, virtual_node| (stable_hash(&(replica, virtual_node)), NodeId(first.0 + replica));
+        let place = |replica, virtual_node| (Self::place(replica, virtual_node), NodeId(first.0 + replica));
         let of_one = |replica| (0..virtual_nodes).map(move |virtual_node| place(replica, virtual_node));
         let mut places: Vec<_> = (0..replicas).flat_map(of_one).collect();
         places.sort_unstable();
         Self { replicas: replicas as usize, places }
+    }
+
+    fn place(replica: u32, virtual_node: u32) -> u64 {
+        stable_hash(&(replica, virtual_node))
+    }
+
+    /// [`Self::walk`] for a single key, which does not pay for the sorting of a ring: by the distance to each replica's next place.
+    pub(super) fn walk_once(
+        replicas: &[NodeId],
+        virtual_nodes: u32,
+        key: Key,
+    ) -> impl Iterator<Item = NodeId> + use<> {
+        let start = stable_hash(&key);
+        let distance =
+            |replica| (0..virtual_nodes).map(|number| Self::place(replica, number).wrapping_sub(start)).min();
+        let mut walk: Vec<_> =
+            (0..).zip(replicas).filter_map(|(replica, &node)| Some((distance(replica)?, node))).collect();
+        walk.sort_unstable();
+        walk.into_iter().map(|(_, node)| node)
     }
 
     /// All replicas in the order in which they are to store the key: its preference list, then those that stand in.
@@ -52,6 +71,7 @@ mod tests {
             let mut sorted = walk.clone();
             sorted.sort_unstable();
             assert_eq!(sorted, (0..5).map(NodeId).collect::<Vec<_>>());
+            assert_eq!(Ring::walk_once(&sorted, 8, key).collect::<Vec<_>>(), walk);
             assert_eq!(there.walk(key).map(|node| NodeId(node.0 - 7)).collect::<Vec<_>>(), walk);
         }
     }

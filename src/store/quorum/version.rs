@@ -9,99 +9,9 @@
 //! beside the set of writes that it descends from: dotted version vectors (Preguiça et al., Dotted Version Vectors: Logical
 //! Clocks for Optimistic Replication, 2010).
 
-use std::collections::{BTreeMap, BTreeSet};
+use crate::host::Value;
 
-use crate::host::{CausalContext, Value};
-
-/// The name of a write: no two have the same.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Dot {
-    /// The incarnation of a coordinator that took it: one that comes back from a crash does not know which counters it has
-    /// used, so it begins anew under another number.
-    /// The price: each restart adds an entry to the vectors, which are never truncated.
-    pub(super) actor: u64,
-    /// The write among all those of this object that the actor took, from 1.
-    pub(super) counter: u64,
-}
-
-/// A set of writes, exact: a version vector, with the writes apart that lie beyond a gap (as in Malkhi and Terry,
-/// Concise Version Vectors in `WinFS`, 2005). A vector alone would claim the writes in the gap too, which were not seen, and
-/// they would be lost.
-#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Past(BTreeMap<u64, Counted>);
-
-/// Writes of one actor.
-#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-struct Counted {
-    /// All up to this one.
-    up_to: u64,
-    /// And these.
-    beyond: BTreeSet<u64>,
-}
-
-impl Counted {
-    fn insert(&mut self, counter: u64) {
-        if counter > self.up_to {
-            self.beyond.insert(counter);
-        }
-        self.close_gap();
-    }
-
-    fn close_gap(&mut self) {
-        self.beyond.retain(|&counter| counter > self.up_to);
-        while self.beyond.remove(&(self.up_to + 1)) {
-            self.up_to += 1;
-        }
-    }
-}
-
-impl Past {
-    pub(super) fn contains(&self, dot: Dot) -> bool {
-        let counted = self.0.get(&dot.actor);
-        counted.is_some_and(|counted| dot.counter <= counted.up_to || counted.beyond.contains(&dot.counter))
-    }
-
-    pub(super) fn insert(&mut self, dot: Dot) {
-        self.0.entry(dot.actor).or_default().insert(dot.counter);
-    }
-
-    pub(super) fn extend(&mut self, other: &Self) {
-        for (&actor, theirs) in &other.0 {
-            let ours = self.0.entry(actor).or_default();
-            ours.up_to = ours.up_to.max(theirs.up_to);
-            ours.beyond.extend(&theirs.beyond);
-            ours.close_gap();
-        }
-    }
-
-    /// How many writes it has.
-    pub(super) fn len(&self) -> u64 {
-        self.0.values().map(|counted| counted.up_to + counted.beyond.len() as u64).sum()
-    }
-
-    /// As clients carry it: of each actor the counter up to which all are in, then those beyond.
-    pub(super) fn to_context(&self) -> CausalContext {
-        let of_one = |(&actor, counted): (&u64, &Counted)| {
-            let counters: Vec<_> = [counted.up_to].into_iter().chain(counted.beyond.iter().copied()).collect();
-            counters.into_iter().map(move |counter| (actor, counter))
-        };
-        CausalContext(self.0.iter().flat_map(of_one).collect())
-    }
-
-    /// What a client brings back.
-    pub(super) fn from_context(context: &CausalContext) -> Self {
-        let mut past = Self::default();
-        for &(actor, counter) in &context.0 {
-            match past.0.get_mut(&actor) {
-                Some(counted) => counted.insert(counter),
-                None => {
-                    past.0.insert(actor, Counted { up_to: counter, beyond: BTreeSet::new() });
-                }
-            }
-        }
-        past
-    }
-}
+use super::past::{Dot, Past};
 
 /// What puts a version before or behind others.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -172,7 +82,11 @@ impl Versions {
     }
 
     pub(super) fn merge(&mut self, others: &Self) {
-        others.newest.iter().for_each(|version| self.add(version.clone()));
+        for version in &others.newest {
+            if !self.covers(version) {
+                self.add(version.clone());
+            }
+        }
     }
 
     /// What a read of these answers.
@@ -239,6 +153,7 @@ impl FromIterator<Version> for Versions {
 mod tests {
     use super::*;
     use proptest::prelude::*;
+    use std::collections::BTreeSet;
 
     fn dot(actor: u64, counter: u64) -> Dot {
         Dot { actor, counter }

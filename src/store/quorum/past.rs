@@ -1,0 +1,168 @@
+//! Sets of writes: the past of a version, and the context of a client.
+
+use std::collections::BTreeSet;
+use std::fmt;
+use std::hash::{Hash, Hasher};
+
+use crate::host::CausalContext;
+
+/// The name of a write: no two have the same.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct Dot {
+    /// The incarnation of a coordinator that took it: one that comes back from a crash does not know which counters it has
+    /// used, so it begins anew under another number.
+    /// The price: each restart adds an entry to the vectors, which are never truncated.
+    pub(super) actor: u64,
+    /// The write among all those of this object that the actor took, from 1.
+    pub(super) counter: u64,
+}
+
+/// A set of writes, exact: a version vector, with the writes apart that lie beyond a gap (as in Malkhi and Terry,
+/// Concise Version Vectors in `WinFS`, 2005). A vector alone would claim the writes in the gap too, which were not seen, and
+/// they would be lost.
+///
+/// Nearly every message copies one, so it is a flat list of actors and counters in ascending order. The first pair of an actor
+/// stands for all its writes up to that counter, each further pair for one write beyond a gap.
+#[derive(Clone, PartialEq, Eq, Default)]
+pub struct Past(Vec<(u64, u64)>);
+
+/// The pairs of each actor.
+fn by_actor(pairs: &[(u64, u64)]) -> impl Iterator<Item = &[(u64, u64)]> {
+    pairs.chunk_by(|one, next| one.0 == next.0)
+}
+
+impl Past {
+    pub(super) fn contains(&self, Dot { actor, counter }: Dot) -> bool {
+        let pairs = &self.0[self.0.partition_point(|pair| pair.0 < actor)..];
+        pairs.first().is_some_and(|&(first, up_to)| first == actor && counter <= up_to)
+            || pairs.binary_search(&(actor, counter)).is_ok()
+    }
+
+    pub(super) fn insert(&mut self, Dot { actor, counter }: Dot) {
+        self.add(&[(actor, 0), (actor, counter)]);
+    }
+
+    pub(super) fn extend(&mut self, other: &Self) {
+        if self.0.is_empty() {
+            self.0.extend_from_slice(&other.0);
+        } else {
+            by_actor(&other.0).for_each(|pairs| self.add(pairs));
+        }
+    }
+
+    /// Adds the pairs of one actor.
+    fn add(&mut self, pairs: &[(u64, u64)]) {
+        let (Self(own), &[(actor, up_to), ref beyond @ ..]) = (self, pairs) else { return };
+        let first = own.partition_point(|pair| pair.0 < actor);
+        if own.get(first).is_none_or(|pair| pair.0 != actor) {
+            own.insert(first, (actor, 0));
+        }
+        for pair in beyond {
+            if let Err(place @ 1..) = own[first..].binary_search(pair) {
+                own.insert(first + place, *pair);
+            }
+        }
+        own[first].1 = own[first].1.max(up_to);
+        let mut gap = first + 1;
+        while let Some(&(next, counter)) = own.get(gap)
+            && next == actor
+            && counter <= own[first].1.saturating_add(1)
+        {
+            own[first].1 = own[first].1.max(counter);
+            gap += 1;
+        }
+        own.drain(first + 1..gap);
+    }
+
+    /// How many writes it has.
+    pub(super) fn len(&self) -> u64 {
+        by_actor(&self.0).map(|pairs| pairs[0].1 + (pairs.len() - 1) as u64).sum()
+    }
+
+    pub(super) fn pairs(&self) -> &[(u64, u64)] {
+        &self.0
+    }
+
+    /// As clients carry it.
+    pub(super) fn to_context(&self) -> CausalContext {
+        CausalContext(self.0.clone())
+    }
+
+    /// What a client brings back.
+    pub(super) fn from_context(context: &CausalContext) -> Self {
+        let mut past = Self(Vec::with_capacity(context.0.len()));
+        for &(actor, counter) in &context.0 {
+            if past.0.last().is_none_or(|&(last, known)| (last, known.saturating_add(1)) < (actor, counter)) {
+                past.0.push((actor, counter));
+            } else if past.0.binary_search_by_key(&actor, |pair| pair.0).is_ok() {
+                past.insert(Dot { actor, counter });
+            } else {
+                past.add(&[(actor, counter)]);
+            }
+        }
+        past
+    }
+}
+
+/// As a map from each actor to its first counter and the set of its others. Digests depend on this form.
+impl Hash for Past {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        by_actor(&self.0).count().hash(state);
+        for pairs in by_actor(&self.0) {
+            (pairs[0], pairs.len() - 1).hash(state);
+            pairs[1..].iter().for_each(|(_, counter)| counter.hash(state));
+        }
+    }
+}
+
+/// As the same map, for the labels of a trace.
+impl fmt::Debug for Past {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Past(")?;
+        let mut map = f.debug_map();
+        for pairs in by_actor(&self.0) {
+            let (actor, up_to) = pairs[0];
+            let beyond: BTreeSet<_> = pairs[1..].iter().map(|pair| pair.1).collect();
+            map.entry(&actor, &format_args!("Counted {{ up_to: {up_to}, beyond: {beyond:?} }}"));
+        }
+        map.finish()?;
+        f.write_str(")")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    fn past(dots: impl IntoIterator<Item = (u64, u64)>) -> Past {
+        let mut past = Past::default();
+        dots.into_iter().for_each(|(actor, counter)| past.insert(Dot { actor, counter }));
+        past
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { failure_persistence: None, cases: 1_000, ..ProptestConfig::default() })]
+        #[test]
+        fn a_union_is_that_of_sets_and_has_one_form(
+            parts in prop::collection::vec(prop::collection::vec((0..3u64, 1..9u64), 0..30), 0..4),
+        ) {
+            let mut union = Past::default();
+            parts.iter().for_each(|part| union.extend(&past(part.clone())));
+            let model: BTreeSet<_> = parts.concat().into_iter().collect();
+            for (actor, counter) in (0..4).flat_map(|actor| (1..10).map(move |counter| (actor, counter))) {
+                prop_assert_eq!(union.contains(Dot { actor, counter }), model.contains(&(actor, counter)));
+            }
+            prop_assert_eq!(union.len(), model.len() as u64);
+            prop_assert_eq!(&Past::from_context(&union.to_context()), &union);
+            prop_assert_eq!(past(model), union);
+        }
+    }
+
+    #[test]
+    fn a_context_may_come_in_any_order() {
+        let past = Past::from_context(&CausalContext(vec![(7, 2), (3, 1), (7, 5), (7, 3), (3, 1)]));
+        assert_eq!(past.pairs(), [(3, 1), (7, 3), (7, 5)]);
+    }
+}
