@@ -16,7 +16,7 @@ use std::ops::ControlFlow;
 use std::sync::atomic::AtomicBool;
 
 use partita::explore::{Detail, Point, Shard, Sweep};
-use partita::scenario::{Registry, RunOptions, Scenario};
+use partita::scenario::{Document, Registry, RunOptions, Scenario};
 use simulacra::{Simulation, Time};
 
 use loops::{Bare, RAFT_200, Throws, echoes, per_unit, players, run};
@@ -30,6 +30,8 @@ const TURNS: usize = 31;
 
 /// Events or messages in a turn: enough to outweigh the caches that the turn before has left cold.
 const SLICE: u64 = 50_000;
+
+const LONG: &str = include_str!("../../../long.json");
 
 /// Does some work, and answers how long one unit of it took, in seconds.
 type Turn = Box<dyn FnMut() -> f64>;
@@ -119,7 +121,7 @@ fn scenario(text: &str) -> Scenario {
 }
 
 /// Rows of a sweep with one thread, `seeds` in a turn, each of `units` units.
-fn sweep(text: &str, seeds: u64, units: u64) -> impl FnMut() -> f64 {
+fn sweep(text: &str, seeds: u64, units: u64) -> impl FnMut() -> f64 + use<> {
     let points = vec![Point { values: Vec::new(), scenario: scenario(text) }];
     let mut sweep =
         Sweep { points, seeds: 0..0, shard: Shard::WHOLE, recheck_one_in: None, detail: Detail::default() };
@@ -133,6 +135,15 @@ fn sweep(text: &str, seeds: u64, units: u64) -> impl FnMut() -> f64 {
     }
 }
 
+/// Ten seconds of the long run, with a ring of replicas in place of its store.
+fn quorum(replicas: u32) -> impl FnMut() -> f64 {
+    let store = format!(r#"{{ "quorum": {{ "replicas": {replicas}, "n": 3, "r": 2, "w": 2 }} }}"#);
+    let changes =
+        [("/services/store", &*store), ("/duration", r#""10s""#), ("/hypothesis/always", r#"["convergence"]"#)];
+    let document = Document::parse("bench", LONG.as_bytes()).expect("JSON").set_all(changes).expect("its parts");
+    sweep(&document.source().text, 1, REQUESTS)
+}
+
 /// The most memory that this process has had so far, in megabytes, where the system tells.
 fn peak() -> Option<u64> {
     let status = std::fs::read_to_string("/proc/self/status").ok()?;
@@ -143,7 +154,7 @@ fn peak() -> Option<u64> {
 /// A long run, before all others: the memory of the process never falls below its peak.
 fn memory(what: &str) {
     let options = RunOptions { seed: 1, keep_trace: false };
-    let run = scenario(include_str!("../../../long.json")).run(options).expect("a run");
+    let run = scenario(LONG).run(options).expect("a run");
     let (messages, peak) =
         (run.census.sent / 1_000_000, peak().map_or("unknown".to_owned(), |peak| format!("{peak} MB")));
     println!("| {what}, {messages} million messages | {peak} | | |");
@@ -169,11 +180,13 @@ fn rows() -> Vec<Row> {
     let (direct, guarded) = (include_str!("../../../calls/direct.json"), include_str!("../../../calls/guarded.json"));
     let row = Row::new("request through an api with five guards", sweep(guarded, 1, REQUESTS));
     rows.push(row.beside("request alone", sweep(direct, 1, REQUESTS)));
+    let row = Row::new("request to a `quorum` of 50 replicas", quorum(50));
+    rows.push(row.beside("5 replicas", quorum(5)));
     rows.push(Row::new("seeds of `raft-200.json`", sweep(RAFT_200, 8, 1)));
     rows
 }
 
-/// How many requests a run of `benches/calls/` has.
+/// How many requests a run of `benches/calls/` has, and about as many ten seconds of the long run.
 const REQUESTS: u64 = 10_000;
 
 fn main() {
