@@ -329,6 +329,6 @@ fn what_makes_no_sense_is_refused_where_it_stands() {
     check(
         json!({ "partition": { "pattern": { "thirds": { "of": "store" } }, "at": "1s" } }),
         "/faults/0/partition/pattern",
-        "no pattern is named \"thirds\"",
+        "no kind of pattern is named \"thirds\"",
     );
 }

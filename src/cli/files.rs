@@ -6,7 +6,7 @@ use std::path::Path;
 use clap::Args;
 
 use crate::property::{probe, write_whole};
-use crate::scenario::{Document, Registry, Scenario};
+use crate::scenario::{Document, Problem, Registry, Scenario};
 
 use super::ending::cancelled;
 use super::output::Failure;
@@ -62,16 +62,33 @@ pub(super) fn varied(
 ) -> Result<Scenario, Failure> {
     let bytes = source(name)?;
     let mut document = Document::parse(name, &bytes).map_err(|problems| Failure::Problems(Box::new(problems)))?;
-    let changed = changes.iter().map(|change| parts(change)).collect::<Result<Vec<_>, _>>();
-    document = changed
-        .and_then(|changes| document.set_all(changes))
-        .map_err(|says| Failure::usage(format!("error: --set {says}")))?;
+    let wrong = |says| Failure::usage(format!("error: --set {says}"));
+    let changes = changes.iter().map(|change| parts(change)).collect::<Result<Vec<_>, _>>().map_err(wrong)?;
+    document = document.set_all(changes.iter().copied()).map_err(wrong)?;
     for (pointer, json) in varied {
         let wrong = |says| Failure::usage(format!("error: --vary {pointer}: {says}"));
         document = document.set(pointer, json).map_err(wrong)?;
     }
-    let scenario = Scenario::read(&document, registry).map_err(|problems| Failure::Problems(Box::new(problems)))?;
+    let scenario = Scenario::read(&document, registry).map_err(|problems| {
+        let set = changes.iter().map(|&(pointer, json)| ("--set", pointer, json));
+        let flags: Vec<_> = set.chain(varied.iter().map(|(pointer, json)| ("--vary", &**pointer, &**json))).collect();
+        let mut all = document.problems();
+        problems.iter().for_each(|problem| all.add(with_origin(problem.clone(), &flags)));
+        Failure::Problems(Box::new(all))
+    })?;
     Ok(scenario.cancelled_by(cancelled()))
+}
+
+/// Names the flag that has set the wrong value, if one has: the line that is shown is not in the file then. Each flag comes with its
+/// pointer and JSON text.
+fn with_origin(mut problem: Problem, flags: &[(&str, &str, &str)]) -> Problem {
+    let place = format!("{}/", problem.place.pointer);
+    let origin =
+        flags.iter().rfind(|(_, pointer, json)| json.trim() != "null" && place.starts_with(&format!("{pointer}/")));
+    if let Some((flag, pointer, _)) = origin {
+        problem.says = format!("{} (from {flag} {pointer})", problem.says);
+    }
+    problem
 }
 
 /// The pointer and the JSON text of a change.

@@ -42,6 +42,7 @@ use std::io::{IsTerminal, Write};
 use std::path::Path;
 use std::process::ExitCode;
 
+use clap::error::{ContextKind, ContextValue};
 use clap::{ColorChoice, CommandFactory, FromArgMatches, Parser, Subcommand};
 
 use crate::scenario::Registry;
@@ -146,7 +147,7 @@ fn run_on(
             };
             dispatch(registry, command, &mut output)
         }
-        Err(error) if error.use_stderr() => Err(Failure::usage(error.render().to_string())),
+        Err(error) if error.use_stderr() => Err(Failure::usage(usage(error, &output.program))),
         Err(help) => output.say(&help.render().to_string()).map(|()| 0),
     };
     // What was buffered has to reach its place before success is claimed.
@@ -154,6 +155,16 @@ fn run_on(
         Ok(code) => code,
         Err(failure) => output.fail(&failure),
     }
+}
+
+/// The message for a wrong command line.
+fn usage(mut error: clap::Error, program: &str) -> String {
+    let is = |kind, flag: &str| error.get(kind).is_some_and(|found| found.to_string() == flag);
+    if is(ContextKind::InvalidArg, "--seeds") && is(ContextKind::SuggestedArg, "--seed") {
+        let tip = format!("for many seeds, use '{program} sweep'");
+        error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
+    }
+    error.render().to_string()
 }
 
 /// What the program is called, by the path that it was started with.

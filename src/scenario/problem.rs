@@ -80,6 +80,17 @@ impl Problem {
         Self::new(place, says).suggest(name, known.clone()).help(format!("{noun}s: {}", listed(known)))
     }
 
+    /// A kind that does not exist: `no kind of fault is named "crsh"`, with the `known` kinds as its help.
+    pub(super) fn unknown_kind<'a>(
+        place: &Place,
+        noun: &str,
+        name: &str,
+        known: impl Iterator<Item = &'a str>,
+    ) -> Self {
+        Self::new(place, format!("no kind of {noun} is named {}", quoted(name)))
+            .help(format!("kinds: {}", listed(known)))
+    }
+
     /// Adds a label.
     #[must_use]
     pub fn label(mut self, label: impl Into<String>) -> Self {

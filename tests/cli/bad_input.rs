@@ -18,6 +18,18 @@ fn a_misspelt_field_has_a_caret_and_a_suggestion() {
     assert_eq!(printed.stderr, expected, "\n{}", printed.stderr);
 }
 
+#[test]
+fn a_mistake_on_the_command_line_is_not_blamed_on_the_file() {
+    let folder = Folder::new("flagged");
+    folder.write("a.json", SMALL);
+    folder.check("run a.json --set /duration=true", 2, "", "found true (from --set /duration)\n");
+    let says = "no kind of service is named \"rafft\" (from --set /services/store)\n";
+    folder.check(r#"run a.json --set /services/store={"rafft":{}}"#, 2, "", says);
+    folder.check("run a.json --seeds 0..9", 2, "", "for many seeds, use 'partita sweep'");
+    folder.write("b.json", SMALL.replace("\"timeout\"", "\"timout\""));
+    folder.check("run b.json --set /seed=3", 2, "", "unknown field \"timout\"\n");
+}
+
 /// Problems of form do not hide unknown names elsewhere, and make no name unknown that stands in a broken part.
 #[test]
 fn all_problems_are_reported_at_once() {

@@ -123,7 +123,7 @@ fn consistency_is_judged_and_never_vacuously() {
         Verdict::Holds,
         "The first: s-2 reads 1 | 2 (4s to 5s).",
     );
-    let story = "On k0: s-2 reads 1 | 2 (4s to 5s): it holds one value at a time.";
+    let story = "On k0: s-2 reads 1 | 2 (4s to 5s): siblings, where a linearizable object has one value.";
     check(&Expectation::Linearizable, siblings, &[], refuted, story);
 
     let visible = |after, at_least| Expectation::TVisibility { after: Span::from_secs(after), at_least };

@@ -114,7 +114,7 @@ impl<'h> Grown<'h> {
         let (says, put_in) = (self.clause(read), self.put_in());
         let Some(found) = elements(found) else {
             let why = match found {
-                Value::Siblings(_) => "it holds one value at a time",
+                Value::Siblings(_) => "siblings, where a linearizable object has one value",
                 _ => "that is no list of elements",
             };
             return Some(pattern(CONTRADICTORY_ANSWER, [read], format!("{says}: {why}.")));

@@ -162,7 +162,9 @@ where
     fn contradiction(&self) -> Option<Pattern> {
         let entry = self.entries.iter().find(|entry| entry.action == Action::Never)?;
         let why = match self.object.history.operations[entry.operation].outcome {
-            Outcome::Ok(Value::Siblings(_)) | Outcome::No(Value::Siblings(_)) => "it holds one value at a time",
+            Outcome::Ok(Value::Siblings(_)) | Outcome::No(Value::Siblings(_)) => {
+                "siblings, where a linearizable object has one value"
+            }
             _ => "it found the expected value and changed nothing",
         };
         let sentence = format!("{}: {why}.", self.clause(entry.operation));

@@ -15,8 +15,8 @@ pub(super) fn irrelevant(original: &Value, smaller: &Value) -> Vec<String> {
     let mut said = Vec::new();
     let (families, left) = (families(original), families(smaller));
     let gone: Vec<_> = families.difference(&left).map(String::as_str).collect();
-    if !gone.is_empty() {
-        said.push(format!("faults of {}", gone.join(", ")));
+    if !gone.is_empty() && !left.is_empty() {
+        said.push(format!("{} faults", gone.join(", ")));
     }
     said.extend(counts(size(original), size(smaller)));
     let length = |scenario: &Value| scenario["duration"].as_str().and_then(|text| parse_duration(text).ok());

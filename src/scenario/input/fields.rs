@@ -291,9 +291,8 @@ impl Members<'_> {
             // Where no key says the kind, the first stranger is taken for a misspelt one.
             let problem = match self.kindless.take() {
                 Some((noun, kinds)) => {
-                    let says = format!("no {noun} is named {}", quoted(&member.key));
-                    let help = format!("{noun}s: {}", listed(kinds.iter().map(String::as_str)));
-                    Problem::new(&place, says).suggest(&member.key, names()).help(help)
+                    Problem::unknown_kind(&place, &noun, &member.key, kinds.iter().map(String::as_str))
+                        .suggest(&member.key, names())
                 }
                 None => Problem::new(&place, format!("unknown field {}", quoted(&member.key)))
                     .suggest(&member.key, names())

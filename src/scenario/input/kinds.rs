@@ -82,7 +82,9 @@ impl<T: 'static> Tagged<T> {
     fn read_bare(&self, name: &str, input: Input<'_>) -> Option<Reading<T>> {
         let Some(kind) = self.kinds.iter().find(|kind| kind.name == name) else {
             let names = self.kinds.iter().map(|kind| kind.name.as_str());
-            input.problems.add(Problem::unknown_name(&input.place, &self.noun, name, names));
+            input
+                .problems
+                .add(Problem::unknown_kind(&input.place, &self.noun, name, names.clone()).suggest(name, names));
             return None;
         };
         if !kind.settings.0.types().overlaps(Types::OBJECT) {

@@ -248,7 +248,7 @@ const BROKEN: &[(&str, &[&str])] = &[
     ),
     (
         r#"{ "replicas": 3, "latency": "constnt" }"#,
-        &["no distribution is named \"constnt\"", "did you mean \"constant\"?"],
+        &["no kind of distribution is named \"constnt\"", "did you mean \"constant\"?"],
     ),
     (r#"{ "replicas": 3, "latency": "constant" }"#, &["\"constant\" needs settings"]),
     (r#"{ "replicas": 3, "latency": "uniform" }"#, &["the field \"high\" is missing"]),
@@ -262,7 +262,7 @@ const BROKEN: &[(&str, &[&str])] = &[
     ),
     (
         r#"{ "replicas": 3, "latency": { "unifrom": { "high": "1s" } } }"#,
-        &["no distribution is named \"unifrom\"", "did you mean \"uniform\"?"],
+        &["no kind of distribution is named \"unifrom\"", "did you mean \"uniform\"?"],
     ),
     (
         r#"{ "replicas": 3, "latency": { "constant": "1s", "uniform": { "high": "1s" } } }"#,
@@ -400,8 +400,8 @@ fn a_whole_message_has_position_label_and_help() {
     let text = "{\n  \"replicas\": 3,\n  \"faults\": [ { \"crsh\": {} } ]\n}";
     assert_eq!(
         read(&sample(), text).unwrap_err(),
-        "error: no fault is named \"crsh\"\n  --> a.json:3:17 (at /faults/0/crsh)\n  = did you mean \"crash\"?\n  \
-         = help: faults: crash, partition, heal"
+        "error: no kind of fault is named \"crsh\"\n  --> a.json:3:17 (at /faults/0/crsh)\n  = did you mean \"crash\"?\n  \
+         = help: kinds: crash, partition, heal"
     );
     assert_eq!(
         read(&sample(), "{}").unwrap_err(),

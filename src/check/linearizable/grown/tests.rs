@@ -43,7 +43,11 @@ fn a_refutation_of_a_log_or_a_set_is_a_few_operations_and_a_sentence() {
         "s-2 reads [2, 1] (2s to 3s): a set answers in ascending order.",
     );
     check("1 +2 ok 0 1\n3 r ok5 2 3", &[1], "s-1 reads 5 (2s to 3s): that is no list of elements.");
-    check("1 i2 ok 0 1\n3 r ok[2]|0 2 3", &[1], "s-1 reads [2] | nil (2s to 3s): it holds one value at a time.");
+    check(
+        "1 i2 ok 0 1\n3 r ok[2]|0 2 3",
+        &[1],
+        "s-1 reads [2] | nil (2s to 3s): siblings, where a linearizable object has one value.",
+    );
     check(
         "1 +1 ok 0 9\n2 +2 ok 0 9\n3 r ok[1] 2 3\n4 r ok[2,1] 2 3",
         &[2, 3],
