@@ -15,7 +15,7 @@ pub(super) fn irrelevant(original: &Value, smaller: &Value) -> Vec<String> {
     let mut said = Vec::new();
     let (families, left) = (families(original), families(smaller));
     let gone: Vec<_> = families.difference(&left).map(String::as_str).collect();
-    if !gone.is_empty() && !left.is_empty() {
+    if !gone.is_empty() && size(smaller).faults > 0 {
         said.push(format!("{} faults", gone.join(", ")));
     }
     said.extend(counts(size(original), size(smaller)));
