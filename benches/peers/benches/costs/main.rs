@@ -2,7 +2,7 @@
 //! with them.
 //!
 //! `cargo bench` prints it. All take turns, so that a machine that is shared and changes its speed treats them alike: the ratios say more
-//! than the times. `cargo bench -- pending` repeats the rows with that word.
+//! than the times. `cargo bench -- pending` repeats the rows with that word. Pin the process to one core: each sweep starts a thread.
 
 #![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "a bench measures the wall clock")]
 
