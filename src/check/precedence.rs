@@ -61,8 +61,7 @@ pub(super) fn objects_by(history: &History, object: impl Fn(&Request) -> Option<
             objects.entry(key).or_default().push(index);
         }
     }
-    let is_sorted = history.operations.is_sorted_by_key(|operation| operation.invoked);
-    for operations in objects.values_mut().filter(|_| !is_sorted) {
+    for operations in objects.values_mut() {
         operations.arrange_by_key(|&index| history.operations[index].invoked);
     }
     objects

@@ -57,6 +57,30 @@ impl History {
         let client = self.clients.get(operation.client as usize).map_or("?", String::as_str);
         format!("{client}-{}", operation.number)
     }
+
+    /// Adds the operations of other clients at the end; these clients and their sessions are numbered after its own. Answers the
+    /// number of the first of them.
+    pub(crate) fn append(&mut self, other: Self) -> u32 {
+        let first_client = u32::try_from(self.clients.len()).unwrap_or(u32::MAX);
+        let first_session = self.operations.iter().map(|operation| operation.session + 1).max().unwrap_or(0);
+        self.clients.extend(other.clients);
+        self.operations.extend(other.operations.into_iter().map(|operation| Operation {
+            client: first_client + operation.client,
+            session: first_session + operation.session,
+            ..operation
+        }));
+        first_client
+    }
+
+    /// The places of its operations in the order that [`Self::operations`] is to have. Equal ones keep their order.
+    pub(crate) fn invocation_order(&self) -> Vec<usize> {
+        let mut order: Vec<_> = (0..self.operations.len()).collect();
+        order.sort_unstable_by_key(|&place| {
+            let Operation { invoked, client, number, .. } = self.operations[place];
+            (invoked, client, number, place)
+        });
+        order
+    }
 }
 
 impl Operation {

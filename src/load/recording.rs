@@ -75,12 +75,8 @@ impl Recording {
 
     /// Puts the operations in order, when all have ended. `unstarted` never did start, each with the number of its client.
     pub(super) fn finish(mut self, clients: Vec<String>, unstarted: Vec<(u32, ScriptedOperation)>) -> Self {
+        let order = self.history.invocation_order();
         let operations = &mut self.history.operations;
-        let mut order: Vec<usize> = (0..operations.len()).collect();
-        order.sort_unstable_by_key(|&place| {
-            let Operation { invoked, client, number, .. } = operations[place];
-            (invoked, client, number)
-        });
         // In place: a long history leaves no room for a second one.
         permute(order, &mut |one, other| {
             operations.swap(one, other);
@@ -100,15 +96,7 @@ impl Recording {
 
     /// Adds what other clients did after all that is here: they are numbered, and so are their sessions, after those.
     pub fn append(&mut self, later: Self) {
-        let history = &mut self.history;
-        let first_client = u32::try_from(history.clients.len()).unwrap_or(u32::MAX);
-        let first_session = history.operations.iter().map(|operation| operation.session + 1).max().unwrap_or(0);
-        history.clients.extend(later.history.clients);
-        history.operations.extend(later.history.operations.into_iter().map(|operation| Operation {
-            client: first_client + operation.client,
-            session: first_session + operation.session,
-            ..operation
-        }));
+        let first_client = self.history.append(later.history);
         self.contacts.extend(later.contacts);
         self.calls.extend(later.calls);
         self.scripted.extend(later.scripted);

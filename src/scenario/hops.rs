@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::host::{CallError, Exchange, NodeId, NodeSet, Reply, Request, Simulation, Value};
-use crate::kernel::{Arrange, Time, permute};
+use crate::kernel::{Time, permute};
 use crate::load::{History, Operation, Outcome};
 
 use super::model::Scenario;
@@ -78,25 +78,12 @@ pub(super) fn received<'s>(simulation: &'s Simulation, service: &str) -> impl It
 
 /// A history of clients together with the `calls` of services, and where the operations of the former stand in the history of the
 /// run: `places` says where they came from.
-pub(super) fn with_calls(history: History, places: &[usize], calls: History) -> (History, Vec<Option<usize>>) {
-    let History { mut clients, mut operations } = history;
-    let first_client = u32::try_from(clients.len()).unwrap_or(u32::MAX);
-    let first_session = operations.iter().map(|operation| operation.session + 1).max().unwrap_or(0);
-    clients.extend(calls.clients);
-    let added = calls.operations.into_iter().map(|operation| Operation {
-        client: first_client + operation.client,
-        session: first_session + operation.session,
-        ..operation
-    });
-    operations.extend(added);
-    let mut order: Vec<_> = (0..operations.len()).collect();
-    order.arrange_by_key(|&index| {
-        let Operation { invoked, client, number, .. } = operations[index];
-        (invoked, client, number)
-    });
+pub(super) fn with_calls(mut history: History, places: &[usize], calls: History) -> (History, Vec<Option<usize>>) {
+    history.append(calls);
+    let order = history.invocation_order();
     let places = order.iter().map(|&index| places.get(index).copied()).collect();
-    permute(order, &mut |one, other| operations.swap(one, other));
-    (History { clients, operations }, places)
+    permute(order, &mut |one, other| history.operations.swap(one, other));
+    (history, places)
 }
 
 fn operation((client, number): (u32, u64), exchange: &Exchange, now: Time) -> Operation {

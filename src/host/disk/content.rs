@@ -11,7 +11,7 @@ use std::sync::Arc;
 const BLOCK: usize = 4_096;
 
 /// See the module.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct FileContent {
     /// Of [`BLOCK`] bytes each.
     blocks: Vec<Arc<Vec<u8>>>,

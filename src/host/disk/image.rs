@@ -175,7 +175,8 @@ impl Image {
     /// Writes a sector whose file ends after `data`: what the image still holds behind it in that sector becomes 0.
     fn write_sector(&mut self, file: FileId, sector: usize, data: &[u8]) {
         self.write(file, sector * SECTOR, data);
-        self.overwrite_sector(file, sector, data);
+        let behind = self.sector(file, sector).len().saturating_sub(data.len());
+        self.write(file, sector * SECTOR + data.len(), &[0; SECTOR][..behind]);
     }
 
     fn write(&mut self, file: FileId, offset: usize, data: &[u8]) {

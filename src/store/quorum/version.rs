@@ -75,16 +75,20 @@ impl Versions {
 
     pub(super) fn add(&mut self, version: Version) {
         if !self.covers(&version) {
-            self.newest.retain(|known| !version.supersedes(known));
-            let place = self.newest.partition_point(|known| known.dot < version.dot);
-            self.newest.insert(place, version);
+            self.add_uncovered(version);
         }
+    }
+
+    fn add_uncovered(&mut self, version: Version) {
+        self.newest.retain(|known| !version.supersedes(known));
+        let place = self.newest.partition_point(|known| known.dot < version.dot);
+        self.newest.insert(place, version);
     }
 
     pub(super) fn merge(&mut self, others: &Self) {
         for version in &others.newest {
             if !self.covers(version) {
-                self.add(version.clone());
+                self.add_uncovered(version.clone());
             }
         }
     }
