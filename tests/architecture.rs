@@ -4,7 +4,7 @@
 mod circles;
 mod source;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use circles::Files;
@@ -163,6 +163,20 @@ fn modules_use_lower_layers_only() {
         .map(|(file, what)| format!("{}: {what}", file.display()))
         .collect();
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+}
+
+#[test]
+fn each_type_has_a_name_of_its_own() {
+    let sources = sources();
+    let mut places: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    for source in &sources {
+        for name in source::types(&source.code) {
+            places.entry(name).or_default().push(source.place.join("::"));
+        }
+    }
+    assert!(places.contains_key("Simulation"), "these types are not the library's");
+    places.retain(|_, places| places.len() > 1);
+    assert!(places.is_empty(), "these names have several meanings; make the new one more specific: {places:#?}");
 }
 
 /// The modules whose files use each other in one direction only.

@@ -2,7 +2,7 @@
 //! found is found with as few deviations as it takes.
 
 use partita::check::Verdict;
-use partita::explore::{Exhaustive, Exploration, Extent, Level};
+use partita::explore::{DeviationLevel, Exhaustive, Exploration, Extent};
 use partita::kernel::Span;
 use partita::scenario::{Document, Registry, Run, RunOptions, Scenario};
 use serde_json::{Value, json};
@@ -135,7 +135,7 @@ fn without_deviations_there_is_the_scenarios_own_run() {
     let mut digests = Vec::new();
     let found = explore(&scenario, &Wish { bound: 0, ..WISH }, &mut |run| digests.push(run.digest().value()));
     assert_eq!(digests, [own.digest().value()]);
-    assert_eq!(found.levels, [Level { deviations: 0, runs: 1, is_complete: true }]);
+    assert_eq!(found.levels, [DeviationLevel { deviations: 0, runs: 1, is_complete: true }]);
 }
 
 #[test]

@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 use fuzzer::Fuzzer;
 use partita::check::transactions::{TransactionHistory, check};
 use partita::check::{
-    Budget, Consistency, Consistent, Counter, Guarantees, Linearizability, Queue, Register, counter_bounds,
+    Budget, Consistency, Consistent, Counter, Guarantees, Linearizability, QueueModel, Register, counter_bounds,
     linearizable, linearizable_as_asked, queue_contract, unique_ids,
 };
 use partita::host::Value;
@@ -451,7 +451,7 @@ fn many_open_operations_are_judged() {
         let history = read(text.as_bytes(), None, kind, Nil::Value).expect("a history").history;
         assert_eq!(history.operations.len() as u64, OPEN + 1);
         let answer = match kind {
-            ObjectKind::Queue => linearizable(&Queue, &history, Budget::default()),
+            ObjectKind::Queue => linearizable(&QueueModel, &history, Budget::default()),
             ObjectKind::Counter => linearizable(&Counter::default(), &history, Budget::default()),
             _ => linearizable(&Register::default(), &history, Budget::default()),
         };

@@ -1,7 +1,7 @@
 //! The agenda on the ladder against the agenda on the standard library's heap: ten million mixed operations,
 //! every result compared, ids included.
 
-use partita::kernel::{Agenda, Class, EventId, Full, Ladder, StdHeap, Time};
+use partita::kernel::{Agenda, EventClass, EventId, Full, Ladder, StdHeap, Time};
 
 const OPERATIONS_PER_PATTERN: usize = 1_700_000;
 
@@ -37,7 +37,7 @@ struct Twins {
 }
 
 impl Twins {
-    fn schedule(&mut self, at: Time, class: Class, tie: Option<u64>) {
+    fn schedule(&mut self, at: Time, class: EventClass, tie: Option<u64>) {
         let event = self.scheduled;
         let (id, expected) = match tie {
             Some(tie) => (
@@ -86,7 +86,7 @@ fn check(seed: u64, shuffled: bool, delay: impl Fn(&mut Draws) -> u64) {
     let mut twins = Twins::default();
     let mut growing = true;
     for _ in 0..OPERATIONS_PER_PATTERN {
-        let class = Class::new(draws.below(10) as u8);
+        let class = EventClass::new(draws.below(10) as u8);
         let tie = shuffled.then(|| draws.next());
         let now = twins.ladder.now().as_nanos();
         let roll = draws.below(100_000);
@@ -152,9 +152,9 @@ fn delays_of_any_magnitude() {
 #[test]
 fn the_past_is_refused_by_both() {
     let mut twins = Twins::default();
-    twins.schedule(Time::from_nanos(10), Class::new(0), None);
+    twins.schedule(Time::from_nanos(10), EventClass::new(0), None);
     assert!(twins.pop());
-    twins.schedule(Time::from_nanos(9), Class::new(0), None);
-    assert_eq!(twins.ladder.schedule(Time::ZERO, Class::new(0), 0), Err(Full::InThePast));
+    twins.schedule(Time::from_nanos(9), EventClass::new(0), None);
+    assert_eq!(twins.ladder.schedule(Time::ZERO, EventClass::new(0), 0), Err(Full::InThePast));
     assert!(!twins.pop());
 }

@@ -2,6 +2,7 @@
 
 mod api;
 mod commands;
+#[allow(deprecated, reason = "it has the names of its release")]
 mod program;
 mod stored;
 

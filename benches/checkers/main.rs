@@ -21,7 +21,7 @@ use std::time::{Duration, Instant};
 use criterion::measurement::{Measurement, ValueFormatter, WallTime};
 use criterion::{BenchmarkId, Criterion, Throughput, criterion_group, criterion_main};
 use partita::check::transactions::{Answer, IsolationLevel, Level, Order, check};
-use partita::check::{AppendLog, Budget, Linearizability, Model, Queue, Register, linearizable};
+use partita::check::{AppendLog, Budget, Linearizability, Model, QueueModel, Register, linearizable};
 use partita::load::History;
 use snapshots::Workload;
 
@@ -81,7 +81,7 @@ fn register(criterion: &mut Criterion<ProcessorTime>) {
 
 fn queue(criterion: &mut Criterion<ProcessorTime>) {
     for length in [100_000, 1_000_000] {
-        judge(criterion, "queue", &Queue, &histories::queue(length, 50, 100));
+        judge(criterion, "queue", &QueueModel, &histories::queue(length, 50, 100));
     }
 }
 

@@ -25,10 +25,10 @@ use std::time::Duration;
 
 use criterion::measurement::{Measurement, ValueFormatter};
 use criterion::{BenchmarkId, Criterion, Throughput, criterion_group, criterion_main};
-use partita::explore::{Detail, Point, Shard, Sweep};
+use partita::explore::{Detail, GridPoint, Shard, Sweep};
 use partita::fault::{
-    Effect, Fault, Group, Injector, LinkEffect, LinkSelector, NodeEffect, Plan, Selector, Shape, Start, Trigger,
-    Which,
+    Effect, Fault, Group, Injector, LinkEffect, LinkSelector, NodeEffect, PartitionShape, Plan, Selector, Start,
+    Trigger, Which,
 };
 use partita::host::{
     CrashKeeps, CrashSettings, CutAt, DiskFault, Drift, LinkFault, MessageDeed, MessageFault, NodeId, PanicOn,
@@ -126,7 +126,7 @@ fn one_of_each(start: &Start) -> Plan {
     let replicas = |which| Selector::Replicas { of: "echo".to_owned(), which };
     let nodes = |what| Effect::Nodes { whom: replicas(Which::One), what };
     let links = |what| Effect::Links(LinkEffect::Disturb { links: LinkSelector::All, what });
-    let halves = Shape::Groups(vec![Group::Of(replicas(Which::Minority)), Group::Rest]);
+    let halves = PartitionShape::Groups(vec![Group::Of(replicas(Which::Minority)), Group::Rest]);
     let twice = 2_000_000_000;
     let effects = [
         Effect::Partition { shape: halves, cut_at: CutAt::SendAndArrival },

@@ -12,7 +12,7 @@ pub(super) const OVERLOADED: &str = "the service is overloaded";
 pub(crate) const REFUSED_BY: &str = "refused by the guard";
 
 /// Whether this reason says that a request was refused, and not that something failed.
-pub(crate) fn tells_of_refusal(why: &str) -> bool {
+pub(crate) fn is_refusal(why: &str) -> bool {
     why.starts_with(OVERLOADED) || why.starts_with(REFUSED_BY)
 }
 

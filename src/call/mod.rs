@@ -15,7 +15,7 @@ mod site;
 pub use backoff::{Backoff, Jitter};
 pub use balance::{Balance, BalanceBy, OutlierDetection, SuccessRate};
 pub use driver::{Attempt, Done, Driver, Next, Policy};
-pub(crate) use driver::{REFUSED_BY, tells_of_refusal};
+pub(crate) use driver::{REFUSED_BY, is_refusal};
 pub use guard::{
     AdaptiveLimit, Admission, Algorithm, Attempts, BreakerWindow, Bulkhead, Candidate, CircuitBreaker, CoDel,
     FailureKind, Failures, Fallback, Feedback, Gate, Guard, Hedge, HedgeAfter, Permit, RateLimit, Repeater, Retry,

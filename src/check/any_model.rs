@@ -11,16 +11,16 @@ use crate::load::History;
 
 /// Any [`Model`].
 #[derive(Clone)]
-pub struct AnyModel(Arc<dyn Judge>);
+pub struct AnyModel(Arc<dyn ErasedModel>);
 
 /// What is asked of a model here.
-trait Judge: Send + Sync {
+trait ErasedModel: Send + Sync {
     fn linearizable(&self, history: &History, budget: Budget) -> Linearizability;
     fn linearizes(&self, history: &History, key: Key, applied: &[Request]) -> bool;
     fn object_of(&self, request: &Request) -> Option<Key>;
 }
 
-impl<M: Model + Send + Sync> Judge for M {
+impl<M: Model + Send + Sync> ErasedModel for M {
     fn linearizable(&self, history: &History, budget: Budget) -> Linearizability {
         linearizable(self, history, budget)
     }

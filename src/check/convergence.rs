@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::growing::elements;
 use super::precedence::objects;
-use super::writes::{Kind, Kinds};
+use super::writes::{InferredKind, Kinds};
 use crate::host::{Key, Value};
 use crate::load::History;
 
@@ -62,7 +62,7 @@ pub(crate) fn diverged_as_asked(history: &History, replicas: &[Replica]) -> Vec<
     if diverged.iter().any(is_without_sum) {
         let (kinds, objects) = (Kinds::of(history), objects(history));
         let is_counter =
-            |key: &Key| objects.get(key).and_then(|operations| kinds.kind(operations)) == Some(Kind::Counter);
+            |key: &Key| objects.get(key).and_then(|operations| kinds.kind(operations)) == Some(InferredKind::Counter);
         diverged.retain(|divergence| !(is_without_sum(divergence) && is_counter(&divergence.key)));
     }
     diverged

@@ -22,7 +22,7 @@ use super::metrics::{Metrics, percent, reaches, share_of};
 use super::roles::{Declared, LEADER, RoleLimit};
 use super::sentence::{clause, count, list};
 use super::staleness::{freshness, stale_reads};
-use super::transactions::{Isolation, Level, TransactionError};
+use super::transactions::{IsolationReport, Level, TransactionError};
 use super::vacuity::{busiest_session, could_see_a_conflict, could_see_a_foreign_write};
 use super::verdict::{Check, Class, Edge, Verdict};
 use super::window::{Phase, Windows};
@@ -213,7 +213,7 @@ pub struct Evidence<'a> {
 }
 
 /// The isolation of a history, once it was judged.
-pub type JudgedIsolation = std::cell::OnceCell<Result<Isolation, TransactionError>>;
+pub type JudgedIsolation = std::cell::OnceCell<Result<IsolationReport, TransactionError>>;
 
 impl Expectation {
     /// The name in scenario files.

@@ -1,8 +1,8 @@
 //! What only grows: append logs and grow-only sets.
 
 use super::linearizable::grown;
-use super::model::{Decision, Effect, Model};
-use super::writes::Kind;
+use super::model::{Decision, Model, StateEffect};
+use super::writes::InferredKind;
 use crate::host::{Request, Value};
 use crate::load::{History, Outcome};
 
@@ -28,14 +28,14 @@ impl Model for AppendLog {
 
     fn step(&self, state: &Value, request: &Request, answer: Option<&Outcome>) -> Option<Value> {
         match (effect(request, answer), request) {
-            (Effect::Other, Request::Append { element, .. }) => {
+            (StateEffect::Other, Request::Append { element, .. }) => {
                 Some(Value::List([elements(state)?, &[*element]].concat()))
             }
             (effect, _) => unchanged(&effect, state),
         }
     }
 
-    fn effect(&self, request: &Request, answer: Option<&Outcome>) -> Effect<Value> {
+    fn effect(&self, request: &Request, answer: Option<&Outcome>) -> StateEffect<Value> {
         effect(request, answer)
     }
 
@@ -44,11 +44,11 @@ impl Model for AppendLog {
     }
 
     fn decide(&self, history: &History, operations: &[usize]) -> Decision {
-        grown::decide(history, Kind::Log, operations)
+        grown::decide(history, InferredKind::Log, operations)
     }
 
     fn linearization(&self, history: &History, operations: &[usize]) -> Option<(Vec<usize>, Value)> {
-        grown::linearization(history, Kind::Log, operations)
+        grown::linearization(history, InferredKind::Log, operations)
     }
 }
 
@@ -65,7 +65,7 @@ impl Model for GrowOnlySet {
 
     fn step(&self, state: &Value, request: &Request, answer: Option<&Outcome>) -> Option<Value> {
         match (effect(request, answer), request) {
-            (Effect::Other, Request::Insert { element, .. }) => {
+            (StateEffect::Other, Request::Insert { element, .. }) => {
                 let mut elements = elements(state)?.to_vec();
                 if let Err(place) = elements.binary_search(element) {
                     elements.insert(place, *element);
@@ -76,7 +76,7 @@ impl Model for GrowOnlySet {
         }
     }
 
-    fn effect(&self, request: &Request, answer: Option<&Outcome>) -> Effect<Value> {
+    fn effect(&self, request: &Request, answer: Option<&Outcome>) -> StateEffect<Value> {
         effect(request, answer)
     }
 
@@ -85,32 +85,32 @@ impl Model for GrowOnlySet {
     }
 
     fn decide(&self, history: &History, operations: &[usize]) -> Decision {
-        grown::decide(history, Kind::Set, operations)
+        grown::decide(history, InferredKind::Set, operations)
     }
 
     fn linearization(&self, history: &History, operations: &[usize]) -> Option<(Vec<usize>, Value)> {
-        grown::linearization(history, Kind::Set, operations)
+        grown::linearization(history, InferredKind::Set, operations)
     }
 }
 
-/// What a request does to a log or a set; [`Effect::Other`] if it puts an element there.
-fn effect(request: &Request, answer: Option<&Outcome>) -> Effect<Value> {
+/// What a request does to a log or a set; [`StateEffect::Other`] if it puts an element there.
+fn effect(request: &Request, answer: Option<&Outcome>) -> StateEffect<Value> {
     match (request, answer) {
         (Request::Read { .. }, Some(Outcome::Ok(found) | Outcome::No(found))) => match elements(found) {
-            None => Effect::Never,
-            Some([]) => Effect::Observe(Value::Nil),
-            Some(elements) => Effect::Observe(Value::List(elements.to_vec())),
+            None => StateEffect::Never,
+            Some([]) => StateEffect::Observe(Value::Nil),
+            Some(elements) => StateEffect::Observe(Value::List(elements.to_vec())),
         },
-        (Request::Read { .. }, None) | (_, Some(Outcome::No(_))) => Effect::Nothing,
-        _ => Effect::Other,
+        (Request::Read { .. }, None) | (_, Some(Outcome::No(_))) => StateEffect::Nothing,
+        _ => StateEffect::Other,
     }
 }
 
 /// The state after an operation that changes nothing; `None` if it is not legal.
-fn unchanged(effect: &Effect<Value>, state: &Value) -> Option<Value> {
+fn unchanged(effect: &StateEffect<Value>, state: &Value) -> Option<Value> {
     let is_legal = match effect {
-        Effect::Nothing => true,
-        Effect::Observe(found) => found == state,
+        StateEffect::Nothing => true,
+        StateEffect::Observe(found) => found == state,
         _ => false,
     };
     is_legal.then(|| state.clone())

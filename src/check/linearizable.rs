@@ -18,14 +18,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::growing::{AppendLog, GrowOnlySet};
 use super::model::{Decision, Model, Register};
-use super::models::{Counter, FencedLock, Queue};
+use super::models::{Counter, FencedLock, QueueModel};
 use super::precedence::{objects, objects_by};
-use super::writes::{Kind, Kinds};
+use super::writes::{InferredKind, Kinds};
 use crate::host::{Key, Request};
 use crate::load::{History, Outcome};
 use object::Object;
-use search::{Found, search};
-use zones::Pattern;
+use search::{SearchResult, search};
+use zones::ZoneConflict;
 
 pub use given::{linearizes, linearizes_as};
 pub use sequential::{Sequential, sequential};
@@ -135,7 +135,7 @@ fn judge<M: Model>(model: &M, history: &History, budget: Budget, explaining: Bud
 where
     M::State: Display,
 {
-    let mut judge = Judge::new(history, budget, explaining, |request| model.object(request).is_some());
+    let mut judge = ObjectJudge::new(history, budget, explaining, |request| model.object(request).is_some());
     for (key, operations) in objects_by(history, |request| model.object(request)) {
         judge.object(model, key, &operations);
     }
@@ -143,21 +143,21 @@ where
 }
 
 /// Judges every object of the history as what it was taken for: an [`AppendLog`] if elements were appended to it, a
-/// [`GrowOnlySet`] if they were inserted into it, a [`Counter`], a [`Queue`], a [`FencedLock`], otherwise a [`Register`].
+/// [`GrowOnlySet`] if they were inserted into it, a [`Counter`], a [`QueueModel`], a [`FencedLock`], otherwise a [`Register`].
 /// Else as [`linearizable`].
 #[must_use]
 pub fn linearizable_as_asked(history: &History, budget: Budget) -> Linearizability {
-    let mut judge = Judge::new(history, budget, budget, |request| request.key().is_some());
+    let mut judge = ObjectJudge::new(history, budget, budget, |request| request.key().is_some());
     let kinds = Kinds::of(history);
     for (key, operations) in objects(history) {
         match kinds.kind(&operations) {
             None => judge.give_up(|| format!("{key} was used as objects of two kinds")),
-            Some(Kind::Register) => judge.object(&Register::default(), key, &operations),
-            Some(Kind::Log) => judge.object(&AppendLog, key, &operations),
-            Some(Kind::Set) => judge.object(&GrowOnlySet, key, &operations),
-            Some(Kind::Counter) => judge.object(&Counter::default(), key, &operations),
-            Some(Kind::Queue) => judge.object(&Queue, key, &operations),
-            Some(Kind::Lock) => judge.object(&FencedLock, key, &operations),
+            Some(InferredKind::Register) => judge.object(&Register::default(), key, &operations),
+            Some(InferredKind::Log) => judge.object(&AppendLog, key, &operations),
+            Some(InferredKind::Set) => judge.object(&GrowOnlySet, key, &operations),
+            Some(InferredKind::Counter) => judge.object(&Counter::default(), key, &operations),
+            Some(InferredKind::Queue) => judge.object(&QueueModel, key, &operations),
+            Some(InferredKind::Lock) => judge.object(&FencedLock, key, &operations),
         }
     }
     judge.answer()
@@ -171,7 +171,7 @@ const LEAST_STEPS: u64 = 1_000;
 const LEAST_ENTRIES: u64 = 10;
 
 /// Judges one object after the other.
-struct Judge<'h> {
+struct ObjectJudge<'h> {
     history: &'h History,
     budget: Budget,
     /// For explanations.
@@ -181,7 +181,7 @@ struct Judge<'h> {
     unknown: Option<String>,
 }
 
-impl<'h> Judge<'h> {
+impl<'h> ObjectJudge<'h> {
     /// Requests that concern no object cannot be judged.
     fn new(history: &'h History, budget: Budget, explaining: Budget, has_object: impl Fn(&Request) -> bool) -> Self {
         let mut judge = Self { history, budget, explaining, refutation: None, also: Vec::new(), unknown: None };
@@ -224,7 +224,7 @@ impl<'h> Judge<'h> {
         let is_decided = decision != Decision::Search;
         let before = self.budget;
         let pattern = match decision {
-            Decision::Refuted { anomaly, core, sentence } => Some(Pattern { anomaly, core, sentence }),
+            Decision::Refuted { anomaly, core, sentence } => Some(ZoneConflict { anomaly, core, sentence }),
             _ => match zones::impossible(&object, &object.entries) {
                 None => match has_order(&mut object, &mut self.budget) {
                     Some(true) => return,
@@ -273,9 +273,9 @@ where
         return Some(zones::pattern(object, &entries).is_none());
     }
     match search(object, &entries, budget) {
-        Found::Linearization { .. } => Some(true),
-        Found::Nothing => Some(false),
-        Found::Unknown => None,
+        SearchResult::Linearization { .. } => Some(true),
+        SearchResult::Nothing => Some(false),
+        SearchResult::Unknown => None,
     }
 }
 

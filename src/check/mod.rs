@@ -58,12 +58,20 @@ pub use linearizable::{
 };
 pub use liveness::{Recovery, probes};
 pub use metrics::{BILLION, Metrics, Quantiles};
-pub use model::{Decision, Effect, Model, Register};
+pub use model::{Decision, Model, Register, StateEffect};
 pub use models::{
-    Counter, Fenced, FencedLock, Holder, KeyValue, MultiRegister, Mutex, Queue, Queued, Registers, StoredText,
+    Counter, Fenced, FencedLock, Holder, KeyValue, MultiRegister, Mutex, QueueModel, Queued, Registers, StoredText,
 };
 pub use roles::{Declared, LEADER, RoleLimit, Together};
 pub use series::{Histogram, Slice, Traffic, greatest, histogram, series, traffic};
 pub use staleness::{Freshness, StaleRead, freshness, stale_reads};
 pub use verdict::{Check, Class, Edge, Prefix, Verdict};
 pub use window::{Interval, Phase, Windows};
+
+/// The earlier name of [`StateEffect`].
+#[doc(hidden)]
+pub use StateEffect as Effect;
+
+/// The earlier name of [`QueueModel`].
+#[doc(hidden)]
+pub use QueueModel as Queue;

@@ -31,8 +31,8 @@ pub trait Model {
 
     /// The same as [`Model::step`] in closed form, where the operation has one. The search is faster by orders
     /// of magnitude, and finds better explanations, for objects all of whose operations have one.
-    fn effect(&self, _request: &Request, _answer: Option<&Outcome>) -> Effect<Self::State> {
-        Effect::Other
+    fn effect(&self, _request: &Request, _answer: Option<&Outcome>) -> StateEffect<Self::State> {
+        StateEffect::Other
     }
 
     /// How much a state holds, in words of 8 bytes, if that is more than a few: to keep it, and to make another from it,
@@ -80,7 +80,7 @@ pub enum Decision {
 
 /// What an operation does to the state of its object, in every state alike.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Effect<S> {
+pub enum StateEffect<S> {
     /// Legal in every state and leads to this one.
     Set(S),
     /// Legal in `from` alone and leads to `to`.
@@ -124,44 +124,46 @@ impl Model for Register {
 
     fn step(&self, state: &Value, request: &Request, answer: Option<&Outcome>) -> Option<Value> {
         match register_effect(request, answer) {
-            Effect::Set(value) => Some(value.clone()),
-            Effect::Move { from, to } => (from == state).then(|| to.clone()),
-            Effect::Observe(value) => (value == state).then(|| state.clone()),
-            Effect::Nothing => Some(state.clone()),
-            Effect::Never | Effect::Other => None,
+            StateEffect::Set(value) => Some(value.clone()),
+            StateEffect::Move { from, to } => (from == state).then(|| to.clone()),
+            StateEffect::Observe(value) => (value == state).then(|| state.clone()),
+            StateEffect::Nothing => Some(state.clone()),
+            StateEffect::Never | StateEffect::Other => None,
         }
     }
 
-    fn effect(&self, request: &Request, answer: Option<&Outcome>) -> Effect<Value> {
+    fn effect(&self, request: &Request, answer: Option<&Outcome>) -> StateEffect<Value> {
         match register_effect(request, answer) {
-            Effect::Set(value) => Effect::Set(value.clone()),
-            Effect::Move { from, to } => Effect::Move { from: from.clone(), to: to.clone() },
-            Effect::Observe(value) => Effect::Observe(value.clone()),
-            Effect::Nothing => Effect::Nothing,
-            Effect::Never => Effect::Never,
-            Effect::Other => Effect::Other,
+            StateEffect::Set(value) => StateEffect::Set(value.clone()),
+            StateEffect::Move { from, to } => StateEffect::Move { from: from.clone(), to: to.clone() },
+            StateEffect::Observe(value) => StateEffect::Observe(value.clone()),
+            StateEffect::Nothing => StateEffect::Nothing,
+            StateEffect::Never => StateEffect::Never,
+            StateEffect::Other => StateEffect::Other,
         }
     }
 }
 
-/// What a request does to a register; [`Effect::Other`] for a request or an answer that says nothing of one.
-pub(super) fn register_effect<'a>(request: &'a Request, answer: Option<&'a Outcome>) -> Effect<&'a Value> {
+/// What a request does to a register; [`StateEffect::Other`] for a request or an answer that says nothing of one.
+pub(super) fn register_effect<'a>(request: &'a Request, answer: Option<&'a Outcome>) -> StateEffect<&'a Value> {
     match (request, answer) {
         (
             Request::Read { .. } | Request::CompareAndSet { .. },
             Some(Outcome::Ok(Value::Siblings(found)) | Outcome::No(Value::Siblings(found))),
-        ) if found.len() > 1 => Effect::Never,
-        (Request::Read { .. }, Some(Outcome::Ok(found) | Outcome::No(found))) => Effect::Observe(&siblings(found)[0]),
-        (Request::Read { .. }, None) | (Request::Write { .. }, Some(Outcome::No(_))) => Effect::Nothing,
-        (Request::Write { value, .. }, Some(Outcome::Ok(_)) | None) => Effect::Set(value),
+        ) if found.len() > 1 => StateEffect::Never,
+        (Request::Read { .. }, Some(Outcome::Ok(found) | Outcome::No(found))) => {
+            StateEffect::Observe(&siblings(found)[0])
+        }
+        (Request::Read { .. }, None) | (Request::Write { .. }, Some(Outcome::No(_))) => StateEffect::Nothing,
+        (Request::Write { value, .. }, Some(Outcome::Ok(_)) | None) => StateEffect::Set(value),
         (Request::CompareAndSet { expected, new, .. }, Some(Outcome::Ok(_)) | None) => {
-            Effect::Move { from: expected, to: new }
+            StateEffect::Move { from: expected, to: new }
         }
         (Request::CompareAndSet { expected, .. }, Some(Outcome::No(found))) => match &siblings(found)[0] {
-            found if found == expected => Effect::Never,
-            found => Effect::Observe(found),
+            found if found == expected => StateEffect::Never,
+            found => StateEffect::Observe(found),
         },
-        _ => Effect::Other,
+        _ => StateEffect::Other,
     }
 }
 

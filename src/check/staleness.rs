@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::growing::{difference, elements};
 use super::precedence::{objects, precedes};
-use super::writes::{Kind, Kinds, Writers, Written, is_acknowledged_write, siblings, written};
+use super::writes::{InferredKind, Kinds, Writers, Written, is_acknowledged_write, siblings, written};
 use crate::host::Value;
 use crate::kernel::{Span, Time};
 use crate::load::{History, Operation, Outcome};
@@ -63,12 +63,12 @@ pub fn freshness(history: &History) -> Vec<Freshness> {
             let (true, Outcome::Ok(found)) = (operation.request.is_read(), &operation.outcome) else { continue };
             let (newer, versions_behind) = match kind {
                 // What of these a read may miss is another matter.
-                Kind::Counter | Kind::Queue | Kind::Lock => continue,
-                Kind::Register => match writes.overwritten(found, operation) {
+                InferredKind::Counter | InferredKind::Queue | InferredKind::Lock => continue,
+                InferredKind::Register => match writes.overwritten(found, operation) {
                     None => (None, 0),
                     newer => (newer, writes.versions_behind(found, operation)),
                 },
-                Kind::Log | Kind::Set => {
+                InferredKind::Log | InferredKind::Set => {
                     let absent = absent.get_or_insert_with(|| Absent::new(&writes));
                     absent.read(found);
                     let mut missing = writes

@@ -6,7 +6,7 @@ use std::fmt::Display;
 use proptest::prelude::*;
 
 use super::precedence::precedes;
-use super::writes::Kind;
+use super::writes::InferredKind;
 use super::{
     AppendLog, Budget, GENERATE, GrowOnlySet, Linearizability, Model, Register, Sequential, linearizable, sequential,
 };
@@ -185,18 +185,18 @@ pub(super) fn draws(sizes: std::ops::Range<usize>, keys: u64, sessions: u64) -> 
 }
 
 /// A kind of object.
-pub(super) fn kinds() -> impl Strategy<Value = Kind> {
-    prop_oneof![Just(Kind::Register), Just(Kind::Log), Just(Kind::Set)]
+pub(super) fn kinds() -> impl Strategy<Value = InferredKind> {
+    prop_oneof![Just(InferredKind::Register), Just(InferredKind::Log), Just(InferredKind::Set)]
 }
 
 /// Runs the draws on atomic registers, so that without a lie the history is linearizable. With `unique`, each
 /// write writes a value of its own.
 pub(super) fn perform(draws: &[Draw], unique: bool) -> History {
-    perform_on(draws, unique, Kind::Register)
+    perform_on(draws, unique, InferredKind::Register)
 }
 
 /// Runs the draws on atomic objects of a kind.
-pub(super) fn perform_on(draws: &[Draw], unique: bool, kind: Kind) -> History {
+pub(super) fn perform_on(draws: &[Draw], unique: bool, kind: InferredKind) -> History {
     let first = if unique { 10 } else { 0 };
     let mut clock: BTreeMap<u64, u64> = BTreeMap::new();
     let mut session_name: BTreeMap<u64, u64> = BTreeMap::new();
@@ -208,9 +208,9 @@ pub(super) fn perform_on(draws: &[Draw], unique: bool, kind: Kind) -> History {
         let (key, element) = (Key(draw.key), if unique { number as i64 + first } else { draw.written });
         let request = match (draw.kind, kind) {
             (0 | 1, _) => Request::Read { key },
-            (_, Kind::Log) => Request::Append { key, element },
-            (_, Kind::Set) => Request::Insert { key, element },
-            (2, Kind::Register) => Request::Write { key, value: value(element) },
+            (_, InferredKind::Log) => Request::Append { key, element },
+            (_, InferredKind::Set) => Request::Insert { key, element },
+            (2, InferredKind::Register) => Request::Write { key, value: value(element) },
             _ => Request::CompareAndSet { key, expected: value(draw.expected), new: value(element) },
         };
         let session = *session_name.entry(draw.session).or_insert(draw.session);

@@ -99,7 +99,7 @@ pub(super) fn transactions_met(history: &History) -> bool {
         let mut use_of = |key: &Key, is_write: bool| {
             let ends = ends.entry(*key).or_default();
             let others = [Some(&ends.of_writes), is_write.then_some(&ends.of_reads)];
-            let has_met = others.into_iter().flatten().any(|uses| uses.meet(operation));
+            let has_met = others.into_iter().flatten().any(|uses| uses.overlap(operation));
             if is_write { &mut ends.of_writes } else { &mut ends.of_reads }.add(operation);
             has_met
         };
@@ -137,7 +137,7 @@ impl LastTwo {
     }
 
     /// Whether one of another session has not ended when this operation begins.
-    fn meet(&self, operation: &Operation) -> bool {
+    fn overlap(&self, operation: &Operation) -> bool {
         let other = match self.last {
             Some((last, by)) if by != operation.session => Some(last),
             _ => self.other,

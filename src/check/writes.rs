@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::model::{Effect, register_effect};
+use super::model::{StateEffect, register_effect};
 use crate::host::{Request, Value};
 use crate::load::{History, Operation, Outcome};
 
@@ -27,7 +27,7 @@ pub(super) fn written(operation: &Operation) -> Option<Written<'_>> {
             (!matches!(answer, Some(Outcome::No(_)))).then_some(Written::Element(*element))
         }
         request => match register_effect(request, answer) {
-            Effect::Set(to) | Effect::Move { to, .. } => Some(Written::Value(to)),
+            StateEffect::Set(to) | StateEffect::Move { to, .. } => Some(Written::Value(to)),
             _ => None,
         },
     }
@@ -83,7 +83,7 @@ impl<'h> Writers<'h> {
 
 /// What an object is, by what was asked of it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) enum Kind {
+pub(super) enum InferredKind {
     Register,
     Log,
     Set,
@@ -96,7 +96,7 @@ pub(super) enum Kind {
 pub(super) struct Kinds<'h> {
     history: &'h History,
     /// Those that something was asked of besides reads.
-    asked: BTreeSet<Kind>,
+    asked: BTreeSet<InferredKind>,
 }
 
 impl<'h> Kinds<'h> {
@@ -106,7 +106,7 @@ impl<'h> Kinds<'h> {
 
     /// The kind of the object that these operations are about. `None` if it was taken for two of them. What certainly did not
     /// happen does not count.
-    pub(super) fn kind(&self, operations: &[usize]) -> Option<Kind> {
+    pub(super) fn kind(&self, operations: &[usize]) -> Option<InferredKind> {
         let mut kinds = operations.iter().filter_map(|&index| asked(&self.history.operations[index]));
         let Some(first) = kinds.next() else { return Some(self.untouched(operations)) };
         kinds.all(|kind| kind == first).then_some(first)
@@ -114,34 +114,34 @@ impl<'h> Kinds<'h> {
 
     /// The kind of an object that was only read: what a counter answers at first, or a log or a set, no register does. It is one
     /// of these if others are, or if no object was touched; else a register.
-    fn untouched(&self, operations: &[usize]) -> Kind {
+    fn untouched(&self, operations: &[usize]) -> InferredKind {
         let found = |&index: &usize| match &self.history.operations[index].outcome {
             Outcome::Ok(found) | Outcome::No(found) if *found != Value::Nil => Some(found),
             _ => None,
         };
         let mut found = operations.iter().filter_map(found).peekable();
-        let kinds: &[Kind] = match found.peek() {
-            Some(Value::Int(0)) => &[Kind::Counter],
-            Some(Value::List(elements)) if elements.is_empty() => &[Kind::Log, Kind::Set],
-            _ => return Kind::Register,
+        let kinds: &[InferredKind] = match found.peek() {
+            Some(Value::Int(0)) => &[InferredKind::Counter],
+            Some(Value::List(elements)) if elements.is_empty() => &[InferredKind::Log, InferredKind::Set],
+            _ => return InferredKind::Register,
         };
         let first = found.next();
         let is_alike = found.all(|value| Some(value) == first);
         let kind = kinds.iter().copied().find(|kind| self.asked.is_empty() || self.asked.contains(kind));
-        kind.filter(|_| is_alike).unwrap_or(Kind::Register)
+        kind.filter(|_| is_alike).unwrap_or(InferredKind::Register)
     }
 }
 
 /// What an operation takes its object for, unless it only reads it or certainly did not happen.
-fn asked(operation: &Operation) -> Option<Kind> {
+fn asked(operation: &Operation) -> Option<InferredKind> {
     match operation.request {
         _ if matches!(operation.outcome, Outcome::Fail(_)) => None,
-        Request::Append { .. } => Some(Kind::Log),
-        Request::Insert { .. } => Some(Kind::Set),
-        Request::Write { .. } | Request::CompareAndSet { .. } => Some(Kind::Register),
-        Request::Add { .. } => Some(Kind::Counter),
-        Request::Enqueue { .. } | Request::Dequeue { .. } => Some(Kind::Queue),
-        Request::Acquire { .. } | Request::Release { .. } => Some(Kind::Lock),
+        Request::Append { .. } => Some(InferredKind::Log),
+        Request::Insert { .. } => Some(InferredKind::Set),
+        Request::Write { .. } | Request::CompareAndSet { .. } => Some(InferredKind::Register),
+        Request::Add { .. } => Some(InferredKind::Counter),
+        Request::Enqueue { .. } | Request::Dequeue { .. } => Some(InferredKind::Queue),
+        Request::Acquire { .. } | Request::Release { .. } => Some(InferredKind::Lock),
         _ => None,
     }
 }
@@ -163,7 +163,7 @@ mod tests {
     use crate::host::Key;
 
     /// What object 1 is, of which a read finds what is written as 99: the number 0.
-    fn untouched(text: &str) -> Option<Kind> {
+    fn untouched(text: &str) -> Option<InferredKind> {
         let mut history = history(text);
         for operation in &mut history.operations {
             if operation.outcome == Outcome::Ok(Value::Int(99)) {
@@ -175,17 +175,17 @@ mod tests {
 
     #[test]
     fn what_nobody_touched_is_what_it_answers() {
-        let check = |text: &str, expected: Kind| assert_eq!(untouched(text), Some(expected), "{text}");
-        check("1 r@1 ok99 0 1", Kind::Counter);
-        check("1 r@1 ok[] 0 1", Kind::Log);
-        check("1 r@1 ok 0 1", Kind::Register);
-        check("1 r@1 ok5 0 1", Kind::Register);
+        let check = |text: &str, expected: InferredKind| assert_eq!(untouched(text), Some(expected), "{text}");
+        check("1 r@1 ok99 0 1", InferredKind::Counter);
+        check("1 r@1 ok[] 0 1", InferredKind::Log);
+        check("1 r@1 ok 0 1", InferredKind::Register);
+        check("1 r@1 ok5 0 1", InferredKind::Register);
         // Others of its service are counters, or sets; or nothing of the kind.
-        check("1 a3@2 ok 0 1\n1 r@1 ok99 2 3\n1 r@1 ok 4 5", Kind::Counter);
-        check("1 i3@2 ok 0 1\n1 r@1 ok[] 2 3", Kind::Set);
-        check("1 w3@2 ok 0 1\n1 r@1 ok99 2 3", Kind::Register);
-        check("1 a3@2 ok 0 1\n1 r@1 ok99 2 3\n1 r@1 ok7 4 5", Kind::Register);
-        check("1 a3@1 ok 0 1\n1 r@1 ok[] 2 3", Kind::Counter);
+        check("1 a3@2 ok 0 1\n1 r@1 ok99 2 3\n1 r@1 ok 4 5", InferredKind::Counter);
+        check("1 i3@2 ok 0 1\n1 r@1 ok[] 2 3", InferredKind::Set);
+        check("1 w3@2 ok 0 1\n1 r@1 ok99 2 3", InferredKind::Register);
+        check("1 a3@2 ok 0 1\n1 r@1 ok99 2 3\n1 r@1 ok7 4 5", InferredKind::Register);
+        check("1 a3@1 ok 0 1\n1 r@1 ok[] 2 3", InferredKind::Counter);
         assert_eq!(untouched("1 a3@1 ok 0 1\n1 w3@1 ok 2 3"), None);
     }
 }

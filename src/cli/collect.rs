@@ -4,12 +4,12 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use crate::report::Subject;
+use crate::report::SummarySubject;
 
 use super::journal;
 use super::leftovers;
 use super::many::{Precision, exit_code, share};
-use super::output::{Failure, Format, Output};
+use super::output::{CommandError, Output, OutputFormat};
 use super::resolved;
 use super::shards::{self, Whole};
 use super::sweep::{report, write_results};
@@ -18,7 +18,7 @@ use super::sweep::{report, write_results};
 ///
 /// Exit code: 4 if a run is in two shards with different results, else that of the whole sweep.
 #[derive(Args)]
-pub(super) struct Arguments {
+pub(super) struct CollectArguments {
     /// The folders of the shards.
     #[arg(value_name = "DIR", required = true)]
     shards: Vec<PathBuf>,
@@ -35,17 +35,17 @@ pub(super) struct Arguments {
     precision: Precision,
     /// The format of the result.
     #[arg(long, value_enum, default_value = "human")]
-    format: Format,
+    format: OutputFormat,
 }
 
-pub(super) fn collect(arguments: &Arguments, output: &mut Output<'_>) -> Result<u8, Failure> {
+pub(super) fn collect(arguments: &CollectArguments, output: &mut Output<'_>) -> Result<u8, CommandError> {
     let Whole { header, rows, contradiction } = shards::whole(&arguments.shards)?;
     if let Some(contradiction) = contradiction {
         return contradiction.report(&header, arguments.format, output);
     }
     journal::check_empty(&arguments.out)?;
     leftovers::clear(&arguments.out)?;
-    let subject = Subject {
+    let subject = SummarySubject {
         program: &output.program.clone(),
         scenario: &header.scenario,
         changes: &header.changes,

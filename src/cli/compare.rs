@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
-use crate::explore::{Detail, Paired, Point, Shard, Sweep};
+use crate::explore::{Detail, GridPoint, Paired, Shard, Sweep};
 use crate::report::{
     Onlooker, Pair, Side, changed_beside, page, paired_changed, paired_document, side_by_side_document,
 };
@@ -16,7 +16,7 @@ use crate::scenario::{Registry, Run, RunOptions, Scenario};
 use super::ending::INTERRUPTED;
 use super::files;
 use super::many::{self, Effort, Rows};
-use super::output::{Failure, Format, Output};
+use super::output::{CommandError, Output, OutputFormat};
 use super::timed::quietly;
 
 /// Compares two scenarios, or one before and after a change, under one seed, or statistically under many.
@@ -25,7 +25,7 @@ use super::timed::quietly;
 /// paired t-test, and the difference in the share of runs that hold, with Newcombe's interval and McNemar's exact test. Exit code:
 /// that of the worst verdict; 130 if interrupted, with the results of the seeds that ran under both.
 #[derive(Args)]
-pub(super) struct Arguments {
+pub(super) struct CompareArguments {
     /// A scenario file, or the name of a bundled scenario.
     #[arg(value_name = "FILE|NAME")]
     one: String,
@@ -51,14 +51,18 @@ pub(super) struct Arguments {
     details: bool,
     /// The format of the result.
     #[arg(long, value_enum, default_value = "human")]
-    format: Format,
+    format: OutputFormat,
     /// Writes an HTML page with both runs on one clock.
     #[arg(long, value_name = "PAGE.html", conflicts_with = "seeds")]
     report: Option<PathBuf>,
 }
 
-pub(super) fn compare(registry: &Registry, arguments: &Arguments, output: &mut Output<'_>) -> Result<u8, Failure> {
-    let Arguments { seed, seeds, format, report, details, .. } = arguments;
+pub(super) fn compare(
+    registry: &Registry,
+    arguments: &CompareArguments,
+    output: &mut Output<'_>,
+) -> Result<u8, CommandError> {
+    let CompareArguments { seed, seeds, format, report, details, .. } = arguments;
     match seeds {
         Some(seeds) => paired(registry, arguments, seeds, output),
         None => both(registry, arguments.compared(), *seed, (*format, *details, report.as_deref()), output),
@@ -75,7 +79,7 @@ pub(super) struct Compared<'a> {
     pub(super) changes_b: &'a [String],
 }
 
-impl Arguments {
+impl CompareArguments {
     pub(super) fn compared(&self) -> Compared<'_> {
         let Self { one, other, changes, changes_b, .. } = self;
         Compared { names: [one, other.as_ref().unwrap_or(one)], changes, changes_b }
@@ -89,7 +93,7 @@ impl Compared<'_> {
         [self.changes, own].concat()
     }
 
-    pub(super) fn scenarios(&self, registry: &Registry) -> Result<[Scenario; 2], Failure> {
+    pub(super) fn scenarios(&self, registry: &Registry) -> Result<[Scenario; 2], CommandError> {
         let read = |side: usize| files::scenario(registry, self.names[side], &self.changes_of(side));
         Ok([read(0)?, read(1)?])
     }
@@ -98,13 +102,13 @@ impl Compared<'_> {
 /// Runs two scenarios with many seeds and compares them seed by seed.
 fn paired(
     registry: &Registry,
-    arguments: &Arguments,
+    arguments: &CompareArguments,
     seeds: &Range<u64>,
     output: &mut Output<'_>,
-) -> Result<u8, Failure> {
-    let Arguments { effort, format, .. } = arguments;
+) -> Result<u8, CommandError> {
+    let CompareArguments { effort, format, .. } = arguments;
     let compared = arguments.compared();
-    let points = compared.scenarios(registry)?.map(|scenario| Point { values: Vec::new(), scenario });
+    let points = compared.scenarios(registry)?.map(|scenario| GridPoint { values: Vec::new(), scenario });
     let sweep = Sweep {
         points: points.into(),
         seeds: seeds.clone(),
@@ -132,14 +136,14 @@ fn paired(
     let Compared { names, changes, changes_b } = compared;
     let pair = Pair { program: &output.program.clone(), names, changes, confidence: effort.confidence };
     match format {
-        Format::Json => {
+        OutputFormat::Json => {
             let mut document = paired_document(pair, &paired);
             if !changes_b.is_empty() {
                 document["changes_b"] = changes_b.into();
             }
             output.say(&format!("{document:#}\n"))?;
         }
-        Format::Human => output.say(&paired_changed(pair, changes_b, &paired))?,
+        OutputFormat::Human => output.say(&paired_changed(pair, changes_b, &paired))?,
     }
     Ok(if ended.is_interrupted { INTERRUPTED } else { many::exit_code(&rows) })
 }
@@ -149,16 +153,16 @@ pub(super) fn both(
     registry: &Registry,
     compared: Compared<'_>,
     seed: Option<u64>,
-    (format, details, report): (Format, bool, Option<&Path>),
+    (format, details, report): (OutputFormat, bool, Option<&Path>),
     output: &mut Output<'_>,
-) -> Result<u8, Failure> {
+) -> Result<u8, CommandError> {
     let [one, other] = compared.scenarios(registry)?;
     let Compared { names, changes, changes_b } = compared;
     let seed = seed.unwrap_or(one.seed);
     if seed != other.seed {
         output.hint(&format!("both run with seed {seed}; {} alone runs with {}", names[1], other.seed));
     }
-    let run = |scenario: &Scenario| -> Result<Run, Failure> {
+    let run = |scenario: &Scenario| -> Result<Run, CommandError> {
         Ok(quietly(|| scenario.run(RunOptions { seed, keep_trace: report.is_some() }))?.0)
     };
     let runs = [run(&one)?, run(&other)?];
@@ -169,8 +173,8 @@ pub(super) fn both(
         files::write(path, page(&[sides[0], Side { name: &name, ..sides[1] }]).as_bytes())?;
     }
     match format {
-        Format::Json => output.say(&format!("{:#}\n", side_by_side_document(sides)))?,
-        Format::Human => {
+        OutputFormat::Json => output.say(&format!("{:#}\n", side_by_side_document(sides)))?,
+        OutputFormat::Human => {
             let options: Vec<_> = changes.iter().flat_map(|change| ["--set", change]).collect();
             let onlooker =
                 Onlooker { program: &output.program, width: output.width, colour: output.colour, options: &options };

@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering;
 use clap::{Args, Subcommand};
 
 use crate::check::Verdict;
-use crate::explore::{Entry, Summary, Sweep, merge};
+use crate::explore::{CorpusEntry, Summary, Sweep, merge};
 use crate::kernel::{Gather, NotText, decode};
 use crate::report::{Replayed, corpus_document, corpus_story};
 use crate::scenario::{Registry, RunError, RunOptions};
@@ -16,23 +16,23 @@ use super::ending::INTERRUPTED;
 use super::ending::{cancelled, interrupted};
 use super::files::{self, Chosen};
 use super::many::Rows;
-use super::output::{Failure, Format, Output};
+use super::output::{CommandError, Output, OutputFormat};
 use super::timed::quietly;
 
 /// Keeps runs in a file, and replays them.
 ///
 /// A corpus has a line for each run: the scenario, the seed, the failure if there is one, and the digest.
 #[derive(Args)]
-pub(super) struct Arguments {
+pub(super) struct CorpusArguments {
     #[command(subcommand)]
     command: CorpusCommand,
 }
 
 #[derive(Subcommand)]
 enum CorpusCommand {
-    Run(Run),
+    Run(CorpusRunArguments),
     Merge(Merge),
-    Add(Add),
+    Add(CorpusAddArguments),
 }
 
 /// Replays all runs of corpora and compares the results.
@@ -41,13 +41,13 @@ enum CorpusCommand {
 /// version; 2 if a line or its scenario is invalid; 130 if interrupted, with the results so far. Digests of other versions are not
 /// compared.
 #[derive(Args)]
-struct Run {
+struct CorpusRunArguments {
     /// The corpora.
     #[arg(value_name = "FILE", required = true)]
     files: Vec<PathBuf>,
     /// The format of the result.
     #[arg(long, value_enum, default_value = "human")]
-    format: Format,
+    format: OutputFormat,
 }
 
 /// Merges corpora, with one run for each scenario and failure: that of the lowest seed.
@@ -63,7 +63,7 @@ struct Merge {
 
 /// Adds a run to a corpus, whatever its verdict.
 #[derive(Args)]
-struct Add {
+struct CorpusAddArguments {
     /// The corpus.
     #[arg(value_name = "CORPUS")]
     corpus: PathBuf,
@@ -71,7 +71,11 @@ struct Add {
     chosen: Chosen,
 }
 
-pub(super) fn corpus(registry: &Registry, arguments: &Arguments, output: &mut Output<'_>) -> Result<u8, Failure> {
+pub(super) fn corpus(
+    registry: &Registry,
+    arguments: &CorpusArguments,
+    output: &mut Output<'_>,
+) -> Result<u8, CommandError> {
     match &arguments.command {
         CorpusCommand::Run(arguments) => run(registry, arguments, output),
         CorpusCommand::Merge(arguments) => {
@@ -87,15 +91,15 @@ pub(super) fn corpus(registry: &Registry, arguments: &Arguments, output: &mut Ou
             let options = RunOptions { seed, keep_trace: false };
             let played = quietly(|| Ok(scenario.run(options)))?.0;
             let played = played.map_err(|error| cannot_run(&arguments.chosen.scenario, &error))?;
-            let entry = Entry::of_run(&arguments.chosen.scenario, &scenario, &played);
+            let entry = CorpusEntry::of_run(&arguments.chosen.scenario, &scenario, &played);
             add(&arguments.corpus, vec![entry], output)?;
             Ok(0)
         }
     }
 }
 
-fn cannot_run(name: &str, error: &dyn std::fmt::Display) -> Failure {
-    Failure::usage(format!("error: cannot run {name}: {error}"))
+fn cannot_run(name: &str, error: &dyn std::fmt::Display) -> CommandError {
+    CommandError::usage(format!("error: cannot run {name}: {error}"))
 }
 
 /// Adds the lowest seed of each failure at each point of a sweep.
@@ -105,7 +109,7 @@ pub(super) fn add_failures(
     sweep: &Sweep,
     rows: &Rows,
     output: &mut Output<'_>,
-) -> Result<(), Failure> {
+) -> Result<(), CommandError> {
     let mut entries = Vec::new();
     for (number, point) in sweep.points.iter().enumerate() {
         let of_point = || rows.values().filter(move |row| row.point == number);
@@ -113,7 +117,7 @@ pub(super) fn add_failures(
         for group in Summary::of(of_point(), 0.95).failures {
             if group.failure.class != Verdict::Inconclusive.name() {
                 let lowest = of_point().find(|row| row.seed == group.lowest_seed);
-                entries.extend(lowest.map(|row| Entry::of_row(name, &point.scenario, row)));
+                entries.extend(lowest.map(|row| CorpusEntry::of_row(name, &point.scenario, row)));
             }
         }
     }
@@ -121,16 +125,16 @@ pub(super) fn add_failures(
 }
 
 /// Adds entries to a file, which need not be there yet. What it says of the same runs is out of date.
-fn add(path: &Path, entries: Vec<Entry>, output: &mut Output<'_>) -> Result<(), Failure> {
+fn add(path: &Path, entries: Vec<CorpusEntry>, output: &mut Output<'_>) -> Result<(), CommandError> {
     let old = if path.exists() { read(path)? } else { Vec::new() };
-    let run = |entry: &Entry| (entry.scenario_digest, entry.seed);
+    let run = |entry: &CorpusEntry| (entry.scenario_digest, entry.seed);
     let added: BTreeSet<_> = entries.iter().map(run).gather();
     let old = old.into_iter().map(|(_, entry)| entry).filter(|entry| !added.contains(&run(entry)));
     write(path, old.chain(entries).collect(), output)
 }
 
 /// Writes entries, put together, whole or not at all.
-fn write(path: &Path, entries: Vec<Entry>, output: &mut Output<'_>) -> Result<(), Failure> {
+fn write(path: &Path, entries: Vec<CorpusEntry>, output: &mut Output<'_>) -> Result<(), CommandError> {
     let merged = merge(entries);
     let text: String = merged.iter().map(|entry| entry.line() + "\n").collect();
     files::write(path, text.as_bytes())?;
@@ -140,27 +144,27 @@ fn write(path: &Path, entries: Vec<Entry>, output: &mut Output<'_>) -> Result<()
 }
 
 /// The entries of a file, with the numbers of their lines. Empty lines are none.
-fn read(path: &Path) -> Result<Vec<(usize, Entry)>, Failure> {
+fn read(path: &Path) -> Result<Vec<(usize, CorpusEntry)>, CommandError> {
     let bytes = files::read(path)?;
     let text = decode(&bytes)
-        .map_err(|NotText { says, .. }| Failure::usage(format!("error: {}: {says}", path.display())))?;
+        .map_err(|NotText { says, .. }| CommandError::usage(format!("error: {}: {says}", path.display())))?;
     let lines = text.lines().zip(1..).filter(|(line, _)| !line.trim().is_empty());
     let entry = |(line, number): (&str, usize)| {
-        let entry = Entry::parse(line);
-        let entry = entry.map_err(|says| Failure::usage(format!("error: {}:{number}: {says}", path.display())));
+        let entry = CorpusEntry::parse(line);
+        let entry = entry.map_err(|says| CommandError::usage(format!("error: {}:{number}: {says}", path.display())));
         Ok((number, entry?))
     };
     lines.map(entry).collect()
 }
 
-fn run(registry: &Registry, arguments: &Run, output: &mut Output<'_>) -> Result<u8, Failure> {
+fn run(registry: &Registry, arguments: &CorpusRunArguments, output: &mut Output<'_>) -> Result<u8, CommandError> {
     let mut entries = Vec::new();
     for path in &arguments.files {
         for (number, entry) in read(path)? {
             let place = format!("{}:{number}", path.display());
             let scenario = entry.read(registry).map_err(|problems| {
                 output.hint(&format!("{place}: the scenario of this entry is invalid:"));
-                Failure::Problems(problems)
+                CommandError::Problems(problems)
             })?;
             entries.push((place, entry, scenario));
         }
@@ -189,8 +193,8 @@ fn run(registry: &Registry, arguments: &Run, output: &mut Output<'_>) -> Result<
     let is_interrupted = replayed.len() < all;
     let verdict = replayed.iter().map(Replayed::verdict).reduce(Verdict::and).unwrap_or(Verdict::Holds);
     match arguments.format {
-        Format::Json => output.say(&format!("{:#}\n", corpus_document(&replayed, verdict)))?,
-        Format::Human => output.say(&corpus_story(&replayed))?,
+        OutputFormat::Json => output.say(&format!("{:#}\n", corpus_document(&replayed, verdict)))?,
+        OutputFormat::Human => output.say(&corpus_story(&replayed))?,
     }
     Ok(if is_interrupted { INTERRUPTED } else { verdict.exit_code() })
 }

@@ -14,14 +14,14 @@ use super::ending::interrupted;
 use super::files::Chosen;
 
 use super::ending::INTERRUPTED;
-use super::output::{Failure, Format, Output};
+use super::output::{CommandError, Output, OutputFormat};
 
 /// Crashes a process after every step of a request, one run per step.
 ///
 /// For every step that the request causes in a process, that process is killed right after it, and starts again a second later. Exit code:
 /// 0 if no crash refutes the hypothesis, 1 if any does, 130 if interrupted.
 #[derive(Args)]
-pub(super) struct Arguments {
+pub(super) struct CrashesArguments {
     #[command(flatten)]
     chosen: Chosen,
     /// The request, such as shoppers-17; by default the first that changes something and is answered after a quarter of the run.
@@ -32,7 +32,7 @@ pub(super) struct Arguments {
     down: Span,
     /// The format of the result.
     #[arg(long, value_enum, default_value = "human")]
-    format: Format,
+    format: OutputFormat,
 }
 
 fn span(text: &str) -> Result<Span, String> {
@@ -42,15 +42,19 @@ fn span(text: &str) -> Result<Span, String> {
     }
 }
 
-pub(super) fn crashes(registry: &Registry, arguments: &Arguments, output: &mut Output<'_>) -> Result<u8, Failure> {
+pub(super) fn crashes(
+    registry: &Registry,
+    arguments: &CrashesArguments,
+    output: &mut Output<'_>,
+) -> Result<u8, CommandError> {
     let (scenario, seed) = arguments.chosen.read(registry)?;
     let is_interrupted = interrupted();
     let is_over = || is_interrupted.load(Ordering::Relaxed);
     let found = crash_points(&scenario, registry, seed, arguments.request.as_deref(), arguments.down, &is_over);
-    let found = found.map_err(|error| Failure::usage(format!("error: {error}")))?;
+    let found = found.map_err(|error| CommandError::usage(format!("error: {error}")))?;
     match arguments.format {
-        Format::Human => output.say(&story(&found))?,
-        Format::Json => output.say(&format!("{:#}\n", document(&found)))?,
+        OutputFormat::Human => output.say(&story(&found))?,
+        OutputFormat::Json => output.say(&format!("{:#}\n", document(&found)))?,
     }
     let is_refuted = found.crashes.iter().any(|crash| !crash.refuted.is_empty());
     Ok(if is_over() { INTERRUPTED } else { u8::from(is_refuted) })

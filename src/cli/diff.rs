@@ -6,7 +6,7 @@ use clap::Args;
 
 use crate::report::difference;
 
-use super::output::{Failure, Output};
+use super::output::{CommandError, Output};
 use super::trace;
 
 /// Shows the first event at which two traces differ, and its causes in both.
@@ -14,7 +14,7 @@ use super::trace;
 /// `run --trace binary=PATH` writes a trace, and so does `run --out` if the run is refuted. Exit code: 0 if the traces are equal, 1
 /// if they differ.
 #[derive(Args)]
-pub(super) struct Arguments {
+pub(super) struct DiffArguments {
     /// A trace.
     #[arg(value_name = "TRACE")]
     one: PathBuf,
@@ -23,7 +23,7 @@ pub(super) struct Arguments {
     other: PathBuf,
 }
 
-pub(super) fn diff(arguments: &Arguments, output: &mut Output<'_>) -> Result<u8, Failure> {
+pub(super) fn diff(arguments: &DiffArguments, output: &mut Output<'_>) -> Result<u8, CommandError> {
     let (one, other) = (trace::read(&arguments.one)?, trace::read(&arguments.other)?);
     match difference(&one, &other) {
         None => {

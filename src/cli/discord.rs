@@ -7,7 +7,7 @@ use crate::explore::Difference;
 use crate::report::{TraceFile, difference, document, shell_word};
 use crate::scenario::Run;
 
-use super::output::{Failure, Format, Output};
+use super::output::{CommandError, Output, OutputFormat};
 
 /// Which runs those are.
 #[derive(Clone, Copy)]
@@ -26,20 +26,20 @@ pub(super) struct Discordant<'a> {
 pub(super) fn report(
     of: Discordant<'_>,
     again: Option<&str>,
-    format: Format,
+    format: OutputFormat,
     output: &mut Output<'_>,
-) -> Result<u8, Failure> {
+) -> Result<u8, CommandError> {
     let Discordant { name, changes, runs: [one, other], found } = of;
     let trace = |run: &Run| TraceFile::of(name, run);
     let parts = trace(one).zip(trace(other)).and_then(|(one, other)| difference(&one, &other)).unwrap_or_default();
     match format {
-        Format::Json => {
+        OutputFormat::Json => {
             let mut document = document(name, one);
             document["changes"] = json!(changes);
             document["difference"] = json!({ "what": found.what, "event": found.event, "story": parts });
             output.say(&format!("{document:#}\n"))?;
         }
-        Format::Human => {
+        OutputFormat::Human => {
             let set: Vec<_> = changes.iter().map(|change| change.replacen('=', " = ", 1)).collect();
             let at = if set.is_empty() { String::new() } else { format!(" with {}", set.join(", ")) };
             let again = again.map_or_else(String::new, |command| format!("\nlook:  {command}\n"));

@@ -4,15 +4,15 @@ use serde_json::Value;
 
 use crate::explore::{over_time, pooled};
 use crate::kernel::Span;
-use crate::report::{Plotted, PointSummary, Subject, SweepPage, plots_with_faults, sweep_page};
+use crate::report::{Plotted, PointSummary, SummarySubject, SweepPage, plots_with_faults, sweep_page};
 use crate::scenario::duration;
 
-use super::journal::Header;
+use super::journal::JournalHeader;
 use super::many::Rows;
 
 /// The plots that the runs of a sweep allow, by the names of their files. `scenario` is the resolved one of a point.
 pub(super) fn drawn(
-    header: &Header,
+    header: &JournalHeader,
     rows: &Rows,
     points: &[PointSummary],
     confidence: f64,
@@ -29,10 +29,10 @@ pub(super) fn drawn(
 
 /// The page of a sweep.
 pub(super) fn page(
-    header: &Header,
+    header: &JournalHeader,
     rows: &Rows,
     points: &[PointSummary],
-    subject: Subject<'_>,
+    subject: SummarySubject<'_>,
     scenario: &Value,
 ) -> String {
     let plots = drawn(header, rows, points, subject.confidence, scenario);

@@ -16,7 +16,7 @@ use super::ending::interrupted;
 use super::files::{self, Chosen};
 use super::leftovers;
 use super::many::progress;
-use super::output::{Failure, Format, Output};
+use super::output::{CommandError, Output, OutputFormat};
 
 /// Runs every schedule of a small scenario within a bound of deviations, such as late messages.
 ///
@@ -24,7 +24,7 @@ use super::output::{Failure, Format, Output};
 /// or starts a fault of --move at another instant. Exit code: 1 if any run is refuted; 3 if any is inconclusive, the budget is
 /// spent, or no deviation is possible; 0 if every run within the bound holds; 130 if interrupted.
 #[derive(Args)]
-pub(super) struct Arguments {
+pub(super) struct ExploreArguments {
     #[command(flatten)]
     chosen: Chosen,
     /// The largest number of deviations in a run.
@@ -44,15 +44,19 @@ pub(super) struct Arguments {
     out: Option<PathBuf>,
     /// The format of the result.
     #[arg(long, value_enum, default_value = "human")]
-    format: Format,
+    format: OutputFormat,
 }
 
 fn within(text: &str) -> Result<Span, String> {
     duration(text).map_err(|error| error.to_string())
 }
 
-pub(super) fn explore(registry: &Registry, arguments: &Arguments, output: &mut Output<'_>) -> Result<u8, Failure> {
-    let Arguments { chosen, bound, budget, moved, .. } = arguments;
+pub(super) fn explore(
+    registry: &Registry,
+    arguments: &ExploreArguments,
+    output: &mut Output<'_>,
+) -> Result<u8, CommandError> {
+    let ExploreArguments { chosen, bound, budget, moved, .. } = arguments;
     let (scenario, seed) = chosen.read(registry)?;
     let name = &chosen.scenario;
     let exhaustive =
@@ -61,12 +65,12 @@ pub(super) fn explore(registry: &Registry, arguments: &Arguments, output: &mut O
     let is_over = || is_interrupted.load(Ordering::Relaxed);
     let explored = exhaustive.explore(&scenario, &is_over, &mut |_| bar.inc(1));
     bar.finish_and_clear();
-    let found = explored.map_err(|error| Failure::usage(format!("error: cannot explore {name}: {error}")))?;
+    let found = explored.map_err(|error| CommandError::usage(format!("error: cannot explore {name}: {error}")))?;
     let files = arguments.out.as_ref().map(|folder| write(folder, name, *bound, &found)).transpose()?;
     let files = files.as_deref();
     match arguments.format {
-        Format::Json => output.say(&format!("{:#}\n", exploration_document(name, *bound, &found, files)))?,
-        Format::Human => {
+        OutputFormat::Json => output.say(&format!("{:#}\n", exploration_document(name, *bound, &found, files)))?,
+        OutputFormat::Human => {
             let program = output.program.clone();
             output.say(&exploration_story(name, *bound, &found, &program, files))?;
         }
@@ -92,8 +96,8 @@ fn exit_code(found: &Exploration) -> u8 {
 }
 
 /// Writes the results; answers where the failures are, for a shell.
-fn write(folder: &Path, name: &str, bound: u32, found: &Exploration) -> Result<Vec<String>, Failure> {
-    std::fs::create_dir_all(folder).map_err(|error| Failure::io("make the folder", folder, &error))?;
+fn write(folder: &Path, name: &str, bound: u32, found: &Exploration) -> Result<Vec<String>, CommandError> {
+    std::fs::create_dir_all(folder).map_err(|error| CommandError::io("make the folder", folder, &error))?;
     leftovers::clear_exploration(folder)?;
     let mut written = Vec::new();
     for FoundFailure { failure, first, .. } in &found.failures {

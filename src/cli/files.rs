@@ -9,7 +9,7 @@ use crate::property::{probe, write_whole};
 use crate::scenario::{Document, Problem, Registry, Scenario};
 
 use super::ending::cancelled;
-use super::output::Failure;
+use super::output::CommandError;
 use crate::course::bundled;
 
 /// A scenario file larger than this is a mistake.
@@ -38,7 +38,7 @@ fn seed(text: &str) -> Result<u64, String> {
 
 impl Chosen {
     /// Reads the scenario; answers its seed unless another was given.
-    pub(super) fn read(&self, registry: &Registry) -> Result<(Scenario, u64), Failure> {
+    pub(super) fn read(&self, registry: &Registry) -> Result<(Scenario, u64), CommandError> {
         let scenario = scenario(registry, &self.scenario, &self.changes)?;
         let seed = self.seed.unwrap_or(scenario.seed);
         Ok((scenario, seed))
@@ -49,7 +49,7 @@ impl Chosen {
 pub(super) const GRID: &str = "scenarios";
 
 /// Reads a scenario: a file, the folder of a run's results, or a bundled one by its name. `changes` are `/pointer=JSON` texts.
-pub(super) fn scenario(registry: &Registry, name: &str, changes: &[String]) -> Result<Scenario, Failure> {
+pub(super) fn scenario(registry: &Registry, name: &str, changes: &[String]) -> Result<Scenario, CommandError> {
     varied(registry, name, changes, &[])
 }
 
@@ -59,14 +59,15 @@ pub(super) fn varied(
     name: &str,
     changes: &[String],
     varied: &[(String, String)],
-) -> Result<Scenario, Failure> {
+) -> Result<Scenario, CommandError> {
     let bytes = source(name)?;
-    let mut document = Document::parse(name, &bytes).map_err(|problems| Failure::Problems(Box::new(problems)))?;
-    let wrong = |says| Failure::usage(format!("error: --set {says}"));
+    let mut document =
+        Document::parse(name, &bytes).map_err(|problems| CommandError::Problems(Box::new(problems)))?;
+    let wrong = |says| CommandError::usage(format!("error: --set {says}"));
     let changes = changes.iter().map(|change| parts(change)).collect::<Result<Vec<_>, _>>().map_err(wrong)?;
     document = document.set_all(changes.iter().copied()).map_err(wrong)?;
     for (pointer, json) in varied {
-        let wrong = |says| Failure::usage(format!("error: --vary {pointer}: {says}"));
+        let wrong = |says| CommandError::usage(format!("error: --vary {pointer}: {says}"));
         document = document.set(pointer, json).map_err(wrong)?;
     }
     let scenario = Scenario::read(&document, registry).map_err(|problems| {
@@ -74,7 +75,7 @@ pub(super) fn varied(
         let flags: Vec<_> = set.chain(varied.iter().map(|(pointer, json)| ("--vary", &**pointer, &**json))).collect();
         let mut all = document.problems();
         problems.iter().for_each(|problem| all.add(with_origin(problem.clone(), &flags)));
-        Failure::Problems(Box::new(all))
+        CommandError::Problems(Box::new(all))
     })?;
     Ok(scenario.cancelled_by(cancelled()))
 }
@@ -104,19 +105,19 @@ pub(super) fn kept_digest(name: &str) -> Option<String> {
 }
 
 /// The bytes of a scenario.
-fn source(name: &str) -> Result<Vec<u8>, Failure> {
+fn source(name: &str) -> Result<Vec<u8>, CommandError> {
     let path = Path::new(name);
     if path.is_dir() {
         let resolved = path.join(RESOLVED);
         return if resolved.exists() {
             read(&resolved)
         } else if path.join(GRID).is_dir() {
-            Err(Failure::usage(format!(
+            Err(CommandError::usage(format!(
                 "error: the folder {name} holds a sweep over a grid; name the scenario of a point, as in {}",
                 path.join(GRID).join("point-0.json").display()
             )))
         } else {
-            Err(Failure::usage(format!(
+            Err(CommandError::usage(format!(
                 "error: the folder {name} has no {RESOLVED}; name a scenario file, or a folder that --out has written"
             )))
         };
@@ -127,39 +128,39 @@ fn source(name: &str) -> Result<Vec<u8>, Failure> {
         }
         let with_ending = format!("{name}.json");
         if Path::new(&with_ending).exists() {
-            return Err(Failure::usage(format!("error: there is no file {name}; did you mean {with_ending}?")));
+            return Err(CommandError::usage(format!("error: there is no file {name}; did you mean {with_ending}?")));
         }
         let names = bundled::SCENARIOS.iter().map(|bundled| bundled.name);
         let near = crate::scenario::closest(name, names);
         let hint =
             near.map_or("`partita list` shows the bundled ones".to_owned(), |near| format!("did you mean {near}?"));
-        return Err(Failure::usage(format!("error: there is no file and no bundled scenario {name}; {hint}")));
+        return Err(CommandError::usage(format!("error: there is no file and no bundled scenario {name}; {hint}")));
     }
     read(path)
 }
 
 /// The bytes of a file.
-pub(super) fn read(path: &Path) -> Result<Vec<u8>, Failure> {
-    let metadata = fs::metadata(path).map_err(|error| Failure::io("read", path, &error))?;
+pub(super) fn read(path: &Path) -> Result<Vec<u8>, CommandError> {
+    let metadata = fs::metadata(path).map_err(|error| CommandError::io("read", path, &error))?;
     if metadata.len() > LARGEST_FILE {
         let size = metadata.len();
-        return Err(Failure::usage(format!(
+        return Err(CommandError::usage(format!(
             "error: {} has {size} bytes; at most {LARGEST_FILE} are read",
             path.display()
         )));
     }
-    fs::read(path).map_err(|error| Failure::io("read", path, &error))
+    fs::read(path).map_err(|error| CommandError::io("read", path, &error))
 }
 
 /// Makes the folder of a result, and sees whether one can write there: before the work, not after it.
-pub(super) fn prepare_folder(folder: &Path) -> Result<(), Failure> {
-    fs::create_dir_all(folder).map_err(|error| Failure::io("make the folder", folder, &error))?;
+pub(super) fn prepare_folder(folder: &Path) -> Result<(), CommandError> {
+    fs::create_dir_all(folder).map_err(|error| CommandError::io("make the folder", folder, &error))?;
     prepare(&folder.join("result"))
 }
 
 /// Sees whether a result can be written: before the work, not after it.
-pub(super) fn prepare(path: &Path) -> Result<(), Failure> {
-    let failed = |error| Failure::io("write", path, &error);
+pub(super) fn prepare(path: &Path) -> Result<(), CommandError> {
+    let failed = |error| CommandError::io("write", path, &error);
     match path.metadata() {
         Ok(metadata) if metadata.is_dir() => Err(failed(std::io::ErrorKind::IsADirectory.into())),
         // A device or a pipe is written as it is.
@@ -169,8 +170,8 @@ pub(super) fn prepare(path: &Path) -> Result<(), Failure> {
 }
 
 /// Writes a result: whole or not at all.
-pub(super) fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
-    let failed = |error| Failure::io("write", path, &error);
+pub(super) fn write(path: &Path, bytes: &[u8]) -> Result<(), CommandError> {
+    let failed = |error| CommandError::io("write", path, &error);
     if path.metadata().is_ok_and(|metadata| !metadata.is_file() && !metadata.is_dir()) {
         // A device or a pipe has no name to be renamed to.
         return fs::write(path, bytes).map_err(failed);

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use crate::explore::Point;
+use crate::explore::GridPoint;
 use crate::scenario::{Dimension, Grid, Registry, Scenario, check_pointer};
 
 use super::files;
-use super::output::Failure;
+use super::output::CommandError;
 
 /// A grid of more points is a mistake.
 const MOST_POINTS: usize = 1 << 16;
@@ -19,11 +19,11 @@ pub(super) fn points(
     name: &str,
     changes: &[String],
     varied: &[String],
-) -> Result<(Vec<Point>, Option<Range<u64>>), Failure> {
+) -> Result<(Vec<GridPoint>, Option<Range<u64>>), CommandError> {
     let base = files::scenario(registry, name, changes)?;
     let last = |grid: &Grid| {
         let says = "error: \"repeat\" goes beyond the last seed, 2^64 - 1";
-        base.seed.checked_add(grid.repeat).ok_or_else(|| Failure::usage(says))
+        base.seed.checked_add(grid.repeat).ok_or_else(|| CommandError::usage(says))
     };
     let seeds = base.grid.as_ref().map(|grid| Ok(base.seed..last(grid)?)).transpose()?;
     let mut dimensions = base.grid.as_ref().map_or_else(Vec::new, |grid| grid.dimensions.clone());
@@ -34,7 +34,7 @@ pub(super) fn points(
             let pointer = &dimension.pointer;
             let says =
                 format!("error: --vary {pointer} is given twice: write all values into one, as in {pointer}=[1,2]");
-            return Err(Failure::usage(says));
+            return Err(CommandError::usage(says));
         }
         match dimensions.iter_mut().find(|found| found.pointer == dimension.pointer) {
             Some(found) => *found = dimension,
@@ -45,7 +45,7 @@ pub(super) fn points(
     if count.is_none_or(|count| count > MOST_POINTS) {
         let sizes: Vec<_> = dimensions.iter().map(|dimension| dimension.values.len().to_string()).collect();
         let says = format!("error: a grid of {} points is too large: at most {MOST_POINTS}", sizes.join(" x "));
-        return Err(Failure::usage(says));
+        return Err(CommandError::usage(says));
     }
     let combinations = combinations(&dimensions);
     let points: Result<_, _> =
@@ -59,11 +59,11 @@ fn point(
     name: &str,
     (base, changes): (&Scenario, &[String]),
     values: Vec<(String, String)>,
-) -> Result<Point, Failure> {
+) -> Result<GridPoint, CommandError> {
     // The grid was checked once; a point of it has none.
     let alone = base.grid.as_ref().map(|_| "/sweep={}".to_owned());
     let changes: Vec<_> = changes.iter().cloned().chain(alone).collect();
-    Ok(Point { scenario: files::varied(registry, name, &changes, &values)?, values })
+    Ok(GridPoint { scenario: files::varied(registry, name, &changes, &values)?, values })
 }
 
 /// Every combination of values; the last dimension changes fastest.
@@ -82,15 +82,16 @@ fn combinations(dimensions: &[Dimension]) -> Vec<Vec<(String, String)>> {
     all
 }
 
-fn dimension(varied: &str) -> Result<Dimension, Failure> {
-    let wrong =
-        |says: &str| Failure::usage(format!("error: --vary {varied}: {says}, as in --vary /network/loss=[0,0.01]"));
+fn dimension(varied: &str) -> Result<Dimension, CommandError> {
+    let wrong = |says: &str| {
+        CommandError::usage(format!("error: --vary {varied}: {says}, as in --vary /network/loss=[0,0.01]"))
+    };
     let (pointer, list) = varied.split_once('=').ok_or_else(|| wrong("write /pointer=[value, ...]"))?;
     let list: Vec<serde_json::Value> =
         serde_json::from_str(list).map_err(|error| wrong(&format!("no JSON array ({error})")))?;
     if list.is_empty() {
         return Err(wrong("at least one value is needed"));
     }
-    check_pointer(pointer).map_err(|says| Failure::usage(format!("error: --vary {varied}: {says}")))?;
+    check_pointer(pointer).map_err(|says| CommandError::usage(format!("error: --vary {varied}: {says}")))?;
     Ok(Dimension { pointer: pointer.to_owned(), values: list.iter().map(serde_json::Value::to_string).collect() })
 }

@@ -17,7 +17,7 @@ use serde_json::{Value as Json, json};
 use crate::check::transactions::{Criterion, Level};
 use crate::check::{
     self, AppendLog, Budget, Consistency, Consistent, Counter, FencedLock, GrowOnlySet, Guarantees, KeyValue,
-    Linearizability, Model, MultiRegister, Prefix, Queue, QueueAnomaly, Refutation, Register,
+    Linearizability, Model, MultiRegister, Prefix, QueueAnomaly, QueueModel, Refutation, Register,
 };
 use crate::host::Value;
 use crate::import::{self, Format, Imported, Nil, ObjectKind, Words};
@@ -26,7 +26,7 @@ use crate::load::History;
 
 use super::encoding::in_utf8;
 use super::files;
-use super::output::{Failure, Output};
+use super::output::{CommandError, Output};
 use contract::{Contract, allowed};
 use isolation::{Judgement, criterion};
 use judged::{Judged, Said};
@@ -38,7 +38,7 @@ use workers::judge_all;
 /// few more: the operations that have an order, and those that do not fit. Exit code: 1 if any history is refuted, else 2 if any
 /// cannot be read, else 3 if any is unknown, else 0.
 #[derive(Clone, Args)]
-pub(super) struct Arguments {
+pub(super) struct HistoryArguments {
     /// Files or folders. In the folder of a test or a run, only its history is read; in others, all files that end in .edn, .jsonl,
     /// .log or .txt, and events in .json.
     #[arg(required = true, value_name = "FILE|DIR")]
@@ -57,7 +57,7 @@ pub(super) struct Arguments {
     /// and strict-serializable that of real time; or causal, read-atomic. The models queue, unique-ids, set-full, bank and
     /// long-fork have rules of their own.
     #[arg(long, value_parser = goal, value_name = "MODEL")]
-    consistency: Option<Goal>,
+    consistency: Option<NamedModel>,
     /// The number of anomalies allowed in a queue, by kind: lost, duplicated, reordered, redelivered, unexpected.
     #[arg(long = "allow", value_parser = allowed, value_name = "KIND=N")]
     allowed: Vec<(QueueAnomaly, u64)>,
@@ -152,13 +152,13 @@ enum Printed {
 
 /// What a name asks for: of single operations, and of transactions.
 #[derive(Clone, Debug)]
-struct Goal {
+struct NamedModel {
     text: String,
     of_operations: Option<Consistency>,
     of_transactions: Option<Criterion>,
 }
 
-fn goal(text: &str) -> Result<Goal, String> {
+fn goal(text: &str) -> Result<NamedModel, String> {
     let of_transactions = criterion(text);
     let is_contract = [BOUNDS, DURABLE, MUTUAL_EXCLUSION].contains(&text);
     let of_operations = match consistency(text) {
@@ -166,7 +166,7 @@ fn goal(text: &str) -> Result<Goal, String> {
         Err(why) if of_transactions.is_none() && !is_contract => return Err(why),
         Err(_) => None,
     };
-    Ok(Goal { text: text.to_owned(), of_operations, of_transactions })
+    Ok(NamedModel { text: text.to_owned(), of_operations, of_transactions })
 }
 
 /// What a counter may be held to instead of linearizability.
@@ -289,7 +289,7 @@ const INITIAL_HINT: &str =
 /// The explanation for a file that was not judged in time.
 const LATE: &str = "the time limit passed before it was read and judged";
 
-pub(super) fn history(arguments: &Arguments, output: &mut Output<'_>) -> Result<u8, Failure> {
+pub(super) fn history(arguments: &HistoryArguments, output: &mut Output<'_>) -> Result<u8, CommandError> {
     let task = arguments.task()?;
     let mut paths = Vec::new();
     for path in &arguments.files {
@@ -336,41 +336,43 @@ pub(super) fn history(arguments: &Arguments, output: &mut Output<'_>) -> Result<
     Ok(codes.into_iter().find(|(word, _)| counts.contains_key(word)).map_or(0, |(_, code)| code))
 }
 
-impl Arguments {
+impl HistoryArguments {
     /// What is asked for, if the command line goes together.
-    fn task(&self) -> Result<Inquiry, Failure> {
+    fn task(&self) -> Result<Inquiry, CommandError> {
         let task = match &self.consistency {
             None => self.usual_task(),
             Some(goal) => self.task_of(goal).ok_or_else(|| {
                 let (model, text) = (self.model.name(), &goal.text);
                 let has = self.model.consistencies();
-                Failure::usage(format!(
+                CommandError::usage(format!(
                     "error: --consistency {text} is not defined for --model {model}, which has {has}"
                 ))
             })?,
         };
         let kinds: BTreeSet<QueueAnomaly> = self.allowed.iter().map(|&(kind, _)| kind).gather();
         if kinds.len() < self.allowed.len() {
-            return Err(Failure::usage("error: --allow names a kind of anomaly twice"));
+            return Err(CommandError::usage("error: --allow names a kind of anomaly twice"));
         }
         if self.model != ModelName::Queue && !self.allowed.is_empty() {
-            return Err(Failure::usage("error: --allow is for --model queue; other models allow no anomaly"));
+            return Err(CommandError::usage("error: --allow is for --model queue; other models allow no anomaly"));
         }
         if (self.model.is_of_transactions() || self.model == ModelName::LongFork) && self.nil == NilName::Unknown {
-            return Err(Failure::usage(
+            return Err(CommandError::usage(
                 "error: --nil unknown is not for transactions: there nil is the initial value",
             ));
         }
         if !self.model.has_initial() && self.initial != "nil" {
-            return Err(Failure::usage("error: --initial is for registers and counters; other objects begin empty"));
+            return Err(CommandError::usage(
+                "error: --initial is for registers and counters; other objects begin empty",
+            ));
         }
         if self.model != ModelName::Bank && (self.total_amount.is_some() || self.allow_negative_balances) {
-            return Err(Failure::usage(
+            return Err(CommandError::usage(
                 "error: --total-amount and --allow-negative-balances are for --model bank; nothing else has balances",
             ));
         }
         if self.model == ModelName::Counter && self.initial != "nil" && self.initial.parse::<i64>().is_err() {
-            return Err(Failure::usage("error: --initial of a counter is nil or an integer of 64 bits"));
+            return Err(CommandError::usage("error: --initial of a counter is nil or an integer of 64 bits"));
         }
         Ok(task)
     }
@@ -392,7 +394,7 @@ impl Arguments {
     }
 
     /// What --consistency asks for, if the model has it.
-    fn task_of(&self, goal: &Goal) -> Option<Inquiry> {
+    fn task_of(&self, goal: &NamedModel) -> Option<Inquiry> {
         if self.model.is_contract() {
             return None;
         }
@@ -416,7 +418,7 @@ impl Arguments {
         contract.map(Inquiry::Contract).or(of_operations.map(Inquiry::Operations))
     }
 
-    fn judge(&self, path: &Path, task: Inquiry, budget: Budget) -> Result<Judged, Failure> {
+    fn judge(&self, path: &Path, task: Inquiry, budget: Budget) -> Result<Judged, CommandError> {
         let bytes = in_utf8(files::read(path)?);
         let format = self.input_format.map(|format| match format {
             FormatName::Jsonl => Format::Jsonl,
@@ -432,10 +434,10 @@ impl Arguments {
             let right = if error.is_other { found::beside(path) } else { None };
             let hint =
                 right.map_or_else(String::new, |right| format!("\n  help: the history is {}", right.display()));
-            Failure::usage(format!("error: {}:{error}{hint}", path.display()))
+            CommandError::usage(format!("error: {}:{error}{hint}", path.display()))
         })?;
-        let initial = imported.words.value(&self.initial).map_err(Failure::usage)?;
-        let refused = |error: String| Failure::usage(format!("error: {}: {error}", path.display()));
+        let initial = imported.words.value(&self.initial).map_err(CommandError::usage)?;
+        let refused = |error: String| CommandError::usage(format!("error: {}: {error}", path.display()));
         let said = match task {
             Inquiry::Contract(contract) => {
                 Said::Operations { answer: contract.judge(&imported.history), prefix: None }
@@ -487,7 +489,7 @@ impl Arguments {
             (ObjectKind::Counter, _) => of(&Counter::default(), consistency, history, budget),
             (ObjectKind::Set, _) => of(&GrowOnlySet, consistency, history, budget),
             (ObjectKind::Log, _) => of(&AppendLog, consistency, history, budget),
-            (ObjectKind::Queue, _) => of(&Queue, consistency, history, budget),
+            (ObjectKind::Queue, _) => of(&QueueModel, consistency, history, budget),
             (ObjectKind::Lock, _) => of(&FencedLock, consistency, history, budget),
             (ObjectKind::Mutex, _) => of(&check::Mutex, consistency, history, budget),
             (ObjectKind::KeyValue, _) => {

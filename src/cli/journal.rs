@@ -13,11 +13,11 @@ use crate::scenario::Covered;
 use super::files;
 use super::leftovers;
 use super::many::Rows;
-use super::output::Failure;
+use super::output::CommandError;
 
 /// What a sweep is, in its first line: rows of different sweeps do not belong together.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub(super) struct Header {
+pub(super) struct JournalHeader {
     /// The version of this form.
     pub(super) version: u32,
     /// The version of the program: another may run the same seed differently.
@@ -58,7 +58,7 @@ pub(super) struct Until {
     pub(super) plateau: Option<u64>,
 }
 
-impl Header {
+impl JournalHeader {
     pub(super) const VERSION: u32 = 3;
 
     /// How many runs the whole sweep has.
@@ -124,15 +124,15 @@ const FINISHED: &str = "rows.jsonl";
 /// The file that the rows of a sweep go to.
 pub(super) struct Journal {
     folder: PathBuf,
-    header: Header,
+    header: JournalHeader,
     file: File,
 }
 
 impl Journal {
     /// Begins a journal in a folder, or goes on with the one that is there if `resume` says so; answers the rows that it has
     /// already.
-    pub(super) fn open(folder: &Path, header: &Header, resume: bool) -> Result<(Self, Rows), Failure> {
-        fs::create_dir_all(folder).map_err(|error| Failure::io("make the folder", folder, &error))?;
+    pub(super) fn open(folder: &Path, header: &JournalHeader, resume: bool) -> Result<(Self, Rows), CommandError> {
+        fs::create_dir_all(folder).map_err(|error| CommandError::io("make the folder", folder, &error))?;
         let mut header = header.clone();
         let rows = match read(folder)? {
             None => {
@@ -145,12 +145,12 @@ impl Journal {
                     "error: {} holds a sweep already: continue it with --resume, or choose another folder",
                     folder.display()
                 );
-                return Err(Failure::usage(says));
+                return Err(CommandError::usage(says));
             }
             Some((found, rows)) => {
                 // Another version may write the same scenario with more fields: whether its runs are the same, only they can say.
                 let is_same_version = found.partita == header.partita;
-                let as_found = Header {
+                let as_found = JournalHeader {
                     partita: found.partita.clone(),
                     scenario_hash: found.scenario_hash.clone(),
                     ..header.clone()
@@ -162,7 +162,7 @@ impl Journal {
                         folder.display(),
                         differs.join(", ")
                     );
-                    return Err(Failure::usage(says));
+                    return Err(CommandError::usage(says));
                 }
                 // Its tables go on under the names that they began with.
                 header = found;
@@ -173,32 +173,32 @@ impl Journal {
         // A line that an interruption cut short is gone by this.
         files::write(&path, lines(&header, &rows).as_bytes())?;
         let opened = OpenOptions::new().append(true).open(&path);
-        let file = opened.map_err(|error| Failure::io("write", &path, &error))?;
+        let file = opened.map_err(|error| CommandError::io("write", &path, &error))?;
         Ok((Self { folder: folder.to_owned(), header, file }, rows))
     }
 
     /// What the sweep is, as it was begun.
-    pub(super) const fn header(&self) -> &Header {
+    pub(super) const fn header(&self) -> &JournalHeader {
         &self.header
     }
 
     /// Keeps a row.
-    pub(super) fn add(&mut self, row: &Row) -> Result<(), Failure> {
+    pub(super) fn add(&mut self, row: &Row) -> Result<(), CommandError> {
         let line = json(row) + "\n";
         let written = self.file.write_all(line.as_bytes());
-        written.map_err(|error| Failure::io("write", &self.folder.join(RUNNING), &error))
+        written.map_err(|error| CommandError::io("write", &self.folder.join(RUNNING), &error))
     }
 
     /// The sweep is over and came to these rows: writes them in their order under the last name.
-    pub(super) fn finish(self, rows: &Rows) -> Result<(), Failure> {
+    pub(super) fn finish(self, rows: &Rows) -> Result<(), CommandError> {
         write_finished(&self.folder, &self.header, rows)?;
         let running = self.folder.join(RUNNING);
-        fs::remove_file(&running).map_err(|error| Failure::io("remove", &running, &error))
+        fs::remove_file(&running).map_err(|error| CommandError::io("remove", &running, &error))
     }
 }
 
 /// Writes the rows of a sweep that is over, in their order.
-pub(super) fn write_finished(folder: &Path, header: &Header, rows: &Rows) -> Result<(), Failure> {
+pub(super) fn write_finished(folder: &Path, header: &JournalHeader, rows: &Rows) -> Result<(), CommandError> {
     files::write(&folder.join(FINISHED), lines(header, rows).as_bytes())
 }
 
@@ -213,20 +213,20 @@ pub(super) fn is_there(folder: &Path) -> bool {
 }
 
 /// Refuses a folder that holds the results of something else than a sweep.
-fn check_free(folder: &Path) -> Result<(), Failure> {
+fn check_free(folder: &Path) -> Result<(), CommandError> {
     let Ok(manifest) = fs::read(folder.join("manifest.json")) else { return Ok(()) };
     let is_of_a_sweep = serde_json::from_slice(&manifest).is_ok_and(|manifest: Value| manifest["sweep"].is_object());
     // A manifest without rows is left of a sweep whose rows could not be written.
     if is_of_a_sweep {
         return Ok(());
     }
-    Err(Failure::usage(format!("error: {} holds the results of a run: choose another folder", folder.display())))
+    Err(CommandError::usage(format!("error: {} holds the results of a run: choose another folder", folder.display())))
 }
 
 /// Refuses a folder that holds results: those of a sweep too.
-pub(super) fn check_empty(folder: &Path) -> Result<(), Failure> {
+pub(super) fn check_empty(folder: &Path) -> Result<(), CommandError> {
     if is_there(folder) {
-        return Err(Failure::usage(format!(
+        return Err(CommandError::usage(format!(
             "error: {} holds a sweep already: choose another folder",
             folder.display()
         )));
@@ -235,25 +235,25 @@ pub(super) fn check_empty(folder: &Path) -> Result<(), Failure> {
 }
 
 /// The sweep in a folder, running or finished; `None` if there is none.
-pub(super) fn read(folder: &Path) -> Result<Option<(Header, Rows)>, Failure> {
+pub(super) fn read(folder: &Path) -> Result<Option<(JournalHeader, Rows)>, CommandError> {
     let paths = [RUNNING, FINISHED].map(|name| folder.join(name));
     let Some(path) = paths.iter().find(|path| path.exists()) else { return Ok(None) };
-    let bytes = fs::read(path).map_err(|error| Failure::io("read", path, &error))?;
+    let bytes = fs::read(path).map_err(|error| CommandError::io("read", path, &error))?;
     let wrong = |number: usize, says: &dyn std::fmt::Display| {
-        Failure::usage(format!("error: {}:{number}: this is not a row of a sweep: {says}", path.display()))
+        CommandError::usage(format!("error: {}:{number}: this is not a row of a sweep: {says}", path.display()))
     };
     let mut lines = bytes.split(|&byte| byte == b'\n').zip(1..).filter(|(line, _)| !line.is_empty()).peekable();
     let Some((first, number)) = lines.next() else { return Ok(None) };
     let first: Value = serde_json::from_slice(first).map_err(|error| wrong(number, &error))?;
-    if first["version"] != Header::VERSION {
+    if first["version"] != JournalHeader::VERSION {
         let says = format!(
             "error: {} was written by another version of Partita ({}), in a form that this one does not read",
             path.display(),
             first["partita"].as_str().unwrap_or("unknown")
         );
-        return Err(Failure::usage(says));
+        return Err(CommandError::usage(says));
     }
-    let header: Header = serde_json::from_value(first).map_err(|error| wrong(number, &error))?;
+    let header: JournalHeader = serde_json::from_value(first).map_err(|error| wrong(number, &error))?;
     let mut rows = Rows::new();
     while let Some((line, number)) = lines.next() {
         match serde_json::from_slice::<Row>(line) {
@@ -271,7 +271,7 @@ pub(super) fn read(folder: &Path) -> Result<Option<(Header, Rows)>, Failure> {
     Ok(Some((header, rows)))
 }
 
-fn lines(header: &Header, rows: &Rows) -> String {
+fn lines(header: &JournalHeader, rows: &Rows) -> String {
     std::iter::once(json(header)).chain(rows.values().map(json)).map(|line| line + "\n").collect()
 }
 

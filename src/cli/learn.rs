@@ -8,7 +8,7 @@ use clap::Args;
 use crate::kernel::Gather;
 use crate::report::{shell_word, wrap};
 
-use super::output::{Failure, Output};
+use super::output::{CommandError, Output};
 use crate::course::bundled;
 use crate::course::lessons::{LESSONS, Lesson, Try};
 
@@ -16,7 +16,7 @@ use crate::course::lessons::{LESSONS, Lesson, Try};
 ///
 /// Each lesson has a scenario to predict and run, changes to try, and a question to discuss.
 #[derive(Args)]
-pub(super) struct Arguments {
+pub(super) struct LearnArguments {
     /// The number of a lesson.
     lesson: Option<usize>,
     /// Prints the whole course in Markdown, as in docs/workshop.md
@@ -27,7 +27,7 @@ pub(super) struct Arguments {
     words: bool,
 }
 
-pub(super) fn learn(arguments: &Arguments, output: &mut Output<'_>) -> Result<u8, Failure> {
+pub(super) fn learn(arguments: &LearnArguments, output: &mut Output<'_>) -> Result<u8, CommandError> {
     let program = output.program.clone();
     match arguments.lesson {
         _ if arguments.markdown => output.say(&markdown())?,
@@ -39,7 +39,7 @@ pub(super) fn learn(arguments: &Arguments, output: &mut Output<'_>) -> Result<u8
         Some(number) => {
             let Some(lesson) = number.checked_sub(1).and_then(|index| LESSONS.get(index)) else {
                 let says = format!("error: there is no lesson {number}; they are 1 to {}", LESSONS.len());
-                return Err(Failure::usage(says));
+                return Err(CommandError::usage(says));
             };
             output.say(&told(number, lesson, &program, output.width))?;
             if number < LESSONS.len() {

@@ -7,7 +7,7 @@ use std::path::Path;
 use serde_json::Value;
 
 use super::files;
-use super::output::Failure;
+use super::output::CommandError;
 
 /// What runs and sweeps write, the manifest first: without it, the rest cannot pass for a whole result.
 const FILES: [&str; 11] = [
@@ -28,7 +28,7 @@ const FILES: [&str; 11] = [
 const FOLDERS: [&str; 2] = [files::GRID, "shrunk"];
 
 /// Takes away what a run, or a sweep whose rows are gone, has written into a folder. Without its manifest the folder stays as it is.
-pub(super) fn clear(folder: &Path) -> Result<(), Failure> {
+pub(super) fn clear(folder: &Path) -> Result<(), CommandError> {
     if !document(&folder.join(FILES[0]))["result"].is_object() {
         return Ok(());
     }
@@ -48,7 +48,7 @@ pub(super) fn clear(folder: &Path) -> Result<(), Failure> {
 }
 
 /// Takes away the failures that an earlier exploration has written into a folder, and its document.
-pub(super) fn clear_exploration(folder: &Path) -> Result<(), Failure> {
+pub(super) fn clear_exploration(folder: &Path) -> Result<(), CommandError> {
     let path = folder.join("exploration.json");
     let before = document(&path);
     remove(&path)?;
@@ -68,9 +68,9 @@ fn document(path: &Path) -> Value {
 }
 
 /// Takes a file away, if there is one.
-pub(super) fn remove(path: &Path) -> Result<(), Failure> {
+pub(super) fn remove(path: &Path) -> Result<(), CommandError> {
     match fs::remove_file(path) {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(Failure::io("remove", path, &error)),
+        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(CommandError::io("remove", path, &error)),
         _ => Ok(()),
     }
 }

@@ -5,12 +5,12 @@ use clap::Args;
 use crate::fault::families_page;
 use crate::scenario::{Registry, chaos_page, points_page};
 
-use super::output::{Failure, Output};
+use super::output::{CommandError, Output};
 use crate::course::bundled;
 
 /// Lists the bundled scenarios and the kinds of service.
 #[derive(Args)]
-pub(super) struct Arguments {
+pub(super) struct ListArguments {
     /// Lists the families of faults instead, as in docs/faults.md
     #[arg(long)]
     faults: bool,
@@ -23,7 +23,11 @@ pub(super) struct Arguments {
 }
 
 /// One line for each bundled scenario, then one for each kind of service.
-pub(super) fn list(registry: &Registry, arguments: &Arguments, output: &mut Output<'_>) -> Result<u8, Failure> {
+pub(super) fn list(
+    registry: &Registry,
+    arguments: &ListArguments,
+    output: &mut Output<'_>,
+) -> Result<u8, CommandError> {
     if arguments.faults {
         return output.say(&families_page()).map(|()| 0);
     }

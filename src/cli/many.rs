@@ -13,7 +13,7 @@ use crate::explore::{Discord, Row, Sweep, SweepError};
 
 use super::discord::{self, Discordant};
 use super::ending::interrupted;
-use super::output::{Failure, Format, Output};
+use super::output::{CommandError, Output, OutputFormat};
 use super::timed::quietly;
 
 /// Rows by their place in the sweep.
@@ -60,7 +60,7 @@ pub(super) struct Precision {
 
 /// How the making of many runs ended.
 #[derive(Default)]
-pub(super) struct Ended {
+pub(super) struct BatchEnd {
     /// What ended it before its time.
     pub(super) error: Option<SweepError>,
     pub(super) is_interrupted: bool,
@@ -75,7 +75,7 @@ pub(super) fn make(
     done: &BTreeSet<u64>,
     progress: &ProgressBar,
     mut row: impl FnMut(Row) -> ControlFlow<()>,
-) -> Result<Ended, Failure> {
+) -> Result<BatchEnd, CommandError> {
     let interrupted = interrupted();
     let mut has_enough = false;
     let counted = |finished: Row| {
@@ -87,18 +87,18 @@ pub(super) fn make(
     let (outcome, elapsed) = quietly(|| Ok(sweep.run(effort.jobs(), done, interrupted, counted)))?;
     let error = outcome.err();
     let is_interrupted = interrupted.load(Ordering::Relaxed) && !has_enough && error.is_none();
-    Ok(Ended { error, is_interrupted, elapsed })
+    Ok(BatchEnd { error, is_interrupted, elapsed })
 }
 
 /// Reports what ended a sweep before its time. `origin` says of a point what its scenario is called, and what it was changed by.
 pub(super) fn stopped(
     error: &SweepError,
     origin: impl FnOnce(usize) -> (String, Vec<String>),
-    format: Format,
+    format: OutputFormat,
     output: &mut Output<'_>,
-) -> Result<u8, Failure> {
+) -> Result<u8, CommandError> {
     match error {
-        SweepError::Run(error) => Err(Failure::usage(format!("error: this scenario cannot run: {error}"))),
+        SweepError::Run(error) => Err(CommandError::usage(format!("error: this scenario cannot run: {error}"))),
         SweepError::Nondeterministic(discord) => {
             let Discord { point, runs: [one, other], difference, .. } = &**discord;
             let (name, changes) = origin(*point);
@@ -113,15 +113,15 @@ pub(super) fn stopped(
 const MOST_RUNS: u64 = 1 << 32;
 
 /// Refuses a sweep that would not end in a lifetime, and an empty one.
-pub(super) fn bounded(sweep: &Sweep) -> Result<(), Failure> {
+pub(super) fn bounded(sweep: &Sweep) -> Result<(), CommandError> {
     let (points, seeds) = (sweep.points.len(), sweep.seeds.end.saturating_sub(sweep.seeds.start));
     if sweep.len() > MOST_RUNS {
         let of_points = if points == 1 { String::new() } else { format!(" at each of {points} points") };
-        return Err(Failure::usage(format!(
+        return Err(CommandError::usage(format!(
             "error: {seeds} seeds{of_points} are too many: a sweep has at most {MOST_RUNS} runs"
         )));
     }
-    if sweep.is_empty() { Err(Failure::usage("error: there is no seed to run")) } else { Ok(()) }
+    if sweep.is_empty() { Err(CommandError::usage("error: there is no seed to run")) } else { Ok(()) }
 }
 
 /// The exit code of runs that were all made: that of the worst verdict.

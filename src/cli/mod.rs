@@ -48,7 +48,7 @@ use clap::{ColorChoice, CommandFactory, FromArgMatches, Parser, Subcommand};
 use crate::scenario::Registry;
 
 pub use diagnostics::render;
-use output::{Failure, Output, wants_colours};
+use output::{CommandError, Output, wants_colours};
 
 /// A deterministic simulator of distributed systems: a scenario file, one seed, a verdict.
 ///
@@ -66,25 +66,25 @@ struct Arguments {
 
 #[derive(Subcommand)]
 enum Command {
-    Run(run::Arguments),
-    Compare(compare::Arguments),
-    Sweep(sweep::Arguments),
-    Collect(collect::Arguments),
-    Plot(plot::Arguments),
-    Corpus(corpus::Arguments),
-    Tolerate(tolerate::Arguments),
-    Shrink(shrink::Arguments),
-    Explore(explore::Arguments),
-    Crashes(crashes::Arguments),
-    Validate(validate::Arguments),
-    Topology(topology::Arguments),
-    List(list::Arguments),
-    Learn(learn::Arguments),
-    New(new::Arguments),
-    Schema(schema::Arguments),
-    Diff(diff::Arguments),
-    Trace(trace::Arguments),
-    History(history::Arguments),
+    Run(run::RunArguments),
+    Compare(compare::CompareArguments),
+    Sweep(sweep::SweepArguments),
+    Collect(collect::CollectArguments),
+    Plot(plot::PlotArguments),
+    Corpus(corpus::CorpusArguments),
+    Tolerate(tolerate::TolerateArguments),
+    Shrink(shrink::ShrinkArguments),
+    Explore(explore::ExploreArguments),
+    Crashes(crashes::CrashesArguments),
+    Validate(validate::ValidateArguments),
+    Topology(topology::TopologyArguments),
+    List(list::ListArguments),
+    Learn(learn::LearnArguments),
+    New(new::NewArguments),
+    Schema(schema::SchemaArguments),
+    Diff(diff::DiffArguments),
+    Trace(trace::TraceArguments),
+    History(history::HistoryArguments),
 }
 
 /// Runs the command line of this process with these kinds of service: all that a user's binary needs.
@@ -147,7 +147,7 @@ fn run_on(
             };
             dispatch(registry, command, &mut output)
         }
-        Err(error) if error.use_stderr() => Err(Failure::usage(usage(error, &output.program))),
+        Err(error) if error.use_stderr() => Err(CommandError::usage(usage(error, &output.program))),
         Err(help) => output.say(&help.render().to_string()).map(|()| 0),
     };
     // What was buffered has to reach its place before success is claimed.
@@ -173,7 +173,7 @@ fn program(path: Option<&OsString>) -> String {
     stem.map_or_else(|| "partita".to_owned(), |stem| stem.to_string_lossy().into_owned())
 }
 
-fn dispatch(registry: &Registry, command: Command, output: &mut Output<'_>) -> Result<u8, Failure> {
+fn dispatch(registry: &Registry, command: Command, output: &mut Output<'_>) -> Result<u8, CommandError> {
     match command {
         Command::Run(arguments) => run::run(registry, &arguments, output),
         Command::Compare(arguments) => compare::compare(registry, &arguments, output),

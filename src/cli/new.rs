@@ -7,12 +7,12 @@ use clap::Args;
 use crate::scenario::closest;
 
 use super::files;
-use super::output::{Failure, Output};
+use super::output::{CommandError, Output};
 use crate::course::bundled;
 
 /// Writes a scenario to start from, NAME.json: an example explained by its `note` fields, or a copy of a bundled one.
 #[derive(Args)]
-pub(super) struct Arguments {
+pub(super) struct NewArguments {
     /// The name of the file, with or without `.json`.
     name: String,
     /// Copies this bundled scenario.
@@ -23,12 +23,12 @@ pub(super) struct Arguments {
 /// What every new scenario begins as.
 const TEMPLATE: &str = include_str!("template.json");
 
-pub(super) fn new(arguments: &Arguments, output: &mut Output<'_>) -> Result<u8, Failure> {
+pub(super) fn new(arguments: &NewArguments, output: &mut Output<'_>) -> Result<u8, CommandError> {
     let text = arguments.from.as_deref().map_or_else(|| Ok(TEMPLATE.to_owned()), copied)?;
     let name = arguments.name.strip_suffix(".json").unwrap_or(&arguments.name);
     let path = PathBuf::from(format!("{name}.json"));
     if path.exists() {
-        return Err(Failure::usage(format!("error: {} exists; choose another name", path.display())));
+        return Err(CommandError::usage(format!("error: {} exists; choose another name", path.display())));
     }
     files::write(&path, text.as_bytes())?;
     output.say(&format!("{}\n", path.display()))?;
@@ -37,11 +37,11 @@ pub(super) fn new(arguments: &Arguments, output: &mut Output<'_>) -> Result<u8, 
 }
 
 /// The text of a bundled scenario, without the path of its schema, which is right only where the original is.
-fn copied(name: &str) -> Result<String, Failure> {
+fn copied(name: &str) -> Result<String, CommandError> {
     let Some(bundled) = bundled::find(name) else {
         let near = closest(name, bundled::SCENARIOS.iter().map(|bundled| bundled.name));
         let hint = near.map_or_else(|| "`list` has their names".to_owned(), |near| format!("did you mean {near}?"));
-        return Err(Failure::usage(format!("error: --from {name}: there is no such bundled scenario; {hint}")));
+        return Err(CommandError::usage(format!("error: --from {name}: there is no such bundled scenario; {hint}")));
     };
     let is_schema = |line: &&str| line.trim_start().starts_with("\"$schema\"");
     Ok(bundled.text.split_inclusive('\n').filter(|line| !is_schema(line)).collect())

@@ -21,7 +21,7 @@ pub(super) fn wants_colours(are_terminals: bool, variable: impl Fn(&str) -> Opti
 
 /// The form of a result.
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(super) enum Format {
+pub(super) enum OutputFormat {
     /// Text for a terminal.
     Human,
     /// One JSON document.
@@ -42,7 +42,7 @@ pub(super) struct Output<'a> {
 
 /// Why a command cannot go on.
 #[derive(Debug)]
-pub(super) enum Failure {
+pub(super) enum CommandError {
     /// The reader of the output has closed it, which is no error.
     ClosedPipe,
     /// Something is wrong with the command line, a file, or a result's destination. Says what, where, and how to
@@ -58,7 +58,7 @@ const USAGE: u8 = 2;
 /// How wide a problem is drawn.
 const WIDTH: usize = 120;
 
-impl Failure {
+impl CommandError {
     pub(super) fn usage(says: impl Into<String>) -> Self {
         Self::Usage(says.into())
     }
@@ -71,17 +71,17 @@ impl Failure {
 
 impl Output<'_> {
     /// Prints a result. Control characters are shown, as in a text of JSON: a terminal would obey them.
-    pub(super) fn say(&mut self, text: &str) -> Result<(), Failure> {
+    pub(super) fn say(&mut self, text: &str) -> Result<(), CommandError> {
         self.say_in_colour(&visible(text))
     }
 
     /// Prints a result that has colours, and no other control characters.
-    pub(super) fn say_in_colour(&mut self, text: &str) -> Result<(), Failure> {
+    pub(super) fn say_in_colour(&mut self, text: &str) -> Result<(), CommandError> {
         written(self.stdout.write_all(text.as_bytes()))
     }
 
     /// Waits for the enter key, if there is a terminal.
-    pub(super) fn ask(&mut self, prompt: &str) -> Result<(), Failure> {
+    pub(super) fn ask(&mut self, prompt: &str) -> Result<(), CommandError> {
         if self.is_interactive {
             self.say(prompt)?;
             self.flush()?;
@@ -107,16 +107,16 @@ impl Output<'_> {
         }
     }
 
-    pub(super) fn flush(&mut self) -> Result<(), Failure> {
+    pub(super) fn flush(&mut self) -> Result<(), CommandError> {
         written(self.stdout.flush())
     }
 
     /// Reports a failure, and answers its exit code.
-    pub(super) fn fail(&mut self, failure: &Failure) -> u8 {
+    pub(super) fn fail(&mut self, failure: &CommandError) -> u8 {
         match failure {
-            Failure::ClosedPipe => return 0,
-            Failure::Usage(says) => self.hint(says),
-            Failure::Problems(problems) => {
+            CommandError::ClosedPipe => return 0,
+            CommandError::Usage(says) => self.hint(says),
+            CommandError::Problems(problems) => {
                 let drawn = render(problems, WIDTH, self.colour);
                 self.hint_in_colour(&drawn);
             }
@@ -125,10 +125,10 @@ impl Output<'_> {
     }
 }
 
-fn written(result: io::Result<()>) -> Result<(), Failure> {
+fn written(result: io::Result<()>) -> Result<(), CommandError> {
     result.map_err(|error| match error.kind() {
-        ErrorKind::BrokenPipe => Failure::ClosedPipe,
-        _ => Failure::usage(format!("error: cannot write the result: {error}")),
+        ErrorKind::BrokenPipe => CommandError::ClosedPipe,
+        _ => CommandError::usage(format!("error: cannot write the result: {error}")),
     })
 }
 

@@ -11,7 +11,7 @@ use super::files;
 use super::journal;
 use super::leftovers;
 use super::many::share;
-use super::output::{Failure, Output};
+use super::output::{CommandError, Output};
 use super::resolved;
 use super::sweep::summaries;
 
@@ -21,7 +21,7 @@ use super::sweep::summaries;
 /// intervals; for two values heat maps; for a sweep with --series availability and latency over time. The bytes are the same every
 /// time.
 #[derive(Args)]
-pub(super) struct Arguments {
+pub(super) struct PlotArguments {
     /// The folder that `sweep --out` or `collect` wrote.
     #[arg(value_name = "DIR")]
     folder: PathBuf,
@@ -33,15 +33,15 @@ pub(super) struct Arguments {
     confidence: f64,
 }
 
-pub(super) fn plot(arguments: &Arguments, output: &mut Output<'_>) -> Result<u8, Failure> {
+pub(super) fn plot(arguments: &PlotArguments, output: &mut Output<'_>) -> Result<u8, CommandError> {
     let folder = &arguments.folder;
     let Some((header, rows)) = journal::read(folder)? else {
-        return Err(Failure::usage(format!("error: {} holds no sweep", folder.display())));
+        return Err(CommandError::usage(format!("error: {} holds no sweep", folder.display())));
     };
     let points = summaries(&header, &rows, arguments.confidence);
     let drawn = drawn(&header, &rows, &points, arguments.confidence, &resolved::first(folder));
     let out = arguments.out.clone().unwrap_or_else(|| folder.join("plots"));
-    std::fs::create_dir_all(&out).map_err(|error| Failure::io("make the folder", &out, &error))?;
+    std::fs::create_dir_all(&out).map_err(|error| CommandError::io("make the folder", &out, &error))?;
     for name in PLOT_FILES.iter().filter(|&&name| drawn.iter().all(|(file, _)| file != name)) {
         leftovers::remove(&out.join(name))?;
     }

@@ -4,17 +4,17 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::explore::Point;
+use crate::explore::GridPoint;
 
 use super::files;
-use super::output::Failure;
+use super::output::CommandError;
 
 fn path(folder: &Path, point: usize, of: usize) -> PathBuf {
     if of == 1 { folder.join(files::RESOLVED) } else { folder.join(files::GRID).join(format!("point-{point}.json")) }
 }
 
 /// Writes those of the points of a sweep.
-pub(super) fn write(folder: &Path, points: &[Point]) -> Result<(), Failure> {
+pub(super) fn write(folder: &Path, points: &[GridPoint]) -> Result<(), CommandError> {
     for (number, point) in points.iter().enumerate() {
         let path = path(folder, number, points.len());
         make_parent(&path)?;
@@ -30,7 +30,7 @@ pub(super) fn first(folder: &Path) -> serde_json::Value {
 }
 
 /// Copies them from a folder to another.
-pub(super) fn copy(from: &Path, to: &Path) -> Result<(), Failure> {
+pub(super) fn copy(from: &Path, to: &Path) -> Result<(), CommandError> {
     let points = (0..).take_while(|&point| path(from, point, usize::MAX).exists()).count().max(1);
     for number in 0..points {
         let [from, to] = [from, to].map(|folder| path(folder, number, points));
@@ -41,7 +41,7 @@ pub(super) fn copy(from: &Path, to: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
-fn make_parent(path: &Path) -> Result<(), Failure> {
+fn make_parent(path: &Path) -> Result<(), CommandError> {
     let Some(folder) = path.parent() else { return Ok(()) };
-    fs::create_dir_all(folder).map_err(|error| Failure::io("make the folder", folder, &error))
+    fs::create_dir_all(folder).map_err(|error| CommandError::io("make the folder", folder, &error))
 }

@@ -20,13 +20,13 @@ use super::discord::{self, Discordant};
 use super::files::{self, Chosen};
 use super::journal;
 use super::leftovers;
-use super::output::{Failure, Format, Output};
+use super::output::{CommandError, Output, OutputFormat};
 use super::timed::quietly;
 use super::trace;
 
 /// Runs a scenario and judges its hypothesis, or compares two scenarios under one seed.
 #[derive(Args)]
-pub(super) struct Arguments {
+pub(super) struct RunArguments {
     #[command(flatten)]
     pub(super) chosen: Chosen,
     /// A second scenario, for a comparison as by `partita compare`.
@@ -34,7 +34,7 @@ pub(super) struct Arguments {
     beside: Option<String>,
     /// The format of the result.
     #[arg(long, value_enum, default_value = "human")]
-    format: Format,
+    format: OutputFormat,
     /// The folder for results: scenario.json (resolved), manifest.json, history.jsonl, history.edn, results.csv, timing.json, and
     /// trace.bin if the run is refuted or --trace is given.
     #[arg(long, value_name = "DIR")]
@@ -70,21 +70,25 @@ const CONFIDENCE: f64 = 0.95;
 pub(super) const WIDTH: usize = 110;
 pub(super) const NARROW: usize = 30;
 
-pub(super) fn run(registry: &Registry, arguments: &Arguments, output: &mut Output<'_>) -> Result<u8, Failure> {
+pub(super) fn run(
+    registry: &Registry,
+    arguments: &RunArguments,
+    output: &mut Output<'_>,
+) -> Result<u8, CommandError> {
     if let Some(beside) = &arguments.beside {
-        let Arguments { chosen: Chosen { scenario, seed, changes }, format, report, details, .. } = arguments;
+        let RunArguments { chosen: Chosen { scenario, seed, changes }, format, report, details, .. } = arguments;
         let compared = Compared { names: [scenario, beside], changes, changes_b: &[] };
         return compare::both(registry, compared, *seed, (*format, *details, report.as_deref()), output);
     }
     if let Some(folder) = arguments.out.as_ref().filter(|folder| journal::is_there(folder)) {
-        return Err(Failure::usage(format!("error: {} holds a sweep: choose another folder", folder.display())));
+        return Err(CommandError::usage(format!("error: {} holds a sweep: choose another folder", folder.display())));
     }
     let (scenario, seed) = arguments.chosen.read(registry)?;
     let traces = arguments.traces.iter().map(|text| TraceWish::parse(text)).collect::<Result<Vec<_>, _>>()?;
     let is_part = arguments.from.is_some() || arguments.until.is_some();
     if is_part && traces.iter().all(|wish| wish.form.is_none()) {
         let says = "error: --from and --until: a binary trace is always whole; `partita trace` shows parts of it";
-        return Err(Failure::usage(says));
+        return Err(CommandError::usage(says));
     }
     if arguments.check_determinism {
         let (mut run, second, found) = quietly(|| check_determinism(&scenario, seed))?.0;
@@ -111,12 +115,12 @@ pub(super) fn run(registry: &Registry, arguments: &Arguments, output: &mut Outpu
 /// Prints and writes what was asked for.
 fn finish(
     scenario: &Scenario,
-    arguments: &Arguments,
+    arguments: &RunArguments,
     traces: &[TraceWish],
     run: &Run,
     elapsed: Option<Duration>,
     output: &mut Output<'_>,
-) -> Result<u8, Failure> {
+) -> Result<u8, CommandError> {
     let digest = format!("{:016x}", run.digest().value());
     if let Some(kept) = files::kept_digest(&arguments.chosen.scenario).filter(|kept| *kept != digest) {
         let name = &arguments.chosen.scenario;
@@ -124,8 +128,8 @@ fn finish(
     }
     write_files(scenario, arguments, traces, run, elapsed)?;
     match arguments.format {
-        Format::Json => output.say(&format!("{:#}\n", document(&arguments.chosen.scenario, run)))?,
-        Format::Human => {
+        OutputFormat::Json => output.say(&format!("{:#}\n", document(&arguments.chosen.scenario, run)))?,
+        OutputFormat::Human => {
             let options: Vec<_> = arguments.chosen.changes.iter().flat_map(|change| ["--set", change]).collect();
             let audience = Audience {
                 program: &output.program,
@@ -149,11 +153,11 @@ fn finish(
 /// Writes the files that were asked for.
 fn write_files(
     scenario: &Scenario,
-    arguments: &Arguments,
+    arguments: &RunArguments,
     traces: &[TraceWish],
     run: &Run,
     elapsed: Option<Duration>,
-) -> Result<(), Failure> {
+) -> Result<(), CommandError> {
     for wish in traces {
         wish.write(arguments, run)?;
     }
@@ -172,18 +176,18 @@ struct TraceWish {
 }
 
 impl TraceWish {
-    fn parse(text: &str) -> Result<Self, Failure> {
+    fn parse(text: &str) -> Result<Self, CommandError> {
         let wish = text.split_once('=').filter(|(_, path)| !path.is_empty()).and_then(|(kind, path)| {
             let form = TraceForm::named(kind);
             (form.is_some() || kind == "binary").then(|| Self { form, path: path.into() })
         });
         let forms = trace::form_names();
         wish.ok_or_else(|| {
-            Failure::usage(format!("error: --trace {text}: write KIND=PATH; the kinds are binary, {forms}"))
+            CommandError::usage(format!("error: --trace {text}: write KIND=PATH; the kinds are binary, {forms}"))
         })
     }
 
-    fn write(&self, arguments: &Arguments, run: &Run) -> Result<(), Failure> {
+    fn write(&self, arguments: &RunArguments, run: &Run) -> Result<(), CommandError> {
         let scenario = &arguments.chosen.scenario;
         let write = |form: TraceForm| {
             let file = TraceFile::of(scenario, run)?;
@@ -197,8 +201,13 @@ impl TraceWish {
     }
 }
 
-fn write_results(folder: &Path, arguments: &Arguments, run: &Run, elapsed: Option<Duration>) -> Result<(), Failure> {
-    std::fs::create_dir_all(folder).map_err(|error| Failure::io("make the folder", folder, &error))?;
+fn write_results(
+    folder: &Path,
+    arguments: &RunArguments,
+    run: &Run,
+    elapsed: Option<Duration>,
+) -> Result<(), CommandError> {
+    std::fs::create_dir_all(folder).map_err(|error| CommandError::io("make the folder", folder, &error))?;
     leftovers::clear(folder)?;
     let name = &arguments.chosen.scenario;
     let write = |file: &str, text: String| files::write(&folder.join(file), text.as_bytes());

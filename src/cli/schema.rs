@@ -4,18 +4,22 @@ use clap::Args;
 
 use crate::scenario::{Registry, Scenario, reference_page};
 
-use super::output::{Failure, Output};
+use super::output::{CommandError, Output};
 
 /// Prints the JSON Schema of scenario files, for editors.
 #[derive(Args)]
-pub(super) struct Arguments {
+pub(super) struct SchemaArguments {
     /// Prints tables of all fields instead, as in docs/scenario-reference.md
     #[arg(long)]
     markdown: bool,
 }
 
 /// Prints the schema.
-pub(super) fn schema(registry: &Registry, arguments: &Arguments, output: &mut Output<'_>) -> Result<u8, Failure> {
+pub(super) fn schema(
+    registry: &Registry,
+    arguments: &SchemaArguments,
+    output: &mut Output<'_>,
+) -> Result<u8, CommandError> {
     let printed =
         if arguments.markdown { reference_page(registry) } else { format!("{:#}\n", Scenario::schema(registry)) };
     output.say(&printed)?;

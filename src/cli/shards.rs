@@ -10,14 +10,14 @@ use crate::explore::Row;
 use crate::report::integer;
 
 use super::discord;
-use super::journal::{self, Header};
+use super::journal::{self, JournalHeader};
 use super::many::Rows;
-use super::output::{Failure, Format, Output};
+use super::output::{CommandError, Output, OutputFormat};
 
 /// What several folders hold together.
 pub(super) struct Whole {
     /// The sweep, as if it had not been divided.
-    pub(super) header: Header,
+    pub(super) header: JournalHeader,
     pub(super) rows: Rows,
     /// A run that two of them made, and that came to something else in each.
     pub(super) contradiction: Option<Contradiction>,
@@ -30,18 +30,18 @@ pub(super) struct Contradiction {
 }
 
 /// Reads the folders, at least one.
-pub(super) fn whole(folders: &[PathBuf]) -> Result<Whole, Failure> {
-    let mut sweep: Option<Header> = None;
+pub(super) fn whole(folders: &[PathBuf]) -> Result<Whole, CommandError> {
+    let mut sweep: Option<JournalHeader> = None;
     let (mut rows, mut owners) = (Rows::new(), BTreeMap::<u64, &Path>::new());
     let mut contradiction = None;
     for folder in folders {
         let Some((header, part)) = journal::read(folder)? else {
-            return Err(Failure::usage(format!("error: {} holds no sweep", folder.display())));
+            return Err(CommandError::usage(format!("error: {} holds no sweep", folder.display())));
         };
-        let header = Header { shard: None, ..header };
+        let header = JournalHeader { shard: None, ..header };
         let differs = sweep.as_ref().map(|first| first.differs(&header)).unwrap_or_default();
         if !differs.is_empty() {
-            return Err(Failure::usage(format!(
+            return Err(CommandError::usage(format!(
                 "error: {} holds another sweep than {}: it differs in {}",
                 folder.display(),
                 folders[0].display(),
@@ -65,27 +65,32 @@ pub(super) fn whole(folders: &[PathBuf]) -> Result<Whole, Failure> {
             }
         }
     }
-    let header = sweep.ok_or_else(|| Failure::usage("error: name the folders of the shards"))?;
+    let header = sweep.ok_or_else(|| CommandError::usage("error: name the folders of the shards"))?;
     // What has stopped early is all there.
     let has_stopped = header.until.is_some() && folders.iter().all(|folder| journal::is_finished(folder));
     let missing = header.runs() - rows.len() as u64;
     if missing > 0 && !has_stopped {
         let all = header.runs();
-        return Err(Failure::usage(format!("error: {missing} of {all} runs are in none of these folders")));
+        return Err(CommandError::usage(format!("error: {missing} of {all} runs are in none of these folders")));
     }
     Ok(Whole { header, rows, contradiction })
 }
 
 impl Contradiction {
     /// Says where the run differs; answers the exit code.
-    pub(super) fn report(&self, header: &Header, format: Format, output: &mut Output<'_>) -> Result<u8, Failure> {
+    pub(super) fn report(
+        &self,
+        header: &JournalHeader,
+        format: OutputFormat,
+        output: &mut Output<'_>,
+    ) -> Result<u8, CommandError> {
         let Self { folders: [one, other], rows: [first, second] } = self;
         let values = header.varied.iter().zip(&header.values[first.point]);
         let set = values.map(|(pointer, value)| format!("{pointer}={value}"));
         let changes: Vec<_> = header.changes.iter().cloned().chain(set).collect();
         let digests = [first, second].map(|row| format!("{:016x}", row.digest));
         match format {
-            Format::Json => {
+            OutputFormat::Json => {
                 let document = json!({
                     "version": 1,
                     "scenario": header.scenario,
@@ -97,7 +102,7 @@ impl Contradiction {
                 });
                 output.say(&format!("{document:#}\n"))?;
             }
-            Format::Human => {
+            OutputFormat::Human => {
                 let again = discord::again(&output.program, &header.scenario, first.seed, &changes);
                 let [digest, another] = digests;
                 output.say(&format!(

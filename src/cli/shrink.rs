@@ -18,14 +18,14 @@ use super::ending::INTERRUPTED;
 use super::ending::{TimeLimit, interrupted};
 use super::files::{self, Chosen};
 use super::many::Rows;
-use super::output::{Failure, Output};
+use super::output::{CommandError, Output};
 
 /// Reduces a failing run to its cause, and writes that as a scenario.
 ///
 /// The result fails by the same check, class and anomaly, and nothing more can be removed. It lists all faults and operations. Exit
 /// code: 0 if it is written, 2 if the run does not fail; 130 if interrupted, with the result so far.
 #[derive(Args)]
-pub(super) struct Arguments {
+pub(super) struct ShrinkArguments {
     #[command(flatten)]
     chosen: Chosen,
     /// The file for the smaller scenario.
@@ -33,7 +33,7 @@ pub(super) struct Arguments {
     out: PathBuf,
     /// The largest number of runs, such as 2000 or "2000 runs", or a duration, such as 60s, for any number of runs.
     #[arg(long, value_name = "RUNS|DURATION", default_value = "2000 runs", value_parser = budget)]
-    budget: Budget,
+    budget: ShrinkLimits,
     /// A time limit in addition to the run limit, such as 60s.
     #[arg(long, value_name = "DURATION", value_parser = duration)]
     time: Option<Span>,
@@ -44,17 +44,17 @@ pub(super) struct Arguments {
 
 /// How much shrinking may cost.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Budget {
+enum ShrinkLimits {
     Runs(u64),
     Time(Span),
 }
 
-fn budget(text: &str) -> Result<Budget, String> {
+fn budget(text: &str) -> Result<ShrinkLimits, String> {
     let number = text.strip_suffix("runs").or_else(|| text.strip_suffix("run")).map_or(text, str::trim_end);
     match (number.parse(), duration(text)) {
         (Ok(0), _) => Err("at least one run is needed".to_owned()),
-        (Ok(runs), _) => Ok(Budget::Runs(runs)),
-        (Err(_), Ok(time)) => Ok(Budget::Time(time)),
+        (Ok(runs), _) => Ok(ShrinkLimits::Runs(runs)),
+        (Err(_), Ok(time)) => Ok(ShrinkLimits::Time(time)),
         (Err(_), Err(_)) => Err("write a number of runs, as in 2000, or a duration, as in 60s".to_owned()),
     }
 }
@@ -66,12 +66,16 @@ fn duration(text: &str) -> Result<Span, String> {
 /// How many runs shrinking takes at most, unless it is said.
 const BUDGET: u64 = 2_000;
 
-pub(super) fn run(registry: &Registry, arguments: &Arguments, output: &mut Output<'_>) -> Result<u8, Failure> {
+pub(super) fn run(
+    registry: &Registry,
+    arguments: &ShrinkArguments,
+    output: &mut Output<'_>,
+) -> Result<u8, CommandError> {
     let (scenario, seed) = arguments.chosen.read(registry)?;
     files::prepare(&arguments.out)?;
     let (runs, limit) = match arguments.budget {
-        Budget::Runs(runs) => (runs, None),
-        Budget::Time(time) => (u64::MAX, Some(time)),
+        ShrinkLimits::Runs(runs) => (runs, None),
+        ShrinkLimits::Time(time) => (u64::MAX, Some(time)),
     };
     let time = TimeLimit::new(limit.into_iter().chain(arguments.time).min());
     let scenario = scenario.cancelled_by(time.cancelled());
@@ -93,17 +97,17 @@ pub(super) fn run(registry: &Registry, arguments: &Arguments, output: &mut Outpu
         return Ok(INTERRUPTED);
     }
     let shrunk = outcome.map_err(|error| match error {
-        ShrinkError::Holds if is_untested.get() => Failure::usage(format!(
+        ShrinkError::Holds if is_untested.get() => CommandError::usage(format!(
             "error: {name} is inconclusive under seed {seed}: nothing was put to the test, so there is no failure to \
              shrink; --inconclusive shrinks the reason for that"
         )),
-        ShrinkError::Holds => Failure::usage(format!(
+        ShrinkError::Holds => CommandError::usage(format!(
             "error: {name} holds under seed {seed}: only a run that fails can be shrunk; `sweep` finds seeds that do"
         )),
         ShrinkError::Run(RunError::Cancelled) => {
-            Failure::usage(format!("error: the time limit passed before the end of the first run of {name}"))
+            CommandError::usage(format!("error: the time limit passed before the end of the first run of {name}"))
         }
-        error => Failure::usage(format!("error: cannot shrink {name}: {error}")),
+        error => CommandError::usage(format!("error: cannot shrink {name}: {error}")),
     })?;
     // What was found is told even if it cannot be written.
     let written = files::write(&arguments.out, format!("{:#}\n", shrunk.scenario).as_bytes());
@@ -145,9 +149,9 @@ pub(super) fn lowest_of_groups(
     sweep: &Sweep,
     rows: &Rows,
     output: &mut Output<'_>,
-) -> Result<Vec<Reduced>, Failure> {
+) -> Result<Vec<Reduced>, CommandError> {
     let folder = folder.join("shrunk");
-    std::fs::create_dir_all(&folder).map_err(|error| Failure::io("make the folder", &folder, &error))?;
+    std::fs::create_dir_all(&folder).map_err(|error| CommandError::io("make the folder", &folder, &error))?;
     let (mut reduced, mut left) = (Vec::new(), 0);
     let is_over = || interrupted().load(Ordering::Relaxed);
     for (number, point) in sweep.points.iter().enumerate() {
@@ -219,13 +223,13 @@ mod tests {
 
     #[test]
     fn a_budget_counts_runs_or_time() {
-        let check = |text: &str, expected: Result<Budget, &str>| {
+        let check = |text: &str, expected: Result<ShrinkLimits, &str>| {
             assert_eq!(budget(text), expected.map_err(str::to_owned), "{text}");
         };
-        check("2000", Ok(Budget::Runs(2_000)));
-        check("2000 runs", Ok(Budget::Runs(2_000)));
-        check("1 run", Ok(Budget::Runs(1)));
-        check("90s", Ok(Budget::Time(Span::from_secs(90))));
+        check("2000", Ok(ShrinkLimits::Runs(2_000)));
+        check("2000 runs", Ok(ShrinkLimits::Runs(2_000)));
+        check("1 run", Ok(ShrinkLimits::Runs(1)));
+        check("90s", Ok(ShrinkLimits::Time(Span::from_secs(90))));
         check("0", Err("at least one run is needed"));
         for wrong in ["", "many", "runs", "-1", "5 hops"] {
             check(wrong, Err("write a number of runs, as in 2000, or a duration, as in 60s"));

@@ -8,11 +8,11 @@ use std::sync::atomic::Ordering;
 use clap::Args;
 use serde_json::json;
 
-use crate::explore::{Coverage, Detail, Plateau, Point, Row, Shard, Summary, Sweep, histogram_log, pooled, rate};
+use crate::explore::{Coverage, Detail, GridPoint, Plateau, Row, Shard, Summary, Sweep, histogram_log, pooled, rate};
 use crate::kernel::{Gather, Span, stable_hash_str};
 use crate::report::{
-    PointSummary, Runs, Subject, coverage_story, figures_table, integer, requests, results, series, sweep_document,
-    sweep_story,
+    PointSummary, Runs, SummarySubject, coverage_story, figures_table, integer, requests, results, series,
+    sweep_document, sweep_story,
 };
 use crate::scenario::{Covered, Registry, RunOptions, duration};
 
@@ -22,9 +22,9 @@ use super::ending::INTERRUPTED;
 use super::ending::interrupted;
 use super::files;
 use super::grid::points;
-use super::journal::{Header, Journal, Until};
-use super::many::{self, Effort, Ended, Precision, Rows, bounded, exit_code, progress, seeds, share, stopped};
-use super::output::{Failure, Format, Output};
+use super::journal::{Journal, JournalHeader, Until};
+use super::many::{self, BatchEnd, Effort, Precision, Rows, bounded, exit_code, progress, seeds, share, stopped};
+use super::output::{CommandError, Output, OutputFormat};
 use super::resolved;
 use super::shrink::{self, Reduced};
 use super::timed::quietly;
@@ -34,7 +34,7 @@ use super::timed::quietly;
 /// The runs and their results depend only on the scenario, the grid and the seeds, not on --jobs or --shard. Exit code: 4 if two
 /// runs of one seed differed, else 1 if any run is refuted, else 3 if any is inconclusive, else 0; 130 if interrupted.
 #[derive(Args)]
-pub(super) struct Arguments {
+pub(super) struct SweepArguments {
     /// A scenario file, or the name of a bundled scenario.
     #[arg(value_name = "FILE|NAME")]
     scenario: String,
@@ -88,21 +88,25 @@ pub(super) struct Arguments {
     effort: Effort,
     /// The format of the result.
     #[arg(long, value_enum, default_value = "human")]
-    format: Format,
+    format: OutputFormat,
 }
 
-pub(super) fn sweep(registry: &Registry, arguments: &Arguments, output: &mut Output<'_>) -> Result<u8, Failure> {
+pub(super) fn sweep(
+    registry: &Registry,
+    arguments: &SweepArguments,
+    output: &mut Output<'_>,
+) -> Result<u8, CommandError> {
     let effort = &arguments.effort;
     let (points, asked) = points(registry, &arguments.scenario, &arguments.changes, &arguments.varied)?;
     let Some(seeds) = arguments.seeds.clone().or(asked) else {
-        return Err(Failure::usage(
+        return Err(CommandError::usage(
             "error: the seeds are missing: add --seeds A..B, or \"sweep\": { \"repeat\": N } in the file",
         ));
     };
     let is_open =
         [(arguments.until_width.is_some(), "--until-width"), (arguments.until_plateau.is_some(), "--until-plateau")];
     if let Some((_, name)) = is_open.into_iter().find(|&(is_asked, _)| is_asked && points.len() > 1) {
-        return Err(Failure::usage(format!("error: {name} needs one point, and the file has a grid")));
+        return Err(CommandError::usage(format!("error: {name} needs one point, and the file has a grid")));
     }
     let bucket = arguments.series.or_else(|| arguments.report.as_ref().map(|_| slice(points[0].scenario.duration)));
     let bucket_ns = bucket.map(Span::as_nanos);
@@ -127,7 +131,7 @@ pub(super) fn sweep(registry: &Registry, arguments: &Arguments, output: &mut Out
     if let Some(error) = &ended.error {
         return stopped(error, |point| origin(arguments, &sweep.points[point]), arguments.format, output);
     }
-    let subject = Subject {
+    let subject = SummarySubject {
         program: &output.program.clone(),
         scenario: &header.scenario,
         changes: &header.changes,
@@ -171,7 +175,7 @@ pub(super) fn sweep(registry: &Registry, arguments: &Arguments, output: &mut Out
 }
 
 /// Refuses to go on with a sweep of another version that runs its seeds otherwise: makes the first run at each point again.
-fn check_alike(sweep: &Sweep, header: &Header, rows: &Rows) -> Result<(), Failure> {
+fn check_alike(sweep: &Sweep, header: &JournalHeader, rows: &Rows) -> Result<(), CommandError> {
     let first = |point: usize| rows.values().find(|row| row.point == point);
     for row in (0..sweep.points.len()).filter_map(first) {
         let options = RunOptions { seed: row.seed, keep_trace: false };
@@ -179,7 +183,7 @@ fn check_alike(sweep: &Sweep, header: &Header, rows: &Rows) -> Result<(), Failur
         let now = Row::new(row.index, row.point, &run, sweep.detail);
         let told = |row: &Row| (row.digest, row.verdict.clone(), row.failure.clone());
         if told(&now) != told(row) {
-            return Err(Failure::usage(format!(
+            return Err(CommandError::usage(format!(
                 "error: this sweep was begun by Partita {}, whose run of seed {} was different: choose another folder",
                 header.partita, row.seed
             )));
@@ -190,16 +194,16 @@ fn check_alike(sweep: &Sweep, header: &Header, rows: &Rows) -> Result<(), Failur
 
 /// Makes the runs that are not in `rows` yet, and puts each into the journal too.
 fn add_rows(
-    arguments: &Arguments,
+    arguments: &SweepArguments,
     sweep: &Sweep,
     rows: &mut Rows,
     mut journal: Option<&mut Journal>,
-) -> Result<Ended, Failure> {
+) -> Result<BatchEnd, CommandError> {
     let done: BTreeSet<u64> = rows.keys().copied().gather();
     let mut prefix = SweepPrefix::default();
     let mut decided = |rows: &Rows| prefix.enough(rows, arguments);
     let (mut failure, mut enough) = (None, decided(rows));
-    let mut ended = Ended::default();
+    let mut ended = BatchEnd::default();
     if enough.is_none() {
         // What was done before is no part of the rate.
         let progress = progress(sweep.runs().saturating_sub(done.len() as u64));
@@ -229,7 +233,7 @@ struct SweepPrefix {
 
 impl SweepPrefix {
     /// After how many runs there were enough: the interval was narrow, or nothing new was covered. None if there is no such wish.
-    fn enough(&mut self, rows: &Rows, arguments: &Arguments) -> Option<u64> {
+    fn enough(&mut self, rows: &Rows, arguments: &SweepArguments) -> Option<u64> {
         if arguments.until_width.is_none() && arguments.until_plateau.is_none() {
             return None;
         }
@@ -250,25 +254,25 @@ impl SweepPrefix {
 }
 
 /// When it stops before its last seed, if it does.
-fn until(arguments: &Arguments) -> Option<Until> {
-    let Arguments { until_width: width, until_plateau: plateau, effort, .. } = arguments;
+fn until(arguments: &SweepArguments) -> Option<Until> {
+    let SweepArguments { until_width: width, until_plateau: plateau, effort, .. } = arguments;
     let until = Until { width: *width, confidence: width.map(|_| effort.confidence), plateau: *plateau };
     (until != Until::default()).then_some(until)
 }
 
 /// What the scenario of a point is called, and what it was changed by.
-fn origin(arguments: &Arguments, point: &Point) -> (String, Vec<String>) {
+fn origin(arguments: &SweepArguments, point: &GridPoint) -> (String, Vec<String>) {
     let set = point.values.iter().map(|(pointer, value)| format!("{pointer}={value}"));
     (arguments.scenario.clone(), arguments.changes.iter().cloned().chain(set).collect())
 }
 
-fn header(arguments: &Arguments, sweep: &Sweep) -> Header {
+fn header(arguments: &SweepArguments, sweep: &Sweep) -> JournalHeader {
     let resolved: String = sweep.points.iter().map(|point| point.scenario.resolved.to_string()).collect();
     let mut coverable = Covered::default();
     sweep.points.iter().for_each(|point| coverable.extend(&point.scenario.coverable()));
-    let values = |point: &Point| point.values.iter().map(|(_, value)| value.clone()).collect();
-    Header {
-        version: Header::VERSION,
+    let values = |point: &GridPoint| point.values.iter().map(|(_, value)| value.clone()).collect();
+    JournalHeader {
+        version: JournalHeader::VERSION,
         partita: env!("CARGO_PKG_VERSION").to_owned(),
         scenario: arguments.scenario.clone(),
         changes: arguments.changes.clone(),
@@ -287,10 +291,10 @@ fn header(arguments: &Arguments, sweep: &Sweep) -> Header {
 /// The tables of a sweep that has come to its end.
 pub(super) fn write_results(
     folder: &std::path::Path,
-    subject: Subject<'_>,
-    header: &Header,
+    subject: SummarySubject<'_>,
+    header: &JournalHeader,
     rows: &Rows,
-) -> Result<(), Failure> {
+) -> Result<(), CommandError> {
     let write = |file: &str, text: String| files::write(&folder.join(file), text.as_bytes());
     let listed: Vec<_> = rows.values().collect();
     let runs = Runs::new(&header.scenario, &header.varied, &header.values, &listed);
@@ -325,12 +329,12 @@ pub(super) fn write_results(
 }
 
 /// What all runs have covered together.
-fn covered(header: &Header, rows: &Rows) -> Coverage {
+fn covered(header: &JournalHeader, rows: &Rows) -> Coverage {
     Coverage::of(rows.values(), &header.coverable)
 }
 
 /// What the runs at each point come to.
-pub(super) fn summaries(header: &Header, rows: &Rows, confidence: f64) -> Vec<PointSummary> {
+pub(super) fn summaries(header: &JournalHeader, rows: &Rows, confidence: f64) -> Vec<PointSummary> {
     let point = |(point, values): (usize, &Vec<String>)| PointSummary {
         values: header.varied.iter().cloned().zip(values.iter().cloned()).collect(),
         summary: Summary::of(rows.values().filter(|row| row.point == point), confidence),
@@ -340,21 +344,21 @@ pub(super) fn summaries(header: &Header, rows: &Rows, confidence: f64) -> Vec<Po
 
 /// Prints what a sweep came to.
 pub(super) fn report(
-    (format, lists_coverage): (Format, bool),
-    subject: Subject<'_>,
-    header: &Header,
+    (format, lists_coverage): (OutputFormat, bool),
+    subject: SummarySubject<'_>,
+    header: &JournalHeader,
     rows: &Rows,
     shrunk: &[Reduced],
     output: &mut Output<'_>,
-) -> Result<(), Failure> {
+) -> Result<(), CommandError> {
     let (points, coverage) = (summaries(header, rows, subject.confidence), covered(header, rows));
     match format {
-        Format::Json => {
+        OutputFormat::Json => {
             let mut document = sweep_document(subject, &points, &coverage);
             document["shrunk"] = shrunk.iter().map(Reduced::document).collect();
             output.say(&format!("{document:#}\n"))
         }
-        Format::Human => {
+        OutputFormat::Human => {
             let shrunk: String = shrunk.iter().map(|reduced| reduced.story(subject.program)).collect();
             let coverage = coverage_story(&coverage, lists_coverage);
             output.say(&(sweep_story(subject, &points) + &coverage + &shrunk))

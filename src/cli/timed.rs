@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::scenario::RunError;
 
-use super::output::Failure;
+use super::output::CommandError;
 
 /// Runs something in which nodes may panic, without a word on the terminal. Answers how long it took, too.
 #[expect(
@@ -12,12 +12,12 @@ use super::output::Failure;
     clippy::disallowed_types,
     reason = "how long a run took is no part of its result"
 )]
-pub(super) fn quietly<T>(run: impl FnOnce() -> Result<T, RunError>) -> Result<(T, Duration), Failure> {
+pub(super) fn quietly<T>(run: impl FnOnce() -> Result<T, RunError>) -> Result<(T, Duration), CommandError> {
     let start = std::time::Instant::now();
     let result = crate::explore::quietly(run);
     let elapsed = start.elapsed();
     match result {
         Ok(value) => Ok((value, elapsed)),
-        Err(error) => Err(Failure::usage(format!("error: this scenario cannot run: {error}"))),
+        Err(error) => Err(CommandError::usage(format!("error: this scenario cannot run: {error}"))),
     }
 }

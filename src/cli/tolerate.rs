@@ -7,16 +7,16 @@ use std::path::PathBuf;
 use clap::Args;
 
 use crate::explore::{
-    Detail, Endurance, Point, Scale, Search, SequentialTest, Shard, Sweep, TestedPoint, Tolerance, Trial,
+    Detail, Endurance, GridPoint, Scale, Search, SequentialTest, Shard, Sweep, TestedPoint, ToleranceResult, Trial,
 };
 use crate::kernel::Arrange;
-use crate::report::{Subject, tolerance_document, tolerance_story, tolerance_table};
+use crate::report::{SummarySubject, tolerance_document, tolerance_story, tolerance_table};
 use crate::scenario::{Registry, Scenario, check_pointer};
 
 use super::ending::INTERRUPTED;
 use super::files;
 use super::many::{self, Effort, Rows};
-use super::output::{Failure, Format, Output};
+use super::output::{CommandError, Output, OutputFormat};
 
 /// Finds the value of a setting, such as message loss, at which the hypothesis fails.
 ///
@@ -24,7 +24,7 @@ use super::output::{Failure, Format, Output};
 /// sequential test decides: the share of runs that hold reaches --holding, or is over --margin below it. Exit code: 0 if a value is
 /// tolerated, 1 if not even the first one is, 3 if undecided; 130 if interrupted, with the results so far.
 #[derive(Args)]
-pub(super) struct Arguments {
+pub(super) struct TolerateArguments {
     /// A scenario file, or the name of a bundled scenario.
     #[arg(value_name = "FILE|NAME")]
     scenario: String,
@@ -53,13 +53,17 @@ pub(super) struct Arguments {
     out: Option<PathBuf>,
     /// The format of the result.
     #[arg(long, value_enum, default_value = "human")]
-    format: Format,
+    format: OutputFormat,
 }
 
-pub(super) fn tolerate(registry: &Registry, arguments: &Arguments, output: &mut Output<'_>) -> Result<u8, Failure> {
+pub(super) fn tolerate(
+    registry: &Registry,
+    arguments: &TolerateArguments,
+    output: &mut Output<'_>,
+) -> Result<u8, CommandError> {
     let (pointer, scale) = vary(arguments)?;
     if arguments.margin >= arguments.holding {
-        return Err(Failure::usage("error: --margin has to be smaller than --holding"));
+        return Err(CommandError::usage("error: --margin has to be smaller than --holding"));
     }
     // What is wrong with the far end, or with the folder, is said before the first run.
     scenario(registry, arguments, (&pointer, &scale.value(scale.steps())))?;
@@ -92,7 +96,7 @@ pub(super) fn tolerate(registry: &Registry, arguments: &Arguments, output: &mut 
     points.arrange_by_key(|&(step, _)| step);
     let place = |step: u64| points.iter().position(|&(tested, _)| tested == step);
     let cliff = search.cliff().and_then(|(below, above)| place(below).zip(place(above)));
-    let tolerance = Tolerance {
+    let tolerance = ToleranceResult {
         pointer,
         wanted: arguments.holding,
         margin: arguments.margin,
@@ -105,8 +109,12 @@ pub(super) fn tolerate(registry: &Registry, arguments: &Arguments, output: &mut 
 }
 
 /// Writes what was found, and prints it even if it cannot be written.
-fn show(arguments: &Arguments, tolerance: &Tolerance, output: &mut Output<'_>) -> Result<(), Failure> {
-    let subject = Subject {
+fn show(
+    arguments: &TolerateArguments,
+    tolerance: &ToleranceResult,
+    output: &mut Output<'_>,
+) -> Result<(), CommandError> {
+    let subject = SummarySubject {
         program: &output.program.clone(),
         scenario: &arguments.scenario,
         changes: &arguments.changes,
@@ -120,13 +128,13 @@ fn show(arguments: &Arguments, tolerance: &Tolerance, output: &mut Output<'_>) -
         files::write(&folder.join("tolerance.json"), document.as_bytes())
     });
     match arguments.format {
-        Format::Json => output.say(&document)?,
-        Format::Human => output.say(&tolerance_story(subject, tolerance))?,
+        OutputFormat::Json => output.say(&document)?,
+        OutputFormat::Human => output.say(&tolerance_story(subject, tolerance))?,
     }
     written
 }
 
-fn exit_code(tolerance: &Tolerance) -> u8 {
+fn exit_code(tolerance: &ToleranceResult) -> u8 {
     let first = |endurance| tolerance.points.first().is_some_and(|point| point.endurance == endurance);
     if first(Endurance::Broken) {
         1
@@ -149,12 +157,12 @@ enum Tried {
 /// depend on how many run at a time.
 fn point(
     registry: &Registry,
-    arguments: &Arguments,
+    arguments: &TolerateArguments,
     test: SequentialTest,
     set: (&str, &str),
-) -> Result<Tried, Failure> {
+) -> Result<Tried, CommandError> {
     let sweep = Sweep {
-        points: vec![Point { values: Vec::new(), scenario: scenario(registry, arguments, set)? }],
+        points: vec![GridPoint { values: Vec::new(), scenario: scenario(registry, arguments, set)? }],
         seeds: arguments.seeds.clone(),
         shard: Shard::WHOLE,
         recheck_one_in: arguments.effort.recheck_one_in(),
@@ -182,15 +190,19 @@ fn point(
 }
 
 /// The scenario with a value set.
-fn scenario(registry: &Registry, arguments: &Arguments, (pointer, value): (&str, &str)) -> Result<Scenario, Failure> {
+fn scenario(
+    registry: &Registry,
+    arguments: &TolerateArguments,
+    (pointer, value): (&str, &str),
+) -> Result<Scenario, CommandError> {
     let set = [(pointer.to_owned(), value.to_owned())];
     files::varied(registry, &arguments.scenario, &arguments.changes, &set)
 }
 
 /// What is varied, and over which values.
-fn vary(arguments: &Arguments) -> Result<(String, Scale), Failure> {
+fn vary(arguments: &TolerateArguments) -> Result<(String, Scale), CommandError> {
     let varied = &arguments.varied;
-    let wrong = |says: String| Failure::usage(format!("error: --vary {varied}: {says}"));
+    let wrong = |says: String| CommandError::usage(format!("error: --vary {varied}: {says}"));
     let (pointer, range) =
         varied.split_once('=').ok_or_else(|| wrong("write /pointer=FROM..TO, as in /network/loss=0%..20%".into()))?;
     check_pointer(pointer).map_err(wrong)?;

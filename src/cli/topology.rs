@@ -9,14 +9,14 @@ use crate::check::{Figure, Quantity, Subject};
 use crate::scenario::{Registry, RunOptions, Scenario, SinglePoint, Topology};
 
 use super::files;
-use super::output::{Failure, Output};
+use super::output::{CommandError, Output};
 
 /// Shows the calls between clients and services, and their risks.
 ///
 /// Without a run it finds single points of failure, cycles, calls that may take longer than their callers wait, retries that multiply along a
 /// path, and calls between teams. Exit code: 0, or 2 if the file is invalid.
 #[derive(Args)]
-pub(super) struct Arguments {
+pub(super) struct TopologyArguments {
     /// A scenario file, or the name of a bundled scenario.
     #[arg(value_name = "FILE|NAME")]
     file: String,
@@ -56,12 +56,18 @@ fn share_of(text: &str) -> Result<(String, f64), String> {
     Ok((service.to_owned(), share(part)?))
 }
 
-pub(super) fn topology(registry: &Registry, arguments: &Arguments, output: &mut Output<'_>) -> Result<u8, Failure> {
+pub(super) fn topology(
+    registry: &Registry,
+    arguments: &TopologyArguments,
+    output: &mut Output<'_>,
+) -> Result<u8, CommandError> {
     let scenario = files::scenario(registry, &arguments.file, &[])?;
     let topology = scenario.topology();
     for (service, _) in &arguments.replicas_of {
         if !topology.members.iter().any(|place| place.replicas.is_some() && place.name == *service) {
-            return Err(Failure::usage(format!("error: --replicas-of {service}: the scenario has no such service")));
+            return Err(CommandError::usage(format!(
+                "error: --replicas-of {service}: the scenario has no such service"
+            )));
         }
     }
     let expected = arguments.expected(&scenario);
@@ -77,7 +83,7 @@ pub(super) fn topology(registry: &Registry, arguments: &Arguments, output: &mut 
 /// By name: the kind of request, and the share that is served.
 type Shares = Vec<(String, &'static str, f64)>;
 
-impl Arguments {
+impl TopologyArguments {
     fn expected(&self, scenario: &Scenario) -> Shares {
         if self.replica.is_none() && self.replicas_of.is_empty() {
             return Vec::new();
@@ -89,9 +95,9 @@ impl Arguments {
 }
 
 /// The share of its callers' requests that each service has answered in a run.
-fn measured(scenario: &Scenario) -> Result<Shares, Failure> {
+fn measured(scenario: &Scenario) -> Result<Shares, CommandError> {
     let run = scenario.run(RunOptions { seed: scenario.seed, keep_trace: false });
-    let run = run.map_err(|error| Failure::usage(format!("error: {error}")))?;
+    let run = run.map_err(|error| CommandError::usage(format!("error: {error}")))?;
     let share = |figure: &Figure| match (figure.name, &figure.subject, figure.quantity) {
         ("availability", Subject::Service(service), Quantity::Share(ppb)) => {
             Some((service.clone(), "requests", ppb as f64 / 1e9))

@@ -9,13 +9,13 @@ use crate::report::{Selection, TraceFile, TraceForm, why};
 use crate::scenario::duration;
 
 use super::files;
-use super::output::{Failure, Output};
+use super::output::{CommandError, Output};
 
 /// Prints the events of a trace, the causes of one of them, or the trace in another format.
 ///
 /// `run --trace binary=PATH` writes a trace, and so does `run --out` if the run is refuted.
 #[derive(Args)]
-pub(super) struct Arguments {
+pub(super) struct TraceArguments {
     /// A trace.
     #[arg(value_name = "TRACE")]
     trace: PathBuf,
@@ -60,7 +60,7 @@ pub(super) fn form_names() -> String {
     TraceForm::ALL.map(TraceForm::name).join(", ")
 }
 
-pub(super) fn trace(arguments: &Arguments, output: &mut Output<'_>) -> Result<u8, Failure> {
+pub(super) fn trace(arguments: &TraceArguments, output: &mut Output<'_>) -> Result<u8, CommandError> {
     let file = read(&arguments.trace)?;
     let selection = Selection {
         nodes: arguments.nodes.clone(),
@@ -70,12 +70,14 @@ pub(super) fn trace(arguments: &Arguments, output: &mut Output<'_>) -> Result<u8
         operations: arguments.operations.clone(),
     };
     if let Some(mistake) = selection.mistake(&file) {
-        return Err(Failure::usage(format!("error: {mistake}")));
+        return Err(CommandError::usage(format!("error: {mistake}")));
     }
     let text = match (arguments.why, arguments.form) {
         (Some(event), _) => why(&file, event, arguments.depth).ok_or_else(|| {
             let count = file.len();
-            Failure::usage(format!("error: --why {event}: the trace has {count} events, which are numbered from 0"))
+            CommandError::usage(format!(
+                "error: --why {event}: the trace has {count} events, which are numbered from 0"
+            ))
         })?,
         (None, None) => selection.lines(&file),
         (None, Some(TraceForm::Jsonl)) => selection.jsonl(&file),
@@ -84,7 +86,7 @@ pub(super) fn trace(arguments: &Arguments, output: &mut Output<'_>) -> Result<u8
             if [nodes, kinds, operations].into_iter().any(|names| !names.is_empty()) {
                 let name = form.name();
                 let says = format!("error: --as {name}: only --from and --until apply; --as jsonl takes all filters");
-                return Err(Failure::usage(says));
+                return Err(CommandError::usage(says));
             }
             form.write_between(&file, *from, *until)
         }
@@ -94,10 +96,10 @@ pub(super) fn trace(arguments: &Arguments, output: &mut Output<'_>) -> Result<u8
 }
 
 /// Reads a saved trace.
-pub(super) fn read(path: &Path) -> Result<TraceFile, Failure> {
+pub(super) fn read(path: &Path) -> Result<TraceFile, CommandError> {
     let bytes = files::read(path)?;
     TraceFile::decode(&bytes).map_err(|error| {
         let hint = "traces are written by `partita run ... --trace binary=PATH`";
-        Failure::usage(format!("error: cannot read the trace {}: {error}; {hint}", path.display()))
+        CommandError::usage(format!("error: cannot read the trace {}: {error}; {hint}", path.display()))
     })
 }

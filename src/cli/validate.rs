@@ -5,20 +5,24 @@ use clap::Args;
 use crate::scenario::{Registry, Scenario};
 
 use super::files;
-use super::output::{Failure, Output};
+use super::output::{CommandError, Output};
 
 /// Checks scenario files without running them.
 ///
 /// Shows all errors with their locations and fixes, and warns of valid settings that are probably not intended. Exit code: 0
 /// if all files are valid, else 2.
 #[derive(Args)]
-pub(super) struct Arguments {
+pub(super) struct ValidateArguments {
     /// Scenario files, or names of bundled scenarios.
     #[arg(required = true, value_name = "FILE|NAME")]
     files: Vec<String>,
 }
 
-pub(super) fn validate(registry: &Registry, arguments: &Arguments, output: &mut Output<'_>) -> Result<u8, Failure> {
+pub(super) fn validate(
+    registry: &Registry,
+    arguments: &ValidateArguments,
+    output: &mut Output<'_>,
+) -> Result<u8, CommandError> {
     let mut code = 0;
     for name in &arguments.files {
         match files::scenario(registry, name, &[]) {
@@ -27,7 +31,7 @@ pub(super) fn validate(registry: &Registry, arguments: &Arguments, output: &mut 
                 remark(name, &scenario).into_iter().for_each(|says| output.hint(&says));
                 output.say(&format!("{name}: ok\n"))?;
             }
-            Err(Failure::ClosedPipe) => return Err(Failure::ClosedPipe),
+            Err(CommandError::ClosedPipe) => return Err(CommandError::ClosedPipe),
             Err(failure) => code = output.fail(&failure),
         }
     }

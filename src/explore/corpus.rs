@@ -18,8 +18,8 @@ use super::row::{Failure, Row};
 /// A run that is kept.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Entry {
-    /// The version of this form: [`Entry::VERSION`].
+pub struct CorpusEntry {
+    /// The version of this form: [`CorpusEntry::VERSION`].
     pub version: u32,
     /// What its scenario is called: for people, and for the order of entries.
     pub name: String,
@@ -45,7 +45,7 @@ pub struct Entry {
 /// What makes two entries one: the scenario, and by what its run fails.
 type EntryIdentity = (u64, Option<Failure>);
 
-impl Entry {
+impl CorpusEntry {
     /// The version of the form of entries.
     pub const VERSION: u32 = 1;
 
@@ -137,13 +137,13 @@ impl Entry {
         };
         let outcome = if digest != self.digest && self.is_of_this_version() {
             let again = scenario.run(options)?;
-            Outcome::OtherRun { is_repeatable: again.digest().value() == digest }
+            ReplayOutcome::OtherRun { is_repeatable: again.digest().value() == digest }
         } else if !is_as_kept {
-            Outcome::OtherFailure
+            ReplayOutcome::OtherFailure
         } else if digest != self.digest {
-            Outcome::AlikeByAnotherVersion
+            ReplayOutcome::AlikeByAnotherVersion
         } else {
-            Outcome::Same
+            ReplayOutcome::Same
         };
         Ok(Replay { failure, digest, outcome })
     }
@@ -168,12 +168,12 @@ pub struct Replay {
     /// Its digest now.
     pub digest: u64,
     /// What that means.
-    pub outcome: Outcome,
+    pub outcome: ReplayOutcome,
 }
 
 /// How a kept run compares with what it comes to now.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Outcome {
+pub enum ReplayOutcome {
     /// Event for event the same.
     Same,
     /// It fails alike. Its digest differs, as it may: another version made it.
@@ -191,8 +191,8 @@ pub enum Outcome {
 /// then the one with the fewest events. They are sorted by name, scenario, failure and seed. The result is the same in whatever order
 /// entries come, and however often.
 #[must_use]
-pub fn merge(entries: impl IntoIterator<Item = Entry>) -> Vec<Entry> {
-    let mut kept = BTreeMap::<EntryIdentity, Entry>::new();
+pub fn merge(entries: impl IntoIterator<Item = CorpusEntry>) -> Vec<CorpusEntry> {
+    let mut kept = BTreeMap::<EntryIdentity, CorpusEntry>::new();
     for entry in entries {
         match kept.get_mut(&entry.kind()) {
             Some(found) if entry.rank() < found.rank() => *found = entry,
@@ -244,7 +244,7 @@ mod tests {
 
     use super::*;
 
-    fn entry((scenario, failure, seed, events, version): (u8, u8, u64, u64, u8)) -> Entry {
+    fn entry((scenario, failure, seed, events, version): (u8, u8, u64, u64, u8)) -> CorpusEntry {
         let written = json!({ "title": scenario });
         let failure = (failure > 0).then(|| Failure {
             check: "linearizable".to_owned(),
@@ -252,8 +252,8 @@ mod tests {
             class: "safety".to_owned(),
             anomaly: (failure > 1).then(|| "stale read".to_owned()),
         });
-        Entry {
-            version: Entry::VERSION,
+        CorpusEntry {
+            version: CorpusEntry::VERSION,
             name: format!("scenario-{}", scenario % 2),
             seed,
             failure,
@@ -265,7 +265,7 @@ mod tests {
         }
     }
 
-    fn entries() -> impl Strategy<Value = Vec<Entry>> {
+    fn entries() -> impl Strategy<Value = Vec<CorpusEntry>> {
         let one = (0u8..3, 0u8..3, prop_oneof![0u64..4, Just(u64::MAX)], 0u64..3, 8u8..12);
         prop::collection::vec(one.prop_map(entry), 0..12)
     }
@@ -275,7 +275,7 @@ mod tests {
 
         #[test]
         fn putting_together_has_one_result(a in entries(), b in entries(), c in entries()) {
-            let both = |one: &[Entry], other: &[Entry]| merge(one.iter().chain(other).cloned());
+            let both = |one: &[CorpusEntry], other: &[CorpusEntry]| merge(one.iter().chain(other).cloned());
             let (left, right) = (both(&both(&a, &b), &c), both(&a, &both(&b, &c)));
             prop_assert_eq!(&left, &right);
             prop_assert_eq!(&both(&a, &b), &both(&b, &a));
@@ -293,7 +293,7 @@ mod tests {
         #[test]
         fn a_line_reads_back(entries in entries()) {
             for entry in entries {
-                prop_assert_eq!(Entry::parse(&entry.line()), Ok(entry));
+                prop_assert_eq!(CorpusEntry::parse(&entry.line()), Ok(entry));
             }
         }
     }
@@ -312,7 +312,7 @@ mod tests {
     fn wrong_lines_are_refused() {
         let line = entry((0, 1, 5, 10, 9)).line();
         let check = |line: &str, says: &str| {
-            let found = Entry::parse(line).expect_err(line);
+            let found = CorpusEntry::parse(line).expect_err(line);
             assert!(found.contains(says), "{found}");
         };
         check("", "this is not an entry of a corpus");

@@ -39,7 +39,7 @@ pub struct Exploration {
     /// In how many places the scenario's own run could have gone on otherwise.
     pub choices: u64,
     /// By number of deviations, from none on; the last one may be incomplete.
-    pub levels: Vec<Level>,
+    pub levels: Vec<DeviationLevel>,
     /// How many runs came to each verdict.
     pub verdicts: BTreeMap<String, u64>,
     /// How many runs differ in their digest.
@@ -56,7 +56,7 @@ pub struct Exploration {
 
 /// The runs with a given number of deviations.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Level {
+pub struct DeviationLevel {
     /// The number of deviations.
     pub deviations: u32,
     /// How many runs were made.
@@ -155,7 +155,7 @@ impl Exhaustive<'_> {
             search.count_choices(start.clone());
         }
         for deviations in 0..=self.bound {
-            search.found.levels.push(Level { deviations, runs: 0, is_complete: false });
+            search.found.levels.push(DeviationLevel { deviations, runs: 0, is_complete: false });
             for start in starts.iter().filter(|start| start.put_off_count() as u64 <= u64::from(deviations)) {
                 search.descend(start.clone(), deviations);
             }
@@ -279,7 +279,7 @@ impl ExhaustiveSearch<'_, '_> {
         }
     }
 
-    fn level(&mut self) -> &mut Level {
+    fn level(&mut self) -> &mut DeviationLevel {
         let last = self.found.levels.len() - 1;
         &mut self.found.levels[last]
     }

@@ -21,12 +21,12 @@ mod summary;
 mod sweep;
 mod tolerance;
 
-pub use corpus::{Entry, Outcome, Replay, merge};
+pub use corpus::{CorpusEntry, Replay, ReplayOutcome, merge};
 pub use coverage::{Coverage, Plateau, Sight};
 pub use crash_points::{CrashPoint, CrashPoints, CrashPointsError, crash_points};
 pub use detail::{Asked, Bucket, Detail, WithinRun};
 pub use determinism::{Difference, check_determinism, first_difference};
-pub use exhaustive::{Exhaustive, Exploration, ExploreError, Extent, FoundFailure, Level};
+pub use exhaustive::{DeviationLevel, Exhaustive, Exploration, ExploreError, Extent, FoundFailure};
 pub use figures::{FigureMean, figure_means};
 pub use latencies::{Counts, Latencies, histogram_log};
 pub use over_time::{Moment, over_time};
@@ -36,5 +36,25 @@ pub use row::{Failure, Measure, Row, Unit, figure_columns};
 pub use shrink::{ShrinkError, Shrinking, Shrunk, Size, shrink};
 pub use statistics::{Estimate, PairedCounts, batch_interval, mean, observations_for_width, rate, trials_for_width};
 pub use summary::{FailureGroup, Summary, pooled};
-pub use sweep::{Discord, Point, Shard, Sweep, SweepError};
-pub use tolerance::{Endurance, Scale, Search, SequentialTest, TestedPoint, Tolerance, Trial};
+pub use sweep::{Discord, GridPoint, Shard, Sweep, SweepError};
+pub use tolerance::{Endurance, Scale, Search, SequentialTest, TestedPoint, ToleranceResult, Trial};
+
+/// The earlier name of [`ReplayOutcome`].
+#[doc(hidden)]
+pub use ReplayOutcome as Outcome;
+
+/// The earlier name of [`CorpusEntry`].
+#[deprecated = "it is called `CorpusEntry`"]
+pub type Entry = CorpusEntry;
+
+/// The earlier name of [`DeviationLevel`].
+#[deprecated = "it is called `DeviationLevel`"]
+pub type Level = DeviationLevel;
+
+/// The earlier name of [`GridPoint`].
+#[deprecated = "it is called `GridPoint`"]
+pub type Point = GridPoint;
+
+/// The earlier name of [`ToleranceResult`].
+#[deprecated = "it is called `ToleranceResult`"]
+pub type Tolerance = ToleranceResult;

@@ -22,7 +22,7 @@ use super::row::Row;
 
 /// A scenario at one point of the grid.
 #[derive(Clone)]
-pub struct Point {
+pub struct GridPoint {
     /// What was set there: a JSON Pointer and a JSON text for each dimension.
     pub values: Vec<(String, String)>,
     /// The scenario with these values.
@@ -62,7 +62,7 @@ impl Shard {
 #[derive(Clone)]
 pub struct Sweep {
     /// The grid; one point without values if nothing is varied.
-    pub points: Vec<Point>,
+    pub points: Vec<GridPoint>,
     /// The seeds.
     pub seeds: Range<u64>,
     /// Which part of it is run.
@@ -234,7 +234,7 @@ mod tests {
             "clients": { "a": { "calls": "store", "arrivals": { "constant": "200/s" }, "operations": { "write": 1 } } }
         }"#;
         let scenario = Scenario::parse("idle.json", text, &Registry::standard()).expect("it is right");
-        let point = Point { values: Vec::new(), scenario };
+        let point = GridPoint { values: Vec::new(), scenario };
         let recheck_one_in = NonZeroU64::new(1_000_000);
         Sweep { points: vec![point; points], seeds, shard, recheck_one_in, detail: Detail::default() }
     }

@@ -165,7 +165,7 @@ impl Search {
 
 /// What a system takes.
 #[derive(Clone, Debug)]
-pub struct Tolerance {
+pub struct ToleranceResult {
     /// What was varied, as a JSON Pointer.
     pub pointer: String,
     /// The share of runs that is to hold.
@@ -213,7 +213,7 @@ impl TestedPoint {
     }
 }
 
-impl Tolerance {
+impl ToleranceResult {
     /// The points behind the cliff that are tolerated all the same.
     pub fn again(&self) -> impl Iterator<Item = &TestedPoint> {
         let behind = self.points.iter().position(|point| !point.endurance.passes()).unwrap_or(self.points.len());

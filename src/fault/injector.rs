@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::host::{Cut, NodeId, NodeSet, Simulation, Tally, class};
-use crate::kernel::{Class, Gather, Purpose, Stream, Streams, Time};
+use crate::kernel::{EventClass, Gather, Purpose, Stream, Streams, Time};
 
 use super::budget::{Out, cut_off, granted, within};
 use super::found::{Found, hit_by_cut, note_states};
@@ -11,7 +11,7 @@ use super::link_hit::LinkHit;
 use super::mistake::{PlanError, PlanMistake};
 use super::nodes::NodeEffect;
 use super::nodes::affected;
-use super::partition::{Shape, nothing_of};
+use super::partition::{PartitionShape, nothing_of};
 use super::plan::{Effect, Fault, Plan};
 use super::profile::Targets;
 use super::selector::Selector;
@@ -57,7 +57,7 @@ pub struct Injector {
     pub(super) faults: Vec<Tracked>,
     /// Starts, steps and ends to come, by class: (when, id, place in the plan). A token only says that the first of its class
     /// is due, so the order at one instant does not depend on the order of its events.
-    pub(super) due: BTreeMap<Class, BTreeSet<(Time, String, usize)>>,
+    pub(super) due: BTreeMap<EventClass, BTreeSet<(Time, String, usize)>>,
     pub(super) seed: u64,
     /// The number of planned faults; behind them are those that were added during the run.
     pub(super) planned: usize,
@@ -149,14 +149,14 @@ impl Injector {
         }
     }
 
-    pub(super) fn request_token(&mut self, simulation: &mut Simulation, class: Class, at: Time, number: usize) {
+    pub(super) fn request_token(&mut self, simulation: &mut Simulation, class: EventClass, at: Time, number: usize) {
         let id = self.faults[number].fault.id.clone();
         self.due.entry(class).or_default().insert((at, id, number));
         simulation.schedule_token(at, class, 0);
     }
 
     /// Starts, continues or ends the next fault of a class, whose token has come: `FAULT_END`, `FAULT_START` or `CLOCK`.
-    pub fn token(&mut self, simulation: &mut Simulation, class: Class) {
+    pub fn token(&mut self, simulation: &mut Simulation, class: EventClass) {
         self.collect_triggers(simulation);
         let Some(due) = self.due.get_mut(&class) else { return };
         // Tokens of cancelled faults still come after `heal_all`.
@@ -345,7 +345,7 @@ impl Injector {
                 fault.keep = None;
             }
             match (&tracked.hit, &mut fault.what) {
-                (Some(Hit::Links(cut)), Effect::Partition { shape, .. }) => *shape = Shape::explicit(cut),
+                (Some(Hit::Links(cut)), Effect::Partition { shape, .. }) => *shape = PartitionShape::explicit(cut),
                 (Some(Hit::Nodes(nodes)), Effect::Nodes { whom, .. }) => *whom = Selector::listed(nodes),
                 (Some(Hit::Disturbed(hit)), Effect::Links(effect)) => *effect = hit.explicit.clone(),
                 (Some(Hit::Staged(hit)), Effect::Staged { stages, .. }) => {
@@ -361,7 +361,7 @@ impl Injector {
 
 impl Tracked {
     /// The class of the tokens for its start and its steps: clocks change last.
-    pub(super) const fn class(&self) -> Class {
+    pub(super) const fn class(&self) -> EventClass {
         if matches!(self.fault.what.profile().targets, Targets::Clocks) { class::CLOCK } else { class::FAULT_START }
     }
 

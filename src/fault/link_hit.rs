@@ -15,12 +15,12 @@ pub(super) struct LinkHit {
     /// What it does, with every choice made explicit.
     pub(super) explicit: LinkEffect,
     pub(super) targets: NodeSet,
-    progress: Progress,
+    progress: RemainingSteps,
 }
 
 /// The steps to come.
 #[derive(Clone, Debug)]
-enum Progress {
+enum RemainingSteps {
     Constant,
     Flap {
         links: Links,
@@ -48,14 +48,14 @@ impl LinkHit {
                 note_states(&hit_by_links(&links, simulation), simulation, found);
                 simulation.disturb(fault, links.clone(), what.clone());
                 let explicit = LinkEffect::Disturb { links: LinkSelector::explicit(&links), what: what.clone() };
-                Self { explicit, targets: links.ends(), progress: Progress::Constant }
+                Self { explicit, targets: links.ends(), progress: RemainingSteps::Constant }
             }
             &LinkEffect::Flap { ref links, down, up } => {
                 let links = links_within(budget, links.resolve(simulation, draws), simulation, draws);
                 let explicit = LinkEffect::Flap { links: LinkSelector::explicit(&links), down, up };
                 let targets = links.ends();
                 let mut hit =
-                    Self { explicit, targets, progress: Progress::Flap { links, is_down: false, next: now } };
+                    Self { explicit, targets, progress: RemainingSteps::Flap { links, is_down: false, next: now } };
                 hit.step(fault, simulation, found);
                 hit
             }
@@ -72,7 +72,7 @@ impl LinkHit {
                 steps.arrange();
                 let targets = cloggings.iter().map(|clogging| clogging.node).collect();
                 let explicit = LinkEffect::SwizzleClog(Swizzle::Explicit(cloggings));
-                let mut hit = Self { explicit, targets, progress: Progress::Swizzle(steps) };
+                let mut hit = Self { explicit, targets, progress: RemainingSteps::Swizzle(steps) };
                 hit.step(fault, simulation, found);
                 hit
             }
@@ -86,7 +86,7 @@ impl LinkHit {
     /// A fault of a single message that has met it.
     pub(super) fn met(what: MessageFault) -> Self {
         let targets = [what.from, what.to].into_iter().collect();
-        Self { explicit: LinkEffect::Message(what), targets, progress: Progress::Constant }
+        Self { explicit: LinkEffect::Message(what), targets, progress: RemainingSteps::Constant }
     }
 
     /// The nodes that it cuts off from most of their service, now or in one of its steps; `targets` are the ends of its links.
@@ -109,9 +109,9 @@ impl LinkHit {
     /// When its next step is due.
     pub(super) fn next(&self) -> Option<Time> {
         match &self.progress {
-            Progress::Constant => None,
-            Progress::Flap { next, .. } => Some(*next),
-            Progress::Swizzle(steps) => steps.first().map(|&(at, ..)| at),
+            RemainingSteps::Constant => None,
+            RemainingSteps::Flap { next, .. } => Some(*next),
+            RemainingSteps::Swizzle(steps) => steps.first().map(|&(at, ..)| at),
         }
     }
 
@@ -119,7 +119,7 @@ impl LinkHit {
     pub(super) fn step(&mut self, fault: FaultId, simulation: &mut Simulation, found: &mut Found) {
         let now = simulation.now();
         match (&mut self.progress, &self.explicit) {
-            (Progress::Flap { links, is_down, next }, LinkEffect::Flap { down, up, .. }) => {
+            (RemainingSteps::Flap { links, is_down, next }, LinkEffect::Flap { down, up, .. }) => {
                 if *is_down {
                     simulation.heal(fault);
                 } else {
@@ -129,7 +129,7 @@ impl LinkHit {
                 *is_down = !*is_down;
                 *next = now + if *is_down { *down } else { *up };
             }
-            (Progress::Swizzle(steps), _) => {
+            (RemainingSteps::Swizzle(steps), _) => {
                 for (_, lets_go, node) in steps.extract_if(.., |&mut (at, ..)| at <= now) {
                     let one: NodeSet = [node].into_iter().collect();
                     if !lets_go {

@@ -4,7 +4,7 @@ use crate::host::{LinkFault, Links, MessageFault, NodeSet, OldPlace, Simulation}
 use crate::kernel::{Draw, Span};
 
 use super::family::{Family, Parameter, parameter};
-use super::profile::{Demand, Ends, Profile, Targets};
+use super::profile::{Demand, FaultEnd, Profile, Targets};
 use super::selector::{WHOLE_PPB, links_of};
 use super::{PlanMistake, Selector, Stage};
 
@@ -299,11 +299,11 @@ impl LinkEffect {
     /// A row for each effect: its family, whether it takes nodes out, its end, and the tolerance that it needs.
     pub(super) const fn profile(&self) -> Profile {
         use Demand::{Messages, Partitions, TooMuch};
-        use Ends::{Given, Required};
+        use FaultEnd::{Given, Required};
         let (family, takes_out, ends, demand) = match self {
             Self::Flap { .. } => ("flapping", true, Required, Partitions),
             Self::SwizzleClog(_) => ("swizzle_clog", true, Required, Messages),
-            Self::Message(_) => ("message", false, Ends::After(Span::ZERO), Messages),
+            Self::Message(_) => ("message", false, FaultEnd::After(Span::ZERO), Messages),
             Self::Disturb { what, .. } => match what {
                 LinkFault::Clog => ("clog", true, Given, Messages),
                 LinkFault::Loss { ppb } => ("loss", *ppb >= WHOLE_PPB, Given, Messages),
@@ -339,7 +339,7 @@ impl LinkEffect {
     /// Whether it takes steps while it lasts, and so needs a length.
     #[must_use]
     pub const fn goes_by_steps(&self) -> bool {
-        matches!(self.profile().ends, Ends::Required)
+        matches!(self.profile().ends, FaultEnd::Required)
     }
 
     /// Finds the first mistake in its numbers.

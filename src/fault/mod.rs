@@ -46,13 +46,17 @@ pub use links::{LinkEffect, LinkSelector, Swizzle};
 pub use mistake::{PlanError, PlanMistake};
 pub use nemesis::Nemesis;
 pub use nodes::NodeEffect;
-pub use partition::{Group, Pattern, Shape};
+pub use partition::{Group, PartitionShape, Pattern};
 pub use plan::{Effect, Fault, Plan};
-pub(crate) use profile::{Demand, Ends, Targets};
+pub(crate) use profile::{Demand, FaultEnd, Targets};
 pub use selector::{Selector, Which};
 pub use staged::{MOST_TURNS, Program, Stage, Stages};
 pub use trigger::{Start, Trigger};
 pub use validate::check;
+
+/// The earlier name of [`PartitionShape`].
+#[doc(hidden)]
+pub use PartitionShape as Shape;
 
 /// One node's part in a swizzle-clog.
 #[deprecated = "every timetable is made of `Stage`s"]

@@ -8,7 +8,7 @@ use crate::kernel::{Sampler, Span, Time};
 
 use super::family::{DISK_KEEPS, Family, Parameter, SILENT, TO, WHERE, parameter};
 use super::ground::Ground;
-use super::profile::{Demand, Ends, Profile, Targets};
+use super::profile::{Demand, FaultEnd, Profile, Targets};
 use super::selector::{WHOLE_PPB, links_of};
 
 /// The effect of a fault on a node.
@@ -297,7 +297,7 @@ impl NodeEffect {
     /// A row for each effect: its family, the kind of its targets, whether it takes them out, its end, and the tolerance that it needs.
     pub(crate) const fn profile(&self) -> Profile {
         use Demand::{Crashes, Damage, Drift, LostClocks, Pauses, TooMuch, WallClocks};
-        use Ends::{After, Given};
+        use FaultEnd::{After, Given};
         use Targets::{Clocks, Nodes, Processes, Replicas};
         let (family, targets, takes_out, ends, demand) = match *self {
             Self::Crash(how) => ("crash", Processes, true, Given, death(how)),

@@ -15,7 +15,7 @@ use super::targets::{check_link_selector, check_selector};
 
 /// Which links a partition cuts. One link in both directions is two groups of one node each.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Shape {
+pub enum PartitionShape {
     /// Every link between two different groups.
     Groups(Vec<Group>),
     /// Every link from one group to another, in that direction only.
@@ -93,7 +93,7 @@ pub(super) const FAMILIES: &[Family] = &[Family {
     elsewhere: "all; bridge and ring: Jepsen",
 }];
 
-impl Shape {
+impl PartitionShape {
     /// Its sides, in order; none if it is not made of sides.
     #[must_use]
     pub fn groups(&self) -> Vec<&Group> {

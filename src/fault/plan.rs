@@ -6,8 +6,8 @@ use crate::kernel::{Span, Time, stable_hash_str};
 use super::found::hit_by_links;
 use super::links::Swizzle;
 use super::nodes::affected;
-use super::profile::{Demand, Ends, Profile, Targets};
-use super::{Keep, LinkEffect, NodeEffect, Program, Selector, Shape, Stages, Start};
+use super::profile::{Demand, FaultEnd, Profile, Targets};
+use super::{Keep, LinkEffect, NodeEffect, PartitionShape, Program, Selector, Stages, Start};
 
 /// The faults of a run. Ids are unique.
 #[derive(Clone, Debug, PartialEq, Default)]
@@ -42,7 +42,7 @@ pub enum Effect {
     /// Cuts links.
     Partition {
         /// Which links.
-        shape: Shape,
+        shape: PartitionShape,
         /// When the cut drops a message.
         cut_at: CutAt,
     },
@@ -85,8 +85,8 @@ impl Fault {
     /// How long it is active, if not to the end of the run.
     pub(super) const fn span(&self) -> Option<Span> {
         match self.what.profile().ends {
-            Ends::After(span) => Some(span),
-            Ends::Given | Ends::Required | Ends::Turns(_) => self.lasts,
+            FaultEnd::After(span) => Some(span),
+            FaultEnd::Given | FaultEnd::Required | FaultEnd::Turns(_) => self.lasts,
         }
     }
 }
@@ -99,7 +99,7 @@ impl Effect {
                 family: "partition",
                 targets: Targets::Links,
                 takes_out: true,
-                ends: Ends::Given,
+                ends: FaultEnd::Given,
                 demand: Demand::Partitions,
             },
             Self::Links(effect) => effect.profile(),
@@ -117,13 +117,13 @@ impl Effect {
     /// Whether it has an end of its own.
     #[must_use]
     pub const fn ends_by_itself(&self) -> bool {
-        matches!(self.profile().ends, Ends::After(_) | Ends::Turns(_))
+        matches!(self.profile().ends, FaultEnd::After(_) | FaultEnd::Turns(_))
     }
 
     /// Whether it needs a length, for its steps.
     #[must_use]
     pub const fn needs_length(&self) -> bool {
-        matches!(self.profile().ends, Ends::Required)
+        matches!(self.profile().ends, FaultEnd::Required)
     }
 
     /// Whether it takes its targets out: they are down, paused or cut off. A [`Keep`] limits their number.

@@ -12,7 +12,7 @@ pub(crate) struct Profile {
     /// Whether it takes its targets out: they are down, paused, cut off or may crash, or their disks store nothing.
     pub(crate) takes_out: bool,
     /// Its end.
-    pub(crate) ends: Ends,
+    pub(crate) ends: FaultEnd,
     /// The tolerance that it needs.
     pub(crate) demand: Demand,
 }
@@ -36,7 +36,7 @@ pub(crate) enum Targets {
 
 /// The end of a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Ends {
+pub(crate) enum FaultEnd {
     /// After its given length, or with the run.
     Given,
     /// After its given length, over which it spreads its steps.

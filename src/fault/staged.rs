@@ -8,7 +8,7 @@ use crate::kernel::{Draw, Gather, Sampler, Span, Time};
 use super::budget::{Out, within, within_by_turns};
 use super::family::{DISK_KEEPS, Family, Parameter, SILENT, TO, WHERE, parameter};
 use super::found::{Found, note_states};
-use super::profile::{Ends, Profile};
+use super::profile::{FaultEnd, Profile};
 use super::{Keep, NodeEffect, Selector};
 
 /// The effect of a staged fault, and the order of its turns.
@@ -196,12 +196,12 @@ impl Program {
     /// For each program its family and its end. The rest is the profile of its effect on a node.
     pub(super) const fn profile(&self) -> Profile {
         let (family, ends) = match self {
-            Self::Pauses { .. } => ("pauses", Ends::Required),
-            Self::CrashLoop { .. } => ("crash_loop", Ends::Required),
-            Self::RollingRestart { down, gap, .. } => ("rolling_restart", Ends::Turns(turn(*down, *gap))),
-            Self::RollingUpgrade { down, gap, .. } => ("rolling_upgrade", Ends::Turns(turn(*down, *gap))),
-            Self::CorrelatedCrash { .. } => ("correlated_crash", Ends::Required),
-            Self::ClockStrobe { .. } => ("clock_strobe", Ends::Required),
+            Self::Pauses { .. } => ("pauses", FaultEnd::Required),
+            Self::CrashLoop { .. } => ("crash_loop", FaultEnd::Required),
+            Self::RollingRestart { down, gap, .. } => ("rolling_restart", FaultEnd::Turns(turn(*down, *gap))),
+            Self::RollingUpgrade { down, gap, .. } => ("rolling_upgrade", FaultEnd::Turns(turn(*down, *gap))),
+            Self::CorrelatedCrash { .. } => ("correlated_crash", FaultEnd::Required),
+            Self::ClockStrobe { .. } => ("clock_strobe", FaultEnd::Required),
         };
         Profile { family, ends, ..self.effect().profile() }
     }
@@ -227,7 +227,7 @@ impl Program {
         simulation: &Simulation,
         draws: &mut impl Draw,
     ) -> NodeSet {
-        let allowed = if matches!(self.profile().ends, Ends::Turns(_)) { within_by_turns } else { within };
+        let allowed = if matches!(self.profile().ends, FaultEnd::Turns(_)) { within_by_turns } else { within };
         allowed(budget, wanted, simulation, draws)
     }
 

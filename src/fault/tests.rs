@@ -124,7 +124,7 @@ fn on(whom: Selector, what: NodeEffect) -> Effect {
 }
 
 fn groups(groups: Vec<Group>) -> Effect {
-    Effect::Partition { shape: Shape::Groups(groups), cut_at: CutAt::SendAndArrival }
+    Effect::Partition { shape: PartitionShape::Groups(groups), cut_at: CutAt::SendAndArrival }
 }
 
 const DIES: CrashSettings = CrashSettings { silent: false, keeps: CrashKeeps::Independent };
@@ -136,7 +136,7 @@ fn drift(ppb: i64) -> Drift {
 /// One fault of every family, all of them upon node 1.
 fn families() -> Vec<Fault> {
     let target = || nodes(&[1]);
-    let one_way = Shape::OneWay { from: Group::Of(target()), to: Group::Rest };
+    let one_way = PartitionShape::OneWay { from: Group::Of(target()), to: Group::Rest };
     let mut families = vec![
         fault("cut", groups(vec![Group::Of(target()), Group::Rest]), 100, Some(100)),
         fault("one-way", Effect::Partition { shape: one_way, cut_at: CutAt::Send }, 100, Some(100)),
@@ -362,7 +362,8 @@ fn any_effect() -> impl Strategy<Value = Effect> {
     let cut_at = prop_oneof![Just(CutAt::SendAndArrival), Just(CutAt::Send)];
     let cut = (any_selector(), any::<bool>(), cut_at).prop_map(|(side, one_way, cut_at)| {
         let (from, to) = (Group::Of(side), Group::Rest);
-        let shape = if one_way { Shape::OneWay { from, to } } else { Shape::Groups(vec![from, to]) };
+        let shape =
+            if one_way { PartitionShape::OneWay { from, to } } else { PartitionShape::Groups(vec![from, to]) };
         Effect::Partition { shape, cut_at }
     });
     let on_nodes = (any_selector(), on_nodes).prop_map(|(whom, what)| on(whom, what));

@@ -5,7 +5,7 @@
 //! The host schedules the same token as for a fault at that instant, so a run and its replay have one trace.
 
 use crate::host::{Lookout, NodeSet, Sign, Simulation};
-use crate::kernel::{Class, Time};
+use crate::kernel::{EventClass, Time};
 
 /// When a fault starts.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -42,7 +42,7 @@ impl Start {
 
 impl Trigger {
     /// The event for the host to watch, which it reports by a token of `class`.
-    pub(super) fn lookout(&self, simulation: &Simulation, class: Class) -> Lookout {
+    pub(super) fn lookout(&self, simulation: &Simulation, class: EventClass) -> Lookout {
         let at: NodeSet = match &self.of {
             Some(service) => simulation.replicas(service).collect(),
             None => simulation.nodes().collect(),

@@ -9,17 +9,17 @@ use petgraph::visit::EdgeRef;
 
 use crate::kernel::{Agenda, Span, Streams, Table, Time, Trace, stable_hash_str};
 
-use super::call::Calls;
-use super::core::{CLIENT, Core, CoreDraws, Moment, NO_RECORD};
+use super::call::OpenCalls;
+use super::core::{CLIENT, Core, CoreDraws, CurrentEvent, NO_RECORD};
 use super::drive::DiskTiming;
-use super::network::{End, Link, Network};
+use super::network::{Endpoint, Link, Network};
 use super::parts::{NodeParts, NodeState};
 use super::point::Point;
 use super::pool::Pool;
 use super::priorities::{Priorities, PrioritySettings};
 use super::readings::Readings;
 use super::record::{Census, Tag};
-use super::service::{Birth, Group, Service};
+use super::service::{Birth, ErasedService, ReplicaGroup};
 use super::sign::Lookouts;
 use super::simulation::{Limits, Simulation};
 use super::{ClockSync, DEFAULT_CAPACITY, Drift, Node, NodeId, Watch};
@@ -119,7 +119,7 @@ pub struct Builder {
     node_links: Vec<(NodeId, NodeId, Link)>,
     states: Vec<NodeState>,
     parts: Vec<NodeParts>,
-    groups: Vec<Box<dyn Service>>,
+    groups: Vec<Box<dyn ErasedService>>,
     services: BTreeMap<String, (u32, u32)>,
     limits: Limits,
     keep_trace: bool,
@@ -242,7 +242,7 @@ impl Builder {
         for (replica, &zone) in placement.iter().enumerate() {
             self.host(format!("{name}-{replica}"), zone, index, settings);
         }
-        self.groups.push(Box::new(Group::new(first, count, std::sync::Arc::new(factory), watch)));
+        self.groups.push(Box::new(ReplicaGroup::new(first, count, std::sync::Arc::new(factory), watch)));
         self.services.insert(name.to_owned(), (first, count));
         first..first.saturating_add(count)
     }
@@ -254,7 +254,7 @@ impl Builder {
 
     fn host(&mut self, name: String, zone: ZoneId, service: u32, settings: &HostSettings) -> NodeId {
         let node = NodeId(u32::try_from(self.states.len()).unwrap_or(u32::MAX));
-        let end = End::new(stable_hash_str(&name), zone.0);
+        let end = Endpoint::new(stable_hash_str(&name), zone.0);
         let mut part = NodeParts::new(name, settings);
         self.states.push(NodeState::new(service, part.works_for_nothing(), end));
         part.clock.set_error_bound(settings.clock_error_bound);
@@ -313,8 +313,8 @@ impl Builder {
             network,
             nodes: self.states,
             parts: self.parts,
-            calls: Calls::default(),
-            moment: Moment { node: NodeId(0), record: NO_RECORD, work: Span::ZERO, tag: Tag::Token },
+            calls: OpenCalls::default(),
+            moment: CurrentEvent { node: NodeId(0), record: NO_RECORD, work: Span::ZERO, tag: Tag::Token },
             ended: None,
             census: Census::default(),
             touched: BTreeMap::new(),

@@ -109,7 +109,7 @@ pub struct Trail {
 
 /// What the host remembers of an open call.
 #[derive(Clone, Debug)]
-pub(crate) struct Call {
+pub(crate) struct OpenCall {
     pub(crate) caller: NodeId,
     pub(crate) callee: NodeId,
     /// The record of the event at which it was made.
@@ -154,8 +154,8 @@ pub struct Notice {
 
 /// The open calls.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Calls {
-    open: Table<CallId, Call>,
+pub(crate) struct OpenCalls {
+    open: Table<CallId, OpenCall>,
     made: u64,
     /// The version of the callers' code that matters to those who handle a request, where it has one.
     versions: Table<CallId, u32>,
@@ -166,8 +166,8 @@ pub(crate) struct Calls {
     notices: Vec<Notice>,
 }
 
-impl Calls {
-    pub(crate) fn open(&mut self, call: Call) -> CallId {
+impl OpenCalls {
+    pub(crate) fn open(&mut self, call: OpenCall) -> CallId {
         let id = CallId(self.made);
         self.made += 1;
         self.open.insert(id, call);
@@ -255,7 +255,7 @@ impl Calls {
         self.exchanges.take().unwrap_or_default()
     }
 
-    pub(crate) fn get_mut(&mut self, id: CallId) -> Option<&mut Call> {
+    pub(crate) fn get_mut(&mut self, id: CallId) -> Option<&mut OpenCall> {
         self.open.get_mut(id)
     }
 
@@ -263,25 +263,25 @@ impl Calls {
         self.open.get(id).is_some()
     }
 
-    pub(crate) fn close(&mut self, id: CallId) -> Option<Call> {
+    pub(crate) fn close(&mut self, id: CallId) -> Option<OpenCall> {
         self.trails.remove(id);
         self.open.remove(id)
     }
 
     /// Every open call, in the order in which they were made.
-    fn all(&self) -> impl Iterator<Item = (CallId, &Call)> {
+    fn all(&self) -> impl Iterator<Item = (CallId, &OpenCall)> {
         self.open.sorted().into_iter().map(|(id, call)| (CallId(id), call))
     }
 
     /// Closes every call of a caller.
-    pub(crate) fn close_all_of(&mut self, caller: NodeId) -> Vec<Call> {
+    pub(crate) fn close_all_of(&mut self, caller: NodeId) -> Vec<OpenCall> {
         let ids: Vec<_> = self.all().filter(|(_, call)| call.caller == caller).map(|(id, _)| id).collect();
         ids.into_iter().filter_map(|id| self.open.remove(id)).collect()
     }
 
     /// The calls of a caller that it gives up at another instant by this clock: call, old event, new instant.
     pub(crate) fn moved(&self, caller: NodeId, clock: &Clock, now: Time) -> Vec<(CallId, EventId, Time)> {
-        let moved = |(id, call): (CallId, &Call)| {
+        let moved = |(id, call): (CallId, &OpenCall)| {
             let (before, event) = call.deadline?;
             let at = clock.when_monotonic(now, call.gives_up);
             (at != before).then_some((id, event, at))
@@ -296,7 +296,7 @@ impl Calls {
 
     /// The open calls whose request this node has received, with their callers.
     pub(crate) fn received_by(&self, callee: NodeId) -> Vec<(CallId, NodeId)> {
-        let received = |call: &&Call| call.received && call.callee == callee;
+        let received = |call: &&OpenCall| call.received && call.callee == callee;
         self.all().filter(|(_, call)| received(call)).map(|(id, call)| (id, call.caller)).collect()
     }
 

@@ -4,7 +4,7 @@
 //! and lets the clone take another way ([`Simulation::hold_back`]), which is the way that the run would have taken with a
 //! fault of a single message from the start.
 
-use crate::kernel::{Class, Span, Time};
+use crate::kernel::{EventClass, Span, Time};
 
 use super::event::{Event, Packet};
 use super::tally::Touch;
@@ -88,7 +88,7 @@ impl Simulation {
             return;
         };
         self.name_fault(fault, name);
-        if self.core.network.faults.meet_late(fault, delivery.sent) {
+        if self.core.network.faults.count_late_hit(fault, delivery.sent) {
             self.core.touch(fault, Touch::of(body), 1);
         }
         let message = self.core.network.faults.log().and_then(|log| log.on_link(from, to, number / 2));
@@ -100,7 +100,7 @@ impl Simulation {
 
     /// Takes back a wish to be told of an instant ([`Self::schedule_token`]). Wishes of one class and token for one instant are
     /// alike; one of them goes.
-    pub fn do_not_tell(&mut self, at: Time, class: Class, token: u64) {
+    pub fn do_not_tell(&mut self, at: Time, class: EventClass, token: u64) {
         let mut wish = None;
         self.core.agenda.look_through(|id, when, of, event| {
             if (when, of) == (at, class) && matches!(event, Event::Token(is) if *is == token) {

@@ -7,7 +7,7 @@ use super::tally::Touch;
 
 /// How much of a node's time depends on a fault; each includes what stands before it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) enum Reach {
+pub(crate) enum ClockInfluence {
     /// What the wall clock shows.
     Wall,
     /// What either clock shows.
@@ -24,14 +24,14 @@ pub(crate) struct ClockFaults(Vec<Bend>);
 struct Bend {
     fault: FaultId,
     /// What it does now.
-    at_work: Option<Reach>,
+    at_work: Option<ClockInfluence>,
     /// What it has done for good.
-    lasting: Option<Reach>,
+    lasting: Option<ClockInfluence>,
 }
 
 impl ClockFaults {
     /// A fault begins to bend them.
-    pub(crate) fn begin(&mut self, fault: FaultId, reach: Reach) {
+    pub(crate) fn begin(&mut self, fault: FaultId, reach: ClockInfluence) {
         match self.0.iter_mut().find(|bend| bend.fault == fault) {
             Some(bend) => bend.at_work = Some(reach),
             None => self.0.push(Bend { fault, at_work: Some(reach), lasting: None }),
@@ -39,7 +39,7 @@ impl ClockFaults {
     }
 
     /// A fault is over, but for what it leaves behind.
-    pub(crate) fn end(&mut self, fault: FaultId, leaves: Option<Reach>) {
+    pub(crate) fn end(&mut self, fault: FaultId, leaves: Option<ClockInfluence>) {
         for bend in self.0.iter_mut().filter(|bend| bend.fault == fault) {
             bend.at_work = None;
             bend.lasting = bend.lasting.max(leaves);
@@ -49,10 +49,10 @@ impl ClockFaults {
 
     /// A daemon corrects the clocks by what they show: from now on they depend on every fault that has bent them.
     pub(crate) fn corrected(&mut self) {
-        self.0.iter_mut().for_each(|bend| bend.lasting = Some(Reach::Rate));
+        self.0.iter_mut().for_each(|bend| bend.lasting = Some(ClockInfluence::Rate));
     }
 
-    fn of(&self, reach: Reach) -> impl Iterator<Item = FaultId> {
+    fn of(&self, reach: ClockInfluence) -> impl Iterator<Item = FaultId> {
         self.0.iter().filter(move |bend| bend.at_work.max(bend.lasting) >= Some(reach)).map(|bend| bend.fault)
     }
 
@@ -63,7 +63,7 @@ impl ClockFaults {
 
 impl Core {
     /// Counts that a node depends on its clocks, this many times, for each fault by which that is another time.
-    pub(crate) fn touch_clocks(&mut self, node: NodeId, reach: Reach, what: Touch, times: u64) {
+    pub(crate) fn touch_clocks(&mut self, node: NodeId, reach: ClockInfluence, what: Touch, times: u64) {
         if times > 0 {
             let Self { parts, touched, .. } = self;
             for fault in parts[node.0 as usize].clock_faults.of(reach) {

@@ -13,7 +13,7 @@
 
 use crate::kernel::{Draw, EventId, Span, Time};
 
-use super::clock_faults::Reach;
+use super::clock_faults::ClockInfluence;
 use super::core::Core;
 use super::event::{Event, class};
 use super::tally::Touch;
@@ -162,7 +162,7 @@ impl Simulation {
     /// The daemon has changed the clock. Timers that this moves are moved by the faults that it makes up for.
     fn correct(&mut self, node: NodeId, by: i64, kind: u64) {
         let moved = self.clock_changed(node, by, kind);
-        self.core.touch_clocks(node, Reach::Rate, Touch::Timers, moved);
+        self.core.touch_clocks(node, ClockInfluence::Rate, Touch::Timers, moved);
     }
 
     /// Keeps a host from its time server until [`Self::end_sync_loss`]. One that has none is not touched.

@@ -33,9 +33,9 @@ pub(crate) struct Computations {
     /// How many run at once.
     cores: u32,
     asked: u64,
-    running: BTreeMap<ComputationId, Running>,
+    running: BTreeMap<ComputationId, RunningComputation>,
     /// In the order in which they were asked for.
-    waiting: VecDeque<Waiting>,
+    waiting: VecDeque<WaitingComputation>,
     /// By what time of the node's monotonic clock some of them have to begin.
     limits: BTreeMap<ComputationId, u64>,
     /// Those that began too late, and so took no time.
@@ -48,7 +48,7 @@ pub(crate) struct Computations {
 }
 
 #[derive(Clone, Debug)]
-struct Waiting {
+struct WaitingComputation {
     id: ComputationId,
     work: Span,
     asked: Time,
@@ -57,7 +57,7 @@ struct Waiting {
 }
 
 #[derive(Clone, Debug)]
-struct Running {
+struct RunningComputation {
     cause: u64,
     cost: Span,
     ends: ComputationEnds,
@@ -108,7 +108,7 @@ impl Computations {
     }
 
     /// The computation that begins next, if a core is free.
-    fn next(&mut self) -> Option<Waiting> {
+    fn next(&mut self) -> Option<WaitingComputation> {
         if self.is_paused || self.running.len() >= self.cores as usize {
             return None;
         }
@@ -144,7 +144,7 @@ impl Core {
     /// Lets a computation begin, or wait for a core.
     pub(crate) fn compute(&mut self, node: NodeId, id: ComputationId, work: Span) {
         let (cause, asked) = (self.moment.record, self.now());
-        self.part(node).computations.waiting.push_back(Waiting { id, work, asked, cause });
+        self.part(node).computations.waiting.push_back(WaitingComputation { id, work, asked, cause });
         self.begin_computations(node);
         self.read_line(node);
     }
@@ -161,7 +161,7 @@ impl Core {
 
     /// Begins what waits, as long as a core is free.
     fn begin_computations(&mut self, node: NodeId) {
-        while let Some(Waiting { id, work, asked, cause }) = self.part(node).computations.next() {
+        while let Some(WaitingComputation { id, work, asked, cause }) = self.part(node).computations.next() {
             let now = self.now();
             if now > asked {
                 self.measure(node, WAITED, now.since(asked));
@@ -176,7 +176,7 @@ impl Core {
             self.touch_slowdowns(node);
             let at = self.now() + cost;
             let event = self.schedule(at, class::WORK, node, Event::Computed { node, id });
-            let running = Running { cause, cost, ends: ComputationEnds::At(at, event) };
+            let running = RunningComputation { cause, cost, ends: ComputationEnds::At(at, event) };
             self.part(node).computations.running.insert(id, running);
         }
     }
@@ -212,7 +212,7 @@ impl Core {
     pub(crate) fn resume_computations(&mut self, node: NodeId) {
         let now = self.now();
         self.part(node).computations.is_paused = false;
-        let held = |(&id, running): (&ComputationId, &Running)| match running.ends {
+        let held = |(&id, running): (&ComputationId, &RunningComputation)| match running.ends {
             ComputationEnds::AfterPause(rest) => Some((id, now + rest)),
             ComputationEnds::At(..) => None,
         };
@@ -231,7 +231,7 @@ impl Simulation {
     /// A computation ends: its core takes the next one, and the node hears of it.
     pub(crate) fn end_computation(&mut self, node: NodeId, id: ComputationId) {
         let computations = &mut self.core.part(node).computations;
-        let Some(Running { cause, cost, .. }) = computations.running.remove(&id) else { return };
+        let Some(RunningComputation { cause, cost, .. }) = computations.running.remove(&id) else { return };
         computations.busy = computations.busy + cost;
         let now = self.core.agenda.now();
         self.core.readings.add(node, (ReadingKind::Span, COMPUTED), now, cost.as_nanos());

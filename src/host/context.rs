@@ -3,12 +3,12 @@
 use crate::kernel::{Draw, Purpose, Span, Stream};
 
 use super::call_packet::CallPacket;
-use super::clock_faults::Reach;
+use super::clock_faults::ClockInfluence;
 use super::core::Core;
 use super::event::{Body, Outgoing};
 use super::pool::Pool;
 use super::record::Tag;
-use super::sign::Seen;
+use super::sign::SeenSign;
 use super::tally::Touch;
 use super::timers::{Deadline, Timers};
 use super::{
@@ -121,7 +121,7 @@ impl<'a, N: Node> Context<'a, N> {
     /// clock; what it takes on the way is not in it.
     pub fn time_left(&mut self) -> Option<Span> {
         let expires = self.expires?;
-        Some(Span::from_nanos(expires.saturating_sub(self.monotonic(Reach::Rate))))
+        Some(Span::from_nanos(expires.saturating_sub(self.monotonic(ClockInfluence::Rate))))
     }
 
     /// On which terms the request is made that [`Node::request`] is called with; in [`Node::answer`] only what its reply says to
@@ -193,14 +193,14 @@ impl<'a, N: Node> Context<'a, N> {
 
     /// Sets a timer to fire after `after` of this node's monotonic clock, instead of any earlier setting of it.
     pub fn set_timer(&mut self, timer: N::Timer, after: Span) {
-        let deadline = self.monotonic(Reach::Rate).saturating_add(after.as_nanos());
+        let deadline = self.monotonic(ClockInfluence::Rate).saturating_add(after.as_nanos());
         self.set(timer, Deadline::Monotonic(deadline));
     }
 
     /// Sets a timer to fire when this node's wall clock shows `at` (nanoseconds as in [`WallTime`]); it follows
     /// steps of that clock.
     pub fn set_wall_timer(&mut self, timer: N::Timer, at: u64) {
-        self.core.touch_clocks(self.me, Reach::Wall, Touch::ClockReadings, 1);
+        self.core.touch_clocks(self.me, ClockInfluence::Wall, Touch::ClockReadings, 1);
         self.set(timer, Deadline::Wall(at));
     }
 
@@ -222,11 +222,11 @@ impl<'a, N: Node> Context<'a, N> {
 
     /// Nanoseconds on this node's monotonic clock, which never goes back but may run fast or slow.
     pub fn monotonic_now(&mut self) -> u64 {
-        self.monotonic(Reach::Both)
+        self.monotonic(ClockInfluence::Both)
     }
 
     /// The same, for something that depends on the clock only so far.
-    fn monotonic(&mut self, reach: Reach) -> u64 {
+    fn monotonic(&mut self, reach: ClockInfluence) -> u64 {
         let now = self.core.now();
         let clock = &self.core.part(self.me).clock;
         if clock.is_true() {
@@ -239,7 +239,7 @@ impl<'a, N: Node> Context<'a, N> {
 
     /// What this node's wall clock shows, and how wrong it believes to be at most.
     pub fn wall_now(&mut self) -> WallTime {
-        self.core.touch_clocks(self.me, Reach::Wall, Touch::ClockReadings, 1);
+        self.core.touch_clocks(self.me, ClockInfluence::Wall, Touch::ClockReadings, 1);
         self.core.touch_bound(self.me);
         self.core.wall_at(self.me)
     }
@@ -329,21 +329,21 @@ impl<'a, N: Node> Context<'a, N> {
             (part.role, part.role_place) = (Some((role, epoch)), place);
             self.core.roles.push(RoleTaken { at, node, role, epoch, until: None });
             self.core.annotate(Tag::Role, self.me, epoch, role);
-            self.core.show(self.me, Seen::Role(role));
+            self.core.show(self.me, SeenSign::Role(role));
         }
     }
 
     /// Puts a remark into the trace. It must depend on nothing but what this node knows.
     pub fn note(&mut self, text: &str) {
         self.core.annotate(Tag::Note, self.me, 0, text);
-        self.core.show(self.me, Seen::Note(text));
+        self.core.show(self.me, SeenSign::Note(text));
     }
 
     /// Says that a rare path was reached, so that it can be known which runs put it to the test.
     pub fn reached(&mut self, name: &'static str) {
         *self.core.reached.entry(name).or_default() += 1;
         self.core.annotate(Tag::Reached, self.me, 0, name);
-        self.core.show(self.me, Seen::Reached(name));
+        self.core.show(self.me, SeenSign::Reached(name));
     }
 
     /// Whether to do the rare thing of this name now (as `FoundationDB`'s BUGGIFY): never, unless the run has

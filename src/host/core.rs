@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::kernel::{
-    Agenda, Class, EventId, Fact, FateKey, Full, Purpose, Span, SplitMix64, Stream, Streams, Table, Time, Trace,
+    Agenda, EventClass, EventId, Fact, FateKey, Full, Purpose, Span, SplitMix64, Stream, Streams, Table, Time, Trace,
     stable_hash, stable_hash_str,
 };
 
-use super::call::{Call, Calls};
+use super::call::{OpenCall, OpenCalls};
 use super::call_packet::{CallPacket, Expiry};
-use super::clock_faults::Reach;
+use super::clock_faults::ClockInfluence;
 use super::event::{Body, Event, Outgoing, Packet, Task, TimerHandle, class};
 use super::network::{Network, next_ordinal};
 use super::parts::{NodeParts, NodeState};
@@ -18,7 +18,7 @@ use super::point::Point;
 use super::pool::Pool;
 use super::readings::Readings;
 use super::record::{Census, Tag};
-use super::run_queue::{Ends, Job};
+use super::run_queue::{Job, JobEnd};
 use super::sign::Lookouts;
 use super::tally::{Tally, Touch};
 use super::{
@@ -34,7 +34,7 @@ pub(crate) const CLIENT: u32 = u32::MAX;
 
 /// The event that is being handled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Moment {
+pub(crate) struct CurrentEvent {
     pub(crate) node: NodeId,
     /// Its record, the cause of what follows from it.
     pub(crate) record: u64,
@@ -92,8 +92,8 @@ pub(crate) struct Core {
     pub(crate) network: Network,
     pub(crate) nodes: Vec<NodeState>,
     pub(crate) parts: Vec<NodeParts>,
-    pub(crate) calls: Calls,
-    pub(crate) moment: Moment,
+    pub(crate) calls: OpenCalls,
+    pub(crate) moment: CurrentEvent,
     pub(crate) ended: Option<End>,
     pub(crate) census: Census,
     pub(crate) touched: BTreeMap<FaultId, Tally>,
@@ -194,13 +194,19 @@ impl Core {
 
     /// Schedules an event for a node. When numbers run out, the run ends.
     #[inline(never)]
-    pub(crate) fn schedule(&mut self, at: Time, class: Class, node: NodeId, event: Event) -> Option<EventId> {
+    pub(crate) fn schedule(&mut self, at: Time, class: EventClass, node: NodeId, event: Event) -> Option<EventId> {
         self.schedule_inline(at, class, node, event)
     }
 
     /// The same for the frequent kinds of event, which are built in their slots.
     #[inline(always)]
-    pub(crate) fn schedule_inline(&mut self, at: Time, class: Class, node: NodeId, event: Event) -> Option<EventId> {
+    pub(crate) fn schedule_inline(
+        &mut self,
+        at: Time,
+        class: EventClass,
+        node: NodeId,
+        event: Event,
+    ) -> Option<EventId> {
         let scheduled = if self.shuffle_ties {
             let tie = self.draw_tie(node, class);
             self.agenda.schedule_with_tie(at, class, tie, event)
@@ -211,7 +217,7 @@ impl Core {
     }
 
     #[cold]
-    fn draw_tie(&mut self, node: NodeId, class: Class) -> u64 {
+    fn draw_tie(&mut self, node: NodeId, class: EventClass) -> u64 {
         let part = &mut self.parts[node.0 as usize];
         part.scheduled += 1;
         self.draws.ties.link(part.name_hash, u64::from(class.number())).draw(part.scheduled)
@@ -219,7 +225,7 @@ impl Core {
 
     /// Schedules a token. Shuffled ties draw for it by what it is, not by how many there were before it, so that
     /// a token more or less shifts no other event.
-    pub(crate) fn schedule_token(&mut self, at: Time, class: Class, token: u64) {
+    pub(crate) fn schedule_token(&mut self, at: Time, class: EventClass, token: u64) {
         let event = Event::Token(token);
         let scheduled = if self.shuffle_ties {
             let tie = self.draws.ties.link(token, u64::from(class.number())).draw(at.as_nanos());
@@ -249,7 +255,7 @@ impl Core {
         label: impl FnOnce() -> String,
     ) {
         let record = self.enter(tag, about, cause, label);
-        self.moment = Moment { node: about.0, record, work: Span::ZERO, tag };
+        self.moment = CurrentEvent { node: about.0, record, work: Span::ZERO, tag };
     }
 
     /// Enters a record about the event that is being handled, without becoming a cause itself.
@@ -322,11 +328,11 @@ impl Core {
         let ends_at = self.now() + cost;
         let cause = self.moment.record;
         let run = &mut self.part(node).run;
-        let job = run.begin(Job { cause, effects, ends: Ends::At(ends_at, None) });
+        let job = run.begin(Job { cause, effects, ends: JobEnd::At(ends_at, None) });
         let event = self.schedule(ends_at, class::WORK, node, Event::WorkDone { node, job });
         let run = &mut self.part(node).run;
         if let Some(job) = &mut run.jobs[job as usize] {
-            job.ends = Ends::At(ends_at, event);
+            job.ends = JobEnd::At(ends_at, event);
         }
         let is_held = run.is_held();
         self.state(node).is_held = is_held;
@@ -424,13 +430,14 @@ impl Core {
         timeout: Span,
         tag: u64,
     ) -> (CallId, Body) {
-        self.touch_clocks(caller, Reach::Rate, Touch::ClockReadings, 1);
+        self.touch_clocks(caller, ClockInfluence::Rate, Touch::ClockReadings, 1);
         let now = self.now();
         let clock = &self.part(caller).clock;
         let gives_up = clock.monotonic_at(now).saturating_add(timeout.as_nanos());
         let at = clock.when_monotonic(now, gives_up);
         let cause = self.moment.record;
-        let call = self.calls.open(Call { caller, callee, cause, tag, gives_up, deadline: None, received: false });
+        let call =
+            self.calls.open(OpenCall { caller, callee, cause, tag, gives_up, deadline: None, received: false });
         self.schedule_give_up(caller, call, at);
         let request = Arc::new(asked);
         self.calls.note_asked((caller, callee), &request, now);

@@ -4,7 +4,7 @@ use crate::kernel::{Span, Time, stable_hash_str};
 
 use super::core::scale;
 use super::readings::ReadingKind;
-use super::sign::Seen;
+use super::sign::SeenSign;
 use super::tally::Touch;
 use super::{Context, FaultId, Node, NodeId, Simulation};
 
@@ -95,7 +95,7 @@ impl<N: Node> Context<'_, N> {
         };
         if before != value {
             self.core.readings.add(self.me, (ReadingKind::Gauge, name), self.core.agenda.now(), value);
-            self.core.show(self.me, Seen::Gauge(name, before, value));
+            self.core.show(self.me, SeenSign::Gauge(name, before, value));
         }
     }
 

@@ -6,7 +6,7 @@
 use crate::kernel::Draw;
 
 use super::core::Core;
-use super::drive::Pending;
+use super::drive::DriveOperation;
 use super::event::{Event, Task, class};
 use super::parts::NodeParts;
 use super::tally::Touch;
@@ -121,7 +121,7 @@ impl Simulation {
     /// The operation at the head of a node's drive is done.
     pub(crate) fn complete_disk(&mut self, node: NodeId) {
         let drive = &mut self.core.part(node).drive;
-        let Some(Pending { operation, what, cause, .. }) = drive.queue.pop_front() else { return };
+        let Some(DriveOperation { operation, what, cause, .. }) = drive.queue.pop_front() else { return };
         let result = if drive.faults.is_empty() {
             drive.disk.execute(what)
         } else {
@@ -164,7 +164,7 @@ impl Core {
             self.touch(fault, Touch::DiskOperations, u64::from(delays));
         }
         let ends = ends.map(|at| (at, self.schedule(at, class::DISK, node, Event::Disk { node })));
-        self.part(node).drive.queue.push_back(Pending { operation, what, cause, takes, ends });
+        self.part(node).drive.queue.push_back(DriveOperation { operation, what, cause, takes, ends });
     }
 
     /// Lets a drive go on after a stall.

@@ -6,7 +6,7 @@ use super::call_packet::CallPacket;
 use super::core::{Bodies, CLIENT, Core, NO_RECORD, kind, size};
 use super::event::{Body, Event, Packet, class};
 use super::link_faults::{Letter, Toll};
-use super::network::{Fate, Journey, Stretch, names, pair};
+use super::network::{Journey, MessageFate, Stretch, names, pair};
 use super::record::Tag;
 use super::tally::Touch;
 use super::{
@@ -17,14 +17,14 @@ use super::{
 impl Simulation {
     /// Cuts links until [`Self::heal`].
     pub fn cut(&mut self, fault: FaultId, cut: Cut, at: CutAt) {
-        self.tell(Tag::Cut, NodeId(0), fault.0, stable_hash(&cut));
+        self.record_external(Tag::Cut, NodeId(0), fault.0, stable_hash(&cut));
         self.core.network.faults.cut(fault, cut, at);
     }
 
     /// Disturbs links until [`Self::heal`], beside what other faults do to them. A fault that resets connections begins
     /// with those that are open.
     pub fn disturb(&mut self, fault: FaultId, links: Links, what: LinkFault) {
-        self.tell(Tag::Disturb, NodeId(0), fault.0, stable_hash(&links));
+        self.record_external(Tag::Disturb, NodeId(0), fault.0, stable_hash(&links));
         let resets = matches!(what, LinkFault::Connections { how: ConnectionFault::Reset, .. });
         self.core.network.faults.disturb(fault, links, what);
         if resets {
@@ -63,14 +63,14 @@ impl Simulation {
     /// Heals the links that this fault cut or disturbed, and no other. What it held arrives now, a nanosecond apart on
     /// each link, so that its order stands however ties are broken.
     pub fn heal(&mut self, fault: FaultId) {
-        self.tell(Tag::Heal, NodeId(0), fault.0, 0);
+        self.record_external(Tag::Heal, NodeId(0), fault.0, 0);
         let released = self.core.network.faults.end(fault);
         self.release(released);
     }
 
     /// Ends what this fault does to just these links, with which [`Self::disturb`] was called.
     pub fn calm(&mut self, fault: FaultId, links: &Links) {
-        self.tell(Tag::Heal, NodeId(0), fault.0, stable_hash(links));
+        self.record_external(Tag::Heal, NodeId(0), fault.0, stable_hash(links));
         let released = self.core.network.faults.end_on(fault, links);
         self.release(released);
     }
@@ -142,7 +142,7 @@ impl Simulation {
 impl Core {
     /// The fault that refuses a request which arrives at a node that would serve it.
     pub(crate) fn refusing(&self, packet: &Packet) -> Option<FaultId> {
-        if !self.network.faults.meet_arrivals() {
+        if !self.network.faults.affect_arrivals() {
             return None;
         }
         let broken = self.broken((packet.from, packet.to), packet, |how| how == ConnectionFault::Refuse);
@@ -174,10 +174,10 @@ impl Core {
             return self.send_disturbed(packet, journey, bodies);
         }
         match network.fate(nodes, journey, Stretch::default(), || size(body, bodies, posts)) {
-            Fate::Dropped(cause) => {
+            MessageFate::Dropped(cause) => {
                 self.drop_packet(packet, cause, bodies);
             }
-            Fate::Arrives { at, damage, copy_at } => {
+            MessageFate::Arrives { at, damage, copy_at } => {
                 copy_at.into_iter().for_each(|copy_at| self.send_copy(packet, copy_at, bodies));
                 let draws = damage.map(|draw| (None, draw));
                 self.send_damaged(packet, at, draws, bodies);
@@ -198,11 +198,11 @@ impl Core {
         let dropped = dropped.or_else(|| self.forge(&packet, &forgeries, bodies));
         let misled = astray.filter(|&(_, taker)| !self.takes(taker, &packet));
         let fate = match dropped.or(misled.map(|(fault, _)| DropCause::StaleName(fault))) {
-            Some(cause) => Fate::Dropped(cause),
+            Some(cause) => MessageFate::Dropped(cause),
             None => self.network.fate(&self.nodes, journey, stretch, || size_bytes),
         };
         match fate {
-            Fate::Arrives { at, damage, copy_at } => {
+            MessageFate::Arrives { at, damage, copy_at } => {
                 touched.into_iter().for_each(|fault| self.touch(fault, Touch::of(body), 1));
                 let copies =
                     copies.into_iter().map(|after| self.network.copy_arrives(&self.nodes, from, to, at + after));
@@ -218,7 +218,7 @@ impl Core {
                 let draws = own.chain(damages.into_iter().map(|(fault, draw)| (Some(fault), draw)));
                 self.send_damaged(packet, at, draws, bodies);
             }
-            Fate::Dropped(cause) => {
+            MessageFate::Dropped(cause) => {
                 let is_chance = matches!(cause, DropCause::Loss(_) | DropCause::Corrupted(_));
                 self.log(&packet, &letter, || if is_chance { Passage::Lost } else { Passage::Barred });
                 self.drop_packet(packet, cause, bodies);

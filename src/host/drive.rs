@@ -13,7 +13,7 @@ use super::{Disk, DiskId, DiskOperation, FaultId};
 pub(crate) struct Drive {
     pub(crate) disk: Disk,
     pub(crate) timing: DiskTiming,
-    pub(crate) queue: VecDeque<Pending>,
+    pub(crate) queue: VecDeque<DriveOperation>,
     /// What faults do to it now, in the order in which they began.
     pub(crate) faults: Vec<(FaultId, DiskFault)>,
     busy_until: Time,
@@ -22,7 +22,7 @@ pub(crate) struct Drive {
 
 /// An operation that a drive was given.
 #[derive(Clone, Debug)]
-pub(crate) struct Pending {
+pub(crate) struct DriveOperation {
     pub(crate) operation: DiskId,
     pub(crate) what: DiskOperation,
     /// The record of the handler that asked for it.
@@ -110,7 +110,7 @@ impl Drive {
     pub(crate) fn stop(&mut self) -> Vec<EventId> {
         self.busy_until = Time::ZERO;
         let mut events = Vec::new();
-        for Pending { what, ends, .. } in self.queue.drain(..) {
+        for DriveOperation { what, ends, .. } in self.queue.drain(..) {
             events.extend(ends.and_then(|(_, event)| event));
             if !matches!(what, DiskOperation::Sync { .. }) {
                 // The process that would hear of an error is dead.

@@ -1,33 +1,33 @@
 //! What is pending in a simulation, and the classes that order what happens at one instant.
 
-use crate::kernel::{Class, Span};
+use crate::kernel::{EventClass, Span};
 
 use super::{CallError, CallId, CausalContext, ComputationId, DiskId, DiskResult, FaultId, NodeId, Reply};
 
 /// The classes of events: at one instant, lower classes happen first. This order is a documented guarantee.
 pub mod class {
-    use crate::kernel::Class;
+    use crate::kernel::EventClass;
 
     /// A fault ends.
-    pub const FAULT_END: Class = Class::new(0);
+    pub const FAULT_END: EventClass = EventClass::new(0);
     /// A fault starts: before any delivery of the same instant.
-    pub const FAULT_START: Class = Class::new(1);
+    pub const FAULT_START: EventClass = EventClass::new(1);
     /// A clock is adjusted.
-    pub const CLOCK: Class = Class::new(2);
+    pub const CLOCK: EventClass = EventClass::new(2);
     /// A node starts, restarts or goes on after a pause.
-    pub const START: Class = Class::new(3);
+    pub const START: EventClass = EventClass::new(3);
     /// A disk operation completes.
-    pub const DISK: Class = Class::new(4);
+    pub const DISK: EventClass = EventClass::new(4);
     /// A node's work ends.
-    pub const WORK: Class = Class::new(5);
+    pub const WORK: EventClass = EventClass::new(5);
     /// A message arrives.
-    pub const DELIVERY: Class = Class::new(6);
+    pub const DELIVERY: EventClass = EventClass::new(6);
     /// A timer fires, or a call is given up.
-    pub const TIMER: Class = Class::new(7);
+    pub const TIMER: EventClass = EventClass::new(7);
     /// A client acts.
-    pub const CLIENT: Class = Class::new(8);
+    pub const CLIENT: EventClass = EventClass::new(8);
     /// Something looks at the run.
-    pub const CHECK: Class = Class::new(9);
+    pub const CHECK: EventClass = EventClass::new(9);
 }
 
 /// A pending event.
@@ -156,7 +156,7 @@ pub(crate) enum Task {
 
 impl Task {
     /// The class in whose order it waits.
-    pub(crate) const fn class(&self) -> Class {
+    pub(crate) const fn class(&self) -> EventClass {
         match self {
             Self::Start => class::START,
             Self::Disk { .. } => class::DISK,

@@ -6,11 +6,11 @@
 
 use crate::kernel::{Draw, Purpose, Span};
 
-use super::clock_faults::Reach;
-use super::core::{CLIENT, Moment, NO_RECORD, open_stream};
+use super::clock_faults::ClockInfluence;
+use super::core::{CLIENT, CurrentEvent, NO_RECORD, open_stream};
 use super::event::{Body, Event, Outgoing, Task, class};
 use super::record::Tag;
-use super::run_queue::Ends;
+use super::run_queue::JobEnd;
 use super::service::NoBodies;
 use super::tally::Touch;
 use super::{CallError, CrashKeeps, Drift, DropCause, NodeId, Simulation};
@@ -54,7 +54,7 @@ impl Simulation {
             return self.crash_again(fault, node, settings);
         }
         self.core.touch(fault, Touch::Processes, 1);
-        self.tell(Tag::Crash, node, u64::from(settings.silent), 0);
+        self.record_external(Tag::Crash, node, u64::from(settings.silent), 0);
         let crash = self.core.moment;
         let state = self.core.state(node);
         state.is_up = false;
@@ -65,7 +65,7 @@ impl Simulation {
         self.core.state(node).is_held = is_held;
         self.core.stop_computations(node);
         for job in jobs {
-            if let Ends::At(_, Some(event)) = job.ends {
+            if let JobEnd::At(_, Some(event)) = job.ends {
                 self.core.agenda.cancel(event);
             }
             if let (core, Some(service)) = self.parts(node) {
@@ -105,7 +105,7 @@ impl Simulation {
         let number = self.core.part(node).crashed_while_down;
         self.core.part(node).crashed_while_down += 1;
         let met = self.occasion();
-        self.core.moment = Moment { node, record: met, work: Span::ZERO, tag: Tag::Token };
+        self.core.moment = CurrentEvent { node, record: met, work: Span::ZERO, tag: Tag::Token };
         let loses = self.crash_disk(node, settings.keeps, (CRASH_AGAIN_STREAM, number));
         self.core.touch(fault, Touch::DiskOperations, u64::from(loses));
         self.core.state(node).is_silent |= settings.silent;
@@ -196,13 +196,13 @@ impl Simulation {
         }
         self.core.part(node).run.pauses.push(fault);
         self.core.state(node).is_held = true;
-        self.tell(Tag::Pause, node, 0, 0);
+        self.record_external(Tag::Pause, node, 0, 0);
     }
 
     /// Ends what [`Self::pause`] did for this fault; the node goes on if no other fault pauses it.
     pub fn resume(&mut self, fault: FaultId, node: NodeId) {
         let Some(released) = release(&mut self.core.part(node).run.pauses, fault, |&holder| holder) else { return };
-        self.tell(Tag::Resume, node, 0, 0);
+        self.record_external(Tag::Resume, node, 0, 0);
         match released {
             Release::Free => {
                 self.core.schedule(self.core.now(), class::START, node, Event::GoOn { node });
@@ -250,11 +250,11 @@ impl Simulation {
         let now = self.now();
         let core = &mut self.core;
         for job in core.parts[node.0 as usize].run.jobs.iter_mut().flatten() {
-            if let Ends::At(at, event) = job.ends {
+            if let JobEnd::At(at, event) = job.ends {
                 if let Some(event) = event {
                     core.agenda.cancel(event);
                 }
-                job.ends = Ends::AfterPause(at.since(now));
+                job.ends = JobEnd::AfterPause(at.since(now));
             }
         }
     }
@@ -263,11 +263,11 @@ impl Simulation {
         let now = self.now();
         for number in 0..self.core.part(node).run.jobs.len() {
             let Some(job) = &self.core.part(node).run.jobs[number] else { continue };
-            let Ends::AfterPause(rest) = job.ends else { continue };
+            let JobEnd::AfterPause(rest) = job.ends else { continue };
             let number_u32 = u32::try_from(number).unwrap_or(u32::MAX);
             let event = self.core.schedule(now + rest, class::WORK, node, Event::WorkDone { node, job: number_u32 });
             if let Some(job) = &mut self.core.part(node).run.jobs[number] {
-                job.ends = Ends::At(now + rest, event);
+                job.ends = JobEnd::At(now + rest, event);
             }
         }
     }
@@ -278,7 +278,7 @@ impl Simulation {
         let part = self.core.part(node);
         part.clock.add_drift(now, drift);
         if drift.ppb() != 0 {
-            part.clock_faults.begin(fault, Reach::Rate);
+            part.clock_faults.begin(fault, ClockInfluence::Rate);
         }
         let moved = self.clock_changed(node, drift.ppb(), 0);
         self.core.touch(fault, Touch::Timers, moved);
@@ -289,7 +289,7 @@ impl Simulation {
         let now = self.now();
         let part = self.core.part(node);
         part.clock.remove_drift(now, drift);
-        part.clock_faults.end(fault, Some(Reach::Both));
+        part.clock_faults.end(fault, Some(ClockInfluence::Both));
         self.clock_changed(node, -drift.ppb(), 0);
     }
 
@@ -298,7 +298,7 @@ impl Simulation {
         let part = self.core.part(node);
         part.clock.step(nanoseconds);
         if nanoseconds != 0 {
-            part.clock_faults.begin(fault, Reach::Wall);
+            part.clock_faults.begin(fault, ClockInfluence::Wall);
         }
         let moved = self.clock_changed(node, nanoseconds, 1);
         self.core.touch(fault, Touch::Timers, moved);
@@ -313,14 +313,14 @@ impl Simulation {
     }
 
     /// Records what is done to a host from outside.
-    pub(crate) fn tell(&mut self, tag: Tag, node: NodeId, c: u64, payload: u64) {
+    pub(crate) fn record_external(&mut self, tag: Tag, node: NodeId, c: u64, payload: u64) {
         let cause = self.occasion();
         self.core.record(tag, (node, node, c, payload), cause, String::new);
     }
 
     /// The record of the token at which the present event happens, if it does: a fault acts when its token comes.
     fn occasion(&self) -> u64 {
-        let Moment { record, tag, .. } = self.core.moment;
+        let CurrentEvent { record, tag, .. } = self.core.moment;
         if tag == Tag::Token {
             return record;
         }
@@ -333,7 +333,7 @@ impl Simulation {
 
     /// Records a change of rate (0) or a step (1), and moves timers and the deadlines of calls; answers how many.
     pub(crate) fn clock_changed(&mut self, node: NodeId, by: i64, kind: u64) -> u64 {
-        self.tell(Tag::Clock, node, by.cast_unsigned(), kind);
+        self.record_external(Tag::Clock, node, by.cast_unsigned(), kind);
         let deadlines = self.core.reschedule_calls(node);
         let (core, service) = self.parts(node);
         deadlines + service.map_or(0, |service| service.reschedule(core, node))

@@ -28,7 +28,7 @@ pub(crate) struct LinkFaults {
     cuts: Vec<(FaultId, Cut, CutAt)>,
     rules: Vec<Rule>,
     /// Faults that wait for a single message, by its link. A table, since every message that is sent meanwhile looks in.
-    awaited: Table<u64, Vec<Awaited>>,
+    awaited: Table<u64, Vec<ArmedFault>>,
     /// Each of them once, with its link.
     waiting: Vec<(FaultId, u64)>,
     /// What clogs hold, in the order in which it would have arrived.
@@ -60,7 +60,7 @@ struct LinkLine {
 
 /// A fault that waits for its message.
 #[derive(Clone, Debug)]
-struct Awaited {
+struct ArmedFault {
     fault: FaultId,
     what: MessageFault,
     /// How many of its kind are still to come, itself included; none once it has come.
@@ -151,7 +151,7 @@ impl LinkFaults {
 
     /// Whether a message that arrives may meet a fault.
     #[inline]
-    pub(crate) const fn meet_arrivals(&self) -> bool {
+    pub(crate) const fn affect_arrivals(&self) -> bool {
         self.meets_arrivals
     }
 
@@ -185,12 +185,12 @@ impl LinkFaults {
     pub(crate) fn await_message(&mut self, fault: FaultId, what: MessageFault) {
         let link = pair(what.from, what.to);
         self.waiting.push((fault, link));
-        self.awaited.get_or_default(link).push(Awaited { fault, to_come: what.nth.max(1), what });
+        self.awaited.get_or_default(link).push(ArmedFault { fault, to_come: what.nth.max(1), what });
         self.look();
     }
 
     /// A fault of a single message has met it, as is said only now; whether that is news.
-    pub(crate) fn meet_late(&mut self, fault: FaultId, sent: Time) -> bool {
+    pub(crate) fn count_late_hit(&mut self, fault: FaultId, sent: Time) -> bool {
         self.met.insert(fault, sent).is_none()
     }
 
@@ -331,7 +331,7 @@ impl LinkFaults {
     fn take_awaited(&mut self, letter: &Letter, toll: &mut Toll) {
         let link = pair(letter.journey.from, letter.journey.to);
         let Some(on_link) = self.awaited.get_mut(link) else { return };
-        for Awaited { fault, what, .. } in on_link.extract_if(.., |awaited| awaited.to_come == 0) {
+        for ArmedFault { fault, what, .. } in on_link.extract_if(.., |awaited| awaited.to_come == 0) {
             if let Some(place) = self.waiting.iter().position(|waiting| *waiting == (fault, link)) {
                 self.waiting.swap_remove(place);
             }

@@ -23,7 +23,7 @@
 //! 5. `simulation.rs`: `Simulation::advance` takes the next event; `arrive` drops the message if its link is cut or
 //!    its receiver is down, and holds it while the link is clogged.
 //! 6. `run_queue.rs`: the message waits while its receiver is busy or paused.
-//! 7. `service.rs`: `Group::receive` takes the message out of the pool, records the delivery and calls
+//! 7. `service.rs`: `ReplicaGroup::receive` takes the message out of the pool, records the delivery and calls
 //!    `Node::receive`.
 //!
 //! Absent here: JSON, scenarios, checkers, and any kind of store. Clients are ends of links without a process;

@@ -87,14 +87,14 @@ impl DropCause {
 
 /// What the network decides when a message is sent.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum Fate {
+pub(crate) enum MessageFate {
     Dropped(DropCause),
     Arrives { at: Time, damage: Option<u64>, copy_at: Option<Time> },
 }
 
 /// A node as an end of links.
 #[derive(Clone, Debug)]
-pub(crate) struct End {
+pub(crate) struct Endpoint {
     /// Stable hash of the node's name.
     name: u64,
     zone: u32,
@@ -120,7 +120,7 @@ impl LinkKind {
 
 /// What a link with an order or a bandwidth remembers.
 #[derive(Clone, Copy, Debug, Default)]
-struct Line {
+struct LinkState {
     last_arrival: Time,
     busy_until: Time,
 }
@@ -133,7 +133,7 @@ pub(crate) struct Network {
     by_zones: Vec<u32>,
     overrides: Table<u64, u32>,
     kinds: Vec<LinkKind>,
-    lines: Table<u64, Line>,
+    lines: Table<u64, LinkState>,
     pub(crate) faults: LinkFaults,
     draws: Draws,
 }
@@ -216,7 +216,7 @@ pub(crate) fn next_ordinal(nodes: &mut [NodeState], from: NodeId, to: NodeId) ->
     nodes[from.0 as usize].end.sent.next(to, count)
 }
 
-impl End {
+impl Endpoint {
     /// Loads the counters of the node's links into the cache.
     #[inline]
     pub(crate) fn read_ahead(&self) {
@@ -326,18 +326,18 @@ impl Network {
         journey: Journey,
         stretch: Stretch,
         size_bytes: impl FnOnce() -> u32,
-    ) -> Fate {
+    ) -> MessageFate {
         let Journey { now, from, to, names, ordinal } = journey;
         let link = &self.kinds[self.kind_of(nodes, from, to) as usize].link;
         let draws = |key: FateKey| key.link(names.0, names.1).draws(ordinal);
         let hits = |key: FateKey, ppb: u64| ppb > 0 && draws(key).chance(ppb);
         if hits(self.draws.loss, link.loss_ppb) {
-            return Fate::Dropped(DropCause::Loss(None));
+            return MessageFate::Dropped(DropCause::Loss(None));
         }
         let mut damage = None;
         if hits(self.draws.corruption, link.corruption_ppb) {
             if link.checksums {
-                return Fate::Dropped(DropCause::Corrupted(None));
+                return MessageFate::Dropped(DropCause::Corrupted(None));
             }
             damage = Some(draws(self.draws.damage).next_u64());
         }
@@ -349,7 +349,7 @@ impl Network {
             if let Some(bandwidth) = link.bandwidth {
                 let start = now.max(line.busy_until);
                 if start.since(now) > link.queue {
-                    return Fate::Dropped(DropCause::QueueFull(None));
+                    return MessageFate::Dropped(DropCause::QueueFull(None));
                 }
                 departs = start + transmission(size_bytes(), bandwidth);
                 line.busy_until = departs;
@@ -369,7 +369,7 @@ impl Network {
             line.last_arrival = copy_at.max(at);
             line.last_arrival
         });
-        Fate::Arrives { at, damage, copy_at }
+        MessageFate::Arrives { at, damage, copy_at }
     }
 }
 

@@ -32,7 +32,7 @@ pub(crate) struct NodeState {
     /// Whether a handler's end asks for nothing but to let its effects out: events cost nothing by themselves, and no
     /// fault waits for the node's handlers.
     pub(crate) is_plain: bool,
-    pub(crate) end: network::End,
+    pub(crate) end: network::Endpoint,
 }
 
 const _: () = assert!(size_of::<NodeState>() == 64);
@@ -85,7 +85,7 @@ pub(crate) struct NodeParts {
 }
 
 impl NodeState {
-    pub(crate) fn new(service: u32, is_plain: bool, end: network::End) -> Self {
+    pub(crate) fn new(service: u32, is_plain: bool, end: network::Endpoint) -> Self {
         let is_ready = service == CLIENT;
         Self { service, is_up: true, is_ready, is_held: false, is_silent: false, is_plain, end }
     }

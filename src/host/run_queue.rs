@@ -18,12 +18,12 @@ pub(crate) struct Job {
     /// The record of the handler.
     pub(crate) cause: u64,
     pub(crate) effects: Vec<Outgoing>,
-    pub(crate) ends: Ends,
+    pub(crate) ends: JobEnd,
 }
 
 /// When a job ends.
 #[derive(Clone, Debug)]
-pub(crate) enum Ends {
+pub(crate) enum JobEnd {
     /// At this time, by this event.
     At(Time, Option<EventId>),
     /// After so much more work, once the node goes on.

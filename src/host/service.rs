@@ -14,7 +14,7 @@ use super::core::{Bodies, Core};
 use super::event::{Packet, TimerHandle};
 use super::pool::Pool;
 use super::record::Tag;
-use super::sign::Seen;
+use super::sign::SeenSign;
 use super::timers::Timers;
 use super::watch::{Watch, Watcher};
 use super::{
@@ -47,7 +47,7 @@ pub(crate) type Factory<N> = Arc<dyn Fn(Birth) -> N + Send + Sync>;
 pub(crate) type ArrivedRequest<'a> = (&'a Request, &'a Terms, Option<u64>);
 
 /// One service, its types erased.
-pub(crate) trait Service {
+pub(crate) trait ErasedService {
     fn start(&mut self, core: &mut Core, node: NodeId);
     fn receive(&mut self, core: &mut Core, packet: &Packet, slot: u32);
     /// Reads a replica and a message for it, and does nothing with them.
@@ -80,12 +80,12 @@ pub(crate) trait Service {
     fn applied(&self) -> Cow<'_, [Request]>;
     fn bodies(&mut self) -> &mut dyn Bodies;
     fn reset(&mut self);
-    fn boxed_clone(&self) -> Box<dyn Service>;
+    fn boxed_clone(&self) -> Box<dyn ErasedService>;
 }
 
 /// The replicas of one service.
 #[derive(Clone)]
-pub(crate) struct Group<N: Node> {
+pub(crate) struct ReplicaGroup<N: Node> {
     first: u32,
     /// `None` while a replica is down.
     nodes: Vec<Option<N>>,
@@ -95,7 +95,7 @@ pub(crate) struct Group<N: Node> {
     watcher: Option<Watcher<N>>,
 }
 
-impl<N: Node> Group<N> {
+impl<N: Node> ReplicaGroup<N> {
     pub(crate) fn new(first: u32, count: u32, factory: Factory<N>, watch: Option<Box<dyn Watch<N>>>) -> Self {
         Self {
             first,
@@ -144,7 +144,7 @@ impl<N: Node> Group<N> {
     }
 }
 
-impl<N: Node> Service for Group<N> {
+impl<N: Node> ErasedService for ReplicaGroup<N> {
     fn start(&mut self, core: &mut Core, node: NodeId) {
         let local = self.local(node);
         let incarnation = core.part(node).incarnation;
@@ -162,7 +162,7 @@ impl<N: Node> Service for Group<N> {
         let about = (packet.to, packet.from, packet.number, stable_hash(message));
         core.record(Tag::Deliver, about, packet.cause, || label(message));
         if core.lookouts.are_for_messages() && core.lookouts.are_for_kind(message.kind()) {
-            core.show(packet.to, Seen::Message(message.kind()));
+            core.show(packet.to, SeenSign::Message(message.kind()));
         }
         let message = self.messages.take(slot);
         self.run(core, packet.to, |state, cx| state.receive(packet.from, &message, cx));
@@ -272,12 +272,12 @@ impl<N: Node> Service for Group<N> {
         }
     }
 
-    fn boxed_clone(&self) -> Box<dyn Service> {
+    fn boxed_clone(&self) -> Box<dyn ErasedService> {
         Box::new(self.clone())
     }
 }
 
-impl Clone for Box<dyn Service> {
+impl Clone for Box<dyn ErasedService> {
     fn clone(&self) -> Self {
         (**self).boxed_clone()
     }

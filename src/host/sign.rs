@@ -1,6 +1,6 @@
 //! Waiting for signs of what nodes and clients do: what a triggered fault waits for.
 
-use crate::kernel::{Class, Span, Time};
+use crate::kernel::{EventClass, Span, Time};
 
 use super::core::Core;
 use super::{NodeId, NodeSet, Simulation};
@@ -39,12 +39,12 @@ pub struct Lookout {
     /// From here on nothing is seen.
     pub until: Time,
     /// The class of the token that tells it, a nanosecond after the cause.
-    pub class: Class,
+    pub class: EventClass,
 }
 
 /// A sign as it happens.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Seen<'a> {
+pub(crate) enum SeenSign<'a> {
     Role(&'a str),
     Note(&'a str),
     Reached(&'a str),
@@ -55,14 +55,14 @@ pub(crate) enum Seen<'a> {
 }
 
 impl Sign {
-    fn is(&self, seen: Seen<'_>) -> bool {
+    fn is(&self, seen: SeenSign<'_>) -> bool {
         match (self, seen) {
-            (Self::Role(wanted), Seen::Role(seen))
-            | (Self::Note(wanted), Seen::Note(seen))
-            | (Self::Reached(wanted), Seen::Reached(seen))
-            | (Self::Message(wanted), Seen::Message(seen)) => wanted == seen,
-            (Self::Acknowledgement, Seen::Acknowledgement) => true,
-            (Self::Above { gauge, value }, Seen::Gauge(seen, before, now)) => {
+            (Self::Role(wanted), SeenSign::Role(seen))
+            | (Self::Note(wanted), SeenSign::Note(seen))
+            | (Self::Reached(wanted), SeenSign::Reached(seen))
+            | (Self::Message(wanted), SeenSign::Message(seen)) => wanted == seen,
+            (Self::Acknowledgement, SeenSign::Acknowledgement) => true,
+            (Self::Above { gauge, value }, SeenSign::Gauge(seen, before, now)) => {
                 gauge == seen && before <= *value && now > *value
             }
             _ => false,
@@ -76,7 +76,7 @@ const REACTION: Span = Span::from_nanos(1);
 /// Everything that is looked out for in a run.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Lookouts {
-    waiting: Vec<Waiting>,
+    waiting: Vec<AwaitedSign>,
     /// What came to pass, to be collected: the number of the lookout, and when its token comes.
     fired: Vec<(usize, Time)>,
     /// The kinds of messages among what is still to come, each once: all that a message of another kind costs a look at.
@@ -86,7 +86,7 @@ pub(crate) struct Lookouts {
 }
 
 #[derive(Clone, Debug)]
-struct Waiting {
+struct AwaitedSign {
     lookout: Lookout,
     seen: u64,
 }
@@ -94,16 +94,16 @@ struct Waiting {
 impl Lookouts {
     /// Begins to look out; answers the lookout's number.
     pub(crate) fn add(&mut self, lookout: Lookout) -> usize {
-        self.waiting.push(Waiting { lookout, seen: 0 });
+        self.waiting.push(AwaitedSign { lookout, seen: 0 });
         self.list_kinds();
         self.waiting.len() - 1
     }
 
     /// Takes a sign; answers when tokens of which classes are to come for what it completes.
-    pub(crate) fn see(&mut self, now: Time, node: NodeId, sign: Seen<'_>) -> Vec<(Time, Class)> {
+    pub(crate) fn see(&mut self, now: Time, node: NodeId, sign: SeenSign<'_>) -> Vec<(Time, EventClass)> {
         let at = now + REACTION;
         let mut tokens = Vec::new();
-        for (number, Waiting { lookout, seen }) in self.waiting.iter_mut().enumerate() {
+        for (number, AwaitedSign { lookout, seen }) in self.waiting.iter_mut().enumerate() {
             if at < lookout.until && lookout.at.contains(node) && lookout.sign.is(sign) {
                 *seen += 1;
                 if *seen == lookout.times {
@@ -125,9 +125,9 @@ impl Lookouts {
 
     fn list_kinds(&mut self) {
         self.kinds.clear();
-        let is_gauge = |it: &Waiting| matches!(it.lookout.sign, Sign::Above { .. }) && it.seen < it.lookout.times;
+        let is_gauge = |it: &AwaitedSign| matches!(it.lookout.sign, Sign::Above { .. }) && it.seen < it.lookout.times;
         self.watches_gauges = self.waiting.iter().any(is_gauge);
-        for Waiting { lookout, seen } in &self.waiting {
+        for AwaitedSign { lookout, seen } in &self.waiting {
             if let Sign::Message(kind) = &lookout.sign
                 && *seen < lookout.times
                 && !self.kinds.contains(kind)
@@ -166,7 +166,7 @@ impl Lookouts {
 impl Core {
     /// Shows a sign to the observers that wait for it. A token tells of what it completes.
     #[cold]
-    pub(crate) fn show(&mut self, node: NodeId, sign: Seen<'_>) {
+    pub(crate) fn show(&mut self, node: NodeId, sign: SeenSign<'_>) {
         if self.lookouts.is_empty() {
             return;
         }

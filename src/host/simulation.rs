@@ -6,16 +6,16 @@ mod running;
 use std::hint::black_box;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use crate::kernel::{Class, Span, Time, stable_hash};
+use crate::kernel::{EventClass, Span, Time, stable_hash};
 
 use super::call_packet::{CallPacket, Expiry, said};
-use super::core::{Bodies, CLIENT, Core, CoreDraws, End, Moment, NO_RECORD};
+use super::core::{Bodies, CLIENT, Core, CoreDraws, CurrentEvent, End, NO_RECORD};
 use super::event::{Body, Event, Packet, Task, class};
 use super::parts::{NodeParts, NodeState};
 use super::point::Point;
 use super::record::{Census, Tag};
-use super::service::{NoBodies, Service};
-use super::sign::Seen;
+use super::service::{ErasedService, NoBodies};
+use super::sign::SeenSign;
 use super::{
     CallError, CallId, CausalContext, DropCause, NodeId, NodeSet, Notice, Reply, ReplyTo, Request, RequestId, Terms,
 };
@@ -60,7 +60,7 @@ pub enum Step {
     /// An instant that was asked for has come.
     Token {
         /// Its class.
-        class: Class,
+        class: EventClass,
         /// What it was asked for with.
         token: u64,
     },
@@ -93,7 +93,7 @@ pub enum Step {
 #[derive(Clone)]
 pub struct Simulation {
     pub(crate) core: Core,
-    pub(crate) services: Vec<Box<dyn Service>>,
+    pub(crate) services: Vec<Box<dyn ErasedService>>,
     pub(crate) limits: Limits,
     pub(crate) events: u64,
     pub(crate) at_this_instant: u64,
@@ -145,7 +145,7 @@ impl Simulation {
         core.outbox.clear();
         core.posts.clear();
         core.disk_operations.clear();
-        core.moment = Moment { node: NodeId(0), record: NO_RECORD, work: Span::ZERO, tag: Tag::Token };
+        core.moment = CurrentEvent { node: NodeId(0), record: NO_RECORD, work: Span::ZERO, tag: Tag::Token };
         core.lookouts.clear();
         core.client_turns.clear();
         core.maybes.values_mut().for_each(Point::reset);
@@ -253,7 +253,7 @@ impl Simulation {
 
     /// Lets anything but an arrival happen.
     #[inline(never)]
-    fn happen(&mut self, class: Class, event: &Event) {
+    fn happen(&mut self, class: EventClass, event: &Event) {
         match *event {
             Event::Arrive(ref packet) => self.arrive(packet),
             Event::Timer { node, handle } => {
@@ -306,7 +306,7 @@ impl Simulation {
     /// The run is over: the event that was to be next does not happen. It stays pending, so that a message in it
     /// is in flight.
     #[cold]
-    fn give_up_run(&mut self, class: Class, event: &Event) {
+    fn give_up_run(&mut self, class: EventClass, event: &Event) {
         let end = if !self.limits.are_passed(self.events, self.at_this_instant) {
             End::Cancelled
         } else if self.events <= self.limits.events {
@@ -324,14 +324,14 @@ impl Simulation {
         self.told = Some(Step::Ended(self.core.ended.clone().unwrap_or(end)));
     }
 
-    fn service(&mut self, node: NodeId) -> &mut dyn Service {
+    fn service(&mut self, node: NodeId) -> &mut dyn ErasedService {
         let index = self.core.nodes[node.0 as usize].service;
         &mut *self.services[index as usize]
     }
 
     /// Splits the simulation into what a service acts on and the service.
     #[inline]
-    pub(crate) fn parts(&mut self, node: NodeId) -> (&mut Core, Option<&mut (dyn Service + 'static)>) {
+    pub(crate) fn parts(&mut self, node: NodeId) -> (&mut Core, Option<&mut (dyn ErasedService + 'static)>) {
         let index = self.core.nodes[node.0 as usize].service;
         (&mut self.core, self.services.get_mut(index as usize).map(|service| &mut **service))
     }
@@ -361,7 +361,7 @@ impl Simulation {
     #[inline(always)]
     fn arrive(&mut self, packet: &Packet) {
         let to = packet.to;
-        if self.core.network.faults.meet_arrivals() && self.is_stopped(*packet) {
+        if self.core.network.faults.affect_arrivals() && self.is_stopped(*packet) {
             return;
         }
         let slot = match packet.body {
@@ -398,7 +398,7 @@ impl Simulation {
                 self.core.calls.note_notice(Notice { to: ReplyTo { client: packet.to, key }, at: self.core.now() });
             }
             CallPacket::Answer { .. } => {
-                if self.core.network.faults.meet_arrivals() && self.is_reply_lost(&packet, slot) {
+                if self.core.network.faults.affect_arrivals() && self.is_reply_lost(&packet, slot) {
                     return;
                 }
                 let CallPacket::Answer { call, result, seen } = self.core.posts.take(slot) else { return };
@@ -452,7 +452,7 @@ impl Simulation {
         }
         if self.core.state(call.caller).service == CLIENT {
             if matches!(result, Ok(Reply::Ok(_) | Reply::No(_))) {
-                self.core.show(call.caller, Seen::Acknowledgement);
+                self.core.show(call.caller, SeenSign::Acknowledgement);
             }
             self.told = Some(Step::Answer { client: call.caller, from, tag: call.tag, result, seen });
             return;
@@ -521,12 +521,12 @@ impl Simulation {
 
     /// See [`Self::schedule_token`].
     #[deprecated = "it is called `schedule_token`"]
-    pub fn tell_at(&mut self, at: Time, class: Class, token: u64) {
+    pub fn tell_at(&mut self, at: Time, class: EventClass, token: u64) {
         self.schedule_token(at, class, token);
     }
 
     /// Asks to be told when an instant has come. An instant that has passed is now.
-    pub fn schedule_token(&mut self, at: Time, class: Class, token: u64) {
+    pub fn schedule_token(&mut self, at: Time, class: EventClass, token: u64) {
         let at = at.max(self.now());
         self.core.schedule_token(at, class, token);
     }

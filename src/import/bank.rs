@@ -5,11 +5,11 @@
 //! 110]]`.
 
 use super::calls::ImportedCall;
-use super::edn::{Edn, Form};
-use super::event::Event;
+use super::edn::{Edn, EdnForm};
+use super::event::ImportedEvent;
 use super::flaw::Flaw;
 use super::imported::ObjectKind;
-use super::keys::{Keys, integer, unanswered};
+use super::keys::{Keying, integer, unanswered};
 use super::teller::{Teller, still_open};
 use crate::host::{Request, Value};
 use crate::load::Outcome;
@@ -17,16 +17,16 @@ use crate::load::Outcome;
 /// What an event says of accounts.
 enum BankDeed {
     Transfer {
-        from: Form,
-        to: Form,
+        from: EdnForm,
+        to: EdnForm,
         amount: i64,
     },
     /// The accounts and their balances, none in an invocation.
-    Read(Vec<(Form, Form)>),
+    Read(Vec<(EdnForm, EdnForm)>),
 }
 
 /// Tells the operations that these calls are; answers the accounts.
-pub(super) fn operations(calls: &[ImportedCall], teller: &mut Teller<'_>) -> Result<Keys, Flaw> {
+pub(super) fn operations(calls: &[ImportedCall], teller: &mut Teller<'_>) -> Result<Keying, Flaw> {
     let mut deeds = Vec::with_capacity(calls.len());
     for call in calls {
         let asked = deed(&call.asked)?;
@@ -42,25 +42,25 @@ pub(super) fn operations(calls: &[ImportedCall], teller: &mut Teller<'_>) -> Res
         BankDeed::Transfer { from, to, .. } => vec![from, to],
         BankDeed::Read(balances) => balances.iter().map(|(account, _)| account).collect(),
     });
-    let keys = Keys::named(names);
+    let keys = Keying::named(names);
     for (call, deed) in calls.iter().zip(&deeds) {
         let (request, found) = deed.request(&keys)?;
         let outcome = match &call.end {
             None => still_open(),
             Some((_, end)) => unanswered(end).unwrap_or(Outcome::Ok(found)),
         };
-        teller.tell(call, request, outcome);
+        teller.add_operation(call, request, outcome);
     }
     Ok(keys)
 }
 
-fn deed(event: &Event) -> Result<BankDeed, Flaw> {
+fn deed(event: &ImportedEvent) -> Result<BankDeed, Flaw> {
     let value = event.value.untagged();
     match event.function.as_str() {
         "transfer" => {
             let Edn::Map(entries) = &value.value else { return Err(no_transfer(value)) };
             let field = |name: &str| {
-                let is_it = |key: &Form| matches!(&key.value, Edn::Keyword(it) | Edn::Text(it) if it == name);
+                let is_it = |key: &EdnForm| matches!(&key.value, Edn::Keyword(it) | Edn::Text(it) if it == name);
                 let entry = entries.chunks_exact(2).find(|entry| is_it(&entry[0]));
                 entry.map(|entry| entry[1].clone()).ok_or_else(|| no_transfer(value))
             };
@@ -72,13 +72,13 @@ fn deed(event: &Event) -> Result<BankDeed, Flaw> {
     }
 }
 
-fn no_transfer(value: &Form) -> Flaw {
+fn no_transfer(value: &EdnForm) -> Flaw {
     Flaw::new(value.at, format!("a transfer is a map, as in {{:from 0, :to 1, :amount 5}}, not {value}"))
 }
 
 /// The accounts with their balances.
-fn balances(value: &Form) -> Result<Vec<(Form, Form)>, Flaw> {
-    let of_part = |part: &Form| match part.elements() {
+fn balances(value: &EdnForm) -> Result<Vec<(EdnForm, EdnForm)>, Flaw> {
+    let of_part = |part: &EdnForm| match part.elements() {
         Some([_, account, balance]) => Some((account.clone(), balance.clone())),
         _ => None,
     };
@@ -89,8 +89,8 @@ fn balances(value: &Form) -> Result<Vec<(Form, Form)>, Flaw> {
             Ok(parts.iter().filter_map(of_part).collect())
         }
         Edn::Sequence(balances) => {
-            let account = |(number, balance): (i64, &Form)| {
-                (Form { at: balance.at, value: Edn::Integer(number) }, balance.clone())
+            let account = |(number, balance): (i64, &EdnForm)| {
+                (EdnForm { at: balance.at, value: Edn::Integer(number) }, balance.clone())
             };
             Ok((0..).zip(balances).map(account).collect())
         }
@@ -100,19 +100,19 @@ fn balances(value: &Form) -> Result<Vec<(Form, Form)>, Flaw> {
 
 impl BankDeed {
     /// What is asked for, and what its answer says.
-    fn request(&self, keys: &Keys) -> Result<(Request, Value), Flaw> {
-        let balance = |balance: &Form| match balance.value {
+    fn request(&self, keys: &Keying) -> Result<(Request, Value), Flaw> {
+        let balance = |balance: &EdnForm| match balance.value {
             Edn::Nil => Ok(Value::Nil),
             _ => integer(balance).map(Value::Int),
         };
         match self {
             Self::Transfer { from, to, amount } => {
                 let taken = amount.checked_neg().ok_or_else(|| Flaw::new(from.at, "the amount is too large"))?;
-                let add = |account: &Form, delta| Ok(Request::Add { key: keys.of_name(account)?, delta });
+                let add = |account: &EdnForm, delta| Ok(Request::Add { key: keys.of_name(account)?, delta });
                 Ok((Request::Transaction(vec![add(from, taken)?, add(to, *amount)?]), Value::Answers(Vec::new())))
             }
             Self::Read(balances) => {
-                let read = |(account, _): &(Form, Form)| Ok(Request::Read { key: keys.of_name(account)? });
+                let read = |(account, _): &(EdnForm, EdnForm)| Ok(Request::Read { key: keys.of_name(account)? });
                 let parts = balances.iter().map(read).collect::<Result<_, _>>()?;
                 let found = balances.iter().map(|(_, found)| balance(found)).collect::<Result<_, _>>()?;
                 Ok((Request::Transaction(parts), Value::Answers(found)))

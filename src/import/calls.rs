@@ -11,8 +11,8 @@
 
 use std::collections::BTreeMap;
 
-use super::edn::{Edn, Form};
-use super::event::{Event, EventStage, Process};
+use super::edn::{Edn, EdnForm};
+use super::event::{EventStage, ImportedEvent, Process};
 use super::flaw::Flaw;
 use super::meaning::{DEQUEUE, DRAIN};
 use crate::kernel::{Arrange, Time};
@@ -25,12 +25,12 @@ pub(super) struct ImportedCall {
     pub(super) number: usize,
     /// It began with this event, or at some time after it.
     pub(super) from: usize,
-    pub(super) asked: Event,
-    pub(super) end: Option<(usize, Event)>,
+    pub(super) asked: ImportedEvent,
+    pub(super) end: Option<(usize, ImportedEvent)>,
 }
 
 /// All calls of a history in the order in which they began, and what the file leaves open.
-pub(super) struct Calls {
+pub(super) struct ImportedCalls {
     pub(super) calls: Vec<ImportedCall>,
     pub(super) clock: EventTimes,
     /// What the file does not say, in sentences.
@@ -42,14 +42,14 @@ pub(super) const ONLY_ENDS: &str =
 pub(super) const NO_PROCESS: &str = "No event has a process, so each operation has a process of its own.";
 
 /// What was invoked and has not ended.
-struct Open {
+struct OpenInvocation {
     number: usize,
     from: usize,
-    asked: Event,
+    asked: ImportedEvent,
 }
 
-impl Open {
-    fn ended(self, process: Option<u64>, end: Option<(usize, Event)>) -> ImportedCall {
+impl OpenInvocation {
+    fn ended(self, process: Option<u64>, end: Option<(usize, ImportedEvent)>) -> ImportedCall {
         let Self { number, from, asked } = self;
         ImportedCall { process, number, from, asked, end }
     }
@@ -58,16 +58,16 @@ impl Open {
 /// What one process does.
 #[derive(Default)]
 struct ProcessState {
-    open: Option<Open>,
+    open: Option<OpenInvocation>,
     /// A drain some of whose takings are recorded. What it takes next it takes after `from`.
-    drain: Option<Open>,
+    drain: Option<OpenInvocation>,
     /// The end of its last operation.
     last_end: usize,
     is_retired: bool,
 }
 
 impl ProcessState {
-    fn begin(&mut self, process: u64, place: usize, event: Event) -> Result<(), Flaw> {
+    fn begin(&mut self, process: u64, place: usize, event: ImportedEvent) -> Result<(), Flaw> {
         let function = event.function.as_str();
         let fault = |says: String| Err(Flaw::new(event.at, says));
         if self.is_retired {
@@ -85,42 +85,42 @@ impl ProcessState {
             }
             (None, _) => {}
         }
-        self.open = Some(Open { number: place, from: place, asked: event });
+        self.open = Some(OpenInvocation { number: place, from: place, asked: event });
         Ok(())
     }
 
     /// What an event ends; `None` if nothing was invoked.
-    fn end(&mut self, process: u64, place: usize, event: &Event) -> Result<Option<Open>, Flaw> {
+    fn end(&mut self, process: u64, place: usize, event: &ImportedEvent) -> Result<Option<OpenInvocation>, Flaw> {
         let function = event.function.as_str();
         // A drain goes on after a taking of unknown outcome.
         self.is_retired |= event.stage == EventStage::Info && !(self.drain.is_some() && function == DEQUEUE);
         // What a taking that failed has seen, its drain has seen since the taking began.
         let drained_from = |from: usize| if event.stage == EventStage::Fail { from } else { place };
-        let taking = |number: usize, drain: &Open| {
-            let asked = Event { function: DEQUEUE.to_owned(), ..drain.asked.clone() };
-            Open { number, from: drain.from, asked }
+        let taking = |number: usize, drain: &OpenInvocation| {
+            let asked = ImportedEvent { function: DEQUEUE.to_owned(), ..drain.asked.clone() };
+            OpenInvocation { number, from: drain.from, asked }
         };
         let ended = match (self.open.take(), self.drain.take()) {
             (None, None) => return Ok(None),
             (Some(open), drain) if open.asked.function == function => {
-                self.drain = drain.map(|drain| Open { from: drained_from(open.from), ..drain });
+                self.drain = drain.map(|drain| OpenInvocation { from: drained_from(open.from), ..drain });
                 open
             }
             // A taking without an invocation of its own: the first one has that of the drain.
             (Some(drain), None) if drain.asked.function == DRAIN && function == DEQUEUE => {
                 let taking = taking(drain.number, &drain);
-                self.drain = Some(Open { from: drained_from(drain.from), ..drain });
+                self.drain = Some(OpenInvocation { from: drained_from(drain.from), ..drain });
                 taking
             }
             (None, Some(drain)) if function == DEQUEUE => {
                 let taking = taking(place, &drain);
-                self.drain = Some(Open { from: drained_from(drain.from), ..drain });
+                self.drain = Some(OpenInvocation { from: drained_from(drain.from), ..drain });
                 taking
             }
-            (None, Some(drain)) if function == DRAIN => Open { number: place, ..drain },
+            (None, Some(drain)) if function == DRAIN => OpenInvocation { number: place, ..drain },
             // The drain was given up during a taking.
             (Some(taking), Some(drain)) if function == DRAIN && event.stage != EventStage::Ok => {
-                Open { asked: drain.asked, ..taking }
+                OpenInvocation { asked: drain.asked, ..taking }
             }
             (Some(open), _) | (None, Some(open)) => {
                 let asked = open.asked.function;
@@ -133,7 +133,7 @@ impl ProcessState {
 }
 
 /// Pairs invocations with their ends.
-pub(super) fn calls(events: impl Iterator<Item = Result<Event, Flaw>>) -> Result<Calls, Flaw> {
+pub(super) fn calls(events: impl Iterator<Item = Result<ImportedEvent, Flaw>>) -> Result<ImportedCalls, Flaw> {
     let mut pairing = Pairing::default();
     let mut clock = EventTimes::new();
     for (place, event) in events.enumerate() {
@@ -148,7 +148,7 @@ pub(super) fn calls(events: impl Iterator<Item = Result<Event, Flaw>>) -> Result
     let notes = pairing.notes();
     let mut calls = pairing.finish();
     calls.arrange_by_key(|call| (call.from, call.number));
-    Ok(Calls { calls, clock, notes })
+    Ok(ImportedCalls { calls, clock, notes })
 }
 
 #[derive(Default)]
@@ -156,7 +156,7 @@ struct Pairing {
     ended: Vec<ImportedCall>,
     sessions: BTreeMap<u64, ProcessState>,
     /// What is open of events that name no process.
-    unnamed: Vec<Open>,
+    unnamed: Vec<OpenInvocation>,
     has_invocations: bool,
     /// The first event of a process, and the first that names none.
     named: Option<usize>,
@@ -183,7 +183,7 @@ impl Pairing {
     }
 
     /// An event of a client that the file names.
-    fn of_process(&mut self, process: u64, place: usize, event: Event) -> Result<(), Flaw> {
+    fn of_process(&mut self, process: u64, place: usize, event: ImportedEvent) -> Result<(), Flaw> {
         self.named.get_or_insert(event.at);
         self.are_all_named()?;
         if event.stage == EventStage::Invoke {
@@ -196,7 +196,7 @@ impl Pairing {
             Some(open) => open,
             None => {
                 self.ends_unasked(Flaw::new(event.at, format!("process {process} ends what it never invoked")))?;
-                Open { number: place, from: last_end, asked: event.clone() }
+                OpenInvocation { number: place, from: last_end, asked: event.clone() }
             }
         };
         self.ended.push(ended.ended(Some(process), Some((place, event))));
@@ -204,22 +204,23 @@ impl Pairing {
     }
 
     /// An event that names no process.
-    fn of_unnamed(&mut self, place: usize, event: Event) -> Result<(), Flaw> {
+    fn of_unnamed(&mut self, place: usize, event: ImportedEvent) -> Result<(), Flaw> {
         self.nameless.get_or_insert(event.at);
         self.are_all_named()?;
         if event.stage == EventStage::Invoke {
             self.invokes()?;
-            self.unnamed.push(Open { number: place, from: place, asked: event });
+            self.unnamed.push(OpenInvocation { number: place, from: place, asked: event });
             return Ok(());
         }
-        let is_asked =
-            |open: &&Open| open.asked.function == event.function && is_answered_by(&open.asked.value, &event.value);
-        let fitting: Vec<&Open> = self.unnamed.iter().filter(is_asked).collect();
+        let is_asked = |open: &&OpenInvocation| {
+            open.asked.function == event.function && is_answered_by(&open.asked.value, &event.value)
+        };
+        let fitting: Vec<&OpenInvocation> = self.unnamed.iter().filter(is_asked).collect();
         let call = match (fitting.as_slice(), self.unnamed.as_slice()) {
             ([], []) => {
                 let asked = event.clone();
                 self.ends_unasked(Flaw::new(event.at, "this ends what was never invoked"))?;
-                Open { number: place, from: 0, asked }
+                OpenInvocation { number: place, from: 0, asked }
             }
             // Where nothing else can be meant, an answer may say anything, such as why it failed.
             ([], [_]) => self.unnamed.remove(0),
@@ -233,7 +234,7 @@ impl Pairing {
                 let (from, last) = (first.from, fitting[fitting.len() - 1].number);
                 let place = self.unnamed.iter().position(|open| open.number == last).unwrap_or(0);
                 let ended = self.unnamed.remove(place);
-                Open { from, ..ended }
+                OpenInvocation { from, ..ended }
             }
         };
         self.ended.push(call.ended(None, Some((place, event))));
@@ -267,7 +268,7 @@ impl Pairing {
 }
 
 /// Whether an end answers this invocation: it says the same, or something in the place of nil.
-fn is_answered_by(asked: &Form, answer: &Form) -> bool {
+fn is_answered_by(asked: &EdnForm, answer: &EdnForm) -> bool {
     if asked.value == Edn::Nil || answer.value == Edn::Nil {
         return true;
     }

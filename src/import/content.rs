@@ -1,6 +1,6 @@
 //! What a file is, by its first bytes or its first value.
 
-use super::edn::{Edn, Form};
+use super::edn::{Edn, EdnForm};
 use super::event::events;
 use super::forms::{Forms, Syntax};
 use super::imported::Format;
@@ -46,7 +46,7 @@ fn is_json(text: &str) -> bool {
 
 /// Whether the first object of a text in JSON is a line of `history.jsonl`, or looks like a damaged one.
 fn is_ours(text: &str) -> bool {
-    let Ok(Some(Form { value: Edn::Map(entries), .. })) = Forms::of(text, Syntax::Json).whole() else {
+    let Ok(Some(EdnForm { value: Edn::Map(entries), .. })) = Forms::of(text, Syntax::Json).whole() else {
         return text.lines().next().is_some_and(|line| line.contains("\"id\""));
     };
     let has = |name: &str| entries.iter().step_by(2).any(|key| matches!(&key.value, Edn::Text(it) if it == name));

@@ -6,7 +6,7 @@ use crate::kernel::Arrange;
 
 /// A value, and the byte at which it begins.
 #[derive(Clone, Debug)]
-pub(super) struct Form {
+pub(super) struct EdnForm {
     pub(super) at: usize,
     pub(super) value: Edn,
 }
@@ -22,24 +22,24 @@ pub(super) enum Edn {
     /// Everything else that has no parts, as it is written: symbols, booleans, characters, fractions.
     Other(String),
     /// A list or a vector.
-    Sequence(Vec<Form>),
-    Set(Vec<Form>),
+    Sequence(Vec<EdnForm>),
+    Set(Vec<EdnForm>),
     /// Keys and values in turn.
-    Map(Vec<Form>),
+    Map(Vec<EdnForm>),
     /// A value that a tag says more of: `#inst "2026-11-23"`.
-    Tagged(String, Box<Form>),
+    Tagged(String, Box<EdnForm>),
 }
 
 /// Where a form stands does not matter to what it is.
-impl PartialEq for Form {
+impl PartialEq for EdnForm {
     fn eq(&self, other: &Self) -> bool {
         self.value == other.value
     }
 }
 
-impl Eq for Form {}
+impl Eq for EdnForm {}
 
-impl Form {
+impl EdnForm {
     /// What stands behind the tags, if there are any.
     pub(super) fn untagged(&self) -> &Self {
         let mut form = self;
@@ -130,7 +130,7 @@ fn quoted(text: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     f.write_str("\"")
 }
 
-impl fmt::Display for Form {
+impl fmt::Display for EdnForm {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let parts = |f: &mut fmt::Formatter<'_>, open: &str, parts: &[Self], close: &str| {
             f.write_str(open)?;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::edn::{Edn, Form};
+use super::edn::{Edn, EdnForm};
 use super::flaw::Flaw;
 use super::forms::{Forms, Syntax};
 
@@ -47,13 +47,13 @@ impl Process {
 
 /// One event of a process.
 #[derive(Clone, Debug)]
-pub(super) struct Event {
+pub(super) struct ImportedEvent {
     pub(super) at: usize,
     pub(super) process: Process,
     pub(super) stage: EventStage,
     /// What is asked for: `read`.
     pub(super) function: String,
-    pub(super) value: Form,
+    pub(super) value: EdnForm,
     /// In nanoseconds.
     pub(super) time: Option<u64>,
     pub(super) reason: Option<String>,
@@ -62,12 +62,12 @@ pub(super) struct Event {
 /// The fields of an event by their names.
 struct EventFields {
     at: usize,
-    fields: BTreeMap<String, Form>,
+    fields: BTreeMap<String, EdnForm>,
 }
 
 impl EventFields {
     /// Names are keywords in EDN, texts in JSON.
-    fn of(form: Form) -> Result<Self, Flaw> {
+    fn of(form: EdnForm) -> Result<Self, Flaw> {
         let at = form.at;
         let form = form.into_untagged();
         let Edn::Map(entries) = form.value else {
@@ -85,7 +85,7 @@ impl EventFields {
         Ok(Self { at, fields })
     }
 
-    fn take(&mut self, name: &str) -> Option<Form> {
+    fn take(&mut self, name: &str) -> Option<EdnForm> {
         self.fields.remove(name)
     }
 
@@ -107,19 +107,21 @@ impl EventFields {
     }
 }
 
-impl Event {
+impl ImportedEvent {
     /// `{:process 0, :type :invoke, :f :read, :value nil, :time 17, :error :timeout}`, whatever else it has. A `:key` is
     /// the object that the value belongs to.
-    pub(super) fn of_map(form: Form) -> Result<Self, Flaw> {
+    pub(super) fn of_map(form: EdnForm) -> Result<Self, Flaw> {
         let mut fields = EventFields::of(form)?;
         let at = fields.at;
         let Some(kind) = fields.take("type") else { return Err(fields.without_type()) };
-        let process = match fields.take("process").map(Form::into_untagged) {
-            None | Some(Form { value: Edn::Nil, .. }) => Process::Unnamed,
-            Some(Form { value: Edn::Integer(number), .. }) if number >= 0 => Process::Client(number.unsigned_abs()),
+        let process = match fields.take("process").map(EdnForm::into_untagged) {
+            None | Some(EdnForm { value: Edn::Nil, .. }) => Process::Unnamed,
+            Some(EdnForm { value: Edn::Integer(number), .. }) if number >= 0 => {
+                Process::Client(number.unsigned_abs())
+            }
             // A number in quotes, as some exports have it.
-            Some(Form { value: Edn::Text(name), .. }) => Process::numbered(&name).unwrap_or(Process::Other),
-            Some(Form { value: Edn::Keyword(_), .. }) => Process::Other,
+            Some(EdnForm { value: Edn::Text(name), .. }) => Process::numbered(&name).unwrap_or(Process::Other),
+            Some(EdnForm { value: Edn::Keyword(_), .. }) => Process::Other,
             Some(other) => {
                 return Err(Flaw::new(other.at, format!("a process is a number from 0 on, not {other}")));
             }
@@ -144,9 +146,9 @@ impl Event {
             Edn::Text(text) => text,
             _ => form.to_string(),
         });
-        let value = fields.take("value").unwrap_or(Form { at, value: Edn::Nil });
+        let value = fields.take("value").unwrap_or(EdnForm { at, value: Edn::Nil });
         let value = match fields.take("key") {
-            Some(key) if key.value != Edn::Nil => Form { at: value.at, value: Edn::Sequence(vec![key, value]) },
+            Some(key) if key.value != Edn::Nil => EdnForm { at: value.at, value: Edn::Sequence(vec![key, value]) },
             _ => value,
         };
         Ok(Self { at, process, stage, function, value, time, reason })
@@ -154,6 +156,6 @@ impl Event {
 }
 
 /// The events of Jepsen in a text: maps, in a vector or one after the other.
-pub(super) fn events(text: &str, syntax: Syntax) -> impl Iterator<Item = Result<Event, Flaw>> + '_ {
-    Forms::of(text, syntax).map(|form| Event::of_map(form?))
+pub(super) fn events(text: &str, syntax: Syntax) -> impl Iterator<Item = Result<ImportedEvent, Flaw>> + '_ {
+    Forms::of(text, syntax).map(|form| ImportedEvent::of_map(form?))
 }

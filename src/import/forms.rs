@@ -1,6 +1,6 @@
 //! EDN and JSON as text: one form after the other, with its place, without recursion.
 
-use super::edn::{Edn, Form};
+use super::edn::{Edn, EdnForm};
 use super::flaw::Flaw;
 
 /// Forms within forms beyond this depth are a mistake, or malice.
@@ -18,7 +18,7 @@ pub(super) enum Syntax {
 struct OpenForm {
     at: usize,
     kind: FormKind,
-    parts: Vec<Form>,
+    parts: Vec<EdnForm>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -67,7 +67,7 @@ pub(super) struct Forms<'t> {
 }
 
 impl Iterator for Forms<'_> {
-    type Item = Result<Form, Flaw>;
+    type Item = Result<EdnForm, Flaw>;
 
     fn next(&mut self) -> Option<Self::Item> {
         let next = self.form().transpose();
@@ -97,7 +97,7 @@ impl<'t> Forms<'t> {
     }
 
     /// The next form of the text itself, as it is.
-    pub(super) fn whole(&mut self) -> Result<Option<Form>, Flaw> {
+    pub(super) fn whole(&mut self) -> Result<Option<EdnForm>, Flaw> {
         loop {
             self.skip_blanks();
             let Some(next) = self.text[self.at..].chars().next() else { return self.end().map(|()| None) };
@@ -108,7 +108,7 @@ impl<'t> Forms<'t> {
                         None => return Ok(Some(form)),
                         Some(&mut OpenForm { kind: FormKind::Tag, at, .. }) => {
                             let tag = token(&self.text[at + 1..]).to_owned();
-                            form = Form { at, value: Edn::Tagged(tag, Box::new(form)) };
+                            form = EdnForm { at, value: Edn::Tagged(tag, Box::new(form)) };
                         }
                         Some(OpenForm { kind: FormKind::Discard, .. }) => {
                             self.frames.pop();
@@ -125,7 +125,7 @@ impl<'t> Forms<'t> {
         }
     }
 
-    fn form(&mut self) -> Result<Option<Form>, Flaw> {
+    fn form(&mut self) -> Result<Option<EdnForm>, Flaw> {
         loop {
             self.skip_blanks();
             match (self.text[self.at..].chars().next(), self.outermost) {
@@ -159,7 +159,7 @@ impl<'t> Forms<'t> {
     }
 
     /// Reads one token; answers the form that it completes.
-    fn step(&mut self, next: char) -> Result<Option<Form>, Flaw> {
+    fn step(&mut self, next: char) -> Result<Option<EdnForm>, Flaw> {
         let at = self.at;
         let kind = match next {
             '(' => FormKind::List,
@@ -187,7 +187,7 @@ impl<'t> Forms<'t> {
         Ok(None)
     }
 
-    fn close(&mut self, next: char) -> Result<Form, Flaw> {
+    fn close(&mut self, next: char) -> Result<EdnForm, Flaw> {
         let at = self.at;
         let Some(OpenForm { at: start, kind, parts }) = self.frames.pop() else {
             return Err(Flaw::new(at, format!("{next} closes nothing")));
@@ -209,10 +209,10 @@ impl<'t> Forms<'t> {
             FormKind::Map => Edn::Map(parts),
             _ => Edn::Sequence(parts),
         };
-        Ok(Form { at: start, value })
+        Ok(EdnForm { at: start, value })
     }
 
-    fn string(&mut self) -> Result<Form, Flaw> {
+    fn string(&mut self) -> Result<EdnForm, Flaw> {
         let start = self.at;
         let mut text = String::new();
         let mut chars = self.text[start + 1..].char_indices();
@@ -220,7 +220,7 @@ impl<'t> Forms<'t> {
             match next {
                 '"' => {
                     self.at = start + offset + 2;
-                    return Ok(Form { at: start, value: Edn::Text(text) });
+                    return Ok(EdnForm { at: start, value: Edn::Text(text) });
                 }
                 '\\' => match chars.next() {
                     Some((_, 'n')) => text.push('\n'),
@@ -261,7 +261,7 @@ impl<'t> Forms<'t> {
     }
 
     /// Something without parts.
-    fn atom(&mut self) -> Form {
+    fn atom(&mut self) -> EdnForm {
         let (at, text) = (self.at, token(&self.text[self.at..]));
         self.at += text.len();
         let digits = text.strip_suffix('N').unwrap_or(text);
@@ -274,7 +274,7 @@ impl<'t> Forms<'t> {
         } else {
             Edn::Other(text.to_owned())
         };
-        Form { at, value }
+        EdnForm { at, value }
     }
 
     /// White space, commas and comments; in JSON the colons too.
@@ -293,7 +293,7 @@ impl<'t> Forms<'t> {
 }
 
 /// The entries of a map, whose keys JSON can write as texts only: those that are integers as such.
-fn with_numbers(mut entries: Vec<Form>) -> Vec<Form> {
+fn with_numbers(mut entries: Vec<EdnForm>) -> Vec<EdnForm> {
     for key in entries.iter_mut().step_by(2) {
         if let Edn::Text(text) = &key.value
             && let Some(number) = text.parse().ok().filter(|number: &i64| number.to_string() == *text)

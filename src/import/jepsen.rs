@@ -4,12 +4,12 @@
 //! is open at the end is `info`.
 
 use super::bank;
-use super::calls::{Calls, ImportedCall, calls};
+use super::calls::{ImportedCall, ImportedCalls, calls};
 use super::drain::{takings, unknown_takings};
-use super::event::{Event, EventStage};
+use super::event::{EventStage, ImportedEvent};
 use super::flaw::Flaw;
 use super::imported::{Format, Imported, Nil, ObjectKind};
-use super::keys::{Keys, unanswered};
+use super::keys::{Keying, unanswered};
 use super::meaning::{DRAIN, Meaning};
 use super::teller::{Clients, Teller, name, still_open};
 use super::transactions::MicroModel;
@@ -20,12 +20,12 @@ use crate::load::{History, Operation, Outcome};
 
 /// The operations of these events, which are in the order in which they happened.
 pub(super) fn history(
-    events: impl Iterator<Item = Result<Event, Flaw>>,
+    events: impl Iterator<Item = Result<ImportedEvent, Flaw>>,
     words: Words,
     kind: ObjectKind,
     nil: Nil,
 ) -> Result<Imported, Flaw> {
-    let Calls { calls, clock, notes } = calls(events)?;
+    let ImportedCalls { calls, clock, notes } = calls(events)?;
     let mut teller =
         Teller { clock: &clock, clients: Clients::default(), operations: Vec::with_capacity(calls.len()) };
     let (keys, words) = match (MicroModel::of(kind), kind) {
@@ -45,8 +45,8 @@ impl Teller<'_> {
         calls: &[ImportedCall],
         mut words: Words,
         (model, nil): (MicroModel, Nil),
-    ) -> Result<(Keys, Words), Flaw> {
-        let keys = Keys::of_transactions(calls.iter().map(|call| &call.asked.value));
+    ) -> Result<(Keying, Words), Flaw> {
+        let keys = Keying::of_transactions(calls.iter().map(|call| &call.asked.value));
         for call in calls {
             let mut request = model.request(&keys, &mut words, &call.asked.value)?;
             let mut outcome = match &call.end {
@@ -56,7 +56,7 @@ impl Teller<'_> {
             if model == MicroModel::MultiRegister && nil == Nil::Unknown {
                 forget_nil(&mut request, &mut outcome);
             }
-            self.tell(call, request, outcome);
+            self.add_operation(call, request, outcome);
         }
         Ok((keys, words))
     }
@@ -66,7 +66,7 @@ impl Teller<'_> {
         calls: &[ImportedCall],
         words: Words,
         kind: (ObjectKind, Nil),
-    ) -> Result<(Keys, Words), Flaw> {
+    ) -> Result<(Keying, Words), Flaw> {
         let asked = calls.iter().map(|call| (call.asked.function.as_str(), &call.asked.value));
         let mut meaning = Meaning::new(kind, words, asked);
         // Drains of unknown outcome, by place, and where each is in the file.
@@ -79,7 +79,7 @@ impl Teller<'_> {
                     None => still_open(),
                     Some(end) => meaning.answer(&call.asked, &request, end)?,
                 };
-                self.tell(call, request, outcome);
+                self.add_operation(call, request, outcome);
                 continue;
             }
             let elements = match end {

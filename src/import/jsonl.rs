@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 use serde_json::Value as Json;
 
-use super::edn::{Edn, Form};
+use super::edn::{Edn, EdnForm};
 use super::flaw::Flaw;
 use super::imported::{Format, Imported, Nil, ObjectKind};
 use super::transactions::MicroModel;
@@ -18,14 +18,14 @@ use crate::load::{History, Operation, Outcome};
 /// One operation. What follows the outcome depends on the operation; what is absent is null.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Line {
+struct OperationLine {
     id: String,
-    session: Count,
-    intended_ns: Count,
-    invoked_ns: Count,
-    completed_ns: Count,
+    session: JsonCount,
+    intended_ns: JsonCount,
+    invoked_ns: JsonCount,
+    completed_ns: JsonCount,
     operation: String,
-    key: Option<Count>,
+    key: Option<JsonCount>,
     outcome: String,
     expected: Option<Json>,
     value: Option<Json>,
@@ -42,7 +42,7 @@ struct Line {
 #[serde(deny_unknown_fields)]
 struct TransactionPart {
     operation: String,
-    key: Count,
+    key: JsonCount,
     value: Option<Json>,
     element: Option<Json>,
 }
@@ -50,12 +50,12 @@ struct TransactionPart {
 /// A number; above 2^53 it is a text.
 #[derive(Deserialize)]
 #[serde(untagged)]
-enum Count {
+enum JsonCount {
     Number(u64),
     Text(String),
 }
 
-impl Count {
+impl JsonCount {
     fn value(&self) -> Result<u64, String> {
         match self {
             Self::Number(number) => Ok(*number),
@@ -65,7 +65,7 @@ impl Count {
 }
 
 pub(super) fn read(text: &str, words: Words, kind: ObjectKind, nil: Nil) -> Result<Imported, Flaw> {
-    let mut values = Values { words, kind };
+    let mut values = ValueReader { words, kind };
     let mut clients = Vec::new();
     let mut numbers: BTreeMap<String, u32> = BTreeMap::new();
     let mut operations: Vec<(usize, Operation)> = Vec::new();
@@ -76,7 +76,7 @@ pub(super) fn read(text: &str, words: Words, kind: ObjectKind, nil: Nil) -> Resu
         if line.trim().is_empty() {
             continue;
         }
-        let read: Line = serde_json::from_str(line).map_err(|error| {
+        let read: OperationLine = serde_json::from_str(line).map_err(|error| {
             let says = error.to_string();
             let says = says.rsplit_once(" at line").map_or(says.as_str(), |(says, _)| says);
             Flaw::new(at + error.column().saturating_sub(1), says)
@@ -121,16 +121,16 @@ fn one_at_a_time(operations: &[(usize, Operation)]) -> Result<(), Flaw> {
     Ok(())
 }
 
-impl Line {
+impl OperationLine {
     fn operation(
         &self,
-        values: &mut Values,
+        values: &mut ValueReader,
         nil: Nil,
         client: &mut impl FnMut(&str) -> u32,
     ) -> Result<Operation, String> {
         let no_id = || format!("the id {:?} is no name and number, as in \"shoppers-17\"", self.id);
         let (name, number) = self.id.rsplit_once('-').ok_or_else(no_id)?;
-        let time = |count: &Count| count.value().map(Time::from_nanos);
+        let time = |count: &JsonCount| count.value().map(Time::from_nanos);
         let request = self.request(values)?;
         let (invoked, completed) = (time(&self.invoked_ns)?, time(&self.completed_ns)?);
         let mut outcome = self.outcome(values, &request, nil)?;
@@ -155,7 +155,7 @@ impl Line {
         })
     }
 
-    fn request(&self, values: &mut Values) -> Result<Request, String> {
+    fn request(&self, values: &mut ValueReader) -> Result<Request, String> {
         let missing = |name: &str| format!("a line of the operation {:?} needs \"{name}\"", self.operation);
         let key = || Ok::<_, String>(Key(self.key.as_ref().ok_or_else(|| missing("key"))?.value()?));
         let mut element = || values.element(self.element.as_ref().ok_or_else(|| missing("element"))?);
@@ -183,7 +183,7 @@ impl Line {
         })
     }
 
-    fn outcome(&self, values: &mut Values, request: &Request, nil: Nil) -> Result<Outcome, String> {
+    fn outcome(&self, values: &mut ValueReader, request: &Request, nil: Nil) -> Result<Outcome, String> {
         let mut found = || match (request, &self.found) {
             (Request::Transaction(_), Some(Json::Array(found))) => {
                 Ok(Value::Answers(found.iter().map(|found| values.found(Some(found))).collect::<Result<_, _>>()?))
@@ -207,7 +207,7 @@ impl Line {
 }
 
 impl TransactionPart {
-    fn request(&self, values: &mut Values) -> Result<Request, String> {
+    fn request(&self, values: &mut ValueReader) -> Result<Request, String> {
         let key = Key(self.key.value()?);
         Ok(match (self.operation.as_str(), &self.element) {
             ("read", None) => Request::Read { key },
@@ -222,12 +222,12 @@ impl TransactionPart {
 }
 
 /// What the values of the lines are.
-struct Values {
+struct ValueReader {
     words: Words,
     kind: ObjectKind,
 }
 
-impl Values {
+impl ValueReader {
     /// What an object of this kind was found to hold.
     fn found(&mut self, json: Option<&Json>) -> Result<Value, String> {
         let has_elements = matches!(self.kind, ObjectKind::Set | ObjectKind::Log | ObjectKind::TransactionalList);
@@ -276,7 +276,7 @@ impl Values {
 const EXACT: f64 = 9_007_199_254_740_992.0;
 
 /// The same in EDN.
-fn form(json: &Json) -> Result<Form, String> {
+fn form(json: &Json) -> Result<EdnForm, String> {
     let value = match json {
         Json::Null => Edn::Nil,
         Json::Bool(flag) => Edn::Other(flag.to_string()),
@@ -290,10 +290,10 @@ fn form(json: &Json) -> Result<Form, String> {
         Json::Object(fields) => {
             let mut entries = Vec::with_capacity(2 * fields.len());
             for (name, value) in fields {
-                entries.extend([Form { at: 0, value: Edn::Text(name.clone()) }, form(value)?]);
+                entries.extend([EdnForm { at: 0, value: Edn::Text(name.clone()) }, form(value)?]);
             }
             Edn::Map(entries)
         }
     };
-    Ok(Form { at: 0, value })
+    Ok(EdnForm { at: 0, value })
 }

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::edn::{Edn, Form};
-use super::event::{Event, EventStage};
+use super::edn::{Edn, EdnForm};
+use super::event::{EventStage, ImportedEvent};
 use super::flaw::Flaw;
 use crate::host::Key;
 use crate::kernel::Gather;
@@ -11,16 +11,16 @@ use crate::load::Outcome;
 
 /// Which objects the operations are about. A history is keyed, as Jepsen's `independent` makes them, if every
 /// operation's value is a pair, and that of a compare-and-set a pair with a pair; else it is about one object.
-pub(super) struct Keys {
+pub(super) struct Keying {
     is_keyed: bool,
     /// The numbers of the objects by their names, unless all names are numbers from 0 on.
     numbers: Option<BTreeMap<String, Key>>,
 }
 
-impl Keys {
+impl Keying {
     /// Those of operations, given as functions with the values that they were invoked with.
-    pub(super) fn of<'f>(asked: impl Iterator<Item = (&'f str, &'f Form)> + Clone) -> Self {
-        let is_keyed_operation = |(function, value): (&str, &Form)| match value.pair() {
+    pub(super) fn of<'f>(asked: impl Iterator<Item = (&'f str, &'f EdnForm)> + Clone) -> Self {
+        let is_keyed_operation = |(function, value): (&str, &EdnForm)| match value.pair() {
             Some((_, inner)) => !is_compare_and_set(function) || inner.pair().is_some(),
             None => false,
         };
@@ -30,17 +30,17 @@ impl Keys {
     }
 
     /// Those of transactions, given as they were invoked: each micro-operation names its object.
-    pub(super) fn of_transactions<'f>(asked: impl Iterator<Item = &'f Form> + Clone) -> Self {
-        Self::named(asked.filter_map(Form::elements).flatten().filter_map(|part| part.elements()?.get(1)))
+    pub(super) fn of_transactions<'f>(asked: impl Iterator<Item = &'f EdnForm> + Clone) -> Self {
+        Self::named(asked.filter_map(EdnForm::elements).flatten().filter_map(|part| part.elements()?.get(1)))
     }
 
     /// Those with these names.
-    pub(super) fn named<'f>(names: impl Iterator<Item = &'f Form> + Clone) -> Self {
+    pub(super) fn named<'f>(names: impl Iterator<Item = &'f EdnForm> + Clone) -> Self {
         Self { is_keyed: true, numbers: numbers(names) }
     }
 
     /// The object of an event, and the value without it.
-    pub(super) fn split<'f>(&self, value: &'f Form) -> Result<(Key, &'f Form), Flaw> {
+    pub(super) fn split<'f>(&self, value: &'f EdnForm) -> Result<(Key, &'f EdnForm), Flaw> {
         if !self.is_keyed {
             return Ok((Key(0), value));
         }
@@ -49,7 +49,7 @@ impl Keys {
     }
 
     /// The object of this name.
-    pub(super) fn of_name(&self, name: &Form) -> Result<Key, Flaw> {
+    pub(super) fn of_name(&self, name: &EdnForm) -> Result<Key, Flaw> {
         let key = match (&self.numbers, &name.value) {
             (Some(numbers), _) => numbers.get(&name.to_string()).copied(),
             (None, Edn::Integer(number)) => u64::try_from(*number).ok().map(Key),
@@ -65,7 +65,7 @@ impl Keys {
 }
 
 /// A number for each name, unless they are numbers from 0 on themselves.
-fn numbers<'f>(mut names: impl Iterator<Item = &'f Form> + Clone) -> Option<BTreeMap<String, Key>> {
+fn numbers<'f>(mut names: impl Iterator<Item = &'f EdnForm> + Clone) -> Option<BTreeMap<String, Key>> {
     let named = names.clone();
     if names.all(|name| matches!(name.value, Edn::Integer(0..))) {
         return None;
@@ -83,7 +83,7 @@ pub(super) fn is_compare_and_set(function: &str) -> bool {
 }
 
 /// How an operation ended that was not answered; `None` if it was.
-pub(super) fn unanswered(end: &Event) -> Option<Outcome> {
+pub(super) fn unanswered(end: &ImportedEvent) -> Option<Outcome> {
     let reason = |otherwise: &str| end.reason.clone().unwrap_or_else(|| otherwise.to_owned());
     match end.stage {
         EventStage::Ok => None,
@@ -92,7 +92,7 @@ pub(super) fn unanswered(end: &Event) -> Option<Outcome> {
     }
 }
 
-pub(super) fn integer(form: &Form) -> Result<i64, Flaw> {
+pub(super) fn integer(form: &EdnForm) -> Result<i64, Flaw> {
     match form.value {
         Edn::Integer(number) => Ok(number),
         _ => Err(Flaw::new(form.at, format!("an integer of 64 bits is expected here, not {form}"))),

@@ -4,13 +4,13 @@
 //! Behind the verdict of a test that failed, its log has events once more, as a part of the explanation and without the
 //! logger's words. So the first event tells of which form the history is.
 
-use super::edn::{Edn, Form};
-use super::event::{Event, EventStage, Process};
+use super::edn::{Edn, EdnForm};
+use super::event::{EventStage, ImportedEvent, Process};
 use super::flaw::Flaw;
 use super::forms::Forms;
 
 /// The events of the lines that have one: those with a stage between a process and a function.
-pub(super) fn events(text: &str) -> impl Iterator<Item = Result<Event, Flaw>> + '_ {
+pub(super) fn events(text: &str) -> impl Iterator<Item = Result<ImportedEvent, Flaw>> + '_ {
     let mut start = 0;
     let lines = text.split_inclusive(['\n', '\r']).map(move |line| {
         start += line.len();
@@ -59,18 +59,18 @@ impl LogPlace {
     }
 
     /// The event itself; `text` ends with its line. Those of the nemesis are left out.
-    fn event(&self, text: &str) -> Result<Option<Event>, Flaw> {
+    fn event(&self, text: &str) -> Result<Option<ImportedEvent>, Flaw> {
         let &Self { process, process_at: at, stage, .. } = self;
         let mut rest = Forms::new(text, self.rest_at);
-        let Some(Form { value: Edn::Keyword(function), .. }) = rest.whole()? else {
+        let Some(EdnForm { value: Edn::Keyword(function), .. }) = rest.whole()? else {
             return Err(Flaw::new(self.stage_at, "a function follows here, as in \":invoke :read\""));
         };
         if process == Process::Other {
             return Ok(None);
         }
-        let value = rest.whole()?.unwrap_or(Form { at: self.stage_at, value: Edn::Nil });
+        let value = rest.whole()?.unwrap_or(EdnForm { at: self.stage_at, value: Edn::Nil });
         let said = text[rest.at()..].trim();
         let reason = (!said.is_empty()).then(|| said.to_owned());
-        Ok(Some(Event { at, process, stage, function, value, time: None, reason }))
+        Ok(Some(ImportedEvent { at, process, stage, function, value, time: None, reason }))
     }
 }

@@ -1,11 +1,11 @@
 //! What the functions and values of Jepsen's events mean for each kind of object.
 
-use super::edn::{Edn, Form};
-use super::event::Event;
+use super::edn::{Edn, EdnForm};
+use super::event::ImportedEvent;
 use super::flaw::Flaw;
 use super::forms::Forms;
 use super::imported::{Nil, ObjectKind};
-use super::keys::{Keys, integer, is_compare_and_set, unanswered};
+use super::keys::{Keying, integer, is_compare_and_set, unanswered};
 use super::transactions::MicroModel;
 use super::words::Words;
 use crate::check::GENERATE;
@@ -21,7 +21,7 @@ pub(super) const DRAIN: &str = "drain";
 pub(super) struct Meaning {
     kind: ObjectKind,
     nil: Nil,
-    pub(super) keys: Keys,
+    pub(super) keys: Keying,
     pub(super) words: Words,
     /// Whether a register is written sets. If not, a set that is read is several values at once: siblings.
     has_sets: bool,
@@ -32,11 +32,11 @@ impl Meaning {
     pub(super) fn new<'f>(
         (kind, nil): (ObjectKind, Nil),
         words: Words,
-        asked: impl Iterator<Item = (&'f str, &'f Form)> + Clone,
+        asked: impl Iterator<Item = (&'f str, &'f EdnForm)> + Clone,
     ) -> Self {
-        let keys = Keys::of(asked.clone());
-        let is_set = |form: &Form| matches!(form.value, Edn::Set(_));
-        let writes_set = |(function, value): (&str, &Form)| {
+        let keys = Keying::of(asked.clone());
+        let is_set = |form: &EdnForm| matches!(form.value, Edn::Set(_));
+        let writes_set = |(function, value): (&str, &EdnForm)| {
             let (_, value) = keys.split(value).ok()?;
             let pair = value.pair().filter(|_| is_compare_and_set(function));
             Some(pair.map_or_else(|| is_set(value), |(expected, new)| is_set(expected) || is_set(new)))
@@ -46,7 +46,7 @@ impl Meaning {
     }
 
     /// What an event asks for.
-    pub(super) fn request(&mut self, event: &Event) -> Result<Request, Flaw> {
+    pub(super) fn request(&mut self, event: &ImportedEvent) -> Result<Request, Flaw> {
         use ObjectKind::{Counter, KeyValue, Lock, Log, Mutex, Queue, Register, Set, UniqueIds};
         let (key, value) = self.keys.split(&event.value)?;
         let request = match (self.kind, event.function.as_str()) {
@@ -84,14 +84,19 @@ impl Meaning {
     }
 
     /// How the operation that asked for `request` ended.
-    pub(super) fn answer(&mut self, asked: &Event, request: &Request, end: &Event) -> Result<Outcome, Flaw> {
+    pub(super) fn answer(
+        &mut self,
+        asked: &ImportedEvent,
+        request: &Request,
+        end: &ImportedEvent,
+    ) -> Result<Outcome, Flaw> {
         if let Some(outcome) = unanswered(end) {
             return Ok(outcome);
         }
         let learns = matches!(request, Request::Read { .. } | Request::Dequeue { .. } | Request::Custom { .. })
             || self.kind == ObjectKind::Lock && matches!(request, Request::Acquire { .. });
         if !learns {
-            let is_nil = |value: &Form| value.value == Edn::Nil;
+            let is_nil = |value: &EdnForm| value.value == Edn::Nil;
             let says_nothing = is_nil(&end.value) || end.value == asked.value;
             let says_nothing = says_nothing || self.keys.split(&end.value).is_ok_and(|(_, value)| is_nil(value));
             if !says_nothing && self.request(end)? != *request {
@@ -126,7 +131,12 @@ impl Meaning {
     }
 
     /// What a drain took, in this order, if it took effect. It ends when it finds nothing.
-    pub(super) fn drained(&mut self, asked: &Event, request: &Request, end: &Event) -> Result<Vec<i64>, Flaw> {
+    pub(super) fn drained(
+        &mut self,
+        asked: &ImportedEvent,
+        request: &Request,
+        end: &ImportedEvent,
+    ) -> Result<Vec<i64>, Flaw> {
         let found = self.found(asked, request, end)?;
         match &found.untagged().value {
             Edn::Sequence(_) | Edn::Set(_) => self.words.elements(found),
@@ -141,7 +151,12 @@ impl Meaning {
     }
 
     /// What an answer tells of the object that was asked for.
-    fn found<'e>(&self, asked: &Event, request: &Request, end: &'e Event) -> Result<&'e Form, Flaw> {
+    fn found<'e>(
+        &self,
+        asked: &ImportedEvent,
+        request: &Request,
+        end: &'e ImportedEvent,
+    ) -> Result<&'e EdnForm, Flaw> {
         let (key, found) = match (self.kind, &end.value.value) {
             // Without a name it can only be the object that was asked for.
             (ObjectKind::Queue, Edn::Nil | Edn::Keyword(_) | Edn::Text(_)) => {
@@ -158,7 +173,7 @@ impl Meaning {
 
 impl Words {
     /// An integer of 64 bits as it is, everything else as the number of a word.
-    pub(super) fn element(&mut self, form: &Form) -> i64 {
+    pub(super) fn element(&mut self, form: &EdnForm) -> i64 {
         match form.value {
             Edn::Integer(number) => number,
             _ => self.number(form.identity(), || form.to_string()),
@@ -166,8 +181,8 @@ impl Words {
     }
 
     /// The value of a register: nil, an integer, a list of integers, several values at once unless it holds sets, or a word.
-    pub(super) fn register_value(&mut self, form: &Form, has_sets: bool) -> Value {
-        let integer = |form: &Form| match form.value {
+    pub(super) fn register_value(&mut self, form: &EdnForm, has_sets: bool) -> Value {
+        let integer = |form: &EdnForm| match form.value {
             Edn::Integer(number) => Some(number),
             _ => None,
         };
@@ -205,7 +220,7 @@ impl Words {
     }
 
     /// The elements of a collection.
-    pub(super) fn elements(&mut self, form: &Form) -> Result<Vec<i64>, Flaw> {
+    pub(super) fn elements(&mut self, form: &EdnForm) -> Result<Vec<i64>, Flaw> {
         match &form.untagged().value {
             Edn::Sequence(elements) | Edn::Set(elements) => {
                 Ok(elements.iter().map(|element| self.element(element)).collect())
@@ -306,16 +321,16 @@ impl ObjectKind {
 }
 
 /// By how much a counter grows; nil is one.
-fn one_or(form: &Form) -> Result<i64, Flaw> {
+fn one_or(form: &EdnForm) -> Result<i64, Flaw> {
     if form.value == Edn::Nil { Ok(1) } else { integer(form) }
 }
 
-fn negated(form: &Form) -> Result<i64, Flaw> {
+fn negated(form: &EdnForm) -> Result<i64, Flaw> {
     let delta = one_or(form)?.checked_neg();
     delta.ok_or_else(|| Flaw::new(form.at, format!("an integer of 64 bits is expected here, not minus {form}")))
 }
 
-fn token(form: &Form) -> Result<i64, Flaw> {
+fn token(form: &EdnForm) -> Result<i64, Flaw> {
     let says =
         || format!("a lock's fencing token is an integer of 64 bits, not {form}; a lock without tokens is a mutex");
     integer(form).map_err(|_| Flaw::new(form.at, says()))

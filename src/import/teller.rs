@@ -15,7 +15,7 @@ pub(super) struct Teller<'c> {
 
 impl Teller<'_> {
     /// Adds the operation that a call is.
-    pub(super) fn tell(&mut self, call: &ImportedCall, request: Request, outcome: Outcome) {
+    pub(super) fn add_operation(&mut self, call: &ImportedCall, request: Request, outcome: Outcome) {
         let operation = self.operation(call, request, outcome);
         self.operations.push(operation);
     }

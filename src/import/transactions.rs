@@ -1,10 +1,10 @@
 //! What transactions of Elle mean: vectors of micro-operations, `[[:append 8 1] [:r 8 [1]] [:w 9 3]]`.
 
-use super::edn::{Edn, Form};
-use super::event::Event;
+use super::edn::{Edn, EdnForm};
+use super::event::ImportedEvent;
 use super::flaw::Flaw;
 use super::imported::{Imported, ObjectKind};
-use super::keys::{Keys, unanswered};
+use super::keys::{Keying, unanswered};
 use super::words::Words;
 use crate::host::{Request, Value};
 use crate::load::Outcome;
@@ -38,8 +38,8 @@ impl MicroModel {
     }
 
     /// What an invocation asks for. Elle does not look at its function, so neither is it looked at here.
-    pub(super) fn request(self, keys: &Keys, words: &mut Words, asked: &Form) -> Result<Request, Flaw> {
-        let mut part = |part: &Form| {
+    pub(super) fn request(self, keys: &Keying, words: &mut Words, asked: &EdnForm) -> Result<Request, Flaw> {
+        let mut part = |part: &EdnForm| {
             let (function, key, value) = split(keys, part)?;
             match (self, function) {
                 (_, "r" | "read") => Ok(Request::Read { key }),
@@ -60,10 +60,10 @@ impl MicroModel {
     /// How a transaction that asked for `request` ended.
     pub(super) fn answer(
         self,
-        keys: &Keys,
+        keys: &Keying,
         words: &mut Words,
         request: &Request,
-        end: &Event,
+        end: &ImportedEvent,
     ) -> Result<Outcome, Flaw> {
         if let Some(outcome) = unanswered(end) {
             return Ok(outcome);
@@ -72,7 +72,7 @@ impl MicroModel {
             let says = "this ends another transaction than the process invoked: only what reads found may differ";
             return Err(Flaw::new(end.value.at, says));
         }
-        let found = |part: &Form| {
+        let found = |part: &EdnForm| {
             let (function, _, value) = split(keys, part).ok()?;
             matches!(function, "r" | "read").then(|| self.found(words, value))
         };
@@ -81,7 +81,7 @@ impl MicroModel {
     }
 
     /// What a read found. A list that was never written is nil or empty.
-    fn found(self, words: &mut Words, value: &Form) -> Result<Value, Flaw> {
+    fn found(self, words: &mut Words, value: &EdnForm) -> Result<Value, Flaw> {
         match (self, &value.value) {
             (Self::Lists, Edn::Nil) => Ok(Value::List(Vec::new())),
             (Self::Lists, _) => Ok(Value::List(words.elements(value)?)),
@@ -147,21 +147,21 @@ impl Imported {
     }
 }
 
-fn register_value(words: &mut Words, value: &Form) -> Value {
+fn register_value(words: &mut Words, value: &EdnForm) -> Value {
     if value.value == Edn::Nil { Value::Nil } else { Value::Int(words.element(value)) }
 }
 
 /// The micro-operations of a transaction.
-fn parts(form: &Form) -> Result<&[Form], Flaw> {
+fn parts(form: &EdnForm) -> Result<&[EdnForm], Flaw> {
     let refused = || format!("a transaction is a vector of operations, as in [[:append 8 1] [:r 8 nil]], not {form}");
     form.elements().ok_or_else(|| Flaw::new(form.at, refused()))
 }
 
 /// What a read has found that leaves it out.
-const NOTHING: &Form = &Form { at: 0, value: Edn::Nil };
+const NOTHING: &EdnForm = &EdnForm { at: 0, value: Edn::Nil };
 
 /// The function, the object and the value of a micro-operation. A read may leave the value out.
-fn split<'f>(keys: &Keys, part: &'f Form) -> Result<(&'f str, crate::host::Key, &'f Form), Flaw> {
+fn split<'f>(keys: &Keying, part: &'f EdnForm) -> Result<(&'f str, crate::host::Key, &'f EdnForm), Flaw> {
     let (function, name, value) = match part.elements() {
         Some([function, name, value]) => (function, name, value),
         Some([function, name]) if is_read(function) => (function, name, NOTHING),
@@ -179,6 +179,6 @@ fn split<'f>(keys: &Keys, part: &'f Form) -> Result<(&'f str, crate::host::Key, 
     Ok((function, keys.of_name(name)?, value))
 }
 
-fn is_read(function: &Form) -> bool {
+fn is_read(function: &EdnForm) -> bool {
     matches!(&function.value, Edn::Keyword(name) | Edn::Text(name) if matches!(name.as_str(), "r" | "read"))
 }

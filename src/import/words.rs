@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::kernel::Gather;
 
-use super::edn::{Edn, Form};
+use super::edn::{Edn, EdnForm};
 use super::forms::Forms;
 
 /// A number of fewer digits than this stands for no word.
@@ -62,7 +62,7 @@ impl Words {
     pub fn text(&self, number: i64) -> String {
         let Some(spelled) = self.spelled(number) else { return number.to_string() };
         match Forms::new(spelled, 0).whole() {
-            Ok(Some(Form { value: Edn::Text(text), .. })) => text,
+            Ok(Some(EdnForm { value: Edn::Text(text), .. })) => text,
             _ => spelled.to_owned(),
         }
     }

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::{Class, EventKey, Ladder, Pending, Span, Time};
+use super::{EventClass, EventKey, Ladder, Pending, Span, Time};
 
 /// The agenda does not compact up to this many tombstones.
 const COMPACTION_FLOOR: usize = 64;
@@ -21,7 +21,7 @@ pub struct Fired<E> {
     /// The present instant.
     pub time: Time,
     /// The class it was scheduled under.
-    pub class: Class,
+    pub class: EventClass,
     /// What happens.
     pub event: E,
 }
@@ -120,7 +120,7 @@ impl<E, Q: Pending> Agenda<E, Q> {
     /// # Errors
     /// If `at` has passed, or the agenda is full; the event is dropped.
     #[inline(always)]
-    pub fn schedule(&mut self, at: Time, class: Class, event: E) -> Result<EventId, Full> {
+    pub fn schedule(&mut self, at: Time, class: EventClass, event: E) -> Result<EventId, Full> {
         let sequence = self.sequence;
         if sequence > EventKey::MAX_SEQUENCE {
             return Err(Full::SequenceExhausted);
@@ -136,13 +136,13 @@ impl<E, Q: Pending> Agenda<E, Q> {
     /// # Errors
     /// If `at` has passed, or the agenda is full; the event is dropped.
     #[inline(always)]
-    pub fn schedule_with_tie(&mut self, at: Time, class: Class, tie: u64, event: E) -> Result<EventId, Full> {
+    pub fn schedule_with_tie(&mut self, at: Time, class: EventClass, tie: u64, event: E) -> Result<EventId, Full> {
         self.insert(at, class, tie & EventKey::MAX_SEQUENCE, event)
     }
 
     /// Always inlined, so that an event is built in its slot: the copy of one just built would wait for its stores.
     #[inline(always)]
-    fn insert(&mut self, at: Time, class: Class, sequence: u64, event: E) -> Result<EventId, Full> {
+    fn insert(&mut self, at: Time, class: EventClass, sequence: u64, event: E) -> Result<EventId, Full> {
         if at < self.now {
             return Err(Full::InThePast);
         }
@@ -173,7 +173,7 @@ impl<E, Q: Pending> Agenda<E, Q> {
 
     /// As [`Self::pop`], but the caller has to take the event out of its slot. That saves copies which stall the processor.
     #[inline(always)]
-    pub(crate) fn pop_in_place(&mut self) -> Option<(Class, &mut Option<E>)> {
+    pub(crate) fn pop_in_place(&mut self) -> Option<(EventClass, &mut Option<E>)> {
         while !self.is_empty() {
             let key = self.pending.pop()?;
             self.release(key.slot());
@@ -278,7 +278,7 @@ impl<E, Q: Pending> Agenda<E, Q> {
 
     /// Shows every event that is still to happen, with its time and class, in no order. Takes time in proportion to how
     /// many there are.
-    pub fn look_through(&mut self, mut see: impl FnMut(EventId, Time, Class, &E)) {
+    pub fn look_through(&mut self, mut see: impl FnMut(EventId, Time, EventClass, &E)) {
         let entries = &self.entries;
         self.pending.retain(|key| {
             let EventSlot { generation, event, .. } = &entries[key.slot() as usize];
@@ -290,7 +290,7 @@ impl<E, Q: Pending> Agenda<E, Q> {
     }
 
     /// The next event, which stays, with its time and class.
-    pub fn peek(&mut self) -> Option<(Time, Class, &E)> {
+    pub fn peek(&mut self) -> Option<(Time, EventClass, &E)> {
         self.peek_time()?;
         let key = self.pending.peek()?;
         let event = self.entries[key.slot() as usize].event.as_ref()?;

@@ -19,23 +19,23 @@ const TIME_SHIFT: u32 = CLASS_SHIFT + CLASS_BITS;
 /// What kind of event a key stands for: events at one instant go by class, the lowest first. The kernel gives
 /// the numbers no meaning.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Class(u8);
+pub struct EventClass(u8);
 
-impl Class {
+impl EventClass {
     /// How many classes there are.
     pub const COUNT: u8 = 1 << CLASS_BITS;
 
     /// The class with this number; meant for constants, where a wrong number does not compile.
     ///
     /// # Panics
-    /// If `number` is [`Class::COUNT`] or more.
+    /// If `number` is [`EventClass::COUNT`] or more.
     #[must_use]
     pub const fn new(number: u8) -> Self {
         assert!(number < Self::COUNT, "an event class is a number below 16");
         Self(number)
     }
 
-    /// Its number, below [`Class::COUNT`].
+    /// Its number, below [`EventClass::COUNT`].
     #[inline]
     #[must_use]
     pub const fn number(self) -> u8 {
@@ -60,7 +60,7 @@ impl EventKey {
     /// would silently reorder events.
     #[inline]
     #[must_use]
-    pub const fn new(time: Time, class: Class, sequence: u64, slot: u32) -> Option<Self> {
+    pub const fn new(time: Time, class: EventClass, sequence: u64, slot: u32) -> Option<Self> {
         if sequence > Self::MAX_SEQUENCE || slot > Self::MAX_SLOT {
             return None;
         }
@@ -78,8 +78,8 @@ impl EventKey {
     /// Its class.
     #[inline]
     #[must_use]
-    pub const fn class(self) -> Class {
-        Class((self.0 >> CLASS_SHIFT) as u8 & (Class::COUNT - 1))
+    pub const fn class(self) -> EventClass {
+        EventClass((self.0 >> CLASS_SHIFT) as u8 & (EventClass::COUNT - 1))
     }
 
     /// Its rank within its instant and class.
@@ -110,7 +110,8 @@ mod tests {
     #[test]
     fn every_field_comes_back() {
         let check = |time, class, sequence, slot| {
-            let key = EventKey::new(Time::from_nanos(time), Class::new(class), sequence, slot).expect("in range");
+            let key =
+                EventKey::new(Time::from_nanos(time), EventClass::new(class), sequence, slot).expect("in range");
             assert_eq!(
                 (key.time().as_nanos(), key.class().number(), key.sequence(), key.slot()),
                 (time, class, sequence, slot)
@@ -128,7 +129,7 @@ mod tests {
     #[test]
     fn time_goes_before_class_before_sequence_before_slot() {
         let key = |time, class, sequence, slot| {
-            EventKey::new(Time::from_nanos(time), Class::new(class), sequence, slot).expect("in range")
+            EventKey::new(Time::from_nanos(time), EventClass::new(class), sequence, slot).expect("in range")
         };
         let ascending = [
             key(1, 1, 1, 1),
@@ -144,7 +145,7 @@ mod tests {
 
     #[test]
     fn what_does_not_fit_is_refused() {
-        let key = |sequence, slot| EventKey::new(Time::ZERO, Class::new(0), sequence, slot);
+        let key = |sequence, slot| EventKey::new(Time::ZERO, EventClass::new(0), sequence, slot);
         assert_eq!(key(EventKey::MAX_SEQUENCE + 1, 0), None);
         assert_eq!(key(u64::MAX, 0), None);
         assert_eq!(key(0, EventKey::MAX_SLOT + 1), None);
@@ -154,6 +155,6 @@ mod tests {
     #[test]
     #[should_panic(expected = "below 16")]
     fn there_is_no_sixteenth_class() {
-        let _ = Class::new(16);
+        let _ = EventClass::new(16);
     }
 }

@@ -24,7 +24,7 @@ pub use counter::{FateKey, LinkKey, SplitMix64};
 pub use digest::Digest;
 pub use draw::Draw;
 pub use hash::{StableHasher, stable_hash, stable_hash_str};
-pub use key::{Class, EventKey};
+pub use key::{EventClass, EventKey};
 pub(crate) use lean::{Arrange, Gather, permute};
 pub use pending::{Ladder, Pending, StdHeap};
 pub use random::{Purpose, Stream, StreamClash, StreamName, Streams};
@@ -36,3 +36,7 @@ pub use text::{NotText, decode};
 pub use time::{Span, Time};
 pub use trace::{DecodedTrace, Fact, LabelId, Record, Trace, TraceError};
 pub use zipf::Zipf;
+
+/// The earlier name of [`EventClass`].
+#[deprecated = "it is called `EventClass`"]
+pub type Class = EventClass;

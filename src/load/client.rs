@@ -11,7 +11,7 @@ use crate::kernel::{Span, StreamClash, Streams, Time};
 
 use super::guarded::GuardedCalls;
 use super::operations::seen;
-use super::plan::{Plan, Planned};
+use super::plan::{OperationSource, Planned};
 use super::{Answers, Arrivals, ClientSettings, Generated, Inserts, Outcome, ScriptedOperation, Workload};
 
 /// A client of a running load.
@@ -20,9 +20,9 @@ pub(super) struct Client {
     pub(super) node: NodeId,
     pub(super) name: String,
     pub(super) stop: Time,
-    pub(super) plan: Plan,
+    pub(super) plan: OperationSource,
     /// The operations that a surge adds, and its load.
-    pub(super) surge: Option<Plan>,
+    pub(super) surge: Option<OperationSource>,
     load_ppb: u64,
     surges: u64,
     generated: Option<Generated>,
@@ -71,33 +71,33 @@ struct Session {
     began: u64,
     /// How often it was replaced after an unknown outcome.
     replaced: u32,
-    running: Option<Running>,
+    running: Option<RunningOperation>,
     /// Operations that wait for this session.
     waiting: VecDeque<Planned>,
 }
 
 /// An operation under way.
 #[derive(Clone, Debug)]
-struct Running {
+struct RunningOperation {
     planned: Planned,
     invoked: Time,
     /// The targets of its attempts, in order.
     contacts: Vec<NodeId>,
     /// By which calls.
     calls: Vec<CallId>,
-    step: Step,
+    step: OperationStep,
 }
 
 /// What an operation asks for at the moment: an insert by the client has two steps, every other operation one.
 #[derive(Clone, Debug)]
-struct Step {
+struct OperationStep {
     request: Request,
     began: Time,
     /// What it has to have seen; `None`: the last that the client has seen of the object.
     seen: Option<CausalContext>,
 }
 
-impl Running {
+impl RunningOperation {
     /// Whether this step only reads what the next one is to write.
     fn is_preparing(&self) -> bool {
         self.step.request.is_read() && !self.planned.request.is_read()
@@ -116,7 +116,7 @@ impl Running {
 
 /// An operation that is over.
 #[derive(Clone, Debug)]
-pub(super) struct Ended {
+pub(super) struct EndedOperation {
     pub(super) planned: Planned,
     pub(super) session: u32,
     /// How often the session had been replaced before.
@@ -132,7 +132,7 @@ pub(super) struct Ended {
 #[derive(Debug)]
 pub(super) enum Reaction {
     Retry { number: u64, after: Span, attempt: Attempt },
-    End(Box<Ended>),
+    End(Box<EndedOperation>),
 }
 
 impl Client {
@@ -142,7 +142,7 @@ impl Client {
         settings: ClientSettings,
         streams: &mut Streams,
     ) -> Result<Self, StreamClash> {
-        let plan = Plan::new(index, &settings, streams)?;
+        let plan = OperationSource::new(index, &settings, streams)?;
         let limit = match &settings.workload {
             Workload::Generated(generated) => match generated.arrivals {
                 Arrivals::Open { sessions, .. } => sessions,
@@ -192,7 +192,8 @@ impl Client {
             self.surges += 1;
             let surge = (self.surges, load_ppb);
             let generated = self.generated.as_ref();
-            self.surge = generated.and_then(|it| Plan::surge((self.index, &self.name), it, surge, now, seed));
+            self.surge =
+                generated.and_then(|it| OperationSource::surge((self.index, &self.name), it, surge, now, seed));
         }
         has_changed
     }
@@ -205,7 +206,7 @@ impl Client {
 
     /// Its process dies, and with it what it knew and what waited. Operations under way end as unknown, nothing waits for them,
     /// and every session is retired: another takes its place, as after any unknown outcome.
-    pub(super) fn crash(&mut self, now: Time) -> Vec<Ended> {
+    pub(super) fn crash(&mut self, now: Time) -> Vec<EndedOperation> {
         self.is_down = true;
         self.seen.clear();
         self.contexts.clear();
@@ -309,8 +310,8 @@ impl Client {
         }
         let asks = planned.asks;
         let attempt = session.driver.begin(&request, timeout);
-        let step = Step { request: request.clone(), began: now, seen: None };
-        session.running = Some(Running {
+        let step = OperationStep { request: request.clone(), began: now, seen: None };
+        session.running = Some(RunningOperation {
             planned,
             invoked: now,
             contacts: Vec::with_capacity(1),
@@ -328,7 +329,7 @@ impl Client {
         let session = self.sessions.get_mut(&place)?;
         let running = session.running.as_mut()?;
         running.contacts.push(to);
-        let (Step { request, seen, .. }, answers) = (&running.step, running.planned.answers);
+        let (OperationStep { request, seen, .. }, answers) = (&running.step, running.planned.answers);
         let usual = if request.is_read() { self.answers.read } else { self.answers.write };
         let terms = Terms {
             idempotency: Some(IdempotencyKey { session: session.id, number: session.began }),
@@ -399,7 +400,7 @@ impl Client {
                         guarded.begin(place, &request, patience, None, now);
                     }
                     // Other sessions may have seen more by now than is merged here.
-                    running.step = Step { request, began: now, seen: Some(seen_by_it.unwrap_or_default()) };
+                    running.step = OperationStep { request, began: now, seen: Some(seen_by_it.unwrap_or_default()) };
                     session.began += 1;
                     return Some(Reaction::Retry { number, after: Span::ZERO, attempt });
                 }
@@ -462,8 +463,8 @@ impl Client {
     }
 
     /// The session of a call that the guards send, and the lower half of its tag.
-    pub(super) fn sends(&mut self, call: u64, ticket: Ticket) -> Option<(u32, u32)> {
-        self.guarded.as_mut()?.send(call, ticket)
+    pub(super) fn route_call(&mut self, call: u64, ticket: Ticket) -> Option<(u32, u32)> {
+        self.guarded.as_mut()?.route(call, ticket)
     }
 
     /// Whether a call through guards changes nothing.
@@ -496,7 +497,7 @@ impl Client {
     }
 
     /// Gives up what is under way, for the run is over, and hands out what has not started.
-    pub(super) fn close(&mut self, now: Time) -> (Vec<Ended>, Vec<Planned>) {
+    pub(super) fn close(&mut self, now: Time) -> (Vec<EndedOperation>, Vec<Planned>) {
         let mut open = Vec::new();
         let mut unstarted = std::mem::take(&mut self.lost);
         unstarted.extend(self.waiting.drain(..));
@@ -510,10 +511,10 @@ impl Client {
 
 impl Session {
     /// Ends what it runs. After an unknown outcome another session takes its place.
-    fn end(&mut self, place: u32, outcome: Outcome, now: Time) -> Option<Ended> {
-        let Running { planned, invoked, contacts, calls, .. } = self.running.take()?;
+    fn end(&mut self, place: u32, outcome: Outcome, now: Time) -> Option<EndedOperation> {
+        let RunningOperation { planned, invoked, contacts, calls, .. } = self.running.take()?;
         let replaced = self.replaced;
         self.replaced += u32::from(matches!(outcome, Outcome::Info(_)));
-        Some(Ended { planned, session: place, replaced, invoked, completed: now, contacts, calls, outcome })
+        Some(EndedOperation { planned, session: place, replaced, invoked, completed: now, contacts, calls, outcome })
     }
 }

@@ -7,9 +7,9 @@ use crate::call::{Attempt, Balance, Directive, Guard, Ticket};
 use crate::host::{CallError, CausalContext, GuardAccount, NodeId, Reply, Request, Simulation, class};
 use crate::kernel::{Gather, Streams, Time};
 
-use super::client::{Client, Ended, Reaction};
+use super::client::{Client, EndedOperation, Reaction};
 use super::operations::MOST_CLIENTS;
-use super::plan::{Plan, Planned, SURGE};
+use super::plan::{OperationSource, Planned, SURGE};
 use super::{ClientSettings, LoadError, Recording, Workload};
 
 /// The clients of a run.
@@ -130,7 +130,7 @@ impl Load {
                 let client_state = self.client(client);
                 let next = if planned.number >= SURGE {
                     simulation.touch_surge(client_state.node);
-                    client_state.surge.as_mut().and_then(Plan::after_arrival)
+                    client_state.surge.as_mut().and_then(OperationSource::after_arrival)
                 } else {
                     client_state.plan.after_arrival()
                 };
@@ -191,7 +191,7 @@ impl Load {
             if !state.follow_load(simulation.load_ppb(state.node), now, seed) {
                 continue;
             }
-            let next = state.surge.as_mut().and_then(Plan::after_arrival);
+            let next = state.surge.as_mut().and_then(OperationSource::after_arrival);
             let is_scripted = !state.plan.is_generated();
             self.due.retain(|&(_, of, number), due| {
                 of != client || number < SURGE || is_scripted || !matches!(due, Due::Arrival(_))
@@ -302,7 +302,7 @@ impl Load {
         while let Some(directive) = self.client(client).next_directive() {
             match directive {
                 Directive::Send { call, ticket, to, timeout } => {
-                    let Some((session, tag)) = self.client(client).sends(call, ticket) else { continue };
+                    let Some((session, tag)) = self.client(client).route_call(call, ticket) else { continue };
                     self.send_as(simulation, client, (session, tag), Attempt { to, timeout });
                 }
                 Directive::Wake { ticket, after } => {
@@ -355,7 +355,7 @@ impl Load {
         self.follow(simulation, client, None);
     }
 
-    fn end(&mut self, simulation: &mut Simulation, client: u32, session: u32, ended: Ended) {
+    fn end(&mut self, simulation: &mut Simulation, client: u32, session: u32, ended: EndedOperation) {
         self.recording.make_room(ended.completed, self.clients[client as usize].stop);
         self.recording.add(client, ended);
         self.open -= 1;

@@ -106,7 +106,7 @@ impl GuardedCalls {
     }
 
     /// The session of a call, and the lower half of the tag under which its request is sent.
-    pub(super) fn send(&mut self, call: u64, ticket: Ticket) -> Option<(u32, u32)> {
+    pub(super) fn route(&mut self, call: u64, ticket: Ticket) -> Option<(u32, u32)> {
         let session = *self.sessions.get(call)?;
         self.sent = self.sent.wrapping_add(1);
         self.asked.insert(self.sent, ticket);

@@ -1,6 +1,6 @@
 //! The history: every operation that clients asked for, in true simulated time, as checkers read it.
 
-use crate::call::tells_of_refusal;
+use crate::call::is_refusal;
 use crate::host::{Request, Value};
 use crate::kernel::Time;
 
@@ -104,7 +104,7 @@ impl Operation {
     /// Whether a guard or the service refused it because of load: nothing else has failed.
     #[must_use]
     pub fn is_refused(&self) -> bool {
-        matches!(&self.outcome, Outcome::Fail(why) if tells_of_refusal(why))
+        matches!(&self.outcome, Outcome::Fail(why) if is_refusal(why))
     }
 }
 

@@ -30,15 +30,15 @@ pub(super) struct Planned {
 /// Numbers, keys and kinds are drawn for one operation after the other in the order of their numbers, each from a stream
 /// of its own: no outcome and no session shifts them.
 #[derive(Clone, Debug)]
-pub(super) enum Plan {
-    Open { instants: Instants, draws: Stream, choices: Choices },
-    ClosedLoop { think: Sampler, sessions: u32, start: Time, draws: Stream, choices: Choices },
+pub(super) enum OperationSource {
+    Open { instants: Instants, draws: Stream, choices: RequestGenerator },
+    ClosedLoop { think: Sampler, sessions: u32, start: Time, draws: Stream, choices: RequestGenerator },
     Script(std::vec::IntoIter<ScriptedOperation>),
 }
 
 /// What generated operations ask for.
 #[derive(Clone, Debug)]
-pub(super) struct Choices {
+pub(super) struct RequestGenerator {
     client: u32,
     made: u64,
     keys: Keys,
@@ -57,7 +57,7 @@ const KEYS: Purpose = Purpose::new("client keys");
 const OPERATIONS: Purpose = Purpose::new("client operations");
 const TRANSACTIONS: Purpose = Purpose::new("client transactions");
 
-impl Choices {
+impl RequestGenerator {
     fn next(&mut self, at: Time, session: Option<u32>) -> Planned {
         let number = self.made;
         self.made += 1;
@@ -70,7 +70,7 @@ impl Choices {
     }
 }
 
-impl Plan {
+impl OperationSource {
     /// The plan of a client, which is number `client` of the load.
     pub(super) fn new(client: u32, settings: &ClientSettings, streams: &mut Streams) -> Result<Self, StreamClash> {
         let Generated { arrivals, operations, transactions, keys, start } = match &settings.workload {
@@ -85,8 +85,16 @@ impl Plan {
         let (mut draws, key_draws, operation_draws) = (open(ARRIVALS)?, open(KEYS)?, open(OPERATIONS)?);
         let transaction_draws = open(TRANSACTIONS)?;
         let made = 0;
-        let choices =
-            Choices { client, made, keys, key_draws, operations, operation_draws, transactions, transaction_draws };
+        let choices = RequestGenerator {
+            client,
+            made,
+            keys,
+            key_draws,
+            operations,
+            operation_draws,
+            transactions,
+            transaction_draws,
+        };
         Ok(match arrivals {
             Arrivals::Open { rate, spacing, .. } => {
                 let instants = Instants::new(rate, spacing, start, &mut draws);
@@ -114,8 +122,16 @@ impl Plan {
         let (operation_draws, transaction_draws) = (open(OPERATIONS)?, open(TRANSACTIONS)?);
         let Generated { operations, transactions, keys, .. } = generated.clone();
         let made = surge * SURGE;
-        let choices =
-            Choices { client, made, keys, key_draws, operations, operation_draws, transactions, transaction_draws };
+        let choices = RequestGenerator {
+            client,
+            made,
+            keys,
+            key_draws,
+            operations,
+            operation_draws,
+            transactions,
+            transaction_draws,
+        };
         let instants = Instants::new(rate.added_by(load_ppb)?, *spacing, now, &mut draws);
         Some(Self::Open { instants, draws, choices })
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::host::{CallId, NodeId};
 use crate::kernel::{Arrange, Time, permute};
 
-use super::client::Ended;
+use super::client::EndedOperation;
 use super::plan::Planned;
 use super::{History, Operation, ScriptedOperation};
 
@@ -61,8 +61,8 @@ impl Recording {
     }
 
     /// Adds an operation that has ended, in whatever order.
-    pub(super) fn add(&mut self, client: u32, ended: Ended) {
-        let Ended { planned, session, replaced, invoked, completed, contacts, calls, outcome } = ended;
+    pub(super) fn add(&mut self, client: u32, ended: EndedOperation) {
+        let EndedOperation { planned, session, replaced, invoked, completed, contacts, calls, outcome } = ended;
         let Planned { number, at: intended, request, answers, .. } = planned;
         self.scripted.push((session, answers));
         self.contacts.push(contacts);

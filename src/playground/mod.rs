@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 
 use crate::scenario::Registry;
 
-use request::Request;
+use request::PageRequest;
 
 /// Answers a request of the page. `tell` hears of progress in between.
 ///
@@ -32,14 +32,14 @@ pub fn answer(request: &str, tell: &mut dyn FnMut(&str)) -> String {
     let mut tell = |progress: Value| tell(&progress.to_string());
     let reply = match serde_json::from_str(request) {
         Err(error) => json!({ "misused": error.to_string() }),
-        Ok(Request::Catalogue {}) => catalogue::catalogue(&registry),
-        Ok(Request::Read(written)) => runs::read(&registry, &written).unwrap_or_else(texts::problems),
-        Ok(Request::File(written)) => texts::file(&registry, written).unwrap_or_else(texts::problems),
-        Ok(Request::Run { sides }) => runs::run(&registry, &sides).unwrap_or_else(texts::problems),
-        Ok(Request::Sweep { of, first, count, to_failure }) => {
+        Ok(PageRequest::Catalogue {}) => catalogue::catalogue(&registry),
+        Ok(PageRequest::Read(written)) => runs::read(&registry, &written).unwrap_or_else(texts::problems),
+        Ok(PageRequest::File(written)) => texts::file(&registry, written).unwrap_or_else(texts::problems),
+        Ok(PageRequest::Run { sides }) => runs::run(&registry, &sides).unwrap_or_else(texts::problems),
+        Ok(PageRequest::Sweep { of, first, count, to_failure }) => {
             runs::sweep(&registry, &of, (first, count, to_failure), &mut tell).unwrap_or_else(texts::problems)
         }
-        Ok(Request::Shrink { of, budget }) => {
+        Ok(PageRequest::Shrink { of, budget }) => {
             runs::shrink(&registry, &of, budget, &mut tell).unwrap_or_else(texts::problems)
         }
     };

@@ -6,18 +6,18 @@ use serde_json::Value;
 /// A request.
 #[derive(Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
-pub(super) enum Request {
+pub(super) enum PageRequest {
     /// The bundled scenarios, the lessons and the schema.
     Catalogue {},
     /// Whether a scenario is right, without a run.
-    Read(Written),
+    Read(EditorText),
     /// The text of a scenario with its seed in it.
-    File(Written),
+    File(EditorText),
     /// A run, or two beside each other.
-    Run { sides: Vec<Written> },
+    Run { sides: Vec<EditorText> },
     /// Runs with at most `count` seeds, or until one fails.
     Sweep {
-        of: Written,
+        of: EditorText,
         /// By default that of the scenario.
         #[serde(default, deserialize_with = "some_seed")]
         first: Option<u64>,
@@ -26,13 +26,13 @@ pub(super) enum Request {
         to_failure: bool,
     },
     /// The smallest scenario that fails alike, within `budget` runs.
-    Shrink { of: Written, budget: u64 },
+    Shrink { of: EditorText, budget: u64 },
 }
 
 /// A scenario as it stands in the editor.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Written {
+pub(super) struct EditorText {
     /// What messages call it.
     pub(super) name: String,
     /// By default that of the bundled scenario of this name.

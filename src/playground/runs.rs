@@ -6,14 +6,14 @@ use crate::explore::{Detail, Estimate, Failure, FailureGroup, Row, ShrinkError, 
 use crate::report::{Side, digest, integer, page_document, shrunk_story};
 use crate::scenario::{Control, ControlKind, Document, Problems, Registry, Run, RunOptions, Scenario, Setting};
 
-use super::request::Written;
+use super::request::EditorText;
 use super::texts::{listed, unrunnable};
 
 /// The confidence of intervals.
 const CONFIDENCE: f64 = 0.95;
 
 /// What is worth knowing of a scenario before it runs.
-pub(super) fn read(registry: &Registry, written: &Written) -> Result<Value, Problems> {
+pub(super) fn read(registry: &Registry, written: &EditorText) -> Result<Value, Problems> {
     written.scenario(registry).map(|(document, scenario)| told(&document, &scenario))
 }
 
@@ -36,12 +36,12 @@ fn control(control: &Control) -> Value {
 }
 
 /// One run, or two on one clock, as the page shows them.
-pub(super) fn run(registry: &Registry, sides: &[Written]) -> Result<Value, Problems> {
+pub(super) fn run(registry: &Registry, sides: &[EditorText]) -> Result<Value, Problems> {
     let played: Vec<_> = sides.iter().map(|written| play(registry, written)).collect::<Result<_, _>>()?;
     let shown: Vec<_> = sides
         .iter()
         .zip(&played)
-        .map(|(Written { name, .. }, (_, scenario, run))| Side { name, scenario, run })
+        .map(|(EditorText { name, .. }, (_, scenario, run))| Side { name, scenario, run })
         .collect();
     let told = |(document, scenario, run): &(Document, Scenario, Run)| {
         let mut told = told(document, scenario);
@@ -55,7 +55,7 @@ pub(super) fn run(registry: &Registry, sides: &[Written]) -> Result<Value, Probl
     Ok(reply)
 }
 
-fn play(registry: &Registry, written: &Written) -> Result<(Document, Scenario, Run), Problems> {
+fn play(registry: &Registry, written: &EditorText) -> Result<(Document, Scenario, Run), Problems> {
     let (document, scenario) = written.scenario(registry)?;
     let options = RunOptions { seed: written.seed.unwrap_or(scenario.seed), keep_trace: true };
     let run = scenario.run(options).map_err(|error| unrunnable(&document, &error))?;
@@ -65,7 +65,7 @@ fn play(registry: &Registry, written: &Written) -> Result<(Document, Scenario, R
 /// Runs with many seeds, up to the first failure if only that is wanted.
 pub(super) fn sweep(
     registry: &Registry,
-    of: &Written,
+    of: &EditorText,
     (first, count, to_failure): (Option<u64>, u64, bool),
     tell: &mut dyn FnMut(Value),
 ) -> Result<Value, Problems> {
@@ -102,7 +102,7 @@ fn estimate(Estimate { value, low, high }: Estimate) -> Value {
 /// The smallest scenario that fails alike.
 pub(super) fn shrink(
     registry: &Registry,
-    of: &Written,
+    of: &EditorText,
     budget: u64,
     tell: &mut dyn FnMut(Value),
 ) -> Result<Value, Problems> {

@@ -3,14 +3,14 @@
 use serde_json::{Value, json};
 
 use crate::course::bundled::find;
-use crate::scenario::{Document, Node, Place, Problem, Problems, Registry, RunError, Scenario, escaped};
+use crate::scenario::{Document, Place, Problem, Problems, Registry, RunError, Scenario, TreeValue, escaped};
 
-use super::request::{TextChange, Written};
+use super::request::{EditorText, TextChange};
 
 /// The end of a list, in a pointer.
 const END: &str = "/-";
 
-impl Written {
+impl EditorText {
     /// The text with its changes made, and the scenario that it holds.
     pub(super) fn scenario(&self, registry: &Registry) -> Result<(Document, Scenario), Problems> {
         let text = self.text.as_deref().or_else(|| find(&self.name).map(|bundled| bundled.text)).unwrap_or_default();
@@ -27,7 +27,7 @@ impl Written {
 }
 
 /// The text with its seed in it, which is the same run on the command line.
-pub(super) fn file(registry: &Registry, mut written: Written) -> Result<Value, Problems> {
+pub(super) fn file(registry: &Registry, mut written: EditorText) -> Result<Value, Problems> {
     written.changes.extend(written.seed.map(|seed| TextChange { at: "/seed".into(), value: Some(seed.into()) }));
     written.scenario(registry).map(|(document, _)| json!({ "text": document.source().text }))
 }
@@ -49,7 +49,7 @@ impl TextChange {
 /// The document without the controls that have lost their places by its changes, so that it is right as a file, too. `None` if it has
 /// none of them.
 fn without_lost_controls(document: &Document, scenario: &Scenario) -> Option<Document> {
-    let Node::Object(written) = &document.tree().get("controls")?.node else { return None };
+    let TreeValue::Object(written) = &document.tree().get("controls")?.node else { return None };
     let is_lost = |title: &str| scenario.controls.iter().all(|control| control.title != title);
     let lost: Vec<_> = written.iter().filter(|member| is_lost(&member.key)).collect();
     let places: Vec<_> = match lost.len() {

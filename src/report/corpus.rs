@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use serde_json::{Value, json};
 
 use crate::check::{Class, Verdict};
-use crate::explore::{Entry, Failure, Outcome, Replay};
+use crate::explore::{CorpusEntry, Failure, Replay, ReplayOutcome};
 
 use super::json::{digest, integer};
 
@@ -15,7 +15,7 @@ pub struct Replayed {
     /// Where it is kept: `corpus.jsonl:3`.
     pub place: String,
     /// What was kept.
-    pub entry: Entry,
+    pub entry: CorpusEntry,
     /// What it comes to.
     pub replay: Replay,
 }
@@ -26,9 +26,9 @@ impl Replayed {
     #[must_use]
     pub const fn verdict(&self) -> Verdict {
         match self.replay.outcome {
-            Outcome::Same | Outcome::AlikeByAnotherVersion => Verdict::Holds,
-            Outcome::OtherFailure => Verdict::Refuted(Class::Safety),
-            Outcome::OtherRun { .. } => Verdict::Nondeterministic,
+            ReplayOutcome::Same | ReplayOutcome::AlikeByAnotherVersion => Verdict::Holds,
+            ReplayOutcome::OtherFailure => Verdict::Refuted(Class::Safety),
+            ReplayOutcome::OtherRun { .. } => Verdict::Nondeterministic,
         }
     }
 
@@ -36,9 +36,9 @@ impl Replayed {
     fn difference(&self) -> String {
         let (was, is) = (words(self.entry.failure.as_ref()), words(self.replay.failure.as_ref()));
         match self.replay.outcome {
-            Outcome::Same | Outcome::AlikeByAnotherVersion => String::new(),
-            Outcome::OtherFailure => format!("The kept run {was}; now it {is}."),
-            Outcome::OtherRun { is_repeatable } => {
+            ReplayOutcome::Same | ReplayOutcome::AlikeByAnotherVersion => String::new(),
+            ReplayOutcome::OtherFailure => format!("The kept run {was}; now it {is}."),
+            ReplayOutcome::OtherRun { is_repeatable } => {
                 let why = if is_repeatable {
                     "The new digest is repeatable, so the program has changed without a new version: Partita, or a kind of service."
                 } else {
@@ -65,10 +65,10 @@ pub fn corpus_story(replayed: &[Replayed]) -> String {
     for one in replayed {
         let Replayed { place, entry, replay } = one;
         let word = match replay.outcome {
-            Outcome::Same => "same",
-            Outcome::AlikeByAnotherVersion => "alike",
-            Outcome::OtherFailure => "DIFFERS",
-            Outcome::OtherRun { .. } => "OTHER RUN",
+            ReplayOutcome::Same => "same",
+            ReplayOutcome::AlikeByAnotherVersion => "alike",
+            ReplayOutcome::OtherFailure => "DIFFERS",
+            ReplayOutcome::OtherRun { .. } => "OTHER RUN",
         };
         let what = words(entry.failure.as_ref());
         let _ = writeln!(text, "{word:<9}  {place}: {}, seed {}, {what}", entry.name, entry.seed);

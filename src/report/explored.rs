@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::explore::{Exploration, Extent, FoundFailure, Level};
+use crate::explore::{DeviationLevel, Exploration, Extent, FoundFailure};
 
 use super::failed_story;
 
@@ -53,8 +53,8 @@ pub fn exploration_story(
     text
 }
 
-fn level(level: &Level) -> String {
-    let Level { deviations, runs, is_complete } = level;
+fn level(level: &DeviationLevel) -> String {
+    let DeviationLevel { deviations, runs, is_complete } = level;
     format!("{deviations}: {runs}{}", if *is_complete { "" } else { " of more" })
 }
 
@@ -90,8 +90,7 @@ const fn deviations_of(count: u64) -> &'static str {
 /// The same as one document.
 #[must_use]
 pub fn exploration_document(scenario: &str, bound: u32, found: &Exploration, files: Option<&[String]>) -> Value {
-    let level =
-        |level: &Level| json!({ "deviations": level.deviations, "runs": level.runs, "complete": level.is_complete });
+    let level = |level: &DeviationLevel| json!({ "deviations": level.deviations, "runs": level.runs, "complete": level.is_complete });
     let failure = |(number, found): (usize, &FoundFailure)| {
         let mut failure = json!({
             "check": found.failure.name(),

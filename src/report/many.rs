@@ -18,7 +18,7 @@ pub struct PointSummary {
 
 /// What a summary is about.
 #[derive(Clone, Copy, Debug)]
-pub struct Subject<'a> {
+pub struct SummarySubject<'a> {
     /// What the program is called.
     pub program: &'a str,
     /// What the scenario is called.

@@ -6,13 +6,13 @@ use serde_json::{Value, json};
 
 use crate::explore::{Estimate, FigureMean};
 
-use super::many::{PointSummary, Subject, estimate};
+use super::many::{PointSummary, SummarySubject, estimate};
 use super::paired::words;
 use super::table::line;
 use super::values::{integer, plain};
 
 /// The means of a point for people.
-pub(super) fn tell(text: &mut String, subject: Subject<'_>, figures: &[FigureMean]) {
+pub(super) fn write_means(text: &mut String, subject: SummarySubject<'_>, figures: &[FigureMean]) {
     let width = figures.iter().map(|figure| figure.column.chars().count()).max().unwrap_or(0);
     let _ = writeln!(text, "  mean per run, with its interval");
     for FigureMean { column, unit, runs, without, mean: Estimate { value, low, high }, .. } in figures {
@@ -25,7 +25,7 @@ pub(super) fn tell(text: &mut String, subject: Subject<'_>, figures: &[FigureMea
     let _ = writeln!(text, "    confidence of each interval: {}%", subject.confidence * 1e2);
 }
 
-pub(super) fn document(subject: Subject<'_>, figures: &[FigureMean]) -> Value {
+pub(super) fn document(subject: SummarySubject<'_>, figures: &[FigureMean]) -> Value {
     let figure = |figure: &FigureMean| {
         let needed = figure.runs_for_width(subject.wanted_width, subject.confidence);
         json!({
@@ -45,7 +45,7 @@ pub(super) const COLUMNS: [&str; 7] =
 /// `figures.csv`: a row for each figure at each point of a sweep. `runs_for_width` says how many runs it takes for an interval of the
 /// wanted width.
 #[must_use]
-pub fn figures_table(subject: Subject<'_>, points: &[PointSummary]) -> String {
+pub fn figures_table(subject: SummarySubject<'_>, points: &[PointSummary]) -> String {
     let varied = points.first().map_or(&[][..], |point| &point.values).iter().map(|(pointer, _)| pointer.clone());
     let mut table = line(["scenario".to_owned()].into_iter().chain(varied).chain(COLUMNS.map(str::to_owned)));
     let end = |end: f64| if end.is_finite() { end.to_string() } else { String::new() };

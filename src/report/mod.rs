@@ -42,7 +42,7 @@ pub use edn::{history_edn, imported_edn};
 pub use explored::{exploration_document, exploration_story};
 pub use history::history_lines;
 pub use json::document;
-pub use many::{PointSummary, Subject};
+pub use many::{PointSummary, SummarySubject};
 pub use means::figures_table;
 pub use page::page;
 #[cfg(feature = "playground")]
@@ -70,3 +70,7 @@ pub(crate) use values::digest;
 pub(crate) use values::integer;
 #[cfg(feature = "cli")]
 pub(crate) use visible::visible;
+
+/// The earlier name of [`SummarySubject`].
+#[deprecated = "it is called `SummarySubject`"]
+pub type Subject<'a> = SummarySubject<'a>;

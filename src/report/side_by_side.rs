@@ -129,7 +129,7 @@ pub(crate) fn changed_beside(
 pub fn side_by_side_document(sides: [Side<'_>; 2]) -> Value {
     let [one, other] = sides;
     let figures = figures([one.run, other.run]);
-    let row = |row: &Row<'_>| {
+    let row = |row: &FigureRow<'_>| {
         let mut object = heading(row.figure);
         object["values"] = row.quantities.map(value).to_vec().into();
         object
@@ -143,12 +143,12 @@ pub fn side_by_side_document(sides: [Side<'_>; 2]) -> Value {
 }
 
 /// A figure of two runs.
-struct Row<'a> {
+struct FigureRow<'a> {
     figure: &'a Figure,
     quantities: [Quantity; 2],
 }
 
-impl Row<'_> {
+impl FigureRow<'_> {
     fn differs(&self) -> bool {
         self.quantities[0] != self.quantities[1]
     }
@@ -160,12 +160,12 @@ impl Row<'_> {
 }
 
 /// All figures that one of the runs has.
-fn figures(runs: [&Run; 2]) -> Vec<Row<'_>> {
+fn figures(runs: [&Run; 2]) -> Vec<FigureRow<'_>> {
     let [one, other] = runs;
     let is_new = |figure: &&Figure| !one.figures.iter().any(|f| f.name == figure.name && f.subject == figure.subject);
     let all = one.figures.iter().chain(other.figures.iter().filter(is_new));
     let row = |figure: &'_ Figure| runs.map(|run| quantity(run, figure.name, &figure.subject));
-    all.map(|figure| Row { figure, quantities: row(figure) }).collect()
+    all.map(|figure| FigureRow { figure, quantities: row(figure) }).collect()
 }
 
 /// The result of each check that one of the runs was judged by.

@@ -10,13 +10,13 @@ use crate::explore::{Coverage, FailureGroup, Summary, trials_for_width};
 use super::audience::shell_word;
 use super::coverage::coverage_document;
 use super::figures::pooled;
-use super::many::{PointSummary, Subject, estimate, group, name, percent, percentages};
+use super::many::{PointSummary, SummarySubject, estimate, group, name, percent, percentages};
 use super::means;
 use super::values::{integer, nanos_or_never};
 
 /// A sweep as text.
 #[must_use]
-pub fn sweep_story(subject: Subject<'_>, points: &[PointSummary]) -> String {
+pub fn sweep_story(subject: SummarySubject<'_>, points: &[PointSummary]) -> String {
     let mut text = String::new();
     for PointSummary { values, summary } in points {
         let set: Vec<_> = values.iter().map(|(pointer, value)| format!("{pointer} = {value}")).collect();
@@ -32,7 +32,7 @@ pub fn sweep_story(subject: Subject<'_>, points: &[PointSummary]) -> String {
         let quantiles = summary.quantiles.iter().map(|&(share, nanos)| format!("{} {}", name(share), pooled(nanos)));
         let _ = writeln!(text, "  latency       {}", quantiles.collect::<Vec<_>>().join(", "));
         if subject.tells_figures {
-            means::tell(&mut text, subject, &summary.figures);
+            means::write_means(&mut text, subject, &summary.figures);
         }
         for group in &summary.failures {
             failure(&mut text, subject, values, group);
@@ -41,7 +41,7 @@ pub fn sweep_story(subject: Subject<'_>, points: &[PointSummary]) -> String {
     text
 }
 
-fn failure(text: &mut String, subject: Subject<'_>, values: &[(String, String)], group: &FailureGroup) {
+fn failure(text: &mut String, subject: SummarySubject<'_>, values: &[(String, String)], group: &FailureGroup) {
     let FailureGroup { failure, runs, lowest_seed, shortest_seed, shortest_events } = group;
     let runs = if *runs == 1 { "1 run".to_owned() } else { format!("{runs} runs") };
     let _ = writeln!(
@@ -52,7 +52,7 @@ fn failure(text: &mut String, subject: Subject<'_>, values: &[(String, String)],
 }
 
 /// The command that repeats the shortest run of a kind of failure.
-pub(super) fn again(subject: Subject<'_>, values: &[(String, String)], group: &FailureGroup) -> String {
+pub(super) fn again(subject: SummarySubject<'_>, values: &[(String, String)], group: &FailureGroup) -> String {
     let changes = subject.changes.iter().cloned();
     let set = changes.chain(values.iter().map(|(pointer, value)| format!("{pointer}={value}")));
     let set: String = set.map(|change| format!(" --set {}", shell_word(&change))).collect();
@@ -69,7 +69,7 @@ fn rechecked(runs: u64) -> String {
 }
 
 /// How many runs hold, of all and of those that were conclusive.
-fn holding(text: &mut String, subject: Subject<'_>, summary: &Summary) {
+fn holding(text: &mut String, subject: SummarySubject<'_>, summary: &Summary) {
     let Some(holding) = &summary.holding else { return };
     let _ = writeln!(text, "  holding       {}", percentages(holding, subject.confidence));
     if summary.verdicts.contains_key(Verdict::Inconclusive.name()) {
@@ -89,7 +89,7 @@ fn holding(text: &mut String, subject: Subject<'_>, summary: &Summary) {
 
 /// A sweep as one JSON document.
 #[must_use]
-pub fn sweep_document(subject: Subject<'_>, points: &[PointSummary], coverage: &Coverage) -> Value {
+pub fn sweep_document(subject: SummarySubject<'_>, points: &[PointSummary], coverage: &Coverage) -> Value {
     let point = |point: &PointSummary| {
         let summary = &point.summary;
         json!({

@@ -7,14 +7,14 @@ use serde_json::Value;
 use crate::explore::{Estimate, FailureGroup};
 
 use super::figures::{pooled, share};
-use super::many::{PointSummary, Subject, name, percentages};
+use super::many::{PointSummary, SummarySubject, name, percentages};
 use super::page::{STYLE, in_html};
 use super::sweep::again;
 
 /// A sweep to be shown.
 #[derive(Clone, Copy)]
 pub(crate) struct SweepPage<'a> {
-    pub(crate) subject: Subject<'a>,
+    pub(crate) subject: SummarySubject<'a>,
     /// The resolved scenario of the first point.
     pub(crate) scenario: &'a Value,
     pub(crate) seeds: (u64, u64),
@@ -59,7 +59,7 @@ fn set(point: &PointSummary) -> String {
     if values.is_empty() { "all runs".to_owned() } else { values.join(", ") }
 }
 
-fn rates(page: &mut String, subject: Subject<'_>, points: &[PointSummary]) {
+fn rates(page: &mut String, subject: SummarySubject<'_>, points: &[PointSummary]) {
     page.push_str("<section class=\"section\" id=\"rates\">\n<h2>Rates</h2>\n");
     let confidence = subject.confidence * 1e2;
     let _ = writeln!(page, "<p class=\"lead\">With their intervals of {confidence}% confidence.</p>");
@@ -106,7 +106,7 @@ fn interval(estimate: &Estimate) -> String {
     )
 }
 
-fn failures(page: &mut String, subject: Subject<'_>, points: &[PointSummary]) {
+fn failures(page: &mut String, subject: SummarySubject<'_>, points: &[PointSummary]) {
     page.push_str("<section class=\"section\" id=\"failures\">\n<h2>Failures by kind</h2>\n");
     let groups: Vec<(&PointSummary, &FailureGroup)> =
         points.iter().flat_map(|point| point.summary.failures.iter().map(move |group| (point, group))).collect();

@@ -4,10 +4,10 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::explore::{Endurance, Estimate, TestedPoint, Tolerance};
+use crate::explore::{Endurance, Estimate, TestedPoint, ToleranceResult};
 
 use super::audience::shell_word;
-use super::many::{Subject, estimate, group, name, percent};
+use super::many::{SummarySubject, estimate, group, name, percent};
 use super::table::line;
 use super::values::{integer, nanos_or_never, plain as text_of};
 
@@ -16,7 +16,7 @@ const BAR: f64 = 40.0;
 
 /// The curve and the cliff as text.
 #[must_use]
-pub fn tolerance_story(subject: Subject<'_>, tolerance: &Tolerance) -> String {
+pub fn tolerance_story(subject: SummarySubject<'_>, tolerance: &ToleranceResult) -> String {
     let mut text = format!("{}: how much of {} is tolerated?\n\n", subject.scenario, tolerance.pointer);
     let width = tolerance.points.iter().map(|point| plain(point).chars().count()).max().unwrap_or(0);
     for point in &tolerance.points {
@@ -66,8 +66,8 @@ fn plain(point: &TestedPoint) -> String {
 }
 
 /// Where the cliff is.
-fn sentence(tolerance: &Tolerance) -> String {
-    let Tolerance { pointer, points, cliff, .. } = tolerance;
+fn sentence(tolerance: &ToleranceResult) -> String {
+    let ToleranceResult { pointer, points, cliff, .. } = tolerance;
     let so_far = if tolerance.is_interrupted { "Interrupted; the results so far. " } else { "" };
     let text = match (cliff.map(|(below, above)| (&points[below], &points[above])), points.first(), points.last()) {
         (Some((below, above)), ..) => {
@@ -120,7 +120,7 @@ const COLUMNS: [&str; 11] = [
 
 /// `tolerance.csv`: a row for each point of the curve.
 #[must_use]
-pub fn tolerance_table(tolerance: &Tolerance) -> String {
+pub fn tolerance_table(tolerance: &ToleranceResult) -> String {
     let quantiles = tolerance.points.iter().map(|point| point.summary.quantiles.as_slice()).max_by_key(|of| of.len());
     let names = quantiles.unwrap_or_default().iter().map(|&(share, _)| format!("{}_ns", name(share)));
     let mut table = line(COLUMNS.map(str::to_owned).into_iter().chain(names.clone()));
@@ -151,7 +151,7 @@ fn interval(estimate: &Option<Estimate>) -> [String; 3] {
 
 /// The curve and the cliff as one JSON document.
 #[must_use]
-pub fn tolerance_document(subject: Subject<'_>, tolerance: &Tolerance) -> Value {
+pub fn tolerance_document(subject: SummarySubject<'_>, tolerance: &ToleranceResult) -> Value {
     let value = |at: usize| value_of(&tolerance.points[at]);
     json!({
         "version": 1,

@@ -19,9 +19,9 @@ use super::grid::WrittenGrid;
 use super::hypothesis::Hypothesis;
 use super::input::Spanned;
 use super::layout::Layout;
-use super::model::{Client, Scenario, Service};
+use super::model::{ClientSpec, Scenario, ServiceSpec};
 use super::nemesis;
-use super::network::{LinkChanges, Network};
+use super::network::{LinkChanges, NetworkSpec};
 use super::points;
 use super::problem::{Problem, Problems};
 use super::registry::Registry;
@@ -229,7 +229,7 @@ fn services(
     placement: &[(&str, Vec<ZoneId>)],
     layout: &mut Layout,
     problems: &mut Problems,
-) -> Vec<Service> {
+) -> Vec<ServiceSpec> {
     let mut services = Vec::new();
     for (name, deployed) in written {
         let Some((what, machine, operated)) = deployed else {
@@ -247,7 +247,7 @@ fn services(
         }
         let (what, machine, operated) = (Arc::clone(what), machine.clone(), operated.clone());
         let (name, others) = (name.value.clone(), Vec::new());
-        services.push(Service { name, what, machine, operated, placement, others });
+        services.push(ServiceSpec { name, what, machine, operated, placement, others });
     }
     services
 }
@@ -261,7 +261,7 @@ fn clients(
     services: &[(Spanned<String>, Option<Deployed>)],
     layout: &mut Layout,
     problems: &mut Problems,
-) -> Vec<Client> {
+) -> Vec<ClientSpec> {
     let mut zones = Vec::new();
     for (name, client) in written {
         let zone = client.as_ref().and_then(|client| client.zone.as_ref());
@@ -285,7 +285,7 @@ fn clients(
             }
         }
         let (Some(node), Some(service)) = (layout.node(name, problems), service) else { continue };
-        clients.push(Client { name: name.value.clone(), zone, node, service, targets, prefer, written });
+        clients.push(ClientSpec { name: name.value.clone(), zone, node, service, targets, prefer, written });
     }
     clients
 }
@@ -309,7 +309,7 @@ fn replica(
 /// Settings of links between zones, and of single links.
 type Links = (Vec<(ZoneId, ZoneId, Link)>, Vec<(NodeId, NodeId, Link)>);
 
-fn links(network: &Network, base: &Link, layout: &Layout, problems: &mut Problems) -> Links {
+fn links(network: &NetworkSpec, base: &Link, layout: &Layout, problems: &mut Problems) -> Links {
     let mut zone_links = Vec::new();
     for ([one, other], changes) in &network.between {
         let (one, other) = (layout.zone(one, problems), layout.zone(other, problems));

@@ -18,16 +18,16 @@ use crate::kernel::{Arrange, Draw, Purpose, Span, Stream, Streams, Time};
 use crate::store::Crashes;
 
 use super::document::Document;
-use super::dose::{Dose, Keeps, Knob, Subject};
+use super::dose::{ChaosTarget, Dose, Keeps, Knob};
 use super::faults::{Timing, entries};
 use super::layout::Layout;
-use super::model::{Client, Scenario, Service};
+use super::model::{ClientSpec, Scenario, ServiceSpec};
 use super::nemesis::{Generator, generators, nemeses};
 use super::points::{self, Switch};
 use super::problem::Problems;
 use super::registry::Deployable;
 pub use page::chaos_page;
-use settings::Level;
+use settings::Intensity;
 pub(super) use settings::{Chaos, WrittenChaos, chaos};
 
 /// The chaos of a run.
@@ -61,8 +61,8 @@ fn doses() -> Vec<(&'static str, &'static Dose)> {
 }
 
 /// The properties of a service that the doses use.
-fn subject<'a>(service: &'a Service, scenario: &'a Scenario) -> Subject<'a> {
-    let calls_it = |client: &&Client| scenario.services[client.service].name == service.name;
+fn subject<'a>(service: &'a ServiceSpec, scenario: &'a Scenario) -> ChaosTarget<'a> {
+    let calls_it = |client: &&ClientSpec| scenario.services[client.service].name == service.name;
     let clients = scenario.clients.iter().filter(calls_it);
     let objects = clients.clone().map(|client| client.written.workload.objects()).max().unwrap_or_default();
     let mut zones: BTreeMap<ZoneId, Vec<String>> = BTreeMap::new();
@@ -70,7 +70,7 @@ fn subject<'a>(service: &'a Service, scenario: &'a Scenario) -> Subject<'a> {
         zones.entry(zone).or_default().push(format!("{}-{replica}", service.name));
     }
     let host = &service.machine.host;
-    Subject {
+    ChaosTarget {
         name: &service.name,
         tolerance: service.what.tolerates(),
         has_time_servers: host.clock_sync.is_some(),
@@ -87,8 +87,8 @@ fn subject<'a>(service: &'a Service, scenario: &'a Scenario) -> Subject<'a> {
 
 /// The source of the numbers of a dose.
 enum Dial {
-    Fixed(Level),
-    Drawn(Box<Stream>, Level),
+    Fixed(Intensity),
+    Drawn(Box<Stream>, Intensity),
 }
 
 impl Dial {
@@ -167,7 +167,7 @@ impl Chaos {
                     described += &format!(", {strength} {unit}");
                 }
                 words.push(described);
-                let is_harsh = self.level() == Level::Harsh;
+                let is_harsh = self.level() == Intensity::Harsh;
                 let is_kept = match dose.keeps {
                     Keeps::AsTolerated => !is_harsh || subject.tolerance.crashes != Crashes::All,
                     Keeps::UnlessHarsh => !is_harsh,

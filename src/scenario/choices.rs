@@ -11,7 +11,7 @@ use crate::kernel::{Span, Time};
 use super::deploy::RunOptions;
 use super::model::Scenario;
 use super::outcome::{Run, RunError};
-use super::run::{Driver, Stage};
+use super::run::{ActiveRun, RunStage};
 
 /// Where a run could go on otherwise.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -42,7 +42,7 @@ const AFTER: Span = Span::from_nanos(1);
 /// A run under way that stops at choices. A clone goes on as the original would.
 #[derive(Clone)]
 pub struct RunInProgress<'a> {
-    driver: Driver<'a>,
+    driver: ActiveRun<'a>,
     /// How much later than a delivery may happen what it could come after.
     within: Span,
     /// The faults that were put off.
@@ -107,7 +107,7 @@ impl RunInProgress<'_> {
     /// Goes on, as it would, up to the next choice; `None` if there is none any more, or if it was cancelled. The last one comes before the load has
     /// ended: then every fault is over, so none could make a difference.
     pub fn advance(&mut self) -> Option<Choice> {
-        while self.ended.is_none() && matches!(self.driver.stage, Stage::Load) && !self.driver.is_cancelled() {
+        while self.ended.is_none() && matches!(self.driver.stage, RunStage::Load) && !self.driver.is_cancelled() {
             if !self.is_gathered {
                 self.gather();
             }
@@ -121,7 +121,7 @@ impl RunInProgress<'_> {
 
     /// Takes the choice at which the run has stopped the other way.
     pub fn deviate(&mut self, choice: &Choice) {
-        let Driver { simulation, injector, .. } = &mut self.driver;
+        let ActiveRun { simulation, injector, .. } = &mut self.driver;
         match choice {
             Choice::Delivery { delivery, by } => {
                 injector.hold_back(simulation, delivery, *by);
@@ -166,7 +166,7 @@ impl RunInProgress<'_> {
         self.is_gathered = true;
         let Some(next) = self.driver.simulation.next_event() else { return };
         if self.instant.is_none_or(|instant| instant < next) && self.driver.may_start(next) {
-            let Driver { simulation, injector, .. } = &mut self.driver;
+            let ActiveRun { simulation, injector, .. } = &mut self.driver;
             self.instant = Some(next);
             let active = if self.put_off.is_empty() { Vec::new() } else { simulation.active_at(next) };
             for &number in &self.put_off {

@@ -206,7 +206,7 @@ fn operations(fields: &mut Fields<'_>) -> Option<Operations> {
 
 fn workload(
     fields: &mut Fields<'_>,
-    (arrivals, sessions): (Option<Process>, Option<NonZeroU32>),
+    (arrivals, sessions): (Option<ArrivalProcess>, Option<NonZeroU32>),
     (weights, script): Operations,
     transactions: Option<Transactions>,
     keys: Keys,
@@ -238,12 +238,12 @@ fn workload(
         return None;
     };
     let arrivals = match process {
-        Process::Open(rate, spacing) => Arrivals::Open { rate, spacing, sessions },
-        Process::Closed(..) if sessions.is_some() => {
+        ArrivalProcess::Open(rate, spacing) => Arrivals::Open { rate, spacing, sessions },
+        ArrivalProcess::Closed(..) if sessions.is_some() => {
             fields.refuse("sessions", "a closed loop has its own number of sessions");
             return None;
         }
-        Process::Closed(think, sessions) => Arrivals::ClosedLoop { think, sessions },
+        ArrivalProcess::Closed(think, sessions) => Arrivals::ClosedLoop { think, sessions },
     };
     let transactions = transactions.unwrap_or_default();
     let generated = Generated { arrivals, operations, transactions, keys, start: Time::ZERO };
@@ -252,25 +252,25 @@ fn workload(
 
 /// What makes operations start, before it is known how many sessions there are.
 #[derive(Clone, Debug)]
-enum Process {
+enum ArrivalProcess {
     Open(Rate, Spacing),
     Closed(Sampler, NonZeroU32),
 }
 
-fn arrivals() -> Vec<Kind<Process>> {
-    let exact = |rate: units::Rate| {
+fn arrivals() -> Vec<Kind<ArrivalProcess>> {
+    let exact = |rate: units::Frequency| {
         NonZeroU64::new(rate.events).and_then(|events| Rate::new(events, rate.per)).ok_or("no rate".to_owned())
     };
     vec![
         kind(
             "constant",
             "An open loop at equal intervals: operation k is due k intervals after the start.",
-            rate().try_map(exact).map(|rate| Process::Open(rate, Spacing::Constant)),
+            rate().try_map(exact).map(|rate| ArrivalProcess::Open(rate, Spacing::Constant)),
         ),
         kind(
             "poisson",
             "An open loop with independent random arrivals.",
-            rate().try_map(exact).map(|rate| Process::Open(rate, Spacing::Poisson)),
+            rate().try_map(exact).map(|rate| ArrivalProcess::Open(rate, Spacing::Poisson)),
         ),
         kind(
             "closed",
@@ -279,7 +279,7 @@ fn arrivals() -> Vec<Kind<Process>> {
                 let sessions = fields.required("sessions", "The number of sessions.", count(1..=1_000_000));
                 let think = fields.optional("think", "The think time of a session.", distribution(), "0s");
                 let sessions = NonZeroU32::new(sessions?)?;
-                Some(Process::Closed(think?, sessions))
+                Some(ArrivalProcess::Closed(think?, sessions))
             }),
         ),
     ]

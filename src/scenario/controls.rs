@@ -5,7 +5,7 @@ use serde_json::Value;
 use super::input::{Fields, Shape, Spanned, anything, either, non_empty_list, object, text, titled};
 use super::problem::{Place, Problem};
 use super::range::Range;
-use super::tree::{Node, Tree, list_index};
+use super::tree::{Tree, TreeValue, list_index};
 
 /// Something in a scenario that a reader can turn.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -224,7 +224,7 @@ impl Turns {
 /// The list that a pointer leads into, if it is one, and the index there.
 fn in_list(file: &Tree, pointer: &str) -> Option<(String, usize)> {
     let (list, last) = pointer.rsplit_once('/')?;
-    let Node::List(items) = &file.pointer(list)?.node else { return None };
+    let TreeValue::List(items) = &file.pointer(list)?.node else { return None };
     Some((list.to_owned(), list_index(last).map_or(items.len(), |index| index.min(items.len()))))
 }
 

@@ -4,7 +4,7 @@ use crate::check::Expectation;
 use crate::host::{BuildError, Builder, NodeSet, Simulation};
 
 use super::chaos::Unleashed;
-use super::model::{Scenario, Service};
+use super::model::{Scenario, ServiceSpec};
 use super::registry::Watched;
 
 /// How to run a scenario.
@@ -55,7 +55,7 @@ impl Scenario {
         };
         for (number, service) in self.services.iter().enumerate() {
             let others = chaos.and_then(|chaos| chaos.others.get(number)).unwrap_or(&service.others);
-            let Service { name, what, machine, placement, .. } = service;
+            let ServiceSpec { name, what, machine, placement, .. } = service;
             let nodes = what.deploy(name, placement, &machine.host, watched, others, &mut builder);
             builder.clock_stepout(nodes, machine.stepout);
         }

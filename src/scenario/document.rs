@@ -8,9 +8,9 @@ use serde_json::Value;
 
 use crate::kernel::{Arrange, NotText, decode, packed};
 
-use super::parse::{Flaw, parse};
+use super::parse::{SyntaxError, parse};
 use super::problem::{Place, Problem, Problems, Source, closest, quoted};
-use super::tree::{Node, Tree, list_index, pointer_tokens};
+use super::tree::{Tree, TreeValue, list_index, pointer_tokens};
 
 /// A JSON text together with its spanned tree: every position in the tree is a position in the text.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -28,11 +28,11 @@ impl Document {
     /// The first byte that is no text ([`decode`]), or the first syntax error, alone; or every repeated key.
     pub fn parse(name: impl Into<String>, bytes: &[u8]) -> Result<Self, Problems> {
         let (text, flaws) = match (packed(bytes), decode(bytes)) {
-            (Some(says), _) => (String::new(), vec![Flaw { span: 0..0, says: says.into(), label: None }]),
+            (Some(says), _) => (String::new(), vec![SyntaxError { span: 0..0, says: says.into(), label: None }]),
             (None, Ok(text)) => (text.into_owned(), Vec::new()),
             (None, Err(NotText { text, at, says })) => {
                 let span = at..at + char::REPLACEMENT_CHARACTER.len_utf8();
-                (text, vec![Flaw { span, says, label: Some("save the file as UTF-8".into()) }])
+                (text, vec![SyntaxError { span, says, label: Some("save the file as UTF-8".into()) }])
             }
         };
         let source = Arc::new(Source { name: name.into(), text });
@@ -130,10 +130,10 @@ impl Document {
         let (parents, _) = pointer.rsplit_once('/').ok_or_else(|| not_a_pointer(pointer))?;
         let missing = || format!("there is nothing at {pointer} that `null` could take away");
         let spans: Vec<Range<usize>> = match self.tree.pointer(parents).map(|parent| &parent.node) {
-            Some(Node::Object(members)) => {
+            Some(TreeValue::Object(members)) => {
                 members.iter().map(|member| member.key_span.start..member.value.span.end).collect()
             }
-            Some(Node::List(items)) => items.iter().map(|item| item.span.clone()).collect(),
+            Some(TreeValue::List(items)) => items.iter().map(|item| item.span.clone()).collect(),
             _ => return self.edit(pointer, "null").and_then(|_| Err(missing())),
         };
         let value = self.tree.pointer(pointer).ok_or_else(missing)?;
@@ -162,11 +162,11 @@ impl Document {
         }
         let close = parent.span.end - 1;
         let (before, entry) = match &parent.node {
-            Node::Object(members) => {
+            TreeValue::Object(members) => {
                 let entry = format!("{}: {value}", quoted(last));
                 (members.last().map(|member| member.key_span.start..member.value.span.end), entry)
             }
-            Node::List(items) if last == "-" || list_index(last) == Some(items.len()) => {
+            TreeValue::List(items) if last == "-" || list_index(last) == Some(items.len()) => {
                 (items.last().map(|item| item.span.clone()), value.to_owned())
             }
             _ => return Err(nothing_at(parent, &place, last)),
@@ -194,9 +194,9 @@ fn by_place(pointer: &str) -> Vec<(Option<usize>, &str)> {
     pointer.split('/').map(|token| (list_index(token), token)).collect()
 }
 
-fn problems_of(source: Arc<Source>, flaws: Vec<Flaw>) -> Problems {
+fn problems_of(source: Arc<Source>, flaws: Vec<SyntaxError>) -> Problems {
     let mut problems = Problems::new(source);
-    for Flaw { span, says, label } in flaws {
+    for SyntaxError { span, says, label } in flaws {
         let place = Place { pointer: String::new(), span };
         problems.add(Problem { label, ..Problem::new(&place, says) });
     }
@@ -208,12 +208,12 @@ fn nothing_at(parent: &Tree, place: &Place, token: &str) -> String {
     let missing = place.child(token, 0..0).pointer;
     let whole = if place.pointer.is_empty() { "the document" } else { &place.pointer };
     match &parent.node {
-        Node::Object(members) => {
+        TreeValue::Object(members) => {
             let near = closest(token, members.iter().map(|member| member.key.as_str()));
             let hint = near.map_or(String::new(), |near| format!("; did you mean {}?", quoted(near)));
             format!("there is nothing at {missing}: {whole} has no key {}{hint}", quoted(token))
         }
-        Node::List(items) => format!("there is nothing at {missing}: {whole} is a list of {}", items.len()),
+        TreeValue::List(items) => format!("there is nothing at {missing}: {whole} is a list of {}", items.len()),
         _ => format!("there is nothing at {missing}: {whole} is neither an object nor a list"),
     }
 }

@@ -16,7 +16,7 @@ pub(super) struct Dose {
     /// Its name, a part of the names of its nemeses.
     pub(super) name: &'static str,
     /// Whether a service tolerates it.
-    pub(super) tolerated: fn(&Subject<'_>) -> bool,
+    pub(super) tolerated: fn(&ChaosTarget<'_>) -> bool,
     /// The mean number of faults in a run.
     pub(super) faults: Knob,
     /// The mean length of a fault in milliseconds; `None` if it ends by itself.
@@ -28,14 +28,14 @@ pub(super) struct Dose {
     /// Whether its faults do not overlap, because their factors would multiply.
     pub(super) one_at_a_time: bool,
     /// The fields of a fault, for a service and a strength.
-    pub(super) settings: fn(&Subject<'_>, u64) -> Value,
+    pub(super) settings: fn(&ChaosTarget<'_>, u64) -> Value,
 }
 
 /// A dose with the most frequent numbers, which takes no node out.
 pub(super) const fn dose(
     name: &'static str,
-    tolerated: fn(&Subject<'_>) -> bool,
-    settings: fn(&Subject<'_>, u64) -> Value,
+    tolerated: fn(&ChaosTarget<'_>) -> bool,
+    settings: fn(&ChaosTarget<'_>, u64) -> Value,
 ) -> Dose {
     Dose {
         name,
@@ -61,7 +61,7 @@ pub(super) enum Keeps {
 }
 
 /// A service under chaos.
-pub(super) struct Subject<'a> {
+pub(super) struct ChaosTarget<'a> {
     pub(super) name: &'a str,
     pub(super) tolerance: Tolerance,
     /// Whether its hosts synchronize their clocks.
@@ -82,7 +82,7 @@ pub(super) struct Subject<'a> {
     pub(super) written: &'a Value,
 }
 
-impl Subject<'_> {
+impl ChaosTarget<'_> {
     /// The switches of its steps, in the order of the file.
     pub(super) fn switches(&self) -> Vec<&str> {
         fn gather<'v>(value: &'v Value, found: &mut Vec<&'v str>) {
@@ -125,31 +125,31 @@ impl Subject<'_> {
     }
 }
 
-pub(super) fn crashes(of: &Subject<'_>) -> bool {
+pub(super) fn crashes(of: &ChaosTarget<'_>) -> bool {
     of.tolerance.crashes != Crashes::None
 }
 
-pub(super) const fn pauses(of: &Subject<'_>) -> bool {
+pub(super) const fn pauses(of: &ChaosTarget<'_>) -> bool {
     of.tolerance.pauses
 }
 
-pub(super) const fn partitions(of: &Subject<'_>) -> bool {
+pub(super) const fn partitions(of: &ChaosTarget<'_>) -> bool {
     of.tolerance.partitions
 }
 
-pub(super) const fn messages(of: &Subject<'_>) -> bool {
+pub(super) const fn messages(of: &ChaosTarget<'_>) -> bool {
     of.tolerance.messages
 }
 
 /// Faults of messages among replicas, which need more than one.
-pub(super) const fn among(of: &Subject<'_>) -> bool {
+pub(super) const fn among(of: &ChaosTarget<'_>) -> bool {
     messages(of) && of.replicas > 1
 }
 
-pub(super) const fn clocks(of: &Subject<'_>) -> bool {
+pub(super) const fn clocks(of: &ChaosTarget<'_>) -> bool {
     of.tolerance.clocks && of.reads_wall_clock
 }
 
-pub(super) const fn damage(of: &Subject<'_>) -> bool {
+pub(super) const fn damage(of: &ChaosTarget<'_>) -> bool {
     of.tolerance.damage
 }

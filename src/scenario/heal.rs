@@ -15,7 +15,7 @@ pub(super) enum Heal {
 }
 
 /// The field `heal`.
-pub(super) fn heal(fields: &mut Fields<'_>) -> Option<Heal> {
+pub(super) fn read_heal(fields: &mut Fields<'_>) -> Option<Heal> {
     fields.optional(
         "heal",
         "What heals when the load has ended: everything; all links and a random majority of every service, while \

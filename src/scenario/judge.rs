@@ -16,7 +16,7 @@ use super::hops;
 use super::hypothesis::Hypothesis;
 use super::model::Scenario;
 use super::origin::origin;
-use super::strain::{Load, Named};
+use super::strain::{Named, StrainJudge};
 
 /// What a run is judged by.
 pub(super) struct Finished<'a> {
@@ -167,7 +167,7 @@ fn of_callers(
     let Finished { recording, windows, recovery, simulation, .. } = *finished;
     let named = subject.and_then(|name| Named::find(scenario, name));
     let mut check = if expectation.is_of_strain() {
-        let load = Load { scenario, recording, simulation, intervals: windows.of(phase) };
+        let load = StrainJudge { scenario, recording, simulation, intervals: windows.of(phase) };
         expectation.judge_strain(phase, load.strain(expectation, named).as_ref())
     } else {
         let judge = |history: &History| expectation.judge(phase, &answers(scenario, history, windows, recovery));
@@ -222,7 +222,7 @@ fn cause(
         };
         is_meant(operation) && is_bad
     };
-    let load = Load { scenario, recording, simulation, intervals: windows.of(phase) };
+    let load = StrainJudge { scenario, recording, simulation, intervals: windows.of(phase) };
     Causes::new(load, faults, phase).why(is_wrong, what)
 }
 

@@ -84,8 +84,16 @@ pub use reference::reference_page;
 pub use registry::{Deployable, Registry, Watched};
 pub use resolve::scripted;
 pub use topology::{Connection, LateCall, Multiplied, Participant, SinglePoint, Topology};
-pub use tree::{Member, Node, Tree};
+pub use tree::{Member, Tree, TreeValue};
 pub(crate) use tree::{escaped, unescaped};
-pub(crate) use turns::{Change, Turn};
-pub use units::{Rate, duration};
+pub(crate) use turns::{Turn, TurnEvent};
+pub use units::{Frequency, duration};
 pub use written::VERSION;
+
+/// The earlier name of [`TreeValue`].
+#[doc(hidden)]
+pub use TreeValue as Node;
+
+/// The earlier name of [`Frequency`].
+#[deprecated = "it is called `Frequency`"]
+pub type Rate = Frequency;

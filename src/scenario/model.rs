@@ -25,7 +25,7 @@ use super::network::Machine;
 use super::points::Switch;
 use super::problem::Problems;
 use super::registry::Deployable;
-use super::scale::Scale;
+use super::scale::ScaleSpec;
 use super::vary::Varied;
 
 /// A scenario, read and checked: what runs, who calls it, what breaks, what is expected to hold.
@@ -69,8 +69,8 @@ pub struct Scenario {
     pub(super) link: Link,
     pub(super) zone_links: Vec<(ZoneId, ZoneId, Link)>,
     pub(super) node_links: Vec<(NodeId, NodeId, Link)>,
-    pub(super) services: Vec<Service>,
-    pub(super) clients: Vec<Client>,
+    pub(super) services: Vec<ServiceSpec>,
+    pub(super) clients: Vec<ClientSpec>,
     pub(super) plan: Plan,
     pub(super) nemeses: Vec<Generator>,
     pub(super) chaos: Option<Chaos>,
@@ -85,7 +85,7 @@ pub struct Scenario {
 }
 
 #[derive(Clone)]
-pub(super) struct Service {
+pub(super) struct ServiceSpec {
     pub(super) name: String,
     pub(super) what: Arc<dyn Deployable>,
     pub(super) machine: Machine,
@@ -96,7 +96,7 @@ pub(super) struct Service {
 }
 
 #[derive(Clone)]
-pub(super) struct Client {
+pub(super) struct ClientSpec {
     pub(super) name: String,
     pub(super) zone: ZoneId,
     pub(super) node: NodeId,
@@ -113,7 +113,7 @@ pub(super) struct Client {
 pub(super) struct Operated {
     pub(super) team: Option<String>,
     pub(super) callers: Option<Vec<Spanned<String>>>,
-    pub(super) scale: Option<Spanned<Scale>>,
+    pub(super) scale: Option<Spanned<ScaleSpec>>,
 }
 
 /// Where a node lives, and what it is part of.
@@ -236,7 +236,7 @@ impl Scenario {
 }
 
 /// What a client is told to do, and where it lives.
-pub(super) fn client_settings(scenario: &Scenario, client: &Client) -> (NodeId, ClientSettings) {
+pub(super) fn client_settings(scenario: &Scenario, client: &ClientSpec) -> (NodeId, ClientSettings) {
     let written = client.written.clone();
     let settings = ClientSettings {
         name: client.name.clone(),

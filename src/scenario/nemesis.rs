@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::fault::{Effect, Ends, Fault, Keep, Nemesis, PlanError, Stages};
+use crate::fault::{Effect, Fault, FaultEnd, Keep, Nemesis, PlanError, Stages};
 use crate::kernel::{Sampler, Span, Streams, Time};
 
 use super::distribution::distribution;
@@ -152,8 +152,8 @@ fn check_made(nemesis: &Nemesis, seed: Option<u64>, place: &Place, layout: &Layo
 /// The greatest length of an effect that ends by itself.
 fn takes(what: &Effect, layout: &Layout) -> Option<Span> {
     match (what.profile().ends, what) {
-        (Ends::After(span), _) => Some(span),
-        (Ends::Turns(turn), Effect::Staged { stages: Stages::Drawn(whom), .. }) => {
+        (FaultEnd::After(span), _) => Some(span),
+        (FaultEnd::Turns(turn), Effect::Staged { stages: Stages::Drawn(whom), .. }) => {
             Some(turn.times(layout.meant_by(whom).len() as u64))
         }
         _ => None,

@@ -125,7 +125,7 @@ fn changes(fields: &mut Fields<'_>) -> Option<LinkChanges> {
 
 /// The `network` of a scenario.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Network {
+pub(super) struct NetworkSpec {
     pub(super) base: LinkChanges,
     /// Both directions between two zones, or within one if it is named twice.
     pub(super) between: Vec<([Spanned<String>; 2], LinkChanges)>,
@@ -133,7 +133,7 @@ pub(super) struct Network {
     pub(super) links: Vec<(Spanned<String>, Spanned<String>, LinkChanges)>,
 }
 
-pub(super) fn network() -> Shape<Network> {
+pub(super) fn network() -> Shape<NetworkSpec> {
     object(|fields| {
         let base = changes(fields);
         let between = fields.optional(
@@ -148,7 +148,7 @@ pub(super) fn network() -> Shape<Network> {
             list(object(link)),
             serde_json::json!([]),
         );
-        Some(Network { base: base?, between: between?, links: links? })
+        Some(NetworkSpec { base: base?, between: between?, links: links? })
     })
 }
 

@@ -8,20 +8,20 @@ use std::ops::Range;
 use crate::kernel::Arrange;
 
 use super::problem::quoted;
-use super::tree::{Member, Node, Tree};
+use super::tree::{Member, Tree, TreeValue};
 
 /// Deeper nesting than this is refused.
 const DEPTH_LIMIT: usize = 128;
 
 /// What is wrong with a text as JSON.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Flaw {
+pub(super) struct SyntaxError {
     pub(super) span: Range<usize>,
     pub(super) says: String,
     pub(super) label: Option<String>,
 }
 
-impl Flaw {
+impl SyntaxError {
     fn new(span: Range<usize>, says: impl Into<String>) -> Self {
         Self { span, says: says.into(), label: None }
     }
@@ -32,7 +32,7 @@ impl Flaw {
 }
 
 /// Reads one JSON value that is the whole text: the tree, or one syntax error, or all the repeated keys.
-pub(super) fn parse(text: &str) -> Result<Tree, Vec<Flaw>> {
+pub(super) fn parse(text: &str) -> Result<Tree, Vec<SyntaxError>> {
     let mut parser = Parser { text, at: 0, depth: 0, repeated: Vec::new() };
     let tree = parser.document().map_err(|flaw| vec![flaw])?;
     if parser.repeated.is_empty() { Ok(tree) } else { Err(flaws_of(text, parser.repeated)) }
@@ -47,13 +47,13 @@ struct Repeated {
 }
 
 /// One pass over the text, however many keys are repeated.
-fn flaws_of(text: &str, mut repeated: Vec<Repeated>) -> Vec<Flaw> {
+fn flaws_of(text: &str, mut repeated: Vec<Repeated>) -> Vec<SyntaxError> {
     repeated.arrange_by_key(|again| again.first);
     let (mut line, mut at) = (1, 0);
     let flaw = |again: Repeated| {
         line += text[at..again.first].matches('\n').count();
         at = again.first;
-        Flaw::new(again.span, format!("the key {} was already given on line {line}", quoted(&again.key)))
+        SyntaxError::new(again.span, format!("the key {} was already given on line {line}", quoted(&again.key)))
     };
     repeated.into_iter().map(flaw).collect()
 }
@@ -65,13 +65,13 @@ struct Parser<'t> {
     repeated: Vec<Repeated>,
 }
 
-type Parsed<T> = Result<T, Flaw>;
+type Parsed<T> = Result<T, SyntaxError>;
 
 impl Parser<'_> {
     fn document(&mut self) -> Parsed<Tree> {
         self.skip_space();
         if self.at == self.text.len() {
-            return Err(Flaw::new(0..0, "the file is empty: a JSON value is expected"));
+            return Err(SyntaxError::new(0..0, "the file is empty: a JSON value is expected"));
         }
         let start = self.at;
         let tree = self.value().map_err(|flaw| self.title_above(start).unwrap_or(flaw))?;
@@ -83,13 +83,13 @@ impl Parser<'_> {
     }
 
     /// What is wrong where the text begins at `start` with lines that are no JSON, and an object follows.
-    fn title_above(&self, start: usize) -> Option<Flaw> {
+    fn title_above(&self, start: usize) -> Option<SyntaxError> {
         let (rest, end) = (&self.text[start..], self.text[start..].find('\n')?);
         let object = end + rest[end..].find("\n{")? + 1;
         let is_title = !rest.starts_with(['{', '[', '/', '#']);
         let line = self.text[..start + object].matches('\n').count() + 1;
         let label = format!("remove what stands above line {line}");
-        let flaw = Flaw::new(start..start + rest[..end].trim_end().len(), "the file does not begin with JSON");
+        let flaw = SyntaxError::new(start..start + rest[..end].trim_end().len(), "the file does not begin with JSON");
         is_title.then(|| flaw.label(label))
     }
 
@@ -98,18 +98,18 @@ impl Parser<'_> {
         let node = match self.peek() {
             Some(b'{') => self.nested(Self::object)?,
             Some(b'[') => self.nested(Self::list)?,
-            Some(b'"') => Node::Text(self.string()?),
-            Some(b'-' | b'0'..=b'9') => Node::Number(self.number()?),
+            Some(b'"') => TreeValue::Text(self.string()?),
+            Some(b'-' | b'0'..=b'9') => TreeValue::Number(self.number()?),
             Some(b'a'..=b'z' | b'A'..=b'Z') => self.word()?,
             _ => return Err(self.unexpected("a value")),
         };
         Ok(Tree { node, span: start..self.at })
     }
 
-    fn nested(&mut self, body: fn(&mut Self) -> Parsed<Node>) -> Parsed<Node> {
+    fn nested(&mut self, body: fn(&mut Self) -> Parsed<TreeValue>) -> Parsed<TreeValue> {
         if self.depth == DEPTH_LIMIT {
             let says = format!("nested too deeply: {DEPTH_LIMIT} levels are the limit");
-            return Err(Flaw::new(self.at..self.at + 1, says));
+            return Err(SyntaxError::new(self.at..self.at + 1, says));
         }
         self.depth += 1;
         let node = body(self)?;
@@ -117,7 +117,7 @@ impl Parser<'_> {
         Ok(node)
     }
 
-    fn object(&mut self) -> Parsed<Node> {
+    fn object(&mut self) -> Parsed<TreeValue> {
         let open = self.take();
         let mut members: Vec<Member> = Vec::new();
         while !self.closes(b'}', open, members.is_empty())? {
@@ -137,16 +137,16 @@ impl Parser<'_> {
             members.push(Member { key, key_span, value });
         }
         self.find_repeated(&members);
-        Ok(Node::Object(members))
+        Ok(TreeValue::Object(members))
     }
 
-    fn list(&mut self) -> Parsed<Node> {
+    fn list(&mut self) -> Parsed<TreeValue> {
         let open = self.take();
         let mut items = Vec::new();
         while !self.closes(b']', open, items.is_empty())? {
             items.push(self.value()?);
         }
-        Ok(Node::List(items))
+        Ok(TreeValue::List(items))
     }
 
     /// Steps over what stands between two entries. True at the closing bracket, which is stepped over too.
@@ -167,17 +167,17 @@ impl Parser<'_> {
         match self.peek() {
             None => Err(self.unclosed(open)),
             Some(byte) if byte == close => {
-                Err(Flaw::new(comma..comma + 1, "a comma without anything after it").label("remove it"))
+                Err(SyntaxError::new(comma..comma + 1, "a comma without anything after it").label("remove it"))
             }
             Some(_) => Ok(false),
         }
     }
 
-    fn unclosed(&self, open: usize) -> Flaw {
+    fn unclosed(&self, open: usize) -> SyntaxError {
         let kind = if self.text.as_bytes()[open] == b'{' { "object" } else { "list" };
         let line = self.text[..open].matches('\n').count() + 1;
         let says = format!("the file ends inside the {kind} that line {line} opens");
-        Flaw::new(self.text.len()..self.text.len(), says)
+        SyntaxError::new(self.text.len()..self.text.len(), says)
     }
 
     fn find_repeated(&mut self, members: &[Member]) {
@@ -193,19 +193,19 @@ impl Parser<'_> {
         }
     }
 
-    fn word(&mut self) -> Parsed<Node> {
+    fn word(&mut self) -> Parsed<TreeValue> {
         let rest = &self.text[self.at..];
         let length = rest.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(rest.len());
         let (word, span) = (&rest[..length], self.at..self.at + length);
         self.at += length;
         match word {
-            "null" => Ok(Node::Null),
-            "true" => Ok(Node::Bool(true)),
-            "false" => Ok(Node::Bool(false)),
+            "null" => Ok(TreeValue::Null),
+            "true" => Ok(TreeValue::Bool(true)),
+            "false" => Ok(TreeValue::Bool(false)),
             "True" | "False" | "None" | "NULL" | "TRUE" | "FALSE" => {
-                Err(Flaw::new(span, format!("`{word}` is not JSON")).label("write true, false or null"))
+                Err(SyntaxError::new(span, format!("`{word}` is not JSON")).label("write true, false or null"))
             }
-            _ => Err(Flaw::new(span, format!("`{word}` is not JSON")).label("text goes in double quotes")),
+            _ => Err(SyntaxError::new(span, format!("`{word}` is not JSON")).label("text goes in double quotes")),
         }
     }
 
@@ -217,7 +217,7 @@ impl Parser<'_> {
         self.at += text.len();
         let span = start..self.at;
         let Some(digits) = well_formed_number(text) else {
-            let flaw = Flaw::new(span, format!("`{text}` is not a number"));
+            let flaw = SyntaxError::new(span, format!("`{text}` is not a number"));
             return Err(match text.trim_start_matches('-').as_bytes() {
                 [b'0', b'0'..=b'9', ..] => flaw.label("a number has no leading zero"),
                 _ if text.ends_with(|c: char| c.is_ascii_alphabetic()) => {
@@ -229,7 +229,7 @@ impl Parser<'_> {
         if digits.parse::<f64>().is_ok_and(f64::is_finite) {
             Ok(digits.to_owned())
         } else {
-            Err(Flaw::new(span, format!("the number {text} is too large")))
+            Err(SyntaxError::new(span, format!("the number {text} is too large")))
         }
     }
 
@@ -248,11 +248,11 @@ impl Parser<'_> {
                 }
                 Some(b'\\') => text.push(self.escape()?),
                 Some(b'\n' | b'\r') | None => {
-                    return Err(Flaw::new(open..self.at, "this text has no closing quote on its line"));
+                    return Err(SyntaxError::new(open..self.at, "this text has no closing quote on its line"));
                 }
                 Some(control) => {
                     let says = format!("a control character in a text is written \\u{control:04x}");
-                    return Err(Flaw::new(self.at..self.at + 1, says));
+                    return Err(SyntaxError::new(self.at..self.at + 1, says));
                 }
             }
         }
@@ -272,10 +272,10 @@ impl Parser<'_> {
             Some(b'u') => return self.unicode_escape(start),
             _ => {
                 let Some(escaped) = self.text[self.at..].chars().next() else {
-                    return Err(Flaw::new(start..self.at, "the file ends inside this escape"));
+                    return Err(SyntaxError::new(start..self.at, "the file ends inside this escape"));
                 };
                 let says = format!("`\\{}` is not an escape", escaped.escape_debug());
-                return Err(Flaw::new(start..self.at + escaped.len_utf8(), says));
+                return Err(SyntaxError::new(start..self.at + escaped.len_utf8(), says));
             }
         };
         self.take();
@@ -290,7 +290,7 @@ impl Parser<'_> {
             self.at += 2;
             let second = self.four_hex(start)?;
             if !(0xdc00..0xe000).contains(&second) {
-                return Err(Flaw::new(
+                return Err(SyntaxError::new(
                     start..self.at,
                     "this escape is half a character: a low surrogate must follow",
                 ));
@@ -299,7 +299,7 @@ impl Parser<'_> {
         } else {
             first
         };
-        let half = || Flaw::new(start..self.at, "this escape is half a character");
+        let half = || SyntaxError::new(start..self.at, "this escape is half a character");
         char::from_u32(code).ok_or_else(half)
     }
 
@@ -310,15 +310,16 @@ impl Parser<'_> {
                 self.at += 4;
                 Ok(code)
             }
-            None => Err(Flaw::new(start..self.at, "`\\u` is followed by four hexadecimal digits")),
+            None => Err(SyntaxError::new(start..self.at, "`\\u` is followed by four hexadecimal digits")),
         }
     }
 
-    fn unexpected(&self, wanted: &str) -> Flaw {
+    fn unexpected(&self, wanted: &str) -> SyntaxError {
         let Some(found) = self.text[self.at..].chars().next() else {
-            return Flaw::new(self.at..self.at, format!("expected {wanted}, found the end of the file"));
+            return SyntaxError::new(self.at..self.at, format!("expected {wanted}, found the end of the file"));
         };
-        let flaw = Flaw::new(self.at..self.at + found.len_utf8(), format!("expected {wanted}, found {found:?}"));
+        let flaw =
+            SyntaxError::new(self.at..self.at + found.len_utf8(), format!("expected {wanted}, found {found:?}"));
         match found {
             '/' | '#' => flaw.label("JSON has no comments: use a \"note\" field"),
             '\'' => flaw.label("text goes in double quotes"),

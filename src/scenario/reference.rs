@@ -223,9 +223,9 @@ fn table(page: &mut String, name: &str, found: &NestedObject<'_>) {
     } else {
         found
     };
-    let mut table = Table { name, text: String::new(), apart: Vec::new() };
+    let mut table = ReferenceTable { name, text: String::new(), apart: Vec::new() };
     table.rows(found, "", &FieldsByName::new());
-    let Table { text, apart, .. } = table;
+    let ReferenceTable { text, apart, .. } = table;
     let _ = write!(page, "\n| field | value | default | meaning |\n|---|---|---|---|\n{text}");
     if is_nemesis {
         page.push_str(
@@ -245,14 +245,14 @@ fn without_kinds(object: &Value) -> Value {
 }
 
 /// A table that is being written.
-struct Table<'a, 'b> {
+struct ReferenceTable<'a, 'b> {
     name: &'b str,
     text: String,
     /// What gets a table of its own, with its title.
     apart: Vec<(String, NestedObject<'a>)>,
 }
 
-impl<'a> Table<'a, '_> {
+impl<'a> ReferenceTable<'a, '_> {
     /// The rows of an object's fields, but for those that are known from the objects around it.
     fn rows(&mut self, found: &NestedObject<'a>, path: &str, known: &FieldsByName<'a>) {
         let is_known = |name: &str, field: &Field<'_>| known.get(name) == Some(field);

@@ -257,7 +257,7 @@ fn deploy<P: Protocol>(protocol: P, replicas: u32, model: Option<AnyModel>) -> R
 }
 
 /// One of two protocols.
-pub(super) enum Either<P, Q> {
+pub(super) enum EitherProtocol<P, Q> {
     One(P),
     Other(Q),
 }
@@ -316,11 +316,11 @@ impl Registry {
         name: &str,
         doc: &str,
         replicas: RangeInclusive<u32>,
-        read: impl Fn(&mut Fields<'_>) -> Option<Either<P, Q>> + Send + Sync + 'static,
+        read: impl Fn(&mut Fields<'_>) -> Option<EitherProtocol<P, Q>> + Send + Sync + 'static,
     ) -> Self {
         self.add(name, doc, replicas, P::rare_points(), read, |protocol, replicas| match protocol {
-            Either::One(protocol) => deploy(protocol, replicas, None),
-            Either::Other(protocol) => deploy(protocol, replicas, None),
+            EitherProtocol::One(protocol) => deploy(protocol, replicas, None),
+            EitherProtocol::Other(protocol) => deploy(protocol, replicas, None),
         })
     }
 

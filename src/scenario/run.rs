@@ -49,7 +49,7 @@ impl Scenario {
     }
 
     fn play(&self, options: RunOptions, is_reported: bool) -> Result<Run, RunError> {
-        let drive = |driver: Driver<'_>| Driver { is_reported, ..driver }.drive();
+        let drive = |driver: ActiveRun<'_>| ActiveRun { is_reported, ..driver }.drive();
         let run = match self.draw(options.seed)? {
             None => drive(self.driver(options, None)?),
             Some((scenario, words)) => drive(scenario.driver(options, Some(words))?),
@@ -65,11 +65,11 @@ impl Scenario {
     }
 
     /// A run of the scenario as it stands, at its start; `drawn` says which of its values the seed has drawn.
-    pub(super) fn driver(&self, options: RunOptions, drawn: Option<String>) -> Result<Driver<'_>, RunError> {
+    pub(super) fn driver(&self, options: RunOptions, drawn: Option<String>) -> Result<ActiveRun<'_>, RunError> {
         let chaos = self.chaos.map(|chaos| chaos.unleashed(self, options.seed)).transpose();
         let chaos = chaos.map_err(|problems| RunError::Drawn(problems.to_string()))?;
         let simulation = self.simulation(options, chaos.as_ref()).map_err(RunError::Build)?;
-        let mut driver = Driver::new(self, simulation, options.seed, chaos)?;
+        let mut driver = ActiveRun::new(self, simulation, options.seed, chaos)?;
         driver.chaos = [driver.chaos, drawn].into_iter().flatten().reduce(|chaos, drawn| format!("{chaos} {drawn}"));
         Ok(driver)
     }
@@ -77,7 +77,7 @@ impl Scenario {
 
 /// A run under way. A clone goes on as the original would.
 #[derive(Clone)]
-pub(super) struct Driver<'a> {
+pub(super) struct ActiveRun<'a> {
     scenario: &'a Scenario,
     seed: u64,
     pub(super) simulation: Simulation,
@@ -90,7 +90,7 @@ pub(super) struct Driver<'a> {
     points: Vec<Switch>,
     load: Load,
     reach: Reach,
-    pub(super) stage: Stage,
+    pub(super) stage: RunStage,
     /// When everything heals at the latest, although operations are open: their clients may be held, or their clocks crawl.
     patience: Time,
     /// What clients showed after everything had healed, if they were asked.
@@ -104,7 +104,7 @@ pub(super) struct Driver<'a> {
 
 /// How far a run is.
 #[derive(Clone)]
-pub(super) enum Stage {
+pub(super) enum RunStage {
     /// Clients do what they are told.
     Load,
     /// Everything has healed, and clients are asked whether they get on.
@@ -113,7 +113,7 @@ pub(super) enum Stage {
     Settling(Box<Settling>),
 }
 
-impl Stage {
+impl RunStage {
     /// The clients that something is for: those of the load, if it is meant for them, or those that act now. A client that
     /// was held may get on with the load only when others act already.
     fn load<'s>(&'s mut self, load: &'s mut Load, is_meant: impl FnOnce(&Load) -> bool) -> &'s mut Load {
@@ -126,7 +126,7 @@ impl Stage {
     }
 }
 
-impl<'a> Driver<'a> {
+impl<'a> ActiveRun<'a> {
     fn new(
         scenario: &'a Scenario,
         mut simulation: Simulation,
@@ -168,7 +168,7 @@ impl<'a> Driver<'a> {
             points,
             load,
             reach,
-            stage: Stage::Load,
+            stage: RunStage::Load,
             patience: scenario.patience(),
             recovery: None,
             frozen: Vec::new(),
@@ -191,7 +191,7 @@ impl<'a> Driver<'a> {
     pub(super) fn follow(&mut self, step: Step) -> Option<Option<End>> {
         match step {
             // It is not reported where the run does not stop after each event, so nothing may follow from it.
-            Step::Ran if matches!(self.stage, Stage::Load) => return None,
+            Step::Ran if matches!(self.stage, RunStage::Load) => return None,
             Step::Ran => {}
             Step::Turned { .. } => self.reach.look(&self.simulation),
             Step::Token { class: class::CHECK, token: END_OF_RUN } => {
@@ -203,7 +203,7 @@ impl<'a> Driver<'a> {
                 let is_loaded = self.may_start(self.simulation.now());
                 self.scaling.wake(self.scenario, &mut self.simulation, is_loaded);
                 self.reach.look(&self.simulation);
-                self.tell_clients();
+                self.announce_replicas();
             }
             Step::Token { class: class::CHECK, .. } => {}
             Step::Token { class: class::CLIENT, .. } => {
@@ -224,11 +224,12 @@ impl<'a> Driver<'a> {
             Step::Ended(end) => return Some(Some(end)),
         }
         let now = self.simulation.now();
-        let is_read = if let Stage::Settling(settling) = &mut self.stage { settling.reads_end(now) } else { false };
+        let is_read =
+            if let RunStage::Settling(settling) = &mut self.stage { settling.reads_end(now) } else { false };
         match &self.stage {
-            Stage::Load if self.is_drained() => self.begin_recovery(),
-            Stage::Recovery(probing) if now >= probing.deadline || probing.is_over() => self.settle(),
-            Stage::Settling(_) if is_read => self.rest(),
+            RunStage::Load if self.is_drained() => self.begin_recovery(),
+            RunStage::Recovery(probing) if now >= probing.deadline || probing.is_over() => self.settle(),
+            RunStage::Settling(_) if is_read => self.rest(),
             _ => {}
         }
         None
@@ -258,15 +259,15 @@ impl<'a> Driver<'a> {
     /// Runs until there is something to tell, and while the run settles looks at the replicas on the way.
     pub(super) fn next_step(&mut self) -> Step {
         match &mut self.stage {
-            Stage::Settling(settling) => {
+            RunStage::Settling(settling) => {
                 if let Some(step) = self.simulation.run_until(settling.next_look()) {
                     return step;
                 }
                 settling.look(self.scenario, &self.simulation);
                 Step::Ran
             }
-            Stage::Load if self.simulation.now() >= Time::ZERO + self.scenario.duration => self.drain(),
-            Stage::Load | Stage::Recovery(_) => self.simulation.run(),
+            RunStage::Load if self.simulation.now() >= Time::ZERO + self.scenario.duration => self.drain(),
+            RunStage::Load | RunStage::Recovery(_) => self.simulation.run(),
         }
     }
 
@@ -297,14 +298,14 @@ impl<'a> Driver<'a> {
         match Probing::new(scenario, &self.load, *seed, simulation) {
             Some(probing) => {
                 simulation.schedule_token(probing.deadline, class::CHECK, END_OF_RECOVERY);
-                self.stage = Stage::Recovery(Box::new(probing));
+                self.stage = RunStage::Recovery(Box::new(probing));
             }
             None => self.settle(),
         }
     }
 
     /// Lets clients know how many replicas there are of services that scale.
-    fn tell_clients(&mut self) {
+    fn announce_replicas(&mut self) {
         for client in &self.scenario.clients {
             let service = &self.scenario.services[client.service].name;
             self.simulation.listed(service).into_iter().for_each(|count| self.load.list(client.node, count));
@@ -320,9 +321,9 @@ impl<'a> Driver<'a> {
 
     fn settle(&mut self) {
         let now = self.simulation.now();
-        let healed = if let Stage::Recovery(probing) = &self.stage { probing.healed } else { now };
-        let settling = Stage::Settling(Box::new(Settling::new(self.scenario, healed, now)));
-        if let Stage::Recovery(probing) = std::mem::replace(&mut self.stage, settling) {
+        let healed = if let RunStage::Recovery(probing) = &self.stage { probing.healed } else { now };
+        let settling = RunStage::Settling(Box::new(Settling::new(self.scenario, healed, now)));
+        if let RunStage::Recovery(probing) = std::mem::replace(&mut self.stage, settling) {
             self.recovery = Some(probing.finish(self.scenario, &self.simulation, &self.reach));
         }
         self.rest();
@@ -335,7 +336,7 @@ impl<'a> Driver<'a> {
 
     /// Begins the final reads, if there are any to come.
     fn read_again(&mut self) -> bool {
-        let Self { scenario, seed, simulation, load, stage: Stage::Settling(settling), .. } = self else {
+        let Self { scenario, seed, simulation, load, stage: RunStage::Settling(settling), .. } = self else {
             return false;
         };
         if !scenario.final_reads || settling.load().is_some() {
@@ -363,7 +364,7 @@ impl<'a> Driver<'a> {
             ..
         } = self;
         let simulated = simulation.now();
-        let mut settled = if let Stage::Settling(settling) = stage { Some(settling) } else { None };
+        let mut settled = if let RunStage::Settling(settling) = stage { Some(settling) } else { None };
         let homes = scenario.homes();
         let guards = guard_uses(&homes, &simulation, load.guards(simulated));
         let mut recording = load.finish(simulated);

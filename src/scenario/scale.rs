@@ -8,7 +8,7 @@ use super::registry::Deployable;
 
 /// The settings.
 #[derive(Clone, Debug)]
-pub(super) struct Scale {
+pub(super) struct ScaleSpec {
     pub(super) min: u32,
     pub(super) target: Target,
     pub(super) every: Span,
@@ -29,7 +29,7 @@ pub(super) enum Target {
     Messages(u64),
 }
 
-impl Scale {
+impl ScaleSpec {
     /// Finds settings that make no sense for a service.
     pub(super) fn check(&self, place: &Place, (name, what): (&str, &dyn Deployable), problems: &mut Problems) {
         let says = if !what.scales() {
@@ -47,7 +47,7 @@ impl Scale {
     }
 }
 
-pub(super) fn scale(fields: &mut Fields<'_>) -> Option<Scale> {
+pub(super) fn scale(fields: &mut Fields<'_>) -> Option<ScaleSpec> {
     let min = fields.optional(
         "min",
         "The smallest number of replicas, and the first; `replicas` is the largest.",
@@ -98,7 +98,7 @@ pub(super) fn scale(fields: &mut Fields<'_>) -> Option<Scale> {
         duration(),
         "1s",
     );
-    Some(Scale {
+    Some(ScaleSpec {
         min: min?,
         target: target?,
         every: every?,

@@ -10,7 +10,7 @@ use crate::host::{MESSAGES, NodeId, REQUESTS, Simulation, class};
 use crate::kernel::{Span, Time};
 
 use super::model::Scenario;
-use super::scale::{Scale, Target};
+use super::scale::{ScaleSpec, Target};
 
 const BILLION: u128 = 1_000_000_000;
 
@@ -31,7 +31,7 @@ pub(super) struct Scaling(Vec<Scaled>);
 #[derive(Clone)]
 struct Scaled {
     service: usize,
-    settings: Scale,
+    settings: ScaleSpec,
     nodes: Vec<NodeId>,
     /// How many replicas there are to be.
     wanted: u32,

@@ -60,7 +60,7 @@ const fn is_operation(request: &Request) -> bool {
 
 /// Where a run is judged by what its services have measured.
 #[derive(Clone, Copy)]
-pub(super) struct Load<'a> {
+pub(super) struct StrainJudge<'a> {
     pub(super) scenario: &'a Scenario,
     pub(super) recording: &'a Recording,
     pub(super) simulation: &'a Simulation,
@@ -68,7 +68,7 @@ pub(super) struct Load<'a> {
     pub(super) intervals: &'a [Interval],
 }
 
-impl<'a> Load<'a> {
+impl<'a> StrainJudge<'a> {
     /// What an expectation of load asks for: of one client or service, or of all clients or services. `None` if that has no such load.
     pub(super) fn strain(&self, expectation: &Expectation, named: Option<Named>) -> Option<Strain> {
         let services = self.services(named);
@@ -349,7 +349,7 @@ pub(super) fn figures(scenario: &Scenario, recording: &Recording, simulation: &S
     let mut figures = Vec::new();
     let mut add = |name, subject, quantity| figures.push(Figure { name, subject, quantity });
     let whole_run = [Interval { start: Time::ZERO, end: Time::MAX }];
-    let load = Load { scenario, recording, simulation, intervals: &whole_run };
+    let load = StrainJudge { scenario, recording, simulation, intervals: &whole_run };
     let loaded = [Interval { start: Time::ZERO + scenario.warm_up, end: Time::ZERO + scenario.duration }];
     let has_services = scenario.has_calls_between_services() || !simulation.exchanges().is_empty();
     for (place, client) in (0..).zip(&scenario.clients) {
@@ -400,7 +400,7 @@ pub(super) fn figures(scenario: &Scenario, recording: &Recording, simulation: &S
                 add("backlog_gone_after", subject, gone);
             }
         }
-        let under_load = Load { intervals: &loaded, ..load };
+        let under_load = StrainJudge { intervals: &loaded, ..load };
         // Where the single computations are not kept, the sum has to do: what ended after the load is in it.
         let whole = || {
             let computed: u64 = load.replicas(place).map(|node| simulation.computed(node).as_nanos()).sum();

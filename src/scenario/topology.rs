@@ -9,7 +9,7 @@ use crate::call::Guard;
 use crate::host::{Key, NodeId, NodeSet, Request, Value};
 use crate::kernel::{Arrange, Span};
 
-use super::model::{Scenario, Service};
+use super::model::{Scenario, ServiceSpec};
 use super::reach::Connections;
 
 /// The calls in a scenario.
@@ -345,7 +345,7 @@ impl Scenario {
 }
 
 /// Whether a service does not serve a caller.
-fn refuses(service: &Service, caller: &str) -> bool {
+fn refuses(service: &ServiceSpec, caller: &str) -> bool {
     service.operated.callers.as_ref().is_some_and(|callers| !callers.iter().any(|known| known.value == caller))
 }
 

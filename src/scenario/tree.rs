@@ -8,14 +8,14 @@ use serde_json::{Map, Value};
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Tree {
     /// What it is.
-    pub node: Node,
+    pub node: TreeValue,
     /// Its bytes in the text, quotes and brackets included.
     pub span: Range<usize>,
 }
 
 /// What a JSON value is.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Node {
+pub enum TreeValue {
     /// `null`
     Null,
     /// `true` or `false`
@@ -46,7 +46,7 @@ impl Tree {
     #[must_use]
     pub fn get(&self, key: &str) -> Option<&Self> {
         match &self.node {
-            Node::Object(members) => members.iter().find(|member| member.key == key).map(|member| &member.value),
+            TreeValue::Object(members) => members.iter().find(|member| member.key == key).map(|member| &member.value),
             _ => None,
         }
     }
@@ -61,7 +61,7 @@ impl Tree {
     #[must_use]
     pub(super) fn child(&self, token: &str) -> Option<&Self> {
         match &self.node {
-            Node::List(items) => items.get(list_index(token)?),
+            TreeValue::List(items) => items.get(list_index(token)?),
             _ => self.get(token),
         }
     }
@@ -69,18 +69,18 @@ impl Tree {
     /// A value that stands in no text, all of it taken to stand at `span`.
     pub(super) fn of_value(value: &Value, span: &Range<usize>) -> Self {
         let node = match value {
-            Value::Null => Node::Null,
-            Value::Bool(bool) => Node::Bool(*bool),
-            Value::Number(number) => Node::Number(number.to_string()),
-            Value::String(text) => Node::Text(text.clone()),
-            Value::Array(items) => Node::List(items.iter().map(|item| Self::of_value(item, span)).collect()),
+            Value::Null => TreeValue::Null,
+            Value::Bool(bool) => TreeValue::Bool(*bool),
+            Value::Number(number) => TreeValue::Number(number.to_string()),
+            Value::String(text) => TreeValue::Text(text.clone()),
+            Value::Array(items) => TreeValue::List(items.iter().map(|item| Self::of_value(item, span)).collect()),
             Value::Object(entries) => {
                 let member = |(key, value): (&String, &Value)| Member {
                     key: key.clone(),
                     key_span: span.clone(),
                     value: Self::of_value(value, span),
                 };
-                Node::Object(entries.iter().map(member).collect())
+                TreeValue::Object(entries.iter().map(member).collect())
             }
         };
         Self { node, span: span.clone() }
@@ -91,12 +91,12 @@ impl Tree {
     #[must_use]
     pub fn to_value(&self) -> Value {
         match &self.node {
-            Node::Null => Value::Null,
-            Node::Bool(bool) => Value::Bool(*bool),
-            Node::Number(text) => number_value(text),
-            Node::Text(text) => Value::String(text.clone()),
-            Node::List(items) => items.iter().map(Self::to_value).collect(),
-            Node::Object(members) => {
+            TreeValue::Null => Value::Null,
+            TreeValue::Bool(bool) => Value::Bool(*bool),
+            TreeValue::Number(text) => number_value(text),
+            TreeValue::Text(text) => Value::String(text.clone()),
+            TreeValue::List(items) => items.iter().map(Self::to_value).collect(),
+            TreeValue::Object(members) => {
                 let entry = |member: &Member| (member.key.clone(), member.value.to_value());
                 Value::Object(members.iter().map(entry).collect::<Map<_, _>>())
             }

@@ -35,12 +35,12 @@ type Asked<'a> = (&'a str, &'a str, Key);
 pub(crate) struct Turn {
     pub(crate) from: Time,
     pub(crate) to: Time,
-    pub(crate) change: Change,
+    pub(crate) change: TurnEvent,
 }
 
 /// What happens at a turning point. Operations are places in the history.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) enum Change {
+pub(crate) enum TurnEvent {
     /// The steady state: how many of the first requests are answered, and how long that usually takes.
     Beginning { answered: u64, of: u64, usually: Span },
     /// One of a few operations, each of which is worth telling.
@@ -79,14 +79,14 @@ pub(crate) enum Change {
 
 /// Requests that were due in a stretch of the run.
 #[derive(Clone, Copy)]
-struct Slice {
+struct RequestSlice {
     from: Time,
     to: Time,
     answered: u64,
     all: u64,
 }
 
-impl Slice {
+impl RequestSlice {
     /// Whether at least this percentage was answered; nothing is said of a slice with few requests.
     const fn serves(&self, percent: u64) -> bool {
         self.all < ENOUGH || self.answered * 100 >= self.all * percent
@@ -104,15 +104,15 @@ impl Run {
         turns.extend(self.circuits());
         turns.extend(self.herd());
         turns.extend(self.burst());
-        turns.extend(self.operation(|_, operation| !operation.outcome.is_answered(), Change::Unanswered));
+        turns.extend(self.operation(|_, operation| !operation.outcome.is_answered(), TurnEvent::Unanswered));
         turns.extend(self.longest());
         turns.extend(self.service(&slices));
         let asks_again =
             |index: usize, _: &Operation| self.recording.calls.get(index).is_some_and(|calls| calls.len() > 1);
-        turns.extend(self.operation(asks_again, Change::Again));
+        turns.extend(self.operation(asks_again, TurnEvent::Again));
         turns.extend(self.started());
         turns.extend(self.slowest());
-        turns.extend(self.operation(|_, operation| operation.outcome.is_answered(), Change::Usual));
+        turns.extend(self.operation(|_, operation| operation.outcome.is_answered(), TurnEvent::Usual));
         turns.extend(self.rare());
         turns
     }
@@ -129,7 +129,7 @@ impl Run {
         let mut took: Vec<Span> = answered.map(|it| it.completed.since(it.invoked)).collect();
         took.sort_unstable();
         let usually = took.get(took.len() / 2).copied().unwrap_or_default();
-        let change = Change::Beginning { answered: first.answered, of: first.all, usually };
+        let change = TurnEvent::Beginning { answered: first.answered, of: first.all, usually };
         Some(Turn { from: start.invoked, to: (start.invoked + usually + usually + usually).min(first.to), change })
     }
 
@@ -137,7 +137,7 @@ impl Run {
         let turn = |(index, operation): (usize, &Operation)| Turn {
             from: operation.invoked,
             to: operation.completed,
-            change: Change::Single(index),
+            change: TurnEvent::Single(index),
         };
         if self.judged().count() > FEW { Vec::new() } else { self.judged().map(turn).collect() }
     }
@@ -155,7 +155,7 @@ impl Run {
     }
 
     /// The first operation of which something is true.
-    fn operation(&self, is: impl Fn(usize, &Operation) -> bool, change: fn(usize) -> Change) -> Option<Turn> {
+    fn operation(&self, is: impl Fn(usize, &Operation) -> bool, change: fn(usize) -> TurnEvent) -> Option<Turn> {
         let (index, found) = self.judged().find(|&(index, operation)| is(index, operation))?;
         Some(Turn { from: found.invoked, to: found.completed, change: change(index) })
     }
@@ -167,12 +167,12 @@ impl Run {
             let Some(state) = self.trace.label(record.label).strip_prefix("circuit ") else { continue };
             let is_known = turns
                 .iter()
-                .any(|turn| matches!(&turn.change, Change::Circuit { state: known, .. } if known == state));
+                .any(|turn| matches!(&turn.change, TurnEvent::Circuit { state: known, .. } if known == state));
             if is_known || (turns.is_empty() && state == "closed") {
                 continue;
             }
             let at = record.fact.time;
-            let change = Change::Circuit { node: NodeId(record.fact.a), state: state.to_owned() };
+            let change = TurnEvent::Circuit { node: NodeId(record.fact.a), state: state.to_owned() };
             turns.push(Turn { from: at, to: at, change });
         }
         turns
@@ -205,7 +205,7 @@ impl Run {
             }
         }
         let ((cache, behind, key), (from, answer, calls)) = first?;
-        let change = Change::Herd { cache: cache.to_owned(), behind: behind.to_owned(), key, calls };
+        let change = TurnEvent::Herd { cache: cache.to_owned(), behind: behind.to_owned(), key, calls };
         Some(Turn { from, to: answer.min(self.simulated), change })
     }
 
@@ -222,7 +222,7 @@ impl Run {
             let before = |stretch: usize| calls[..stretch].iter().sum::<u64>() / stretch as u64;
             let is_high = |&stretch: &usize| calls[stretch] >= 20 && calls[stretch] >= 5 * before(stretch);
             let stretch = (5..calls.len()).find(is_high)?;
-            let change = Change::Burst {
+            let change = TurnEvent::Burst {
                 caller: caller.to_owned(),
                 callee: callee.to_owned(),
                 calls: calls[stretch],
@@ -242,14 +242,18 @@ impl Run {
         });
         let (gauge, at, length) =
             highest.max_by_key(|&(_, _, length)| length).filter(|&(_, _, length)| length >= LONG)?;
-        Some(Turn { from: at, to: at, change: Change::Longest { queue: gauge.name, of: gauge.of.clone(), length } })
+        Some(Turn {
+            from: at,
+            to: at,
+            change: TurnEvent::Longest { queue: gauge.name, of: gauge.of.clone(), length },
+        })
     }
 
     /// When fewest requests were answered, and whether that passes.
-    fn service(&self, slices: &[Slice]) -> Vec<Turn> {
+    fn service(&self, slices: &[RequestSlice]) -> Vec<Turn> {
         let busy = || slices.iter().filter(|slice| slice.all >= ENOUGH);
-        let share = |slice: &Slice| slice.answered * 1000 / slice.all;
-        let turn = |slice: &Slice, change| Turn { from: slice.from, to: slice.to, change };
+        let share = |slice: &RequestSlice| slice.answered * 1000 / slice.all;
+        let turn = |slice: &RequestSlice, change| Turn { from: slice.from, to: slice.to, change };
         let (Some(worst), Some(best)) = (busy().min_by_key(|slice| share(slice)), busy().map(share).max()) else {
             return Vec::new();
         };
@@ -261,14 +265,15 @@ impl Run {
         let healed: Option<Time> = ends.collect::<Option<Vec<_>>>().and_then(|ends| ends.into_iter().max());
         let last = busy().next_back().unwrap_or(worst);
         if let Some(healed) = healed.filter(|&healed| healed < last.from && !last.serves(50)) {
-            let change = Change::Lasting { healed: last.from.since(healed), answered: last.answered, of: last.all };
+            let change =
+                TurnEvent::Lasting { healed: last.from.since(healed), answered: last.answered, of: last.all };
             turns.push(turn(last, change));
         }
         let bad = slices.iter().rposition(|slice| !slice.serves(99)).unwrap_or_default();
         if let Some(first) = slices.get(bad + 1).filter(|_| bad + 2 < slices.len()) {
-            turns.push(turn(first, Change::Recovered));
+            turns.push(turn(first, TurnEvent::Recovered));
         }
-        turns.push(turn(worst, Change::Worst { answered: worst.answered, of: worst.all }));
+        turns.push(turn(worst, TurnEvent::Worst { answered: worst.answered, of: worst.all }));
         turns
     }
 
@@ -276,7 +281,7 @@ impl Run {
     fn started(&self) -> Vec<Turn> {
         let hit: BTreeSet<u32> = self.faults.iter().flat_map(|fault| &fault.targets).map(|node| node.0).gather();
         let fresh = self.records(Tag::Start).filter(|record| !hit.contains(&record.fact.a)).take(2);
-        let turn = |at, node| Turn { from: at, to: at, change: Change::Started(NodeId(node)) };
+        let turn = |at, node| Turn { from: at, to: at, change: TurnEvent::Started(NodeId(node)) };
         fresh.map(|record| turn(record.fact.time, record.fact.a)).collect()
     }
 
@@ -292,9 +297,9 @@ impl Run {
         let Some((operation, slowest)) = longest.filter(|_| slow > 0) else { return Vec::new() };
         let (first, last) =
             (answered().next().map_or(slowest, |(_, it)| it), answered().last().map_or(slowest, |(_, it)| it));
-        let tail = Change::Tail { slow: slow as u64, of: all.len() as u64 };
+        let tail = TurnEvent::Tail { slow: slow as u64, of: all.len() as u64 };
         vec![
-            Turn { from: slowest.invoked, to: slowest.completed, change: Change::Slowest { operation, usually } },
+            Turn { from: slowest.invoked, to: slowest.completed, change: TurnEvent::Slowest { operation, usually } },
             Turn { from: first.invoked, to: last.completed, change: tail },
         ]
     }
@@ -306,14 +311,14 @@ impl Run {
         let turn = |record: &Record| {
             let (at, path) = (record.fact.time, self.trace.label(record.label).to_owned());
             let times = self.reached.iter().find(|(name, _)| *name == path).map_or(1, |&(_, times)| times);
-            Turn { from: at, to: at, change: Change::Rare { node: NodeId(record.fact.a), path, times } }
+            Turn { from: at, to: at, change: TurnEvent::Rare { node: NodeId(record.fact.a), path, times } }
         };
         first.map(turn).collect()
     }
 }
 
 /// The load in slices of equal length, by when operations were due.
-fn slices(operations: &[&Operation]) -> Vec<Slice> {
+fn slices(operations: &[&Operation]) -> Vec<RequestSlice> {
     let (Some(first), Some(last)) =
         (operations.iter().map(|it| it.intended).min(), operations.iter().map(|it| it.intended).max())
     else {
@@ -321,8 +326,9 @@ fn slices(operations: &[&Operation]) -> Vec<Slice> {
     };
     let width = last.since(first).as_nanos() / SLICES + 1;
     let start = |slice: u64| Time::from_nanos(first.as_nanos() + slice * width);
-    let mut slices: Vec<Slice> =
-        (0..SLICES).map(|slice| Slice { from: start(slice), to: start(slice + 1), answered: 0, all: 0 }).collect();
+    let mut slices: Vec<RequestSlice> = (0..SLICES)
+        .map(|slice| RequestSlice { from: start(slice), to: start(slice + 1), answered: 0, all: 0 })
+        .collect();
     for operation in operations {
         let slice = &mut slices[(operation.intended.since(first).as_nanos() / width) as usize];
         slice.all += 1;
@@ -332,17 +338,17 @@ fn slices(operations: &[&Operation]) -> Vec<Slice> {
 }
 
 /// The first rise of the load by half or more, and its end.
-fn load(slices: &[Slice]) -> Vec<Turn> {
+fn load(slices: &[RequestSlice]) -> Vec<Turn> {
     let mut sorted: Vec<u64> = slices.iter().map(|slice| slice.all).collect();
     sorted.sort_unstable();
     let Some(&usual) = sorted.get(sorted.len() / 3).filter(|&&usual| usual >= 3 * ENOUGH) else { return Vec::new() };
-    let rate = |requests: u64, slice: &Slice| requests * 1_000_000_000 / slice.to.since(slice.from).as_nanos();
+    let rate = |requests: u64, slice: &RequestSlice| requests * 1_000_000_000 / slice.to.since(slice.from).as_nanos();
     // Far more than chance brings.
-    let is_high = |slice: &Slice| slice.all * 2 >= usual * 3 && (slice.all - usual).pow(2) >= 25 * usual;
+    let is_high = |slice: &RequestSlice| slice.all * 2 >= usual * 3 && (slice.all - usual).pow(2) >= 25 * usual;
     let Some(rise) = slices.iter().position(is_high).filter(|&rise| rise > 0) else { return Vec::new() };
     let peak = slices[rise..].iter().take_while(|slice| is_high(slice)).map(|slice| slice.all).max().unwrap_or(usual);
-    let turn = |slice: &Slice, before, now| {
-        let change = Change::Load { before: rate(before, slice), now: rate(now, slice) };
+    let turn = |slice: &RequestSlice, before, now| {
+        let change = TurnEvent::Load { before: rate(before, slice), now: rate(now, slice) };
         Turn { from: slice.from, to: slice.to, change }
     };
     let fall = slices[rise..].iter().find(|slice| !is_high(slice)).map(|slice| turn(slice, peak, usual));
@@ -355,7 +361,7 @@ mod tests {
     use crate::scenario::{Document, Registry, RunOptions, Scenario};
 
     /// The turning points of a bundled scenario with the given duration.
-    fn turns(text: &[u8], duration: &str) -> Vec<Change> {
+    fn turns(text: &[u8], duration: &str) -> Vec<TurnEvent> {
         let mut scenario: serde_json::Value = serde_json::from_slice(text).expect("JSON");
         scenario["duration"] = duration.into();
         let document = Document::parse("test", scenario.to_string().as_bytes()).expect("a scenario");
@@ -369,18 +375,18 @@ mod tests {
     fn a_missing_entry_brings_a_herd() {
         let found = turns(include_bytes!("../../scenarios/patterns/stampede.json"), "3s");
         // 400 requests a second, for the 200 ms that the first answer takes.
-        let is_herd = |change: &Change| matches!(change, Change::Herd { calls: 60..=100, .. });
+        let is_herd = |change: &TurnEvent| matches!(change, TurnEvent::Herd { calls: 60..=100, .. });
         assert!(found.iter().any(is_herd), "{found:?}");
-        assert!(found.iter().any(|change| matches!(change, Change::Longest { length: 50.., .. })), "{found:?}");
+        assert!(found.iter().any(|change| matches!(change, TurnEvent::Longest { length: 50.., .. })), "{found:?}");
         let calm = turns(include_bytes!("../../scenarios/patterns/stampede-coalesced.json"), "3s");
-        assert!(!calm.iter().any(|change| matches!(change, Change::Herd { .. })), "{calm:?}");
+        assert!(!calm.iter().any(|change| matches!(change, TurnEvent::Herd { .. })), "{calm:?}");
     }
 
     #[test]
     fn a_breaker_opens_tries_and_closes() {
         let found = turns(include_bytes!("../../scenarios/patterns/circuit-breaker.json"), "20s");
         let states = found.iter().filter_map(|change| match change {
-            Change::Circuit { state, .. } => Some(state.as_str()),
+            TurnEvent::Circuit { state, .. } => Some(state.as_str()),
             _ => None,
         });
         assert_eq!(states.collect::<Vec<_>>(), ["open", "half open", "closed"]);
@@ -388,7 +394,7 @@ mod tests {
 
     #[test]
     fn entries_that_expire_together_are_a_burst() {
-        let is_burst = |change: &Change| matches!(change, Change::Burst { .. });
+        let is_burst = |change: &TurnEvent| matches!(change, TurnEvent::Burst { .. });
         let found = turns(include_bytes!("../../scenarios/patterns/expire-together.json"), "30s");
         assert!(found.iter().any(is_burst), "{found:?}");
         // A breaker that stops calls makes no burst of those before.
@@ -398,26 +404,26 @@ mod tests {
 
     #[test]
     fn an_overload_outlasts_its_cause() {
-        let is_lasting = |change: &Change| matches!(change, Change::Lasting { answered: 0, .. });
+        let is_lasting = |change: &TurnEvent| matches!(change, TurnEvent::Lasting { answered: 0, .. });
         let found = turns(include_bytes!("../../scenarios/patterns/metastable.json"), "40s");
-        assert!(found.iter().any(is_lasting) && !found.contains(&Change::Recovered), "{found:?}");
+        assert!(found.iter().any(is_lasting) && !found.contains(&TurnEvent::Recovered), "{found:?}");
         let found = turns(include_bytes!("../../scenarios/patterns/metastable-budget.json"), "80s");
-        assert!(!found.iter().any(is_lasting) && found.contains(&Change::Recovered), "{found:?}");
+        assert!(!found.iter().any(is_lasting) && found.contains(&TurnEvent::Recovered), "{found:?}");
     }
 
     #[test]
     fn a_load_that_rises_and_falls_is_seen() {
-        let slice = |(number, all): (u64, u64)| Slice {
+        let slice = |(number, all): (u64, u64)| RequestSlice {
             from: Time::from_nanos(number * 1_000_000_000),
             to: Time::from_nanos((number + 1) * 1_000_000_000),
             answered: all,
             all,
         };
-        let changes = |counts: [u64; 6]| -> Vec<Change> {
+        let changes = |counts: [u64; 6]| -> Vec<TurnEvent> {
             let slices: Vec<_> = (0..).zip(counts).map(slice).collect();
             load(&slices).into_iter().map(|turn| turn.change).collect()
         };
-        let rise = [Change::Load { before: 20, now: 62 }, Change::Load { before: 62, now: 20 }];
+        let rise = [TurnEvent::Load { before: 20, now: 62 }, TurnEvent::Load { before: 62, now: 20 }];
         assert_eq!(changes([20, 21, 60, 62, 20, 20]), rise);
         assert_eq!(changes([20, 24, 18, 26, 20, 20]), []);
     }

@@ -9,14 +9,14 @@ use crate::kernel::Span;
 /// How often something happens on average: `events` in every `per`, in lowest terms, so `"0.5/s"` is 1 in 2 s.
 /// At most one event a nanosecond, at least one in the longest span.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Rate {
+pub struct Frequency {
     /// How many events.
     pub events: u64,
     /// In which time.
     pub per: Span,
 }
 
-impl Rate {
+impl Frequency {
     /// The mean time between two events, rounded to nanoseconds half up.
     #[must_use]
     pub const fn mean_interval(self) -> Span {
@@ -95,7 +95,7 @@ pub(super) fn drift(text: &str) -> Result<Drift, String> {
 }
 
 /// A rate such as `200/s`, `0.5/s`, `12000/m`; more than zero.
-pub(super) fn rate(text: &str) -> Result<Rate, String> {
+pub(super) fn rate(text: &str) -> Result<Frequency, String> {
     let (decimal, unit) = split_unit(text, RATE_UNITS)?;
     if decimal.mantissa == 0 {
         return Err("a rate is more than zero".into());
@@ -106,7 +106,7 @@ pub(super) fn rate(text: &str) -> Result<Rate, String> {
         None => return Err("too many decimal places".into()),
     };
     match (u64::try_from(events), u64::try_from(per)) {
-        (Ok(events), Ok(per)) if events <= per => Ok(Rate { events, per: Span::from_nanos(per) }),
+        (Ok(events), Ok(per)) if events <= per => Ok(Frequency { events, per: Span::from_nanos(per) }),
         (_, Ok(_)) => Err("a rate is at most one event in a nanosecond".into()),
         (_, Err(_)) => Err("too many decimal places".into()),
     }
@@ -200,7 +200,7 @@ fn alternatives(units: &[Unit]) -> String {
 
 /// What a text with a unit measures.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Quantity {
+pub(super) enum UnitKind {
     Duration,
     PositiveDuration,
     SignedDuration,
@@ -211,17 +211,17 @@ pub(super) enum Quantity {
 }
 
 /// The regular expression (ECMA 262, as JSON Schema has it) of a number with one of the quantity's units.
-pub(super) fn pattern(quantity: Quantity) -> String {
+pub(super) fn pattern(quantity: UnitKind) -> String {
     const ANY: &str = "(0|[1-9][0-9]*)(\\.[0-9]+)?";
     const POSITIVE: &str = "([1-9][0-9]*(\\.[0-9]+)?|0\\.0*[1-9][0-9]*)";
     let (number, units) = match quantity {
-        Quantity::Duration => (ANY.to_owned(), TIME_UNITS),
-        Quantity::PositiveDuration => (POSITIVE.to_owned(), TIME_UNITS),
-        Quantity::SignedDuration => (format!("-?{ANY}"), TIME_UNITS),
-        Quantity::Drift => (format!("-?{ANY}"), DRIFT_UNITS),
-        Quantity::Rate => (POSITIVE.to_owned(), RATE_UNITS),
-        Quantity::Size => (ANY.to_owned(), SIZE_UNITS),
-        Quantity::Bandwidth => (POSITIVE.to_owned(), BANDWIDTH_UNITS),
+        UnitKind::Duration => (ANY.to_owned(), TIME_UNITS),
+        UnitKind::PositiveDuration => (POSITIVE.to_owned(), TIME_UNITS),
+        UnitKind::SignedDuration => (format!("-?{ANY}"), TIME_UNITS),
+        UnitKind::Drift => (format!("-?{ANY}"), DRIFT_UNITS),
+        UnitKind::Rate => (POSITIVE.to_owned(), RATE_UNITS),
+        UnitKind::Size => (ANY.to_owned(), SIZE_UNITS),
+        UnitKind::Bandwidth => (POSITIVE.to_owned(), BANDWIDTH_UNITS),
     };
     let others = if std::ptr::eq(units, TIME_UNITS) { &MICROSECONDS[..] } else { &[] };
     let names: Vec<&str> = units.iter().map(|(name, _)| *name).chain(others.iter().copied()).collect();

@@ -15,7 +15,7 @@ use super::registry::Registry;
 
 /// What may be drawn for one value.
 #[derive(Clone, PartialEq, Debug)]
-pub(super) enum Values {
+pub(super) enum VariedValues {
     /// One of these, all equally likely.
     Choices(Vec<Value>),
     /// A number between two, on a logarithmic scale.
@@ -23,10 +23,10 @@ pub(super) enum Values {
 }
 
 /// What is drawn where.
-pub(super) type WrittenVariation = Vec<(Spanned<String>, Values)>;
+pub(super) type WrittenVariation = Vec<(Spanned<String>, VariedValues)>;
 
 pub(super) fn vary() -> Shape<WrittenVariation> {
-    by_pointer(either(non_empty_list(anything()).map(Values::Choices), object(range).map(Values::Range)))
+    by_pointer(either(non_empty_list(anything()).map(VariedValues::Choices), object(range).map(VariedValues::Range)))
 }
 
 /// How many decimal places more than its ends a drawn number has.
@@ -53,7 +53,7 @@ fn range(fields: &mut Fields<'_>) -> Option<Range> {
     }
 }
 
-impl Values {
+impl VariedValues {
     pub(super) fn draw(&self, stream: &mut Stream) -> Value {
         match self {
             Self::Choices(choices) => stream.pick(choices).cloned().unwrap_or_default(),

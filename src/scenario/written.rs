@@ -13,14 +13,14 @@ use super::clients::{WrittenClient, client};
 use super::controls::{WrittenControls, controls};
 use super::faults::{Services, WrittenFault, faults};
 use super::grid::{WrittenGrid, grid};
-use super::heal::{Heal, heal};
+use super::heal::{Heal, read_heal};
 use super::hypothesis::{Hypothesis, hypothesis};
 use super::input::{
     Fields, Shape, Spanned, boolean, count, duration, list, map, name, object, one_of, positive_duration, text,
 };
 use super::model::Operated;
 use super::nemesis::{WrittenNemesis, nemeses};
-use super::network::{Hosts, Machine, Network, empty, hosts, machine, network};
+use super::network::{Hosts, Machine, NetworkSpec, empty, hosts, machine, network};
 use super::points::{self, WrittenPoint};
 use super::registry::{Deployable, Registry};
 use super::scale::scale;
@@ -49,7 +49,7 @@ pub(super) struct WrittenFile {
     pub(super) heal: Heal,
     pub(super) limits: Limits,
     pub(super) hosts: Option<Hosts>,
-    pub(super) network: Network,
+    pub(super) network: NetworkSpec,
     pub(super) services: Option<Vec<(Spanned<String>, Option<Deployed>)>>,
     pub(super) clients: Option<Vec<(Spanned<String>, Option<WrittenClient>)>>,
     pub(super) breaks: Breaks,
@@ -129,7 +129,7 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
     );
     let priorities =
         fields.maybe("scheduling", "Extra delays of messages that make rare schedules likely.", scheduling());
-    let heal = heal(fields);
+    let heal = read_heal(fields);
     let limits = fields.optional("limits", "When a run is given up.", object(limits), empty());
     let hosts = fields.optional("hosts", "Zones, and the placement of services in them.", hosts(), empty());
     let network = fields.optional("network", "The behaviour of links.", network(), empty());

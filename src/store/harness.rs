@@ -217,7 +217,7 @@ pub fn chaos<P: Protocol>(protocol: P, replicas: u32, requests: &[&str], seed: u
 }
 
 /// What a call says to the oracle.
-struct Effect<'a> {
+struct OracleEffect<'a> {
     request: &'a Request,
     invoked: Time,
     /// When the answer came, and what it was; the end of time, if the effect may come at any time.
@@ -225,7 +225,7 @@ struct Effect<'a> {
     answer: Option<&'a Reply>,
 }
 
-impl Effect<'_> {
+impl OracleEffect<'_> {
     /// What the register holds after it, if it could have been answered so before.
     fn after(&self, held: &Value) -> Option<Value> {
         let (answer, next) = match self.request {
@@ -263,7 +263,7 @@ pub fn is_linearizable(calls: &[Call]) -> bool {
 }
 
 /// `None` for a call that certainly had no effect.
-fn effect(call: &Call) -> Option<Effect<'_>> {
+fn effect(call: &Call) -> Option<OracleEffect<'_>> {
     let (completed, answer) = match call.end.as_ref() {
         Some((_, Ok(Reply::NotDone(_)) | Err(CallError::Refused))) => return None,
         // A write that was aborted.
@@ -271,5 +271,5 @@ fn effect(call: &Call) -> Option<Effect<'_>> {
         Some((at, Ok(reply @ (Reply::Ok(_) | Reply::No(_))))) => (*at, Some(reply)),
         _ => (Time::MAX, None),
     };
-    Some(Effect { request: &call.request, invoked: call.invoked, completed, answer })
+    Some(OracleEffect { request: &call.request, invoked: call.invoked, completed, answer })
 }

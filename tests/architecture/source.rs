@@ -173,6 +173,12 @@ pub fn definitions(code: &str) -> BTreeSet<String> {
     items.map(|pair| pair[1].to_owned()).collect()
 }
 
+/// The names of the structs, enums and traits that the code defines, with repetitions.
+pub fn types(code: &str) -> Vec<&str> {
+    let is_type = |pair: &&[&str]| matches!(pair[0], "enum" | "struct" | "trait") && is_word(pair[1]);
+    tokens(code).windows(2).filter(is_type).map(|pair| pair[1]).collect()
+}
+
 /// Whether an import begins here: `impl Trait + use<'a>` captures, and imports nothing.
 fn is_import(tokens: &[&str], at: usize) -> bool {
     tokens[at] == "use" && tokens.get(at + 1) != Some(&"<")

@@ -4,7 +4,7 @@ use std::process::{Child, Command, Output, Stdio};
 use std::sync::mpsc;
 use std::time::Duration;
 
-use partita::explore::Entry;
+use partita::explore::CorpusEntry;
 use partita::scenario::{Registry, RunOptions, Scenario};
 use serde_json::Value;
 
@@ -74,7 +74,7 @@ fn corpus() -> String {
     let read = |text: &str| Scenario::parse("kept", text.as_bytes(), &Registry::standard()).expect("it is right");
     let small = read(SMALL);
     let run = small.run(RunOptions { seed: 5, keep_trace: false }).expect("a run");
-    let line = |scenario: &Scenario| Entry::of_run("kept", scenario, &run).line() + "\n";
+    let line = |scenario: &Scenario| CorpusEntry::of_run("kept", scenario, &run).line() + "\n";
     line(&small) + &line(&read(ENDLESS))
 }
 

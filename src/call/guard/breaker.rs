@@ -61,7 +61,7 @@ impl CircuitBreaker {
     pub(super) fn gate(&self) -> Box<dyn Gate> {
         Box::new(Breaker {
             settings: self.clone(),
-            state: State::Closed,
+            state: BreakerState::Closed,
             generation: 0,
             ended: VecDeque::new(),
             failed: 0,
@@ -72,7 +72,7 @@ impl CircuitBreaker {
 #[derive(Clone, Debug)]
 struct Breaker {
     settings: CircuitBreaker,
-    state: State,
+    state: BreakerState,
     generation: u64,
     /// The requests in the window: when each ended, and whether it failed. Half-open, those that were let through.
     ended: VecDeque<(Time, bool)>,
@@ -81,7 +81,7 @@ struct Breaker {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum State {
+enum BreakerState {
     Closed,
     Open {
         until: Time,
@@ -94,7 +94,7 @@ enum State {
 }
 
 impl Breaker {
-    fn turn(&mut self, state: State) {
+    fn turn(&mut self, state: BreakerState) {
         self.state = state;
         self.generation += 1;
         self.ended.clear();
@@ -102,7 +102,7 @@ impl Breaker {
     }
 
     fn open(&mut self, now: Time) {
-        self.turn(State::Open { until: now + self.settings.open_for });
+        self.turn(BreakerState::Open { until: now + self.settings.open_for });
     }
 
     /// Notes a request that has ended, and forgets those that have left the window.
@@ -139,18 +139,18 @@ impl Gate for Breaker {
     fn admit(&mut self, next: Candidate, _: &mut dyn Draw) -> Admission {
         let now = next.now;
         match self.state {
-            State::Open { until } if until <= now => {
+            BreakerState::Open { until } if until <= now => {
                 let until = self.settings.half_open_for.map(|span| now + span);
-                self.turn(State::HalfOpen { until, admitted: 0 });
+                self.turn(BreakerState::HalfOpen { until, admitted: 0 });
             }
-            State::HalfOpen { until: Some(until), .. } if until <= now => self.open(now),
+            BreakerState::HalfOpen { until: Some(until), .. } if until <= now => self.open(now),
             _ => {}
         }
         let most = self.settings.half_open_calls.max(1);
         let passes = match &mut self.state {
-            State::Closed => true,
-            State::Open { .. } => false,
-            State::HalfOpen { admitted, .. } => {
+            BreakerState::Closed => true,
+            BreakerState::Open { .. } => false,
+            BreakerState::HalfOpen { admitted, .. } => {
                 let may = *admitted < most;
                 *admitted += u32::from(may);
                 may
@@ -172,13 +172,13 @@ impl Gate for Breaker {
             Feedback::Failure(_) => true,
             Feedback::Nothing | Feedback::GivenUp => {
                 // Its place is free for another.
-                if let State::HalfOpen { admitted, .. } = &mut self.state {
+                if let BreakerState::HalfOpen { admitted, .. } = &mut self.state {
                     *admitted -= 1;
                 }
                 return;
             }
         };
-        if matches!(self.state, State::HalfOpen { .. }) {
+        if matches!(self.state, BreakerState::HalfOpen { .. }) {
             self.ended.push_back((now, has_failed));
             self.failed += u64::from(has_failed);
             if self.ended.len() < self.settings.half_open_calls as usize {
@@ -186,7 +186,7 @@ impl Gate for Breaker {
             }
             match self.fails() {
                 true => self.open(now),
-                false => self.turn(State::Closed),
+                false => self.turn(BreakerState::Closed),
             }
             return;
         }
@@ -198,9 +198,9 @@ impl Gate for Breaker {
 
     fn state(&self) -> &'static str {
         match self.state {
-            State::Closed => "closed",
-            State::Open { .. } => "open",
-            State::HalfOpen { .. } => "half_open",
+            BreakerState::Closed => "closed",
+            BreakerState::Open { .. } => "open",
+            BreakerState::HalfOpen { .. } => "half_open",
         }
     }
 

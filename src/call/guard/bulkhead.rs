@@ -46,12 +46,17 @@ impl Default for Bulkhead {
 
 impl Bulkhead {
     pub(super) fn gate(&self) -> Box<dyn Gate> {
-        Box::new(Hold { settings: self.clone(), busy: 0, standing_since: None, dropping: Dropping::default() })
+        Box::new(BulkheadGate {
+            settings: self.clone(),
+            busy: 0,
+            standing_since: None,
+            dropping: Dropping::default(),
+        })
     }
 }
 
 #[derive(Clone, Debug)]
-struct Hold {
+struct BulkheadGate {
     settings: Bulkhead,
     busy: u32,
     /// Since when the line has not been empty.
@@ -103,7 +108,7 @@ impl Dropping {
 /// How long a line has to stand until the newest goes first.
 const STANDING: Span = Span::from_millis(100);
 
-impl Gate for Hold {
+impl Gate for BulkheadGate {
     fn admit(&mut self, Candidate { now, since, has_waited, waiting }: Candidate, _: &mut dyn Draw) -> Admission {
         if !has_waited && waiting == 0 {
             self.standing_since = None;

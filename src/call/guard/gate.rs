@@ -6,7 +6,7 @@ use std::fmt::Debug;
 use crate::host::{GuardAccount, NodeId};
 use crate::kernel::{Draw, Span, Time};
 
-use super::{Feedback, Guard, Tally};
+use super::{Feedback, Guard, GuardTally};
 
 /// A guard that decides whether requests go on, by its experience with earlier ones.
 ///
@@ -99,7 +99,7 @@ pub(crate) struct GateLine<T> {
     /// When the next is asked about again, even if no request ends.
     again: Option<Time>,
     name: &'static str,
-    tally: Tally,
+    tally: GuardTally,
 }
 
 /// A gate's decision on an arrival.
@@ -126,7 +126,7 @@ impl<T> GateLine<T> {
     /// At the gate that a guard is; `None` if it is none.
     pub(crate) fn of(guard: &Guard) -> Option<Self> {
         let gate = guard.gate()?;
-        let tally = Tally::new(gate.state());
+        let tally = GuardTally::new(gate.state());
         Some(Self { gate, waiting: VecDeque::new(), again: None, name: guard.name(), tally })
     }
 

@@ -29,7 +29,7 @@ pub use hedge::{Hedge, HedgeAfter};
 pub use rate::RateLimit;
 pub use repeater::{Attempts, Repeater};
 pub use retry::Retry;
-pub(crate) use tally::Tally;
+pub(crate) use tally::GuardTally;
 pub use throttle::Throttle;
 
 /// A guard of a call. Guards are lists, outermost first: each treats everything within it as one attempt.
@@ -80,7 +80,7 @@ impl Default for Fallback {
 
 /// The state of a guard that it keeps from call to call.
 #[derive(Debug)]
-enum Memory {
+enum GuardMemory {
     /// It has none.
     Nothing,
     Gate(Box<dyn Gate>),
@@ -142,7 +142,7 @@ impl Guard {
     #[must_use]
     pub fn gate(&self) -> Option<Box<dyn Gate>> {
         match self.memory() {
-            Memory::Gate(gate) => Some(gate),
+            GuardMemory::Gate(gate) => Some(gate),
             _ => None,
         }
     }
@@ -151,23 +151,23 @@ impl Guard {
     #[must_use]
     pub fn repeater(&self) -> Option<Box<dyn Repeater>> {
         match self.memory() {
-            Memory::Repeater(repeater) => Some(repeater),
+            GuardMemory::Repeater(repeater) => Some(repeater),
             _ => None,
         }
     }
 
-    fn memory(&self) -> Memory {
+    fn memory(&self) -> GuardMemory {
         match self {
-            Self::Timeout(_) | Self::Fallback(_) => Memory::Nothing,
-            Self::Retry(retry) => Memory::Repeater(Box::new(retry.clone())),
-            Self::Hedge(hedge) => Memory::Repeater(hedge.repeater()),
-            Self::CircuitBreaker(breaker) => Memory::Gate(breaker.gate()),
-            Self::Bulkhead(bulkhead) => Memory::Gate(bulkhead.gate()),
-            Self::AdaptiveLimit(limit) => Memory::Gate(limit.gate()),
-            Self::RateLimit(limit) => Memory::Gate(limit.gate()),
-            Self::Throttle(throttle) => Memory::Gate(throttle.gate()),
-            Self::Gate(gate) => Memory::Gate(gate.boxed_clone()),
-            Self::Repeater(repeater) => Memory::Repeater(repeater.boxed_clone()),
+            Self::Timeout(_) | Self::Fallback(_) => GuardMemory::Nothing,
+            Self::Retry(retry) => GuardMemory::Repeater(Box::new(retry.clone())),
+            Self::Hedge(hedge) => GuardMemory::Repeater(hedge.repeater()),
+            Self::CircuitBreaker(breaker) => GuardMemory::Gate(breaker.gate()),
+            Self::Bulkhead(bulkhead) => GuardMemory::Gate(bulkhead.gate()),
+            Self::AdaptiveLimit(limit) => GuardMemory::Gate(limit.gate()),
+            Self::RateLimit(limit) => GuardMemory::Gate(limit.gate()),
+            Self::Throttle(throttle) => GuardMemory::Gate(throttle.gate()),
+            Self::Gate(gate) => GuardMemory::Gate(gate.boxed_clone()),
+            Self::Repeater(repeater) => GuardMemory::Repeater(repeater.boxed_clone()),
         }
     }
 
@@ -175,7 +175,7 @@ impl Guard {
     #[must_use]
     pub fn most_attempts(guards: &[Self]) -> u64 {
         let attempts = guards.iter().map(|guard| match guard.memory() {
-            Memory::Repeater(repeater) => u64::from(repeater.most_attempts().max(1)),
+            GuardMemory::Repeater(repeater) => u64::from(repeater.most_attempts().max(1)),
             _ => 1,
         });
         attempts.fold(1, u64::saturating_mul)

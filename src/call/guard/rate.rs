@@ -22,7 +22,7 @@ pub struct RateLimit {
 impl RateLimit {
     pub(super) fn gate(&self) -> Box<dyn Gate> {
         let full = u128::from(self.burst.get()) * self.price();
-        Box::new(Bucket { settings: self.clone(), level: full, at: Time::ZERO })
+        Box::new(TokenBucket { settings: self.clone(), level: full, at: Time::ZERO })
     }
 
     /// The price of a request, if each nanosecond adds [`Self::requests`]: so no fraction is lost.
@@ -32,14 +32,14 @@ impl RateLimit {
 }
 
 #[derive(Clone, Debug)]
-struct Bucket {
+struct TokenBucket {
     settings: RateLimit,
     level: u128,
     /// When that was its level.
     at: Time,
 }
 
-impl Gate for Bucket {
+impl Gate for TokenBucket {
     fn admit(&mut self, Candidate { now, since, has_waited, waiting }: Candidate, _: &mut dyn Draw) -> Admission {
         let (price, speed) = (self.settings.price(), u128::from(self.settings.requests.get()));
         let added = u128::from(now.since(self.at).as_nanos()) * speed;

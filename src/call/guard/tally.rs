@@ -5,7 +5,7 @@ use crate::kernel::{Span, Time};
 
 /// What a guard has done since its process started.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Tally {
+pub(crate) struct GuardTally {
     pub(crate) requests: u64,
     pub(crate) failed: u64,
     pub(crate) deeds: u64,
@@ -26,7 +26,7 @@ struct Standing {
     level: Option<(&'static str, u64, u64)>,
 }
 
-impl Tally {
+impl GuardTally {
     /// Of a guard whose usual state is this.
     pub(crate) fn new(usual: &'static str) -> Self {
         let standing = Standing { usual, state: usual, before: usual, ..Standing::default() };
@@ -130,7 +130,7 @@ mod tests {
 
     /// The states that these notes (at, state, end) come to by 100 ms.
     fn told(notes: &[(u64, &'static str, Option<u64>)]) -> Vec<(&'static str, u64, u64)> {
-        let mut tally = Tally::new("");
+        let mut tally = GuardTally::new("");
         for &(now, state, ends) in notes {
             tally.note((state, ends.map(at)), None, at(now));
         }

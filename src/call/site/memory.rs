@@ -4,21 +4,21 @@ use crate::host::GuardAccount;
 use crate::kernel::Time;
 
 use super::super::Guard;
-use super::super::guard::{GateLine, Repeater, Tally};
+use super::super::guard::{GateLine, GuardTally, Repeater};
 use super::{CallSite, Ticket};
 
 /// What a guard remembers from call to call, and what it has done.
 #[derive(Debug)]
-pub(super) enum Kept {
-    Nothing(Tally),
+pub(super) enum GuardState {
+    Nothing(GuardTally),
     Gate(GateLine<Ticket>),
-    Repeater(Box<dyn Repeater>, Tally),
+    Repeater(Box<dyn Repeater>, GuardTally),
 }
 
 /// The state of a guard whose budget has no further attempt.
 const SPENT: &str = "spent";
 
-impl Clone for Kept {
+impl Clone for GuardState {
     fn clone(&self) -> Self {
         match self {
             Self::Nothing(tally) => Self::Nothing(tally.clone()),
@@ -28,12 +28,12 @@ impl Clone for Kept {
     }
 }
 
-impl Kept {
+impl GuardState {
     pub(super) fn of(guard: &Guard) -> Self {
         match (GateLine::of(guard), guard.repeater()) {
             (Some(line), _) => Self::Gate(line),
-            (_, Some(repeater)) => Self::Repeater(repeater, Tally::default()),
-            _ => Self::Nothing(Tally::default()),
+            (_, Some(repeater)) => Self::Repeater(repeater, GuardTally::default()),
+            _ => Self::Nothing(GuardTally::default()),
         }
     }
 }
@@ -42,7 +42,7 @@ impl CallSite {
     /// The guards with a state: the name of each, the state in a word, and how many requests wait there.
     pub fn states(&self) -> impl Iterator<Item = (&'static str, &'static str, usize)> + '_ {
         self.guards.iter().zip(&self.memories).filter_map(|(guard, kept)| match kept {
-            Kept::Gate(line) => Some((guard.name(), line.state(), line.len())),
+            GuardState::Gate(line) => Some((guard.name(), line.state(), line.len())),
             _ => None,
         })
     }
@@ -50,9 +50,9 @@ impl CallSite {
     /// What there is to draw of its guards over time: the name of each value, and how much there is now.
     pub fn levels(&self, now: Time) -> impl Iterator<Item = (&'static str, u64)> + '_ {
         self.memories.iter().filter_map(move |kept| match kept {
-            Kept::Nothing(_) => None,
-            Kept::Gate(line) => line.level(),
-            Kept::Repeater(repeater, _) => repeater.level(now),
+            GuardState::Nothing(_) => None,
+            GuardState::Gate(line) => line.level(),
+            GuardState::Repeater(repeater, _) => repeater.level(now),
         })
     }
 
@@ -60,8 +60,8 @@ impl CallSite {
     pub fn accounts(&self, now: Time) -> impl Iterator<Item = GuardAccount> + '_ {
         let to = self.balancer.first();
         self.guards.iter().zip(&self.memories).enumerate().map(move |(place, (guard, kept))| match kept {
-            Kept::Gate(line) => line.account(to, place, now),
-            Kept::Nothing(tally) | Kept::Repeater(_, tally) => {
+            GuardState::Gate(line) => line.account(to, place, now),
+            GuardState::Nothing(tally) | GuardState::Repeater(_, tally) => {
                 tally.account((guard.name(), guard.deeds()), to, place, now)
             }
         })
@@ -69,7 +69,7 @@ impl CallSite {
 }
 
 /// Notes how many further attempts the budget of a repeater has left, if it has one.
-pub(super) fn note_budget(repeater: &dyn Repeater, tally: &mut Tally, now: Time) {
+pub(super) fn note_budget(repeater: &dyn Repeater, tally: &mut GuardTally, now: Time) {
     if let Some((name, left)) = repeater.level(now) {
         tally.note((if left == 0 { SPENT } else { "" }, None), Some((name, left)), now);
     }

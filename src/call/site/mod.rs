@@ -19,8 +19,8 @@ use super::balance::Balancer;
 use super::driver::OVERLOADED;
 use super::guard::{Attempts, Came, FailureKind, Feedback};
 use super::{Balance, Done, Guard};
-use memory::{Kept, note_budget};
-use parts::{Conclusion, Flight, Layer, LayerState, Passage, rejection};
+use memory::{GuardState, note_budget};
+use parts::{ActiveCall, Conclusion, Layer, LayerState, Transition, rejection};
 
 pub use parts::{Directive, Ticket};
 
@@ -36,11 +36,11 @@ pub use parts::{Directive, Ticket};
 pub struct CallSite {
     guards: Arc<[Guard]>,
     /// What each guard remembers.
-    memories: Vec<Kept>,
+    memories: Vec<GuardState>,
     balancer: Balancer,
-    calls: Table<u64, Flight>,
+    calls: Table<u64, ActiveCall>,
     begun: u64,
-    work: VecDeque<Passage>,
+    work: VecDeque<Transition>,
     /// The gates whose lines may go on.
     stirred: Vec<usize>,
     directives: VecDeque<Directive>,
@@ -61,7 +61,7 @@ impl CallSite {
     #[must_use]
     pub fn new(guards: Arc<[Guard]>, replicas: Arc<[NodeId]>, balance: Balance, first: usize) -> Self {
         Self {
-            memories: guards.iter().map(Kept::of).collect(),
+            memories: guards.iter().map(GuardState::of).collect(),
             guards,
             balancer: Balancer::new(replicas, balance, first),
             calls: Table::new(),
@@ -88,7 +88,7 @@ impl CallSite {
     ) -> u64 {
         let number = self.begun;
         self.begun += 1;
-        let call = Flight {
+        let call = ActiveCall {
             is_read: request.is_read(),
             key: request.key(),
             first,
@@ -99,7 +99,7 @@ impl CallSite {
             numbered: 0,
         };
         self.calls.insert(number, call);
-        self.work.push_back(Passage::Enter(number, None));
+        self.work.push_back(Transition::Enter(number, None));
         self.run((now, draws));
         number
     }
@@ -165,7 +165,7 @@ impl CallSite {
         }
         call.may_have_changed |= !call.is_read && matches!(outcome, Conclusion::Failed(FailureKind::Lost, _));
         call.layers.remove(place);
-        self.work.push_back(Passage::Leave(ticket.call, parent, outcome));
+        self.work.push_back(Transition::Leave(ticket.call, parent, outcome));
         self.run((now, draws));
     }
 
@@ -184,8 +184,8 @@ impl CallSite {
                 self.directives.push_back(Directive::Waited { figure: self.guards[level].cost(), time: waited });
                 let is_late = until <= now;
                 match self.memories.get_mut(level) {
-                    Some(Kept::Gate(line)) if is_late => line.leave(&ticket),
-                    Some(Kept::Gate(line)) => line.turn_away(&ticket),
+                    Some(GuardState::Gate(line)) if is_late => line.leave(&ticket),
+                    Some(GuardState::Gate(line)) => line.turn_away(&ticket),
                     _ => {}
                 }
                 if is_late {
@@ -193,7 +193,7 @@ impl CallSite {
                 } else {
                     call.layers.remove(place);
                     self.directives.push_back(Directive::Refused { figure: self.guards[level].refusals() });
-                    self.work.push_back(Passage::Leave(ticket.call, parent, rejection(&self.guards[level])));
+                    self.work.push_back(Transition::Leave(ticket.call, parent, rejection(&self.guards[level])));
                 }
             }
             LayerState::Repeats { .. } => self.repeat(ticket, (now, draws)),
@@ -217,8 +217,8 @@ impl CallSite {
     fn run(&mut self, (now, draws): Present<'_>) {
         loop {
             match self.work.pop_front() {
-                Some(Passage::Enter(call, parent)) => self.enter(call, parent, (now, draws)),
-                Some(Passage::Leave(call, part, outcome)) => self.leave(call, part, outcome, (now, draws)),
+                Some(Transition::Enter(call, parent)) => self.enter(call, parent, (now, draws)),
+                Some(Transition::Leave(call, part, outcome)) => self.leave(call, part, outcome, (now, draws)),
                 None => match self.stirred.pop() {
                     Some(level) => self.let_go_on(level, (now, draws)),
                     None => return,
@@ -243,7 +243,7 @@ impl CallSite {
             let ticket = Ticket { call: number, part };
             if until <= now {
                 let outcome = Conclusion::Failed(FailureKind::Timeout, "no time was left".to_owned());
-                return self.work.push_back(Passage::Leave(number, parent, outcome));
+                return self.work.push_back(Transition::Leave(number, parent, outcome));
             }
             let Some(guard) = self.guards.get(level) else {
                 let asked = call.layers.iter().filter_map(|layer| match &layer.state {
@@ -274,11 +274,11 @@ impl CallSite {
             };
             let mut in_line = None;
             let state = match &mut self.memories[level] {
-                Kept::Nothing(tally) => {
+                GuardState::Nothing(tally) => {
                     tally.requests += 1;
                     LayerState::Within
                 }
-                Kept::Gate(line) => match line.come(ticket, now, draws) {
+                GuardState::Gate(line) => match line.come(ticket, now, draws) {
                     Came::Passes(_, permit) => LayerState::Admitted(permit),
                     Came::Waits => {
                         in_line = Some((until.min(line.end_of_wait(now)), line.again()));
@@ -287,10 +287,10 @@ impl CallSite {
                     Came::Refused(_) => {
                         self.directives.push_back(Directive::Refused { figure: guard.refusals() });
                         let outcome = rejection(&self.guards[level]);
-                        return self.work.push_back(Passage::Leave(number, parent, outcome));
+                        return self.work.push_back(Transition::Leave(number, parent, outcome));
                     }
                 },
-                Kept::Repeater(repeater, tally) => {
+                GuardState::Repeater(repeater, tally) => {
                     repeater.begin(now);
                     tally.requests += 1;
                     if tally.is_unusual() {
@@ -313,7 +313,7 @@ impl CallSite {
                 self.wake(ticket, end, now);
                 return self.wake_gate(level, again, now);
             }
-            if let Kept::Repeater(..) = self.memories[level] {
+            if let GuardState::Repeater(..) = self.memories[level] {
                 self.plan_beside(ticket, (now, draws));
             }
             let Some(again) = self.calls.get_mut(number) else { return };
@@ -329,7 +329,7 @@ impl CallSite {
         let Some(place) = call.place(ticket.part) else { return };
         let is_read = call.is_read;
         let Layer { level, until, ref mut state, .. } = call.layers[place];
-        let (Kept::Repeater(repeater, _), LayerState::Repeats { made, last_wait, is_planned, .. }) =
+        let (GuardState::Repeater(repeater, _), LayerState::Repeats { made, last_wait, is_planned, .. }) =
             (&mut self.memories[level], state)
         else {
             return;
@@ -349,7 +349,7 @@ impl CallSite {
         let Some(call) = self.calls.get_mut(ticket.call) else { return };
         let Some(place) = call.place(ticket.part) else { return };
         let Layer { level, ref mut state, .. } = call.layers[place];
-        let (Kept::Repeater(repeater, tally), LayerState::Repeats { made, under_way, is_planned, failed, .. }) =
+        let (GuardState::Repeater(repeater, tally), LayerState::Repeats { made, under_way, is_planned, failed, .. }) =
             (&mut self.memories[level], state)
         else {
             return;
@@ -361,7 +361,7 @@ impl CallSite {
             tally.deeds += 1;
             *made += 1;
             *under_way += 1;
-            self.work.push_back(Passage::Enter(ticket.call, Some(ticket.part)));
+            self.work.push_back(Transition::Enter(ticket.call, Some(ticket.part)));
             self.plan_beside(ticket, (now, draws));
         } else if *under_way == 0 {
             tally.failed += 1;
@@ -385,18 +385,18 @@ impl CallSite {
                     && (call.is_read || fallback.writes)
                 {
                     outcome = Conclusion::Degraded(fallback.answer.clone());
-                    if let Kept::Nothing(tally) = memory {
+                    if let GuardState::Nothing(tally) = memory {
                         tally.deeds += 1;
                     }
                 }
             }
-            (_, Kept::Gate(line), LayerState::Admitted(permit)) => {
+            (_, GuardState::Gate(line), LayerState::Admitted(permit)) => {
                 line.settle(*permit, outcome.feedback(), now);
                 self.stirred.push(level);
             }
             (
                 _,
-                Kept::Repeater(repeater, tally),
+                GuardState::Repeater(repeater, tally),
                 LayerState::Repeats { made, under_way, last_wait, is_planned, failed },
             ) => {
                 *under_way -= 1;
@@ -433,11 +433,11 @@ impl CallSite {
             }
             _ => {}
         }
-        if let Kept::Nothing(tally) | Kept::Repeater(_, tally) = &mut self.memories[level] {
+        if let GuardState::Nothing(tally) | GuardState::Repeater(_, tally) = &mut self.memories[level] {
             tally.failed += u64::from(outcome.feedback().has_failed());
         }
         call.layers.remove(place);
-        self.work.push_back(Passage::Leave(number, parent, outcome));
+        self.work.push_back(Transition::Leave(number, parent, outcome));
     }
 
     /// Ends a part, and hands what it was waiting for to the one that it is within.
@@ -445,7 +445,7 @@ impl CallSite {
         let Some(call) = self.calls.get_mut(number) else { return };
         let Some(place) = call.place(part) else { return };
         let Layer { parent, .. } = call.layers.remove(place);
-        self.work.push_back(Passage::Leave(number, parent, outcome));
+        self.work.push_back(Transition::Leave(number, parent, outcome));
     }
 
     /// Time is up for a part. The outermost timeout that has passed ends everything within it.
@@ -463,7 +463,7 @@ impl CallSite {
             next = part.parent;
         }
         if let Some(place) = call.place(ended)
-            && let Some(Kept::Nothing(tally)) = self.memories.get_mut(call.layers[place].level)
+            && let Some(GuardState::Nothing(tally)) = self.memories.get_mut(call.layers[place].level)
         {
             tally.deeds += 1;
         }
@@ -487,11 +487,11 @@ impl CallSite {
             dropped.push(part);
             let ticket = Ticket { call: number, part };
             match (state, self.memories.get_mut(level)) {
-                (LayerState::Admitted(permit), Some(Kept::Gate(line))) => {
+                (LayerState::Admitted(permit), Some(GuardState::Gate(line))) => {
                     line.settle(permit, Feedback::GivenUp, now);
                     self.stirred.push(level);
                 }
-                (LayerState::InLine, Some(Kept::Gate(line))) => {
+                (LayerState::InLine, Some(GuardState::Gate(line))) => {
                     line.leave(&ticket);
                     self.directives.push_back(Directive::Forget { ticket });
                 }
@@ -512,7 +512,7 @@ impl CallSite {
 
     /// Lets those go on who wait at a gate, as long as it lets them.
     fn let_go_on(&mut self, level: usize, (now, draws): Present<'_>) {
-        let Some(Kept::Gate(line)) = self.memories.get_mut(level) else { return };
+        let Some(GuardState::Gate(line)) = self.memories.get_mut(level) else { return };
         while let Some((ticket, permit)) = line.next(now, draws) {
             let Some(call) = self.calls.get_mut(ticket.call) else { continue };
             let Some(place) = call.place(ticket.part) else { continue };
@@ -522,12 +522,12 @@ impl CallSite {
             match permit {
                 Some(permit) => {
                     call.layers[place].state = LayerState::Admitted(permit);
-                    self.work.push_back(Passage::Enter(ticket.call, Some(ticket.part)));
+                    self.work.push_back(Transition::Enter(ticket.call, Some(ticket.part)));
                 }
                 None => {
                     self.directives.push_back(Directive::Refused { figure: self.guards[level].refusals() });
                     let parent = call.layers.remove(place).parent;
-                    self.work.push_back(Passage::Leave(ticket.call, parent, rejection(&self.guards[level])));
+                    self.work.push_back(Transition::Leave(ticket.call, parent, rejection(&self.guards[level])));
                 }
             }
         }

@@ -66,7 +66,7 @@ pub struct Ticket {
 
 /// A call under way.
 #[derive(Clone, Debug)]
-pub(super) struct Flight {
+pub(super) struct ActiveCall {
     pub(super) is_read: bool,
     pub(super) key: Option<Key>,
     /// The replica to ask first, if the caller has said so.
@@ -118,7 +118,7 @@ pub(super) enum Conclusion {
 
 /// A step of a call that follows from another.
 #[derive(Clone, Debug)]
-pub(super) enum Passage {
+pub(super) enum Transition {
     /// A request goes into what is within a part; `None`: into the outermost guard.
     Enter(u64, Option<u32>),
     /// Something within a part has ended.
@@ -129,7 +129,7 @@ pub(super) fn rejection(guard: &Guard) -> Conclusion {
     Conclusion::Failed(FailureKind::Rejected, format!("{REFUSED_BY} {}", guard.name()))
 }
 
-impl Flight {
+impl ActiveCall {
     pub(super) fn place(&self, part: u32) -> Option<usize> {
         self.layers.iter().position(|known| known.number == part)
     }

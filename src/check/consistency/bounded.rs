@@ -5,7 +5,7 @@ use std::fmt;
 
 use super::Consistent;
 use crate::check::linearizable::{Budget, Linearizability, is_linearizable, linearizable};
-use crate::check::model::{Effect, Model, Register};
+use crate::check::model::{Model, Register, StateEffect};
 use crate::host::{Request, Value};
 use crate::kernel::{Span, Time};
 use crate::load::{History, Outcome};
@@ -46,11 +46,13 @@ impl Model for KAtomic {
     fn step(&self, state: &Recent, request: &Request, answer: Option<&Outcome>) -> Option<Recent> {
         let newest = state.0.front()?;
         let to = match self.register().effect(request, answer) {
-            Effect::Set(to) => to,
-            Effect::Move { from, to } if from == *newest => to,
-            Effect::Observe(found) if request.is_read() && state.0.contains(&found) => return Some(state.clone()),
-            Effect::Observe(found) if found == *newest => return Some(state.clone()),
-            Effect::Nothing => return Some(state.clone()),
+            StateEffect::Set(to) => to,
+            StateEffect::Move { from, to } if from == *newest => to,
+            StateEffect::Observe(found) if request.is_read() && state.0.contains(&found) => {
+                return Some(state.clone());
+            }
+            StateEffect::Observe(found) if found == *newest => return Some(state.clone()),
+            StateEffect::Nothing => return Some(state.clone()),
             _ => return None,
         };
         let mut next = state.clone();

@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 
 use super::Consistent;
 use crate::check::anomaly::{ABORTED_READ, CONTRADICTORY_ANSWER, GARBAGE_READ};
-use crate::check::model::{Effect, register_effect};
+use crate::check::model::{StateEffect, register_effect};
 use crate::check::sentence::clause;
 use crate::host::{Key, Value};
 use crate::load::{History, Outcome};
 
 /// What an operation read from.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Source {
+pub(super) enum ReadSource {
     /// The value that the object holds at first.
     Initial,
     /// This node.
@@ -20,19 +20,19 @@ pub(super) enum Source {
 
 /// An operation that took effect.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Node {
+pub(super) struct Vertex {
     /// Its index in the history.
     pub(super) operation: usize,
     pub(super) key: Key,
     pub(super) session: u64,
     /// The operation before it in its session.
     pub(super) prior: Option<usize>,
-    pub(super) source: Option<Source>,
+    pub(super) source: Option<ReadSource>,
     pub(super) writes: bool,
 }
 
 /// What one operation did.
-struct Deed<'h> {
+struct OperationEffect<'h> {
     operation: usize,
     key: Key,
     read: Option<&'h Value>,
@@ -42,7 +42,7 @@ struct Deed<'h> {
 
 /// The operations that took effect, in the order of invocation, so that each comes after those before it in its session.
 /// An operation of unknown outcome is among them if something was read from it.
-pub(super) fn nodes(history: &History, initial: &Value) -> Result<Vec<Node>, Consistent> {
+pub(super) fn nodes(history: &History, initial: &Value) -> Result<Vec<Vertex>, Consistent> {
     let deeds = deeds(history)?;
     let mut writers: BTreeMap<(Key, &Value), Vec<usize>> = BTreeMap::new();
     for (index, deed) in deeds.iter().enumerate() {
@@ -76,16 +76,16 @@ pub(super) fn nodes(history: &History, initial: &Value) -> Result<Vec<Node>, Con
         if !deed.is_open {
             latest.insert(session, nodes.len());
         }
-        let source =
-            sources[index].map(|writer| writer.map_or(Source::Initial, |writer| Source::Node(numbers[writer])));
+        let source = sources[index]
+            .map(|writer| writer.map_or(ReadSource::Initial, |writer| ReadSource::Node(numbers[writer])));
         let writes = deed.written.is_some();
-        nodes.push(Node { operation: deed.operation, key: deed.key, session, prior, source, writes });
+        nodes.push(Vertex { operation: deed.operation, key: deed.key, session, prior, source, writes });
     }
     Ok(nodes)
 }
 
 /// What each operation did, if it may have happened.
-fn deeds(history: &History) -> Result<Vec<Deed<'_>>, Consistent> {
+fn deeds(history: &History) -> Result<Vec<OperationEffect<'_>>, Consistent> {
     let mut deeds = Vec::new();
     for (operation, what) in history.operations.iter().enumerate() {
         let answer = match &what.outcome {
@@ -94,22 +94,22 @@ fn deeds(history: &History) -> Result<Vec<Deed<'_>>, Consistent> {
             answer => Some(answer),
         };
         let (read, written) = match register_effect(&what.request, answer) {
-            Effect::Set(to) => (None, Some(to)),
-            Effect::Move { from, to } => (Some(from), Some(to)),
-            Effect::Observe(found) => (Some(found), None),
-            Effect::Nothing => continue,
-            Effect::Never => {
+            StateEffect::Set(to) => (None, Some(to)),
+            StateEffect::Move { from, to } => (Some(from), Some(to)),
+            StateEffect::Observe(found) => (Some(found), None),
+            StateEffect::Nothing => continue,
+            StateEffect::Never => {
                 let explanation = format!("{}: the answer contradicts itself.", clause(history, operation));
                 let anomaly = Some(CONTRADICTORY_ANSWER.to_owned());
                 return Err(Consistent::No { anomaly, explanation, operations: vec![operation] });
             }
-            Effect::Other => {
+            StateEffect::Other => {
                 let why = format!("{} ({}) is not an operation of a register", history.id(what), what.request);
                 return Err(Consistent::Unknown { why });
             }
         };
         let Some(key) = what.request.key() else { continue };
-        deeds.push(Deed { operation, key, read, written, is_open: answer.is_none() });
+        deeds.push(OperationEffect { operation, key, read, written, is_open: answer.is_none() });
     }
     Ok(deeds)
 }
@@ -117,7 +117,7 @@ fn deeds(history: &History) -> Result<Vec<Deed<'_>>, Consistent> {
 /// Which deed wrote what was read; `None`: it was there at first.
 fn source(
     history: &History,
-    deed: &Deed<'_>,
+    deed: &OperationEffect<'_>,
     read: &Value,
     initial: &Value,
     writers: &[usize],
@@ -132,7 +132,7 @@ fn source(
                 let written = register_effect(&other.request, None);
                 other.request.key() == Some(key)
                     && matches!(other.outcome, Outcome::Fail(_))
-                    && matches!(written, Effect::Set(to) | Effect::Move { to, .. } if to == read)
+                    && matches!(written, StateEffect::Set(to) | StateEffect::Move { to, .. } if to == read)
             };
             let failed = (0..history.operations.len()).find(failed);
             let (anomaly, why) = match failed {

@@ -238,7 +238,7 @@ fn literal(history: &History, visible: Guarantees, ordered: Guarantees) -> bool 
         Err(Consistent::No { .. }) => return false,
         Err(answer) => panic!("{answer:?}"),
     };
-    use reads_from::Source;
+    use reads_from::ReadSource;
     let session_before = |at: usize| {
         let mut before = Vec::new();
         let mut prior = nodes[at].prior;
@@ -252,7 +252,7 @@ fn literal(history: &History, visible: Guarantees, ordered: Guarantees) -> bool 
     let mut happened_before: BTreeSet<(usize, usize)> = BTreeSet::new();
     for at in all.clone() {
         happened_before.extend(session_before(at).into_iter().map(|before| (before, at)));
-        if let Some(Source::Node(source)) = nodes[at].source {
+        if let Some(ReadSource::Node(source)) = nodes[at].source {
             happened_before.insert((source, at));
         }
     }
@@ -272,7 +272,7 @@ fn literal(history: &History, visible: Guarantees, ordered: Guarantees) -> bool 
         for at in all.clone().filter(|&at| nodes[at].source.is_some()) {
             let mut seen = sees[at].clone();
             seen.extend(match nodes[at].source {
-                Some(Source::Node(source)) => Some(source),
+                Some(ReadSource::Node(source)) => Some(source),
                 _ => None,
             });
             for earlier in session_before(at) {
@@ -307,11 +307,11 @@ fn literal(history: &History, visible: Guarantees, ordered: Guarantees) -> bool 
             let mut rivals = sees[at].iter().filter(overwritten);
             let is_last = match nodes[at].source {
                 None => true,
-                Some(Source::Initial) => rivals.next().is_none(),
-                Some(Source::Node(source)) => rivals.all(|&write| place(write) <= place(source)),
+                Some(ReadSource::Initial) => rivals.next().is_none(),
+                Some(ReadSource::Node(source)) => rivals.all(|&write| place(write) <= place(source)),
             };
             let source = |at: usize| match nodes[at].source {
-                Some(Source::Node(source)) => Some(source),
+                Some(ReadSource::Node(source)) => Some(source),
                 _ => None,
             };
             let comes_after = |earlier: usize| {

@@ -12,7 +12,7 @@ use std::fmt;
 
 use super::Consistent;
 use super::graph::Graph;
-use super::reads_from::{Node, Source, nodes};
+use super::reads_from::{ReadSource, Vertex, nodes};
 use crate::check::anomaly::FUTURE_READ;
 use crate::check::linearizable::Budget;
 use crate::check::sentence::{clause, list};
@@ -98,7 +98,7 @@ pub(super) fn judge(
     budget: Budget,
 ) -> Result<Consistent, Consistent> {
     let nodes = nodes(history, initial)?;
-    let view = View { history, nodes: &nodes, visible };
+    let view = VisibilityRule { history, nodes: &nodes, visible };
     let order = view.causal_order(budget)?;
     let forced = view.forced(&order, ordered.monotonic_writes, budget)?;
     let graph = view.write_order(ordered, &forced);
@@ -121,9 +121,9 @@ fn unsorted(edges: impl Iterator<Item = (usize, usize)>, sorted: &[usize], nodes
 /// For each pair of writes that a read forces into an order, that read.
 type Forced = BTreeMap<(usize, usize), usize>;
 
-struct View<'v> {
+struct VisibilityRule<'v> {
     history: &'v History,
-    nodes: &'v [Node],
+    nodes: &'v [Vertex],
     visible: Guarantees,
 }
 
@@ -140,7 +140,7 @@ struct SeenWrites {
     session_reads: u64,
 }
 
-impl View<'_> {
+impl VisibilityRule<'_> {
     fn clause(&self, node: usize) -> String {
         clause(self.history, self.nodes[node].operation)
     }
@@ -151,7 +151,7 @@ impl View<'_> {
         let mut reads = Vec::new();
         for (to, node) in self.nodes.iter().enumerate() {
             node.prior.into_iter().for_each(|prior| graph.add(prior, to));
-            if let Some(Source::Node(from)) = node.source {
+            if let Some(ReadSource::Node(from)) = node.source {
                 graph.add(from, to);
                 reads.push((from, to));
             }
@@ -198,10 +198,12 @@ impl View<'_> {
                     left &= !(1 << bit);
                     let write = chunk[bit as usize];
                     let session = self.nodes[write].session;
-                    if only_last && last_session.replace(session) == Some(session) || source == Source::Node(write) {
+                    if only_last && last_session.replace(session) == Some(session)
+                        || source == ReadSource::Node(write)
+                    {
                         continue;
                     }
-                    let Source::Node(source) = source else { return Err(self.overlooked(reader, write)) };
+                    let ReadSource::Node(source) = source else { return Err(self.overlooked(reader, write)) };
                     forced.entry((write, source)).or_insert(reader);
                     steps = steps.saturating_sub(1);
                 }
@@ -228,8 +230,8 @@ impl View<'_> {
             let mut now = before;
             if let Some(source) = node.source {
                 now.read = match source {
-                    Source::Initial => 0,
-                    Source::Node(source) => seen[source].write,
+                    ReadSource::Initial => 0,
+                    ReadSource::Node(source) => seen[source].write,
                 };
                 now.read |= if_(self.visible.read_your_writes, before.session_writes);
                 now.read |= if_(self.visible.monotonic_reads, before.session_reads);
@@ -255,7 +257,7 @@ impl View<'_> {
         let mut graph = Graph::new(3 * count);
         for (at, node) in self.nodes.iter().enumerate() {
             let source = match node.source {
-                Some(Source::Node(source)) => Some(source),
+                Some(ReadSource::Node(source)) => Some(source),
                 _ => None,
             };
             if let (Some(source), true) = (source, node.writes) {
@@ -329,7 +331,7 @@ impl View<'_> {
         let mut graph = Graph::new(4 * count);
         let Guarantees { read_your_writes, monotonic_reads, monotonic_writes, writes_follow_reads } = self.visible;
         for (at, node) in self.nodes.iter().enumerate() {
-            if let Some(Source::Node(source)) = node.source {
+            if let Some(ReadSource::Node(source)) = node.source {
                 graph.add(at, write_of + source);
             }
             if node.source.is_some() {

@@ -30,7 +30,7 @@ pub struct MutualExclusion {
 }
 
 /// A holder of a lock.
-struct Hold {
+struct LockHold {
     acquire: usize,
     token: Option<i64>,
     from: Time,
@@ -45,13 +45,13 @@ pub fn mutual_exclusion(history: &History) -> MutualExclusion {
     let mut found = MutualExclusion::default();
     for operations in objects(history).values() {
         let mut holds = holds(history, operations);
-        let session = |hold: &Hold| history.operations[hold.acquire].session;
+        let session = |hold: &LockHold| history.operations[hold.acquire].session;
         found.acquisitions += holds.len() as u64;
         found.is_shared |= holds.windows(2).any(|pair| session(&pair[0]) != session(&pair[1]));
         // Tokens: of all that were told before, the greatest.
-        let mut told: Vec<&Hold> = holds.iter().filter(|hold| hold.token.is_some()).collect();
+        let mut told: Vec<&LockHold> = holds.iter().filter(|hold| hold.token.is_some()).collect();
         told.arrange_by_key(|hold| (hold.from, hold.acquire));
-        let mut greatest: Vec<&Hold> = Vec::with_capacity(told.len());
+        let mut greatest: Vec<&LockHold> = Vec::with_capacity(told.len());
         for &hold in &told {
             let last = greatest.last().copied().filter(|last| last.token >= hold.token);
             greatest.push(last.unwrap_or(hold));
@@ -69,7 +69,7 @@ pub fn mutual_exclusion(history: &History) -> MutualExclusion {
         // Holds: of all that began before, the one that lasts longest.
         holds.retain(|hold| hold.from < hold.until);
         holds.arrange_by_key(|hold| (hold.from, hold.acquire));
-        let mut longest: Option<&Hold> = None;
+        let mut longest: Option<&LockHold> = None;
         for hold in &holds {
             match longest {
                 Some(other) if hold.from < other.until => found.together.push((hold.acquire, other.acquire)),
@@ -84,7 +84,7 @@ pub fn mutual_exclusion(history: &History) -> MutualExclusion {
 }
 
 /// Those who took a lock, in the order of invocation.
-fn holds(history: &History, operations: &[usize]) -> Vec<Hold> {
+fn holds(history: &History, operations: &[usize]) -> Vec<LockHold> {
     // When a token was first asked to be given back; without tokens, when a session asked for that.
     let (mut of_token, mut of_session) = (BTreeMap::new(), BTreeMap::new());
     for &index in operations {
@@ -112,7 +112,7 @@ fn holds(history: &History, operations: &[usize]) -> Vec<Hold> {
                 (None, next.map(|&release| invoked(release)))
             }
         };
-        Some(Hold { acquire: index, token, from: operation.completed, until: until.unwrap_or(Time::MAX) })
+        Some(LockHold { acquire: index, token, from: operation.completed, until: until.unwrap_or(Time::MAX) })
     };
     operations.iter().filter_map(hold).collect()
 }

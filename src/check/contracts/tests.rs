@@ -2,7 +2,7 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::check::convergence::Replica;
-use crate::check::models::{Counter, Queue};
+use crate::check::models::{Counter, QueueModel};
 use crate::check::precedence::precedes;
 use crate::check::testing::{brute_force, cases, history};
 use crate::host::{Key, Request, Value};
@@ -301,7 +301,7 @@ proptest! {
     fn a_linearizable_queue_keeps_its_contract(draws in draws(0..7)) {
         let history = arbitrary(&draws, of_a_queue);
         let report = queue_contract(&history, &[]);
-        prop_assert!(report.anomalies.is_empty() || !brute_force(&Queue, &history), "{:?}", report);
+        prop_assert!(report.anomalies.is_empty() || !brute_force(&QueueModel, &history), "{:?}", report);
     }
 
     #[test]

@@ -4,7 +4,7 @@ use std::cell::OnceCell;
 
 use super::super::consistency::Consistency;
 use super::super::sentence::count;
-use super::super::transactions::{self, Answer, Criterion, Isolation, Level, TransactionHistory, serializes};
+use super::super::transactions::{self, Answer, Criterion, IsolationReport, Level, TransactionHistory, serializes};
 use super::super::vacuity::transactions_met;
 use super::super::verdict::{Class, Edge};
 use super::{Evidence, Finding, NAMED};
@@ -22,7 +22,12 @@ impl Evidence<'_> {
     }
 
     /// What the checker's answer means.
-    pub(super) fn isolated(&self, criterion: Criterion, isolation: &Isolation, edges: &mut Vec<Edge>) -> Finding {
+    pub(super) fn isolated(
+        &self,
+        criterion: Criterion,
+        isolation: &IsolationReport,
+        edges: &mut Vec<Edge>,
+    ) -> Finding {
         // Of two that are as short, the graver.
         let plainest = isolation.reasons_against(criterion).min_by_key(|anomaly| anomaly.story.len());
         edges.extend(plainest.into_iter().flat_map(|anomaly| &anomaly.edges).cloned());

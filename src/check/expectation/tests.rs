@@ -1,7 +1,7 @@
 use super::*;
 use crate::check::testing::{history, value};
 use crate::check::transactions::{self, TransactionHistory};
-use crate::check::{Consistent, Interval, Linearizability, Queue, Refutation, Together};
+use crate::check::{Consistent, Interval, Linearizability, QueueModel, Refutation, Together};
 use crate::host::Key;
 use crate::kernel::Time;
 use crate::load::{Operation, Outcome};
@@ -214,7 +214,7 @@ fn a_refutation_that_the_service_belies_is_our_own_bug() {
         let (history, windows) = (history(text), windows());
         let with = |applied| Evidence { applied, ..evidence(&history, &windows, &[]) };
         // As the objects that they are, and as those of a user-defined model.
-        let own = AnyModel::new(Queue);
+        let own = AnyModel::new(QueueModel);
         let models = [None, Some(&own).filter(|_| text.contains(" e1 "))];
         for (applied, model) in [valid, invalid, &[]].into_iter().flat_map(|it| models.map(|model| (it, model))) {
             let finding = Evidence { model, ..with(applied) }.linearizable(broken());

@@ -15,10 +15,10 @@ mod tests;
 use std::collections::BTreeMap;
 
 use super::super::growing::{AppendLog, GrowOnlySet};
-use super::super::model::{Effect, Model, Register};
-use super::super::models::{Counter, FencedLock, Queue};
+use super::super::model::{Model, Register, StateEffect};
+use super::super::models::{Counter, FencedLock, QueueModel};
 use super::super::precedence::{objects, objects_by, precedes};
-use super::super::writes::{Kind, Kinds};
+use super::super::writes::{InferredKind, Kinds};
 use crate::host::{Key, Request};
 use crate::kernel::{Arrange, stable_hash};
 use crate::load::{History, Operation, Outcome};
@@ -42,12 +42,12 @@ pub fn linearizes(history: &History, key: Option<Key>, applied: &[Request]) -> b
     objects.map(|(key, operations)| (kinds.kind(&operations), key, operations)).all(|(kind, key, operations)| {
         let given = (history, operations.as_slice(), applied.get(&key).map_or(&[][..], Vec::as_slice));
         match kind {
-            Some(Kind::Register) => explains(&Register::default(), given),
-            Some(Kind::Log) => explains(&AppendLog, given),
-            Some(Kind::Set) => explains(&GrowOnlySet, given),
-            Some(Kind::Counter) => explains(&Counter::default(), given),
-            Some(Kind::Queue) => explains(&Queue, given),
-            Some(Kind::Lock) => explains(&FencedLock, given),
+            Some(InferredKind::Register) => explains(&Register::default(), given),
+            Some(InferredKind::Log) => explains(&AppendLog, given),
+            Some(InferredKind::Set) => explains(&GrowOnlySet, given),
+            Some(InferredKind::Counter) => explains(&Counter::default(), given),
+            Some(InferredKind::Queue) => explains(&QueueModel, given),
+            Some(InferredKind::Lock) => explains(&FencedLock, given),
             None => false,
         }
     })
@@ -56,10 +56,10 @@ pub fn linearizes(history: &History, key: Option<Key>, applied: &[Request]) -> b
 /// The same for objects of this model, as by [`linearizable`](super::linearizable).
 ///
 /// ```
-/// use partita::check::{Queue, linearizes_as};
+/// use partita::check::{QueueModel, linearizes_as};
 /// use partita::load::History;
 ///
-/// assert!(linearizes_as(&Queue, &History::default(), None, &[]));
+/// assert!(linearizes_as(&QueueModel, &History::default(), None, &[]));
 /// ```
 #[must_use]
 pub fn linearizes_as<M: Model>(model: &M, history: &History, key: Option<Key>, applied: &[Request]) -> bool {
@@ -290,10 +290,10 @@ impl<'h, M: Model> Placing<'h, M> {
     fn is_seen_in(&self, state: &M::State, look: usize) -> bool {
         let operation = self.operations[look];
         match self.model.effect(&operation.request, answer(operation)) {
-            Effect::Observe(seen) => seen == *state,
-            Effect::Nothing => true,
-            Effect::Never => false,
-            Effect::Set(_) | Effect::Move { .. } | Effect::Other => self.step(state, look).is_some(),
+            StateEffect::Observe(seen) => seen == *state,
+            StateEffect::Nothing => true,
+            StateEffect::Never => false,
+            StateEffect::Set(_) | StateEffect::Move { .. } | StateEffect::Other => self.step(state, look).is_some(),
         }
     }
 
@@ -358,8 +358,9 @@ fn may_matter(operation: &Operation) -> bool {
 
 /// Whether an operation that was answered changed nothing.
 fn changes_nothing<M: Model>(model: &M, operation: &Operation) -> bool {
-    let says_so =
-        || matches!(model.effect(&operation.request, answer(operation)), Effect::Observe(_) | Effect::Nothing);
+    let says_so = || {
+        matches!(model.effect(&operation.request, answer(operation)), StateEffect::Observe(_) | StateEffect::Nothing)
+    };
     operation.request.is_read() || matches!(operation.outcome, Outcome::No(_)) || says_so()
 }
 

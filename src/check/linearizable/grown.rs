@@ -7,7 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::zones::Pattern;
+use super::zones::ZoneConflict;
 use crate::check::anomaly::{
     ABORTED_READ, CONTRADICTORY_ANSWER, DUPLICATE_ELEMENT, FUTURE_READ, GARBAGE_READ, NO_ORDER,
 };
@@ -15,24 +15,24 @@ use crate::check::growing::{difference, elements};
 use crate::check::model::Decision;
 use crate::check::precedence::precedes;
 use crate::check::sentence::clause;
-use crate::check::writes::{Kind, Written, written};
+use crate::check::writes::{InferredKind, Written, written};
 use crate::host::{Request, Value};
 use crate::kernel::{Arrange, Time};
 use crate::load::{History, Outcome};
 
 /// Decides about the operations of one log or set.
-pub(in crate::check) fn decide(history: &History, kind: Kind, operations: &[usize]) -> Decision {
+pub(in crate::check) fn decide(history: &History, kind: InferredKind, operations: &[usize]) -> Decision {
     let Some(grown) = Grown::new(history, kind, operations) else { return Decision::Search };
     match grown.contradiction() {
         None => Decision::Linearizable,
-        Some(Pattern { anomaly, core, sentence }) => Decision::Refuted { anomaly, core, sentence },
+        Some(ZoneConflict { anomaly, core, sentence }) => Decision::Refuted { anomaly, core, sentence },
     }
 }
 
 /// A linearization of operations on one log or set that have one, and what the object holds then.
 pub(in crate::check) fn linearization(
     history: &History,
-    kind: Kind,
+    kind: InferredKind,
     operations: &[usize],
 ) -> Option<(Vec<usize>, Value)> {
     Some(Grown::new(history, kind, operations)?.linearization())
@@ -41,7 +41,7 @@ pub(in crate::check) fn linearization(
 /// One object's operations, and what they show.
 struct Grown<'h> {
     history: &'h History,
-    kind: Kind,
+    kind: InferredKind,
     /// In the order of invocation.
     operations: &'h [usize],
     /// The operation that put in each element, or may have.
@@ -53,7 +53,7 @@ struct Grown<'h> {
 impl<'h> Grown<'h> {
     /// The object of this kind that `operations` (indices, in the order of invocation) are about; `None` if two of them
     /// may have put in the same element.
-    fn new(history: &'h History, kind: Kind, operations: &'h [usize]) -> Option<Self> {
+    fn new(history: &'h History, kind: InferredKind, operations: &'h [usize]) -> Option<Self> {
         let (mut writers, mut reads) = (BTreeMap::new(), Vec::new());
         for &index in operations {
             let operation = &history.operations[index];
@@ -73,7 +73,7 @@ impl<'h> Grown<'h> {
     }
 
     /// Why it has no linearization, if it has none.
-    fn contradiction(&self) -> Option<Pattern> {
+    fn contradiction(&self) -> Option<ZoneConflict> {
         let in_itself = self.suspects().find_map(|&(read, found)| self.in_itself(read, found));
         in_itself.or_else(|| self.fork()).or_else(|| self.out_of_order())
     }
@@ -92,7 +92,8 @@ impl<'h> Grown<'h> {
                 let Some(&writer) = self.writers.get(&element).filter(|_| shown.insert(element)) else { return true };
                 written_by = written_by.max(self.history.operations[writer].invoked);
             }
-            self.history.operations[read].completed <= written_by || self.kind == Kind::Set && !found.is_sorted()
+            self.history.operations[read].completed <= written_by
+                || self.kind == InferredKind::Set && !found.is_sorted()
         })
     }
 
@@ -106,11 +107,11 @@ impl<'h> Grown<'h> {
 
     /// The participle for what puts an element in.
     const fn put_in(&self) -> &'static str {
-        if matches!(self.kind, Kind::Set) { "inserted" } else { "appended" }
+        if matches!(self.kind, InferredKind::Set) { "inserted" } else { "appended" }
     }
 
     /// What a read found that no read can find.
-    fn in_itself(&self, read: usize, found: &Value) -> Option<Pattern> {
+    fn in_itself(&self, read: usize, found: &Value) -> Option<ZoneConflict> {
         let (says, put_in) = (self.clause(read), self.put_in());
         let Some(found) = elements(found) else {
             let why = match found {
@@ -145,7 +146,7 @@ impl<'h> Grown<'h> {
                 return Some(pattern(FUTURE_READ, [read, writer], sentence));
             }
         }
-        let is_disordered = self.kind == Kind::Set && sorted != found;
+        let is_disordered = self.kind == InferredKind::Set && sorted != found;
         is_disordered
             .then(|| pattern(CONTRADICTORY_ANSWER, [read], format!("{says}: a set answers in ascending order.")))
     }
@@ -160,16 +161,16 @@ impl<'h> Grown<'h> {
     }
 
     /// Two reads of which the longer does not continue the shorter.
-    fn fork(&self) -> Option<Pattern> {
+    fn fork(&self) -> Option<ZoneConflict> {
         let is_fork = |shorter: &[i64], longer: &[i64]| match self.kind {
-            Kind::Set => !difference(shorter, longer).0.is_empty(),
+            InferredKind::Set => !difference(shorter, longer).0.is_empty(),
             _ => !longer.starts_with(shorter),
         };
         let pairs = self.reads.windows(2).map(|pair| (pair[0], pair[1]));
         for ((one, shorter), (other, longer)) in pairs {
             if is_fork(elements(shorter)?, elements(longer)?) {
                 let why = match self.kind {
-                    Kind::Set => "neither has all that the other has",
+                    InferredKind::Set => "neither has all that the other has",
                     _ => "neither continues the other",
                 };
                 let (one, other) = (one.min(other), one.max(other));
@@ -188,7 +189,7 @@ impl<'h> Grown<'h> {
             let found = elements(found).unwrap_or_default();
             if found.len() > shown.len() {
                 for (offset, element) in (shown.len()..).zip(&difference(shown, found).1) {
-                    let place = if self.kind == Kind::Set { found.len() } else { offset + 1 };
+                    let place = if self.kind == InferredKind::Set { found.len() } else { offset + 1 };
                     if let Some(&writer) = self.writers.get(element) {
                         places.entry(writer).or_insert(2 * place - 1);
                     }
@@ -218,7 +219,7 @@ impl<'h> Grown<'h> {
                 _ => None,
             })
             .collect();
-        if self.kind == Kind::Set {
+        if self.kind == InferredKind::Set {
             held.sort_unstable();
         }
         let state = if held.is_empty() { Value::Nil } else { Value::List(held) };
@@ -226,7 +227,7 @@ impl<'h> Grown<'h> {
     }
 
     /// An operation that precedes another one whose place is before its own.
-    fn out_of_order(&self) -> Option<Pattern> {
+    fn out_of_order(&self) -> Option<ZoneConflict> {
         let places = self.places();
         let time = |&index: &usize| self.history.operations[index].completed;
         let mut by_completion: Vec<usize> = places.keys().copied().collect();
@@ -254,7 +255,7 @@ impl<'h> Grown<'h> {
     }
 
     /// `earlier` precedes `later`, and yet must come after it.
-    fn inversion(&self, earlier: usize, later: usize) -> Pattern {
+    fn inversion(&self, earlier: usize, later: usize) -> ZoneConflict {
         let element = |index: usize| match written(&self.history.operations[index]) {
             Some(Written::Element(element)) => Some(element),
             _ => None,
@@ -281,10 +282,10 @@ impl<'h> Grown<'h> {
     }
 }
 
-fn pattern(anomaly: &'static str, core: impl IntoIterator<Item = usize>, sentence: String) -> Pattern {
+fn pattern(anomaly: &'static str, core: impl IntoIterator<Item = usize>, sentence: String) -> ZoneConflict {
     let mut core: Vec<usize> = core.into_iter().collect();
     core.sort_unstable();
-    Pattern { anomaly, core, sentence }
+    ZoneConflict { anomaly, core, sentence }
 }
 
 #[cfg(test)]

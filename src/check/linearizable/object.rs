@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use crate::check::model::{Effect, Model};
+use crate::check::model::{Model, StateEffect};
 use crate::kernel::Time;
 use crate::load::{History, Operation, Outcome};
 
-/// What an operation does to the interned state of its object; as [`Effect`], without the operations that do
+/// What an operation does to the interned state of its object; as [`StateEffect`], without the operations that do
 /// and tell nothing.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum Action {
@@ -50,7 +50,7 @@ impl Action {
 
 /// An operation that has to (bounded) or may (open) take effect.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Entry {
+pub(super) struct ObjectEntry {
     /// Its index in the history.
     pub(super) operation: usize,
     pub(super) session: u64,
@@ -61,7 +61,7 @@ pub(super) struct Entry {
     pub(super) end: Option<Time>,
 }
 
-impl Entry {
+impl ObjectEntry {
     pub(super) const fn is_open(&self) -> bool {
         self.end.is_none()
     }
@@ -148,7 +148,7 @@ pub(super) struct Object<'a, M: Model> {
     pub(super) operations: &'a [usize],
     pub(super) states: States<M::State>,
     /// In the order of invocation.
-    pub(super) entries: Vec<Entry>,
+    pub(super) entries: Vec<ObjectEntry>,
 }
 
 impl<'a, M: Model> Object<'a, M> {
@@ -160,7 +160,7 @@ impl<'a, M: Model> Object<'a, M> {
         for &index in operations {
             let operation = &history.operations[index];
             if let Some(action) = object.action(operation) {
-                object.entries.push(Entry {
+                object.entries.push(ObjectEntry {
                     operation: index,
                     session: operation.session,
                     action,
@@ -182,18 +182,18 @@ impl<'a, M: Model> Object<'a, M> {
         };
         let is_pure = operation.request.is_read() || matches!(answer, Some(Outcome::No(_)));
         match self.model.effect(&operation.request, answer) {
-            Effect::Set(to) => Some(Action::Set(self.number(to))),
-            Effect::Move { from, to } => Some(Action::Move { from: self.number(from), to: self.number(to) }),
-            Effect::Observe(state) => Some(Action::Observe(self.number(state))),
-            Effect::Nothing => None,
-            Effect::Never => Some(Action::Never),
-            Effect::Other if is_pure && answer.is_none() => None,
-            Effect::Other => Some(if is_pure { Action::Look } else { Action::Step }),
+            StateEffect::Set(to) => Some(Action::Set(self.number(to))),
+            StateEffect::Move { from, to } => Some(Action::Move { from: self.number(from), to: self.number(to) }),
+            StateEffect::Observe(state) => Some(Action::Observe(self.number(state))),
+            StateEffect::Nothing => None,
+            StateEffect::Never => Some(Action::Never),
+            StateEffect::Other if is_pure && answer.is_none() => None,
+            StateEffect::Other => Some(if is_pure { Action::Look } else { Action::Step }),
         }
     }
 
     /// The state after `entry` takes effect in `state`, if it can.
-    pub(super) fn step(&mut self, state: u32, entry: &Entry) -> Option<u32> {
+    pub(super) fn step(&mut self, state: u32, entry: &ObjectEntry) -> Option<u32> {
         match entry.action {
             Action::Set(to) => Some(to),
             Action::Move { from, to } => (from == state).then_some(to),

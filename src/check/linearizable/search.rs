@@ -28,14 +28,14 @@ use std::collections::BTreeMap;
 
 use super::Budget;
 use super::memo::{Bits, Memo};
-use super::object::{Action, Entry, INITIAL, Object, Price};
+use super::object::{Action, INITIAL, Object, ObjectEntry, Price};
 use crate::check::model::Model;
 use crate::check::precedence::predecessors;
 use crate::kernel::{Arrange, Time};
 use crate::load::History;
 
 /// What a search found.
-pub(super) enum Found {
+pub(super) enum SearchResult {
     /// A linearization: indices into the history, and the last state.
     Linearization { order: Vec<usize>, state: u32 },
     /// There is none.
@@ -45,9 +45,13 @@ pub(super) enum Found {
 }
 
 /// Searches for a linearization of `entries` (in the order of invocation), and takes what it costs from `budget`.
-pub(super) fn search<M: Model>(object: &mut Object<'_, M>, entries: &[Entry], budget: &mut Budget) -> Found {
+pub(super) fn search<M: Model>(
+    object: &mut Object<'_, M>,
+    entries: &[ObjectEntry],
+    budget: &mut Budget,
+) -> SearchResult {
     let facts = Facts::new(entries, object.states.len());
-    let needed: Vec<Entry> = entries.iter().filter(|entry| facts.keeps(entry)).copied().collect();
+    let needed: Vec<ObjectEntry> = entries.iter().filter(|entry| facts.keeps(entry)).copied().collect();
     OrderSearch::new(object, &needed, facts).run(budget)
 }
 
@@ -64,7 +68,7 @@ pub(super) struct Facts {
 }
 
 impl Facts {
-    pub(super) fn new(entries: &[Entry], states: usize) -> Self {
+    pub(super) fn new(entries: &[ObjectEntry], states: usize) -> Self {
         let closed_form = !entries.iter().any(|entry| matches!(entry.action, Action::Step | Action::Look));
         let mut facts = Self {
             closed_form,
@@ -73,7 +77,7 @@ impl Facts {
             supply: vec![0; states],
             needed: Vec::new(),
         };
-        let mut open_producers: BTreeMap<u32, Vec<&Entry>> = BTreeMap::new();
+        let mut open_producers: BTreeMap<u32, Vec<&ObjectEntry>> = BTreeMap::new();
         for entry in entries {
             facts.count(entry, 1);
             if let (true, Some(to)) = (entry.is_open(), entry.action.produced()) {
@@ -93,12 +97,12 @@ impl Facts {
         facts
     }
 
-    pub(super) fn keeps(&self, entry: &Entry) -> bool {
+    pub(super) fn keeps(&self, entry: &ObjectEntry) -> bool {
         !(self.closed_form && entry.is_open() && entry.action.produced().is_some_and(|to| !self.needed[to as usize]))
     }
 
     /// Counts an operation in (1) when it waits to be linearized, or out (-1).
-    pub(super) fn count(&mut self, entry: &Entry, change: i32) {
+    pub(super) fn count(&mut self, entry: &ObjectEntry, change: i32) {
         let add = |count: &mut u32| *count = count.wrapping_add_signed(change);
         if let Some(from) = entry.action.required() {
             add(&mut self.wanted[from as usize]);
@@ -113,12 +117,12 @@ impl Facts {
 
     /// Rule 5: whether going from `state` to `next` by `entry` leaves a state for good that another bounded operation
     /// requires.
-    pub(super) fn strands(&self, state: u32, entry: &Entry, next: u32) -> bool {
+    pub(super) fn strands(&self, state: u32, entry: &ObjectEntry, next: u32) -> bool {
         let own = u32::from(!entry.is_open() && entry.action.required() == Some(state));
         next != state && self.supply[state as usize] == 0 && self.demand[state as usize] > own
     }
 
-    fn is_unneeded_set(&self, entry: &Entry) -> bool {
+    fn is_unneeded_set(&self, entry: &ObjectEntry) -> bool {
         self.closed_form && matches!(entry.action, Action::Set(to) if !self.needed[to as usize])
     }
 }
@@ -143,7 +147,7 @@ struct Frame {
 
 struct OrderSearch<'s, 'h, M: Model> {
     object: &'s mut Object<'h, M>,
-    entries: &'s [Entry],
+    entries: &'s [ObjectEntry],
     facts: Facts,
     /// The bounded operations by deadline.
     deadlines: Vec<u32>,
@@ -178,7 +182,7 @@ fn small(index: usize) -> u32 {
 }
 
 /// Lets each taking of a series wait for the one before it.
-fn follow_series(history: &History, entries: &[Entry], predecessor: &mut [Option<u32>]) {
+fn follow_series(history: &History, entries: &[ObjectEntry], predecessor: &mut [Option<u32>]) {
     let mut latest: BTreeMap<u64, usize> = BTreeMap::new();
     for (e, entry) in entries.iter().enumerate() {
         let operation = &history.operations[entry.operation];
@@ -191,14 +195,14 @@ fn follow_series(history: &History, entries: &[Entry], predecessor: &mut [Option
 }
 
 impl<'s, 'h, M: Model> OrderSearch<'s, 'h, M> {
-    fn new(object: &'s mut Object<'h, M>, entries: &'s [Entry], facts: Facts) -> Self {
+    fn new(object: &'s mut Object<'h, M>, entries: &'s [ObjectEntry], facts: Facts) -> Self {
         let length = small(entries.len());
         let mut deadlines: Vec<u32> = (0..length).filter(|&e| !entries[e as usize].is_open()).collect();
         deadlines.arrange_by_key(|&e| entries[e as usize].deadline());
         let by_call = |time: Time| small(entries.partition_point(|entry| entry.call <= time));
         let invoked = deadlines.iter().map(|&e| by_call(entries[e as usize].deadline())).collect();
         let (slots, width) = assign_slots(entries, &deadlines);
-        let mut predecessor = predecessors(entries.iter().map(Entry::times));
+        let mut predecessor = predecessors(entries.iter().map(ObjectEntry::times));
         follow_series(object.history, entries, &mut predecessor);
         let (mut twins, mut twin) = (BTreeMap::new(), Vec::new());
         for (e, entry) in (0..length).zip(entries) {
@@ -231,13 +235,13 @@ impl<'s, 'h, M: Model> OrderSearch<'s, 'h, M> {
         }
     }
 
-    fn run(mut self, budget: &mut Budget) -> Found {
+    fn run(mut self, budget: &mut Budget) -> SearchResult {
         let mut memo = Memo::new(self.bits.words());
         self.settle();
         loop {
             if self.place.frontier == self.deadlines.len() {
                 let order = self.order.iter().map(|&e| self.entries[e as usize].operation).collect();
-                return Found::Linearization { order, state: self.place.state };
+                return SearchResult::Linearization { order, state: self.place.state };
             }
             self.frames.push(Frame { place: self.place, first_choice: self.choices.len() });
             if memo.insert(self.configuration(), &self.bits) {
@@ -245,15 +249,15 @@ impl<'s, 'h, M: Model> OrderSearch<'s, 'h, M> {
                 self.gather(budget);
                 self.pay(budget);
                 if budget.is_spent() {
-                    return Found::Unknown;
+                    return SearchResult::Unknown;
                 }
             }
-            let Some(choice) = self.next_choice() else { return Found::Nothing };
+            let Some(choice) = self.next_choice() else { return SearchResult::Nothing };
             self.apply(choice);
             self.settle();
             self.pay(budget);
             if budget.is_spent() {
-                return Found::Unknown;
+                return SearchResult::Unknown;
             }
         }
     }
@@ -423,7 +427,7 @@ impl<'s, 'h, M: Model> OrderSearch<'s, 'h, M> {
 
 /// Gives each operation the lowest slot that is free while it is open, and says how many there are. The slot
 /// of a bounded operation is free again after its deadline.
-fn assign_slots(entries: &[Entry], deadlines: &[u32]) -> (Vec<u32>, usize) {
+fn assign_slots(entries: &[ObjectEntry], deadlines: &[u32]) -> (Vec<u32>, usize) {
     let (mut slots, mut free, mut width) = (Vec::with_capacity(entries.len()), Vec::new(), 0);
     let mut ended = deadlines.iter().peekable();
     for entry in entries {

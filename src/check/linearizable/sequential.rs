@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 
 use super::Budget;
-use super::object::{Action, Entry, INITIAL, Object, Price};
+use super::object::{Action, INITIAL, Object, ObjectEntry, Price};
 use super::search::Facts;
 use crate::check::model::Model;
 use crate::check::precedence::objects_by;
@@ -81,7 +81,7 @@ where
 #[derive(Clone, Copy)]
 struct KeyedEntry {
     object: usize,
-    entry: Entry,
+    entry: ObjectEntry,
 }
 
 /// Looks for an order. `None`: the budget was spent; `Some(None)`: there is none.
@@ -97,10 +97,10 @@ struct SequentialSearch<'s, 'h, M: Model> {
     objects: &'s mut [Object<'h, M>],
     facts: Vec<Facts>,
     sessions: Vec<SessionProgress>,
-    open: Vec<Open>,
+    open: Vec<OpenEntry>,
     /// The state of each object.
     states: Vec<u32>,
-    done: Vec<Done>,
+    done: Vec<CompletedEntry>,
     /// What remains to be tried, and after how many operations.
     choices: Vec<(usize, SequentialChoice)>,
     seen: BTreeSet<Vec<u32>>,
@@ -115,7 +115,7 @@ struct SessionProgress {
 }
 
 /// An open operation: it comes after the first `after` operations of its session.
-struct Open {
+struct OpenEntry {
     node: KeyedEntry,
     session: Option<usize>,
     after: usize,
@@ -130,7 +130,7 @@ enum SequentialChoice {
     Open(usize),
 }
 
-struct Done {
+struct CompletedEntry {
     choice: SequentialChoice,
     node: KeyedEntry,
     /// The state of its object before.
@@ -139,18 +139,18 @@ struct Done {
 
 impl<'s, 'h, M: Model> SequentialSearch<'s, 'h, M> {
     fn new(objects: &'s mut [Object<'h, M>], nodes: &[KeyedEntry]) -> Self {
-        let mut entries: Vec<Vec<Entry>> = vec![Vec::new(); objects.len()];
+        let mut entries: Vec<Vec<ObjectEntry>> = vec![Vec::new(); objects.len()];
         nodes.iter().for_each(|node| entries[node.object].push(node.entry));
         let facts = objects.iter().zip(&entries).map(|(object, entries)| Facts::new(entries, object.states.len()));
         let facts: Vec<Facts> = facts.collect();
         let mut numbers: BTreeMap<u64, usize> = BTreeMap::new();
-        let (mut sessions, mut open): (Vec<SessionProgress>, Vec<Open>) = (Vec::new(), Vec::new());
+        let (mut sessions, mut open): (Vec<SessionProgress>, Vec<OpenEntry>) = (Vec::new(), Vec::new());
         for &node in nodes {
             let session = numbers.get(&node.entry.session).copied();
             if node.entry.is_open() {
                 if facts[node.object].keeps(&node.entry) {
                     let after = session.map_or(0, |session| sessions[session].nodes.len());
-                    open.push(Open { node, session, after, is_done: false });
+                    open.push(OpenEntry { node, session, after, is_done: false });
                 }
                 continue;
             }
@@ -245,7 +245,7 @@ impl<'s, 'h, M: Model> SequentialSearch<'s, 'h, M> {
         let small = |number: usize| u32::try_from(number).expect("a history has less than 2^32 operations");
         let mut configuration: Vec<u32> = self.sessions.iter().map(|session| small(session.done)).collect();
         configuration.extend(&self.states);
-        let bit = |(place, open): (usize, &Open)| u32::from(open.is_done) << place;
+        let bit = |(place, open): (usize, &OpenEntry)| u32::from(open.is_done) << place;
         configuration.extend(self.open.chunks(32).map(|chunk| chunk.iter().enumerate().map(bit).sum::<u32>()));
         configuration
     }
@@ -288,11 +288,11 @@ impl<'s, 'h, M: Model> SequentialSearch<'s, 'h, M> {
         let next = self.step(&node);
         self.states[node.object] = next.expect("only legal operations are choices");
         self.facts[node.object].count(&node.entry, -1);
-        self.done.push(Done { choice, node, before });
+        self.done.push(CompletedEntry { choice, node, before });
     }
 
     fn take_back(&mut self) {
-        let Done { choice, node, before } = self.done.pop().expect("deeper than where the choice was");
+        let CompletedEntry { choice, node, before } = self.done.pop().expect("deeper than where the choice was");
         match choice {
             SequentialChoice::Next(session) => self.sessions[session].done -= 1,
             SequentialChoice::Open(place) => self.open[place].is_done = false,

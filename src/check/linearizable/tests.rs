@@ -2,7 +2,7 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::check::testing::{brute_force, cases, draws, history, of_plain_operations, perform};
-use crate::check::{Effect, Register};
+use crate::check::{Register, StateEffect};
 use crate::host::{Request, Value};
 use crate::kernel::{Span, Time};
 use crate::load::Operation;
@@ -200,10 +200,10 @@ impl Model for Counter {
         }
     }
 
-    fn effect(&self, request: &Request, answer: Option<&Outcome>) -> Effect<i64> {
+    fn effect(&self, request: &Request, answer: Option<&Outcome>) -> StateEffect<i64> {
         match (request, answer) {
-            (Request::Read { .. }, Some(Outcome::Ok(Value::Int(sum)))) => Effect::Observe(*sum),
-            _ => Effect::Other,
+            (Request::Read { .. }, Some(Outcome::Ok(Value::Int(sum)))) => StateEffect::Observe(*sum),
+            _ => StateEffect::Other,
         }
     }
 }
@@ -231,7 +231,7 @@ impl Model for Large {
         Counter.step(state, request, answer)
     }
 
-    fn effect(&self, request: &Request, answer: Option<&Outcome>) -> Effect<i64> {
+    fn effect(&self, request: &Request, answer: Option<&Outcome>) -> StateEffect<i64> {
         Counter.effect(request, answer)
     }
 
@@ -312,7 +312,7 @@ proptest! {
         let mut object = Object::new(&register, &history, &operations);
         let entries = object.entries.clone();
         let decided = zones::decide(&object, &entries).then(|| zones::pattern(&object, &entries).is_none());
-        let found = matches!(search(&mut object, &entries, &mut Budget::default()), Found::Linearization { .. });
+        let found = matches!(search(&mut object, &entries, &mut Budget::default()), SearchResult::Linearization { .. });
         prop_assert!(decided.is_none_or(|decided| decided == found), "{:#?}", history.operations);
     }
 
@@ -328,13 +328,13 @@ proptest! {
         };
         match search(&mut object, &entries, &mut Budget::default()) {
             // What no search can find, no order is taken for.
-            Found::Nothing => {
+            SearchResult::Nothing => {
                 let all = requests(&operations);
                 let backwards: Vec<Request> = all.iter().rev().cloned().collect();
                 prop_assert!(!linearizes(&history, None, &all) && !linearizes(&history, None, &backwards));
             }
-            Found::Linearization { order, .. } => prop_assert!(linearizes(&history, None, &requests(&order))),
-            Found::Unknown => prop_assert!(false, "so few operations"),
+            SearchResult::Linearization { order, .. } => prop_assert!(linearizes(&history, None, &requests(&order))),
+            SearchResult::Unknown => prop_assert!(false, "so few operations"),
         }
     }
 

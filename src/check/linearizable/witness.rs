@@ -8,9 +8,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 
-use super::object::{Action, Entry, INITIAL, Object};
-use super::search::{Found, search};
-use super::zones::{Pattern, pattern};
+use super::object::{Action, INITIAL, Object, ObjectEntry};
+use super::search::{SearchResult, search};
+use super::zones::{ZoneConflict, pattern};
 use super::{Budget, Refutation};
 use crate::check::anomaly::NO_ORDER;
 use crate::check::model::{Decision, Model};
@@ -27,7 +27,7 @@ const TOLD: usize = 8;
 pub(super) fn explain<M: Model>(
     object: &mut Object<'_, M>,
     key: Key,
-    (known, is_decided): (Option<Pattern>, bool),
+    (known, is_decided): (Option<ZoneConflict>, bool),
     budget: &mut Budget,
 ) -> Refutation
 where
@@ -39,7 +39,8 @@ where
         Some(known) if is_decided => Some(known),
         known => pattern(object, &prefix.refuted).or(known),
     };
-    let Pattern { anomaly, core, sentence } = found.unwrap_or_else(|| smallest_core(object, &prefix.refuted, budget));
+    let ZoneConflict { anomaly, core, sentence } =
+        found.unwrap_or_else(|| smallest_core(object, &prefix.refuted, budget));
     let name = || object.model.anomaly(&of(object.history, &core));
     let anomaly = if anomaly == NO_ORDER { name().unwrap_or(anomaly) } else { anomaly };
     Refutation {
@@ -54,11 +55,11 @@ where
 }
 
 /// The longest prefix that has a linearization, and the shortest that has none: they differ by one deadline.
-struct Prefix {
+struct PrefixBounds {
     order: Vec<usize>,
     state: u32,
     /// The entries up to the first deadline that cannot be met.
-    refuted: Vec<Entry>,
+    refuted: Vec<ObjectEntry>,
     /// Whether the budget sufficed to find the order.
     is_known: bool,
 }
@@ -67,7 +68,7 @@ struct Prefix {
 const PREFIX_SHARE: u64 = 4;
 
 /// Searches for a linearization of a part of the operations, with a part of the budget.
-fn search_part<M: Model>(object: &mut Object<'_, M>, part: &[Entry], budget: &mut Budget) -> Found {
+fn search_part<M: Model>(object: &mut Object<'_, M>, part: &[ObjectEntry], budget: &mut Budget) -> SearchResult {
     let whole = *budget;
     *budget = Budget { steps: whole.steps / PREFIX_SHARE, entries: whole.entries / PREFIX_SHARE, ..whole };
     let share = *budget;
@@ -79,12 +80,12 @@ fn search_part<M: Model>(object: &mut Object<'_, M>, part: &[Entry], budget: &mu
 
 /// Finds where the object stops being linearizable, by bisection over the deadlines: a prefix of a linearizable
 /// history is linearizable (Herlihy and Wing 1990, section 3). A prefix on which the budget is spent counts as too long.
-fn longest_prefix<M: Model>(object: &mut Object<'_, M>, is_decided: bool, budget: &mut Budget) -> Prefix {
+fn longest_prefix<M: Model>(object: &mut Object<'_, M>, is_decided: bool, budget: &mut Budget) -> PrefixBounds {
     let mut deadlines: Vec<Time> = object.entries.iter().filter_map(|entry| entry.end).collect();
     deadlines.sort_unstable();
     deadlines.dedup();
     let entries = object.entries.clone();
-    let mut prefix = Prefix { order: Vec::new(), state: INITIAL, refuted: entries.clone(), is_known: true };
+    let mut prefix = PrefixBounds { order: Vec::new(), state: INITIAL, refuted: entries.clone(), is_known: true };
     let (mut known_good, mut too_long) = (0, deadlines.len());
     // For how many deadlines the order is good.
     let mut ordered = 0;
@@ -100,18 +101,18 @@ fn longest_prefix<M: Model>(object: &mut Object<'_, M>, is_decided: bool, budget
             Some(true) => known_good = middle,
             Some(false) => (too_long, prefix.refuted, prefix.is_known) = (middle, part, true),
             None => match search_part(object, &part, budget) {
-                Found::Linearization { order, state } => {
+                SearchResult::Linearization { order, state } => {
                     (known_good, ordered, prefix.order, prefix.state) = (middle, middle, order, state);
                 }
-                Found::Nothing => (too_long, prefix.refuted, prefix.is_known) = (middle, part, true),
-                Found::Unknown => (too_long, prefix.is_known) = (middle, false),
+                SearchResult::Nothing => (too_long, prefix.refuted, prefix.is_known) = (middle, part, true),
+                SearchResult::Unknown => (too_long, prefix.is_known) = (middle, false),
             },
         }
     }
     if ordered < known_good {
         let end = deadlines[known_good - 1];
         let order = order(object, end).or_else(|| match search(object, &until(&entries, end), budget) {
-            Found::Linearization { order, state } => Some((order, state)),
+            SearchResult::Linearization { order, state } => Some((order, state)),
             _ => None,
         });
         prefix.is_known &= order.is_some();
@@ -160,13 +161,13 @@ fn order<M: Model>(object: &mut Object<'_, M>, end: Time) -> Option<(Vec<usize>,
 }
 
 /// The history as it is just after `end`: what was not answered by then is open.
-fn until(entries: &[Entry], end: Time) -> Vec<Entry> {
+fn until(entries: &[ObjectEntry], end: Time) -> Vec<ObjectEntry> {
     let invoked = entries.iter().take_while(|entry| entry.call <= end);
-    let known = invoked.map(|entry| Entry { end: entry.end.filter(|&deadline| deadline <= end), ..*entry });
+    let known = invoked.map(|entry| ObjectEntry { end: entry.end.filter(|&deadline| deadline <= end), ..*entry });
     known.filter(|entry| !(entry.is_open() && (entry.action.is_pure() || entry.action == Action::Never))).collect()
 }
 
-impl Prefix {
+impl PrefixBounds {
     /// The operation with which the prefix ends, and the others that overlap it and whose state can no longer
     /// come about, by deadline; and why each cannot come next.
     fn stuck<M: Model>(&self, object: &mut Object<'_, M>) -> Vec<(usize, String)>
@@ -182,20 +183,20 @@ impl Prefix {
         let holds = format!("{} ({origin})", object.states.get(self.state));
         let end = self.refuted.iter().filter_map(|entry| entry.end).max();
         let placed: BTreeSet<usize> = self.order.iter().copied().gather();
-        let is_missing = |entry: &&Entry| Some(entry.call) <= end && !placed.contains(&entry.operation);
-        let mut missing: Vec<Entry> = object.entries.iter().filter(is_missing).copied().collect();
+        let is_missing = |entry: &&ObjectEntry| Some(entry.call) <= end && !placed.contains(&entry.operation);
+        let mut missing: Vec<ObjectEntry> = object.entries.iter().filter(is_missing).copied().collect();
         missing.arrange_by_key(|entry| (entry.deadline(), entry.operation));
         let to_come = || object.entries.iter().filter(|entry| !placed.contains(&entry.operation));
         let led_to: BTreeSet<u32> = to_come().filter_map(|entry| entry.action.produced()).gather();
         let may_lead_anywhere = to_come().any(|entry| entry.action == Action::Step);
         let cannot_come = |from: u32| !(may_lead_anywhere || led_to.contains(&from));
-        let is_lost = |entry: &Entry| entry.action.required().is_some_and(cannot_come);
+        let is_lost = |entry: &ObjectEntry| entry.action.required().is_some_and(cannot_come);
         missing.retain(|entry| !entry.is_open() && (entry.end <= end || is_lost(entry)));
         // Of several that end at one instant each may be possible alone.
         if missing.iter().any(|entry| object.step(self.state, entry).is_none()) {
             missing.retain(|entry| object.step(self.state, entry).is_none());
         }
-        let reason = |entry: Entry| {
+        let reason = |entry: ObjectEntry| {
             let why = format!("{}, but what came before leaves {holds}", clause(object.history, entry.operation));
             (entry.operation, why)
         };
@@ -206,7 +207,7 @@ impl Prefix {
 /// Takes operations out of `entries`, which have no linearization, as long as the rest is closed and has none:
 /// halves first, then ever smaller pieces (Zeller and Hildebrandt 2002, "Simplifying and Isolating
 /// Failure-Inducing Input").
-fn smallest_core<M: Model>(object: &mut Object<'_, M>, entries: &[Entry], budget: &mut Budget) -> Pattern
+fn smallest_core<M: Model>(object: &mut Object<'_, M>, entries: &[ObjectEntry], budget: &mut Budget) -> ZoneConflict
 where
     M::State: Display,
 {
@@ -217,7 +218,7 @@ where
         while start < core.len() && !budget.is_spent() {
             let rest = without(&core, start, size, object.states.len());
             budget.steps = budget.steps.saturating_sub(core.len() as u64);
-            if rest.len() < core.len() && matches!(search(object, &rest, budget), Found::Nothing) {
+            if rest.len() < core.len() && matches!(search(object, &rest, budget), SearchResult::Nothing) {
                 core = rest;
             } else {
                 start += size;
@@ -232,12 +233,12 @@ where
         [only] => format!("{only}: nothing explains this answer."),
         _ => format!("No order of {} explains them all: {}.", count(told.len(), "operation"), list(&told, TOLD)),
     };
-    Pattern { anomaly: NO_ORDER, core: operations, sentence }
+    ZoneConflict { anomaly: NO_ORDER, core: operations, sentence }
 }
 
 /// `entries` without those from `start` on, at most `size`, and without what requires a state that a removed one
 /// leads to. An operation that only the model understands stays, unless it changes nothing.
-fn without(entries: &[Entry], start: usize, size: usize, states: usize) -> Vec<Entry> {
+fn without(entries: &[ObjectEntry], start: usize, size: usize, states: usize) -> Vec<ObjectEntry> {
     let closed_form = !entries.iter().any(|entry| matches!(entry.action, Action::Step | Action::Look));
     // The first entry that requires each state, and the next one that requires the same.
     let (mut first, mut next) = (vec![None; states], vec![None; entries.len()]);

@@ -9,9 +9,9 @@
 
 use std::fmt::Display;
 
-use super::object::{Action, Entry, INITIAL, Object};
+use super::object::{Action, INITIAL, Object, ObjectEntry};
 use crate::check::anomaly::{ABORTED_READ, CONTRADICTORY_ANSWER, FUTURE_READ, GARBAGE_READ, NO_ORDER};
-use crate::check::model::{Effect, Model};
+use crate::check::model::{Model, StateEffect};
 use crate::check::precedence::{precedes, predecessors};
 use crate::check::sentence::clause;
 use crate::host::Value;
@@ -19,7 +19,7 @@ use crate::kernel::Time;
 use crate::load::Outcome;
 
 /// Operations that contradict each other, and how.
-pub(super) struct Pattern {
+pub(super) struct ZoneConflict {
     /// What kind of contradiction it is.
     pub(super) anomaly: &'static str,
     /// Indices into the history, sorted.
@@ -71,19 +71,19 @@ impl Cluster {
 
 /// Whether the patterns decide about these `entries`: each value was written once and by a plain write, never the initial one,
 /// and no session goes on at the very instant of an answer, so that times alone tell what precedes what.
-pub(super) fn decide<M: Model>(object: &Object<'_, M>, entries: &[Entry]) -> bool {
+pub(super) fn decide<M: Model>(object: &Object<'_, M>, entries: &[ObjectEntry]) -> bool {
     let mut is_written = vec![false; object.states.len()];
     is_written[INITIAL as usize] = true;
-    let is_plain = |entry: &Entry| match entry.action {
+    let is_plain = |entry: &ObjectEntry| match entry.action {
         Action::Set(to) => !std::mem::replace(&mut is_written[to as usize], true),
         Action::Observe(_) | Action::Never => true,
         Action::Move { .. } | Action::Step | Action::Look => false,
     };
-    entries.iter().all(is_plain) && predecessors(entries.iter().map(Entry::times)).iter().all(Option::is_none)
+    entries.iter().all(is_plain) && predecessors(entries.iter().map(ObjectEntry::times)).iter().all(Option::is_none)
 }
 
 /// The first contradiction among `entries` (in the order of invocation) of a register.
-pub(super) fn pattern<M: Model>(object: &Object<'_, M>, entries: &[Entry]) -> Option<Pattern>
+pub(super) fn pattern<M: Model>(object: &Object<'_, M>, entries: &[ObjectEntry]) -> Option<ZoneConflict>
 where
     M::State: Display,
 {
@@ -94,7 +94,7 @@ where
 }
 
 /// An answer that no order of `entries` explains, whatever the other answers are.
-pub(super) fn impossible<M: Model>(object: &Object<'_, M>, entries: &[Entry]) -> Option<Pattern>
+pub(super) fn impossible<M: Model>(object: &Object<'_, M>, entries: &[ObjectEntry]) -> Option<ZoneConflict>
 where
     M::State: Display,
 {
@@ -138,7 +138,7 @@ impl Producers {
 
 struct Finder<'p, 'h, M: Model> {
     object: &'p Object<'h, M>,
-    entries: &'p [Entry],
+    entries: &'p [ObjectEntry],
 }
 
 impl<M: Model> Finder<'_, '_, M>
@@ -159,7 +159,7 @@ where
     }
 
     /// An answer that contradicts itself.
-    fn contradiction(&self) -> Option<Pattern> {
+    fn contradiction(&self) -> Option<ZoneConflict> {
         let entry = self.entries.iter().find(|entry| entry.action == Action::Never)?;
         let why = match self.object.history.operations[entry.operation].outcome {
             Outcome::Ok(Value::Siblings(_)) | Outcome::No(Value::Siblings(_)) => {
@@ -168,11 +168,11 @@ where
             _ => "it found the expected value and changed nothing",
         };
         let sentence = format!("{}: {why}.", self.clause(entry.operation));
-        Some(Pattern { anomaly: CONTRADICTORY_ANSWER, core: vec![entry.operation], sentence })
+        Some(ZoneConflict { anomaly: CONTRADICTORY_ANSWER, core: vec![entry.operation], sentence })
     }
 
     /// A value seen that was never written, or only later.
-    fn unwritten(&self) -> Option<Pattern> {
+    fn unwritten(&self) -> Option<ZoneConflict> {
         let producers = Producers::of(self.object);
         let observers = self.entries.iter().filter(|entry| !entry.is_open());
         for (entry, state) in observers.filter_map(|entry| Some((entry, entry.action.required()?))) {
@@ -202,7 +202,7 @@ where
         let key = model.object(&history.operations[self.entries.first()?.operation].request);
         history.operations.iter().position(|operation| {
             let leads_to = match model.effect(&operation.request, None) {
-                Effect::Set(to) | Effect::Move { to, .. } => to == *value,
+                StateEffect::Set(to) | StateEffect::Move { to, .. } => to == *value,
                 _ => false,
             };
             leads_to && model.object(&operation.request) == key && matches!(operation.outcome, Outcome::Fail(_))
@@ -245,7 +245,7 @@ where
 
     /// Two values that the register would have had to hold at once: as a stale read or a new-old inversion if
     /// one of the two with some third value can be told so.
-    fn overlap(&self) -> Option<Pattern> {
+    fn overlap(&self) -> Option<ZoneConflict> {
         let clusters = self.clusters();
         let (one, other) = first_overlap(&clusters)?;
         let partners = |cluster: Cluster| {
@@ -267,7 +267,7 @@ where
         new.writer.is_some_and(|writer| self.is_older(old, writer) && self.precedes(writer, old.last.1))
     }
 
-    fn stale(&self, old: &Cluster, new: &Cluster) -> Option<Pattern> {
+    fn stale(&self, old: &Cluster, new: &Cluster) -> Option<ZoneConflict> {
         let (writer, reader) = (new.writer?, old.last.1);
         let sentence = format!(
             "{}, but {} was written and acknowledged before it began: {}; {}.",
@@ -285,7 +285,7 @@ where
         new.writer.is_some_and(|writer| self.is_older(old, writer)) && new.first.is_some_and(seen_before)
     }
 
-    fn inversion(&self, old: &Cluster, new: &Cluster) -> Option<Pattern> {
+    fn inversion(&self, old: &Cluster, new: &Cluster) -> Option<ZoneConflict> {
         let (writer, early, late) = (new.writer?, new.first?.1, old.last.1);
         let sentence = format!(
             "{}, but {} had been seen before it began: {}; {}.",
@@ -310,7 +310,7 @@ where
         }
     }
 
-    fn back_and_forth(&self, one: &Cluster, other: &Cluster) -> Pattern {
+    fn back_and_forth(&self, one: &Cluster, other: &Cluster) -> ZoneConflict {
         let first = |cluster: &Cluster| match cluster.first {
             None => format!("it began with {}", self.value(cluster.state)),
             Some((_, operation)) => self.clause(operation),
@@ -344,9 +344,9 @@ fn first_overlap(clusters: &[Cluster]) -> Option<(Cluster, Cluster)> {
     None
 }
 
-fn pattern_of(anomaly: &'static str, core: impl Iterator<Item = usize>, sentence: String) -> Pattern {
+fn pattern_of(anomaly: &'static str, core: impl Iterator<Item = usize>, sentence: String) -> ZoneConflict {
     let mut core: Vec<usize> = core.collect();
     core.sort_unstable();
     core.dedup();
-    Pattern { anomaly, core, sentence }
+    ZoneConflict { anomaly, core, sentence }
 }

@@ -1,7 +1,7 @@
 //! A counter.
 
 use crate::check::contracts::{OutOfBounds, counter_bounds};
-use crate::check::model::{Effect, Model};
+use crate::check::model::{Model, StateEffect};
 use crate::host::{Request, Value};
 use crate::load::{History, Outcome};
 
@@ -27,28 +27,28 @@ impl Model for Counter {
 
     fn step(&self, state: &i128, request: &Request, answer: Option<&Outcome>) -> Option<i128> {
         match self.effect(request, answer) {
-            Effect::Move { from, to } => (from == *state).then_some(to),
-            Effect::Observe(sum) => (sum == *state).then_some(sum),
-            Effect::Nothing => Some(*state),
-            Effect::Other => match request {
+            StateEffect::Move { from, to } => (from == *state).then_some(to),
+            StateEffect::Observe(sum) => (sum == *state).then_some(sum),
+            StateEffect::Nothing => Some(*state),
+            StateEffect::Other => match request {
                 Request::Add { delta, .. } => Some(state + i128::from(*delta)),
                 _ => None,
             },
-            Effect::Set(_) | Effect::Never => None,
+            StateEffect::Set(_) | StateEffect::Never => None,
         }
     }
 
-    fn effect(&self, request: &Request, answer: Option<&Outcome>) -> Effect<i128> {
+    fn effect(&self, request: &Request, answer: Option<&Outcome>) -> StateEffect<i128> {
         match (request, answer) {
-            (Request::Read { .. }, Some(Outcome::Ok(Value::Int(sum)))) => Effect::Observe((*sum).into()),
-            (Request::Read { .. }, Some(Outcome::Ok(Value::Nil))) => Effect::Observe(0),
-            (Request::Read { .. }, None) | (Request::Add { .. }, Some(Outcome::No(_))) => Effect::Nothing,
+            (Request::Read { .. }, Some(Outcome::Ok(Value::Int(sum)))) => StateEffect::Observe((*sum).into()),
+            (Request::Read { .. }, Some(Outcome::Ok(Value::Nil))) => StateEffect::Observe(0),
+            (Request::Read { .. }, None) | (Request::Add { .. }, Some(Outcome::No(_))) => StateEffect::Nothing,
             (Request::Add { delta, .. }, Some(Outcome::Ok(Value::Int(sum)))) => {
                 let to = i128::from(*sum);
-                Effect::Move { from: to - i128::from(*delta), to }
+                StateEffect::Move { from: to - i128::from(*delta), to }
             }
-            (Request::Add { .. }, Some(Outcome::Ok(Value::Nil)) | None) => Effect::Other,
-            _ => Effect::Never,
+            (Request::Add { .. }, Some(Outcome::Ok(Value::Nil)) | None) => StateEffect::Other,
+            _ => StateEffect::Never,
         }
     }
 

@@ -8,20 +8,20 @@ use std::fmt;
 use std::sync::Arc;
 
 use crate::check::anomaly::{ABORTED_READ, GARBAGE_READ};
-use crate::check::model::{Decision, Effect, Model};
+use crate::check::model::{Decision, Model, StateEffect};
 use crate::check::precedence::objects;
 use crate::check::sentence::clause;
 use crate::host::{Key, Request, Value};
 use crate::kernel::Gather;
 use crate::load::{History, Outcome};
-use texts::{EMPTY, FoundText, Texts, UNREAD};
+use texts::{EMPTY, FoundText, KeyTexts, UNREAD};
 
 /// Texts by their keys, as in Porcupine's model of a key-value store: a read (`get`) answers the text, a write
 /// (`put`) sets it, an append puts a text at its end. A key that was never written holds the empty text, which is
 /// also nil.
 #[derive(Clone, Debug, Default)]
 pub struct KeyValue {
-    objects: BTreeMap<Key, Texts>,
+    objects: BTreeMap<Key, KeyTexts>,
 }
 
 /// What a key holds.
@@ -47,12 +47,12 @@ impl KeyValue {
     pub fn new(history: &History, text: impl Fn(i64) -> String) -> Self {
         let of_key = |(key, operations): (Key, Vec<usize>)| {
             let operations: Vec<_> = operations.into_iter().map(|index| &history.operations[index]).collect();
-            (key, Texts::new(&operations, &text))
+            (key, KeyTexts::new(&operations, &text))
         };
         Self { objects: objects(history).into_iter().map(of_key).gather() }
     }
 
-    fn texts(&self, request: &Request) -> Option<&Texts> {
+    fn texts(&self, request: &Request) -> Option<&KeyTexts> {
         self.objects.get(&request.key()?)
     }
 
@@ -83,12 +83,12 @@ impl Model for KeyValue {
 
     fn step(&self, state: &StoredText, request: &Request, answer: Option<&Outcome>) -> Option<StoredText> {
         match self.effect(request, answer) {
-            Effect::Set(text) => Some(text),
-            Effect::Move { from, to } => (from == *state).then_some(to),
-            Effect::Observe(text) => (text == *state).then_some(text),
-            Effect::Nothing => Some(state.clone()),
-            Effect::Never => None,
-            Effect::Other => {
+            StateEffect::Set(text) => Some(text),
+            StateEffect::Move { from, to } => (from == *state).then_some(to),
+            StateEffect::Observe(text) => (text == *state).then_some(text),
+            StateEffect::Nothing => Some(state.clone()),
+            StateEffect::Never => None,
+            StateEffect::Other => {
                 let (texts, Request::Append { element, .. }) = (self.texts(request)?, request) else { return None };
                 let next = texts.appended.get(element)?.edges.get(&state.node);
                 Some(texts.text(next.copied().unwrap_or(UNREAD)))
@@ -96,30 +96,30 @@ impl Model for KeyValue {
         }
     }
 
-    fn effect(&self, request: &Request, answer: Option<&Outcome>) -> Effect<StoredText> {
-        let Some(texts) = self.texts(request) else { return Effect::Never };
+    fn effect(&self, request: &Request, answer: Option<&Outcome>) -> StateEffect<StoredText> {
+        let Some(texts) = self.texts(request) else { return StateEffect::Never };
         match (request, answer) {
-            (Request::Read { .. }, None) | (_, Some(Outcome::No(_))) => Effect::Nothing,
+            (Request::Read { .. }, None) | (_, Some(Outcome::No(_))) => StateEffect::Nothing,
             (Request::Read { .. }, Some(Outcome::Ok(found))) => match self.found(request, found) {
-                Some(FoundText::Node(node)) => Effect::Observe(texts.text(node)),
-                _ => Effect::Never,
+                Some(FoundText::Node(node)) => StateEffect::Observe(texts.text(node)),
+                _ => StateEffect::Never,
             },
             (Request::Write { value: Value::Int(number), .. }, _) => {
-                Effect::Set(texts.text(texts.written.get(number).copied().unwrap_or(UNREAD)))
+                StateEffect::Set(texts.text(texts.written.get(number).copied().unwrap_or(UNREAD)))
             }
-            (Request::Write { .. }, _) => Effect::Set(self.initial()),
+            (Request::Write { .. }, _) => StateEffect::Set(self.initial()),
             (Request::Append { element, .. }, _) => match texts.appended.get(element) {
-                Some(appended) if appended.is_empty => Effect::Nothing,
+                Some(appended) if appended.is_empty => StateEffect::Nothing,
                 Some(appended) => match appended.edges.first_key_value() {
                     Some((&from, &to)) if appended.is_placed => {
-                        Effect::Move { from: texts.text(from), to: texts.text(to) }
+                        StateEffect::Move { from: texts.text(from), to: texts.text(to) }
                     }
-                    Some(_) => Effect::Other,
-                    None => Effect::Set(texts.text(UNREAD)),
+                    Some(_) => StateEffect::Other,
+                    None => StateEffect::Set(texts.text(UNREAD)),
                 },
-                None => Effect::Set(texts.text(UNREAD)),
+                None => StateEffect::Set(texts.text(UNREAD)),
             },
-            _ => Effect::Never,
+            _ => StateEffect::Never,
         }
     }
 

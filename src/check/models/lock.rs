@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use crate::check::contracts::{MutualExclusion, mutual_exclusion};
-use crate::check::model::{Effect, Model};
+use crate::check::model::{Model, StateEffect};
 use crate::host::{Request, Value};
 use crate::kernel::Gather;
 use crate::load::{History, Operation, Outcome};
@@ -129,20 +129,20 @@ impl Model for Mutex {
 
     fn step(&self, state: &Holder, request: &Request, answer: Option<&Outcome>) -> Option<Holder> {
         match self.effect(request, answer) {
-            Effect::Move { from, to } => (from == *state).then_some(to),
-            Effect::Observe(holder) => (holder == *state).then_some(holder),
+            StateEffect::Move { from, to } => (from == *state).then_some(to),
+            StateEffect::Observe(holder) => (holder == *state).then_some(holder),
             _ => None,
         }
     }
 
-    fn effect(&self, request: &Request, answer: Option<&Outcome>) -> Effect<Holder> {
+    fn effect(&self, request: &Request, answer: Option<&Outcome>) -> StateEffect<Holder> {
         let (free, held) = (Holder::Free, Holder::Unknown);
         match (request, answer) {
-            (Request::Acquire { .. }, Some(Outcome::Ok(_)) | None) => Effect::Move { from: free, to: held },
-            (Request::Acquire { .. }, Some(Outcome::No(_))) => Effect::Observe(held),
-            (Request::Release { .. }, Some(Outcome::Ok(_)) | None) => Effect::Move { from: held, to: free },
-            (Request::Release { .. }, Some(Outcome::No(_))) => Effect::Observe(free),
-            _ => Effect::Other,
+            (Request::Acquire { .. }, Some(Outcome::Ok(_)) | None) => StateEffect::Move { from: free, to: held },
+            (Request::Acquire { .. }, Some(Outcome::No(_))) => StateEffect::Observe(held),
+            (Request::Release { .. }, Some(Outcome::Ok(_)) | None) => StateEffect::Move { from: held, to: free },
+            (Request::Release { .. }, Some(Outcome::No(_))) => StateEffect::Observe(free),
+            _ => StateEffect::Other,
         }
     }
 

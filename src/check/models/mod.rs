@@ -12,7 +12,7 @@ pub use counter::Counter;
 pub use key_value::{KeyValue, StoredText};
 pub use lock::{Fenced, FencedLock, Holder, Mutex};
 pub use multi_register::{MultiRegister, Registers};
-pub use queue::{Queue, Queued};
+pub use queue::{QueueModel, Queued};
 
 #[cfg(test)]
 pub(super) mod tests;

@@ -3,15 +3,15 @@
 use std::collections::VecDeque;
 use std::fmt;
 
-use crate::check::model::{Decision, Effect, Model};
+use crate::check::model::{Decision, Model, StateEffect};
 use crate::host::{Request, Value};
 use crate::load::{History, Outcome};
 
 /// A queue that is empty at first. To take from an empty queue is answered with nil, or "no".
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Queue;
+pub struct QueueModel;
 
-/// What a [`Queue`] holds, the head first.
+/// What a [`QueueModel`] holds, the head first.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub struct Queued(VecDeque<i64>);
 
@@ -21,7 +21,7 @@ impl fmt::Display for Queued {
     }
 }
 
-impl Model for Queue {
+impl Model for QueueModel {
     type State = Queued;
 
     fn initial(&self) -> Queued {
@@ -47,14 +47,14 @@ impl Model for Queue {
         Some(next)
     }
 
-    fn effect(&self, request: &Request, answer: Option<&Outcome>) -> Effect<Queued> {
+    fn effect(&self, request: &Request, answer: Option<&Outcome>) -> StateEffect<Queued> {
         match (request, answer) {
-            (Request::Enqueue { .. }, Some(Outcome::No(_))) => Effect::Nothing,
+            (Request::Enqueue { .. }, Some(Outcome::No(_))) => StateEffect::Nothing,
             (Request::Dequeue { .. }, Some(Outcome::Ok(Value::Nil) | Outcome::No(_))) => {
-                Effect::Observe(Queued::default())
+                StateEffect::Observe(Queued::default())
             }
-            (Request::Dequeue { .. }, Some(Outcome::Ok(Value::List(_) | Value::Siblings(_)))) => Effect::Never,
-            _ => Effect::Other,
+            (Request::Dequeue { .. }, Some(Outcome::Ok(Value::List(_) | Value::Siblings(_)))) => StateEffect::Never,
+            _ => StateEffect::Other,
         }
     }
 

@@ -122,7 +122,7 @@ fn queues_of_the_literature() {
             "1 e1 ok 0 1\n1 e2 ok 2 3\n1 e3 ok 4 5\n1 e4 ok 6 7\n2 d ok4 8 9\n2 d ok1 8 9\n3 d ok3 8 9\n3 d ok2 8 9",
         ),
     ];
-    judge_all(&Queue, &accepted, &rejected);
+    judge_all(&QueueModel, &accepted, &rejected);
 }
 
 #[test]
@@ -172,7 +172,7 @@ fn a_refutation_shows_the_longest_prefix_and_what_cannot_follow() {
         }
     };
     let history = history("1 e1 ok 0 1\n1 e2 ok 2 3\n2 d ok2 4 5\n2 d ok1 6 7");
-    let found = refutation(linearizable(&Queue, &history, Budget::default()));
+    let found = refutation(linearizable(&QueueModel, &history, Budget::default()));
     assert_eq!((found.linearized, found.state_after.as_str()), (vec![0, 1], "[1, 2]"));
     let why = "s-2 dequeue from k0 -> 2 (4s, acknowledged at 5s), but what came before leaves [1, 2] (s-1 enqueue 2 into k0 (2s, \
                acknowledged at 3s))";
@@ -202,19 +202,19 @@ fn long_queues_are_decided_and_a_planted_violation_is_found() {
     };
     let mut history = History { clients: vec!["s".into()], operations: (0..20_000).flat_map(both).collect() };
     let all: Vec<usize> = (0..history.operations.len()).collect();
-    assert_eq!(Queue.decide(&history, &all), Decision::Linearizable);
+    assert_eq!(QueueModel.decide(&history, &all), Decision::Linearizable);
     // Of every fifty takings the outcome of one is unknown, and no search is needed.
     let mut unknown = history.clone();
     for operation in unknown.operations.iter_mut().filter(|o| o.session == 1 && o.number % 50 == 7) {
         operation.session = 1_000 + operation.number;
         operation.outcome = Outcome::Info("timeout".into());
     }
-    assert_eq!(Queue.decide(&unknown, &all), Decision::Linearizable);
+    assert_eq!(QueueModel.decide(&unknown, &all), Decision::Linearizable);
     let is_unknown = |o: &&mut Operation| matches!(o.outcome, Outcome::Info(_));
     let last = unknown.operations.iter_mut().rev().find(is_unknown).expect("some are unknown");
     let (last, next) = (2 * last.number as usize, 2 * last.number as usize + 3);
     unknown.operations[last + 1].outcome = Outcome::Fail("refused".into());
-    match Queue.decide(&unknown, &all) {
+    match QueueModel.decide(&unknown, &all) {
         // The first 400 are left, and 399 takings can have taken one.
         Decision::Refuted { core, sentence, .. } => {
             assert_eq!(core.len(), 2 + 400 + 399, "{sentence}");
@@ -225,7 +225,7 @@ fn long_queues_are_decided_and_a_planted_violation_is_found() {
     let answers = [20_001, 20_005].map(|index| history.operations[index].outcome.clone());
     history.operations[20_001].outcome = answers[1].clone();
     history.operations[20_005].outcome = answers[0].clone();
-    match Queue.decide(&history, &all) {
+    match QueueModel.decide(&history, &all) {
         Decision::Refuted { core, sentence, .. } => assert_eq!(core, [20_001, 20_004], "{sentence}"),
         decision => panic!("{decision:?}"),
     }
@@ -233,11 +233,12 @@ fn long_queues_are_decided_and_a_planted_violation_is_found() {
 
 #[test]
 fn a_queue_tells_how_it_went_wrong() {
-    let check =
-        |text: &str, expected: &str| match Queue.decide(&history(text), &[0, 1, 2, 3, 4][..text.lines().count()]) {
-            Decision::Refuted { sentence, .. } => assert_eq!(sentence, expected),
-            decision => panic!("{decision:?}"),
-        };
+    let check = |text: &str, expected: &str| match QueueModel
+        .decide(&history(text), &[0, 1, 2, 3, 4][..text.lines().count()])
+    {
+        Decision::Refuted { sentence, .. } => assert_eq!(sentence, expected),
+        decision => panic!("{decision:?}"),
+    };
     check("1 d ok1 0 1", "s-0 dequeue from k0 -> 1 (0s, acknowledged at 1s), but 1 was never put in.");
     check(
         "1 e1 ok 0 1\n1 e2 ok 2 3\n2 d ok2 4 5",
@@ -388,8 +389,8 @@ proptest! {
             Request::Dequeue { .. } => numbers(1..4).chain([Outcome::Ok(Value::Nil)]).collect(),
             _ => vec![Outcome::Ok(Value::Nil)],
         };
-        let history = perform(&Queue, &draws, request, answers);
-        is_judged_as_by_brute_force(&Queue, &history)?;
+        let history = perform(&QueueModel, &draws, request, answers);
+        is_judged_as_by_brute_force(&QueueModel, &history)?;
     }
 
     #[test]
@@ -417,18 +418,18 @@ proptest! {
             }
         }
         let operations: Vec<usize> = (0..history.operations.len()).collect();
-        let expected = brute_force(&Queue, &history);
-        match Queue.decide(&history, &operations) {
+        let expected = brute_force(&QueueModel, &history);
+        match QueueModel.decide(&history, &operations) {
             Decision::Linearizable => prop_assert!(expected),
             Decision::Refuted { core, .. } => {
                 prop_assert!(!expected);
                 let operations = core.iter().map(|&index| history.operations[index].clone()).collect();
                 let alone = History { operations, ..history.clone() };
-                prop_assert!(!brute_force(&Queue, &alone), "{:?}", alone);
+                prop_assert!(!brute_force(&QueueModel, &alone), "{:?}", alone);
             }
             Decision::Search => prop_assert!(moments::Moments::new(&history, &operations).are_guessed),
         }
-        prop_assert_eq!(is_linearizable(&Queue, &history), expected);
+        prop_assert_eq!(is_linearizable(&QueueModel, &history), expected);
     }
 
     #[test]
@@ -441,14 +442,14 @@ proptest! {
         twins: bool,
     ) {
         let history = drained(&puts, &drains, (order, sorted), alone, twins);
-        let expected = brute_force(&Queue, &history);
-        prop_assert_eq!(is_linearizable(&Queue, &history), expected, "{:#?}", history.operations);
+        let expected = brute_force(&QueueModel, &history);
+        prop_assert_eq!(is_linearizable(&QueueModel, &history), expected, "{:#?}", history.operations);
         let report = queue_contract(&history, &[]);
         prop_assert!(!expected || report.anomalies.is_empty(), "{:?} {:#?}", report, history.operations);
-        if let Linearizability::Refuted { refutation, .. } = linearizable(&Queue, &history, Budget::default()) {
+        if let Linearizability::Refuted { refutation, .. } = linearizable(&QueueModel, &history, Budget::default()) {
             let core = refutation.core.iter().map(|&index| history.operations[index].clone()).collect();
             let core = History { clients: history.clients.clone(), operations: core };
-            prop_assert!(!brute_force(&Queue, &core), "{:#?} of {:#?}", core.operations, history.operations);
+            prop_assert!(!brute_force(&QueueModel, &core), "{:#?} of {:#?}", core.operations, history.operations);
         }
     }
 
@@ -585,7 +586,7 @@ proptest! {
             Request::Dequeue { .. } => numbers(1..251).chain([Outcome::Ok(Value::Nil)]).collect(),
             _ => ok(request),
         };
-        holds_until_something_is_planted(&Queue, &draws, (queue, taken));
+        holds_until_something_is_planted(&QueueModel, &draws, (queue, taken));
         let lock = |kind: u8, place| match kind {
             0 | 1 => Request::Acquire { key: KEY },
             _ => Request::Release { key: KEY, token: place % 8 },

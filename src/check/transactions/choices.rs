@@ -34,7 +34,7 @@ impl Literal {
 
 /// How far a choice is made.
 #[derive(Clone, Copy)]
-struct Choice {
+struct Assignment {
     /// The side that was taken.
     taken: Option<Literal>,
     /// How many decisions had been made by then, that one included.
@@ -46,7 +46,7 @@ struct Choice {
 
 pub(super) struct Choices {
     graph: Acyclic,
-    choices: Vec<Choice>,
+    choices: Vec<Assignment>,
     /// What each literal adds to the graph.
     edges: Vec<[Edge; 2]>,
     /// Sets of literals of which one must be true; the first two are watched.
@@ -96,7 +96,7 @@ impl Choices {
     /// A new choice: the literal adds `edges`, its other side `others`.
     pub(super) fn choice(&mut self, edges: [Edge; 2], others: [Edge; 2]) -> Literal {
         let literal = Literal(number(self.edges.len()));
-        self.choices.push(Choice { taken: None, level: 0, reason: None, is_marked: false });
+        self.choices.push(Assignment { taken: None, level: 0, reason: None, is_marked: false });
         self.edges.extend([edges, others]);
         self.watches.extend([Vec::new(), Vec::new()]);
         self.entries += 2;
@@ -163,7 +163,7 @@ impl Choices {
 
     fn take(&mut self, literal: Literal, reason: Option<u32>) {
         let level = number(self.levels.len());
-        self.choices[literal.choice()] = Choice { taken: Some(literal), level, reason, is_marked: false };
+        self.choices[literal.choice()] = Assignment { taken: Some(literal), level, reason, is_marked: false };
         self.taken.push(literal);
     }
 
@@ -180,7 +180,7 @@ impl Choices {
         loop {
             while let Some(&literal) = self.taken.get(self.told) {
                 self.told += 1;
-                if let Some(broken) = self.tell(literal.other()) {
+                if let Some(broken) = self.propagate_false(literal.other()) {
                     return Some(self.clauses[broken as usize].clone());
                 }
             }
@@ -198,7 +198,7 @@ impl Choices {
     }
 
     /// Tells the clauses that watch a literal that it is false; returns one of which nothing is left.
-    fn tell(&mut self, literal: Literal) -> Option<u32> {
+    fn propagate_false(&mut self, literal: Literal) -> Option<u32> {
         let mut watching = std::mem::take(&mut self.watches[literal.index()]);
         let (mut kept, mut broken) = (0, None);
         for at in 0..watching.len() {

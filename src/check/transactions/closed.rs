@@ -10,13 +10,13 @@ use petgraph::graph::{DiGraph, EdgeIndex, NodeIndex};
 use petgraph::visit::EdgeRef;
 
 use super::anomaly::AnomalyKind;
-use super::cycles::{ALONE, Core, Cycle, CycleStep, components};
-use super::graph::{Dependency, Link};
+use super::cycles::{ALONE, Cycle, CycleStep, CyclicPart, components};
+use super::graph::{DependencyKind, EdgeKind};
 use super::level::Order;
 
 /// A cycle with rw edges, if there is one among the edges that count in an order; unless `may_adjoin`, one without two rw edges in
 /// succession. There must be none without rw edges.
-pub(super) fn missed(core: &Core<'_>, order: Order, may_adjoin: bool) -> Option<Cycle> {
+pub(super) fn missed(core: &CyclicPart<'_>, order: Order, may_adjoin: bool) -> Option<Cycle> {
     let edges = &core.edges;
     // Nodes of odd number stand apart.
     let mut walks: DiGraph<(), EdgeIndex> = DiGraph::with_capacity(2 * edges.node_count(), 2 * edges.edge_count());
@@ -38,7 +38,7 @@ pub(super) fn missed(core: &Core<'_>, order: Order, may_adjoin: bool) -> Option<
     };
     let first = walks
         .edge_references()
-        .find(|edge| edges[*edge.weight()].is(Dependency::AntiRead) && is_inside(edge.source(), edge.target()))?;
+        .find(|edge| edges[*edge.weight()].is(DependencyKind::AntiRead) && is_inside(edge.source(), edge.target()))?;
     let mut came: BTreeMap<NodeIndex, EdgeIndex> = BTreeMap::new();
     let mut queue = VecDeque::from([first.target()]);
     while !came.contains_key(&first.source()) {
@@ -67,18 +67,18 @@ pub(super) fn missed(core: &Core<'_>, order: Order, may_adjoin: bool) -> Option<
 }
 
 /// Where an edge leads from a transaction that stands apart (1) or does not (0), if it may be taken there.
-const fn apart(is_apart: usize, link: Link, may_adjoin: bool) -> Option<usize> {
+const fn apart(is_apart: usize, link: EdgeKind, may_adjoin: bool) -> Option<usize> {
     match link {
-        Link::Depends { dependency: Dependency::Through, .. } => Some(is_apart),
-        Link::Depends { dependency: Dependency::AntiRead, .. } if may_adjoin => Some(0),
-        Link::Depends { dependency: Dependency::AntiRead, .. } if is_apart == 1 => None,
-        Link::Depends { dependency: Dependency::AntiRead, .. } => Some(1),
+        EdgeKind::Depends { dependency: DependencyKind::Through, .. } => Some(is_apart),
+        EdgeKind::Depends { dependency: DependencyKind::AntiRead, .. } if may_adjoin => Some(0),
+        EdgeKind::Depends { dependency: DependencyKind::AntiRead, .. } if is_apart == 1 => None,
+        EdgeKind::Depends { dependency: DependencyKind::AntiRead, .. } => Some(1),
         _ => Some(0),
     }
 }
 
 fn is_anti_read(step: &CycleStep) -> bool {
-    step.link.is(Dependency::AntiRead)
+    step.link.is(DependencyKind::AntiRead)
 }
 
 /// Whether a circle has two rw edges in succession.

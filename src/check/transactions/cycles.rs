@@ -15,7 +15,7 @@ use petgraph::visit::{EdgeFiltered, EdgeRef};
 use super::anomaly::AnomalyKind;
 use super::closed::missed;
 use super::criterion::Criterion;
-use super::graph::{Dependency, Fact, Graph, Link};
+use super::graph::{DependencyGraph, DependencyKind, EdgeEvidence, EdgeKind};
 use super::level::Order;
 use crate::check::linearizable::Budget;
 
@@ -24,9 +24,9 @@ use crate::check::linearizable::Budget;
 pub(super) struct CycleStep {
     pub(super) from: usize,
     pub(super) to: usize,
-    pub(super) link: Link,
+    pub(super) link: EdgeKind,
     /// What a dependency was inferred from.
-    pub(super) fact: Option<Fact>,
+    pub(super) fact: Option<EdgeEvidence>,
 }
 
 pub(super) struct Cycle {
@@ -40,9 +40,9 @@ impl Cycle {
     /// it sees.
     pub(super) fn model(&self) -> Option<Criterion> {
         let (missed, sight): (Vec<&CycleStep>, Vec<&CycleStep>) =
-            self.steps.iter().partition(|step| step.link.is(Dependency::AntiRead));
-        let is_session = |step: &&CycleStep| matches!(step.link, Link::Precedes(Order::Session));
-        let is_sight = |step: &&CycleStep| is_session(step) || step.link.is(Dependency::Read);
+            self.steps.iter().partition(|step| step.link.is(DependencyKind::AntiRead));
+        let is_session = |step: &&CycleStep| matches!(step.link, EdgeKind::Precedes(Order::Session));
+        let is_sight = |step: &&CycleStep| is_session(step) || step.link.is(DependencyKind::Read);
         match missed[..] {
             [missed] if missed.link.order() <= Order::Session && sight.iter().all(is_sight) => {
                 let is_direct = sight.len() == 1 || sight.iter().all(is_session);
@@ -60,8 +60,8 @@ const CLASSES: [AnomalyKind; 5] =
 /// The shortest cycle of each class that was found, with the weakest order that shows one. Each class and order may spend the
 /// steps of the budget, an edge each, and look at all edges once. Whatever the budget, there is a cycle of writes if there is one
 /// in the graph, one of writes and reads, one without two rw edges in succession, and any at all, or a graver one in its place.
-pub(super) fn cycles(graph: &Graph, budget: Budget) -> Vec<Cycle> {
-    let core = Core::new(graph);
+pub(super) fn cycles(graph: &DependencyGraph, budget: Budget) -> Vec<Cycle> {
+    let core = CyclicPart::new(graph);
     let mut found: Vec<Cycle> = Vec::new();
     if core.edges.edge_count() == 0 {
         return found;
@@ -87,14 +87,14 @@ pub(super) fn cycles(graph: &Graph, budget: Budget) -> Vec<Cycle> {
 }
 
 /// The part of the graph that cycles can lie on.
-pub(super) struct Core<'g> {
-    graph: &'g Graph,
+pub(super) struct CyclicPart<'g> {
+    graph: &'g DependencyGraph,
     /// Nodes carry their place in the whole graph, edges their link.
-    pub(super) edges: DiGraph<usize, Link>,
+    pub(super) edges: DiGraph<usize, EdgeKind>,
 }
 
-impl<'g> Core<'g> {
-    fn new(graph: &'g Graph) -> Self {
+impl<'g> CyclicPart<'g> {
+    fn new(graph: &'g DependencyGraph) -> Self {
         let components = components(&graph.edges, |_| true);
         let edges = graph.edges.filter_map(
             |node, ()| (components[node.index()] != ALONE).then_some(node.index()),
@@ -118,8 +118,8 @@ impl<'g> Core<'g> {
             let (from, to) = self.edges.edge_endpoints(edge).expect("an edge of this graph");
             let (from, to, link) = (self.edges[from], self.edges[to], self.edges[edge]);
             let fact = match link {
-                Link::Depends { fact, .. } => Some(self.graph.facts[fact as usize]),
-                Link::Precedes(_) => None,
+                EdgeKind::Depends { fact, .. } => Some(self.graph.facts[fact as usize]),
+                EdgeKind::Precedes(_) => None,
             };
             match (self.graph.is_hub(from), steps.last_mut()) {
                 (true, Some(half)) => {
@@ -157,17 +157,17 @@ pub(super) fn components<N, E: Copy>(graph: &DiGraph<N, E>, keep: impl Fn(E) -> 
 ///
 /// Phase 0 is directly after the first edge. For G-nonadjacent the phases 0 and 2 are directly after an rw edge, 1 and
 /// 3 are not, and 2 and 3 know of a second one; for G2-item phase 1 knows of two in succession.
-const fn next_phase(class: AnomalyKind, phase: u8, link: Link) -> Option<u8> {
+const fn next_phase(class: AnomalyKind, phase: u8, link: EdgeKind) -> Option<u8> {
     let dependency = match link {
-        Link::Precedes(_) => None,
-        Link::Depends { dependency, .. } => Some(dependency),
+        EdgeKind::Precedes(_) => None,
+        EdgeKind::Depends { dependency, .. } => Some(dependency),
     };
     match (class, dependency, phase) {
-        (_, Some(Dependency::Through), _) => Some(phase),
-        (AnomalyKind::G2Item, Some(Dependency::AntiRead), _) | (AnomalyKind::G2Item, _, 1) => Some(1),
-        (AnomalyKind::GNonadjacent, Some(Dependency::AntiRead), 1 | 3) => Some(2),
-        (AnomalyKind::G2Item, ..) | (_, Some(Dependency::AntiRead), _) => None,
-        (AnomalyKind::G0, Some(Dependency::Read), _) => None,
+        (_, Some(DependencyKind::Through), _) => Some(phase),
+        (AnomalyKind::G2Item, Some(DependencyKind::AntiRead), _) | (AnomalyKind::G2Item, _, 1) => Some(1),
+        (AnomalyKind::GNonadjacent, Some(DependencyKind::AntiRead), 1 | 3) => Some(2),
+        (AnomalyKind::G2Item, ..) | (_, Some(DependencyKind::AntiRead), _) => None,
+        (AnomalyKind::G0, Some(DependencyKind::Read), _) => None,
         (AnomalyKind::GNonadjacent, _, _) => Some(phase | 1),
         _ => Some(0),
     }
@@ -185,7 +185,7 @@ const fn may_end(class: AnomalyKind, phase: u8) -> bool {
 const PHASES: usize = 4;
 
 struct CycleSearch<'c, 'g> {
-    core: &'c Core<'g>,
+    core: &'c CyclicPart<'g>,
     class: AnomalyKind,
     order: Order,
     component: Vec<u32>,
@@ -198,11 +198,11 @@ struct CycleSearch<'c, 'g> {
 }
 
 impl<'c, 'g> CycleSearch<'c, 'g> {
-    fn new(core: &'c Core<'g>, class: AnomalyKind, order: Order, budget: Budget) -> Self {
-        let is_allowed = |link: Link| {
+    fn new(core: &'c CyclicPart<'g>, class: AnomalyKind, order: Order, budget: Budget) -> Self {
+        let is_allowed = |link: EdgeKind| {
             let banned = match class {
-                AnomalyKind::G0 => link.is(Dependency::Read) || link.is(Dependency::AntiRead),
-                AnomalyKind::G1c => link.is(Dependency::AntiRead),
+                AnomalyKind::G0 => link.is(DependencyKind::Read) || link.is(DependencyKind::AntiRead),
+                AnomalyKind::G1c => link.is(DependencyKind::AntiRead),
                 _ => false,
             };
             link.order() <= order && !banned
@@ -216,9 +216,9 @@ impl<'c, 'g> CycleSearch<'c, 'g> {
     /// The shortest cycle of the class that the allowance suffices to find.
     fn shortest(&mut self) -> Option<Cycle> {
         let first = match self.class {
-            AnomalyKind::G0 => Dependency::Write,
-            AnomalyKind::G1c => Dependency::Read,
-            _ => Dependency::AntiRead,
+            AnomalyKind::G0 => DependencyKind::Write,
+            AnomalyKind::G1c => DependencyKind::Read,
+            _ => DependencyKind::AntiRead,
         };
         let mut shortest: Option<Vec<CycleStep>> = None;
         for edge in self.core.edges.edge_references() {
@@ -243,7 +243,7 @@ impl<'c, 'g> CycleSearch<'c, 'g> {
         Some(Cycle { kind: self.class, order, steps })
     }
 
-    fn is_inside(&self, from: NodeIndex, to: NodeIndex, link: Link) -> bool {
+    fn is_inside(&self, from: NodeIndex, to: NodeIndex, link: EdgeKind) -> bool {
         let component = self.component[from.index()];
         link.order() <= self.order && component != ALONE && component == self.component[to.index()]
     }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::anomaly::{Anomaly, AnomalyKind};
 use super::history::{Fate, MicroOperation, TransactionHistory};
 use super::level::Order;
-use super::objects::{Found, Object, Read, Version, Writer};
+use super::objects::{CommittedRead, ObjectVersions, ReadResult, Version, Writer};
 use crate::check::sentence::list;
 use crate::check::verdict::Edge;
 use crate::host::{Key, Value};
@@ -21,9 +21,9 @@ pub(super) struct Direct<'h> {
 }
 
 /// The first anomaly of each kind that shows without a cycle.
-pub(super) fn direct(history: &TransactionHistory, objects: &[Object<'_>]) -> Vec<Anomaly> {
+pub(super) fn direct(history: &TransactionHistory, objects: &[ObjectVersions<'_>]) -> Vec<Anomaly> {
     let mut direct = Direct { history, found: BTreeMap::new() };
-    let by_key: BTreeMap<Key, &Object<'_>> = objects.iter().map(|object| (object.key, object)).gather();
+    let by_key: BTreeMap<Key, &ObjectVersions<'_>> = objects.iter().map(|object| (object.key, object)).gather();
     for index in 0..history.transactions().len() {
         direct.within(index, &by_key);
     }
@@ -31,7 +31,7 @@ pub(super) fn direct(history: &TransactionHistory, objects: &[Object<'_>]) -> Ve
         let clean = direct.clean(object);
         for read in &object.reads {
             // Most reads of a list are of the beginning of the longest, which is looked at once.
-            if !matches!(read.found, Found::List(elements) if clean.starts_with(elements)) {
+            if !matches!(read.found, ReadResult::List(elements) if clean.starts_with(elements)) {
                 direct.sources(object, read);
             }
             direct.intermediate(object, read);
@@ -50,20 +50,20 @@ pub(super) fn direct(history: &TransactionHistory, objects: &[Object<'_>]) -> Ve
 #[derive(Default)]
 struct OwnView<'h> {
     /// What it last read or, of a register, wrote.
-    held: Option<Found<'h>>,
+    held: Option<ReadResult<'h>>,
     /// What it appended since then.
     appended: Vec<i64>,
 }
 
 impl OwnView<'_> {
-    fn allows(&self, found: Found<'_>) -> bool {
+    fn allows(&self, found: ReadResult<'_>) -> bool {
         match (self.held, found) {
-            (Some(Found::List(held)), Found::List(found)) => {
+            (Some(ReadResult::List(held)), ReadResult::List(found)) => {
                 found.len() == held.len() + self.appended.len()
                     && found.starts_with(held)
                     && found.ends_with(&self.appended)
             }
-            (None, Found::List(found)) => found.ends_with(&self.appended),
+            (None, ReadResult::List(found)) => found.ends_with(&self.appended),
             (Some(held), found) => held == found,
             (None, _) => true,
         }
@@ -80,7 +80,7 @@ impl Direct<'_> {
     }
 
     /// Whether a transaction agrees with itself.
-    fn within(&mut self, index: usize, objects: &BTreeMap<Key, &Object<'_>>) {
+    fn within(&mut self, index: usize, objects: &BTreeMap<Key, &ObjectVersions<'_>>) {
         let mut known: BTreeMap<Key, OwnView<'_>> = BTreeMap::new();
         let name = self.history.name(index);
         for (place, operation) in self.history.transactions()[index].operations.iter().enumerate() {
@@ -92,20 +92,20 @@ impl Direct<'_> {
                     continue;
                 }
                 MicroOperation::Write { value, .. } => {
-                    known.held = Some(Found::Register(Some(*value)));
+                    known.held = Some(ReadResult::Register(Some(*value)));
                     continue;
                 }
-                MicroOperation::ReadList { found, .. } => Found::List(found),
-                MicroOperation::ReadRegister { found, .. } => Found::Register(*found),
+                MicroOperation::ReadList { found, .. } => ReadResult::List(found),
+                MicroOperation::ReadRegister { found, .. } => ReadResult::Register(*found),
             };
             let is_later = |value: &i64| {
                 matches!(object.writers.get(value), Some(&Writer::One { transaction, place: written, .. })
                     if transaction == index && written > place)
             };
             let early = match found {
-                Found::List(_) if !object.last_writes.contains_key(&index) => None,
-                Found::List(elements) => elements.iter().find(|value| is_later(value)).copied(),
-                Found::Register(value) => value.filter(is_later),
+                ReadResult::List(_) if !object.last_writes.contains_key(&index) => None,
+                ReadResult::List(elements) => elements.iter().find(|value| is_later(value)).copied(),
+                ReadResult::Register(value) => value.filter(is_later),
             };
             if let Some(value) = early {
                 let story = || format!("{name} reads {value} from {key} before it writes it itself.");
@@ -121,7 +121,7 @@ impl Direct<'_> {
 
     /// The longest list that was read, if each of its elements was written by one transaction, which did not abort,
     /// and is there once.
-    fn clean<'o>(&self, object: &Object<'o>) -> &'o [i64] {
+    fn clean<'o>(&self, object: &ObjectVersions<'o>) -> &'o [i64] {
         let longest = object.longest();
         let mut seen = BTreeSet::new();
         let is_clean = |&value: &i64| {
@@ -132,13 +132,13 @@ impl Direct<'_> {
     }
 
     /// Whether what was read was written, once, and for good.
-    fn sources(&mut self, object: &Object<'_>, read: &Read<'_>) {
+    fn sources(&mut self, object: &ObjectVersions<'_>, read: &CommittedRead<'_>) {
         let (history, key, reader) = (self.history, object.key, read.transaction);
         let name = history.name(reader);
         let of_register;
         let values = match read.found {
-            Found::List(elements) => elements,
-            Found::Register(value) => {
+            ReadResult::List(elements) => elements,
+            ReadResult::Register(value) => {
                 of_register = value;
                 of_register.as_slice()
             }
@@ -169,7 +169,7 @@ impl Direct<'_> {
     }
 
     /// Whether what was read was its writer's last write.
-    fn intermediate(&mut self, object: &Object<'_>, read: &Read<'_>) {
+    fn intermediate(&mut self, object: &ObjectVersions<'_>, read: &CommittedRead<'_>) {
         let (history, key, reader) = (self.history, object.key, read.transaction);
         let version = read.found.version();
         if let (Some(value), Some(writer)) = (version, object.writer(version))
@@ -186,11 +186,11 @@ impl Direct<'_> {
     }
 
     /// Whether all reads of a list are prefixes of the longest.
-    fn orders(&mut self, object: &Object<'_>) {
+    fn orders(&mut self, object: &ObjectVersions<'_>) {
         let longest = object.longest();
-        let first_longest = object.reads.iter().find(|read| read.found == Found::List(longest));
+        let first_longest = object.reads.iter().find(|read| read.found == ReadResult::List(longest));
         for read in &object.reads {
-            let Found::List(elements) = read.found else { continue };
+            let ReadResult::List(elements) = read.found else { continue };
             if let Some(other) = first_longest
                 && !longest.starts_with(elements)
             {
@@ -209,7 +209,7 @@ impl Direct<'_> {
 
     /// Whether the longest list that was read has what one transaction appended in the transaction's own order, and nothing
     /// left out.
-    fn own_orders(&mut self, object: &Object<'_>) {
+    fn own_orders(&mut self, object: &ObjectVersions<'_>) {
         let longest = object.longest();
         let first_place = || longest.iter().enumerate().rev().map(|(place, &value)| (value, place)).gather();
         let mut places: Option<BTreeMap<i64, usize>> = None;
@@ -225,7 +225,7 @@ impl Direct<'_> {
             if has_aborted || longest[..place].last() == Some(&previous) || is_before() {
                 continue;
             }
-            let reader = object.reads.iter().find(|read| read.found == Found::List(longest));
+            let reader = object.reads.iter().find(|read| read.found == ReadResult::List(longest));
             let reader = reader.map_or(transaction, |read| read.transaction);
             let (name, writer) = (self.history.name(reader), self.history.name(transaction));
             return self.add(AnomalyKind::IncompatibleOrder, vec![transaction, reader], || {
@@ -236,7 +236,7 @@ impl Direct<'_> {
     }
 
     /// Whether a list that was read has an aborted element before a committed one.
-    fn dirty_updates(&mut self, object: &Object<'_>) {
+    fn dirty_updates(&mut self, object: &ObjectVersions<'_>) {
         let writers = object.longest().iter().filter_map(|&value| Some((value, object.writer(Some(value))?)));
         let mut aborted: Option<(i64, usize)> = None;
         for (value, writer) in writers {
@@ -254,7 +254,7 @@ impl Direct<'_> {
     }
 
     /// Whether several transactions replaced one version.
-    fn lost_updates(&mut self, object: &Object<'_>) {
+    fn lost_updates(&mut self, object: &ObjectVersions<'_>) {
         if self.found.contains_key(&AnomalyKind::LostUpdate) {
             return;
         }
@@ -303,19 +303,19 @@ fn around(elements: &[i64], place: usize) -> String {
     format!("[{before}{}{after}]", near.join(", "))
 }
 
-fn shown(found: Found<'_>) -> String {
+fn shown(found: ReadResult<'_>) -> String {
     match found {
-        Found::List(elements) => Value::List(elements.to_vec()).in_brief(),
-        Found::Register(Some(value)) => value.to_string(),
-        Found::Register(None) => "nil".into(),
+        ReadResult::List(elements) => Value::List(elements.to_vec()).in_brief(),
+        ReadResult::Register(Some(value)) => value.to_string(),
+        ReadResult::Register(None) => "nil".into(),
     }
 }
 
 /// What a read should have found.
-fn expectation(known: &OwnView<'_>, found: Found<'_>) -> String {
+fn expectation(known: &OwnView<'_>, found: ReadResult<'_>) -> String {
     match (known.held, found) {
         (None, _) => format!("although it has just appended {:?}", known.appended),
-        (Some(Found::List(held)), _) => {
+        (Some(ReadResult::List(held)), _) => {
             let expected = Value::List([held, &known.appended].concat()).in_brief();
             format!("although by its own operations it holds {expected}")
         }

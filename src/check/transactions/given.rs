@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use super::super::linearizable::linearizes_as;
-use super::super::model::{Effect, Model};
+use super::super::model::{Model, StateEffect};
 use crate::host::{Key, Request, Value};
 use crate::load::{History, Outcome};
 
@@ -81,10 +81,10 @@ impl Model for Database {
         Some(next)
     }
 
-    fn effect(&self, _: &Request, answer: Option<&Outcome>) -> Effect<Held> {
+    fn effect(&self, _: &Request, answer: Option<&Outcome>) -> StateEffect<Held> {
         match answer {
-            Some(Outcome::No(_)) => Effect::Nothing,
-            _ => Effect::Other,
+            Some(Outcome::No(_)) => StateEffect::Nothing,
+            _ => StateEffect::Other,
         }
     }
 }

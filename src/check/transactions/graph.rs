@@ -20,13 +20,13 @@ use petgraph::graph::{DiGraph, NodeIndex};
 
 use super::history::{Fate, TransactionHistory};
 use super::level::Order;
-use super::objects::{Found, Object, Version};
+use super::objects::{ObjectVersions, ReadResult, Version};
 use super::precedence::{Realtime, session_pairs};
 use crate::host::Key;
 
 /// How one transaction depends on another.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Dependency {
+pub(super) enum DependencyKind {
     /// ww: the second wrote the next version.
     Write,
     /// wr: the second read what the first wrote.
@@ -39,19 +39,19 @@ pub(super) enum Dependency {
 
 /// An edge: what it points to comes later.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Link {
+pub(super) enum EdgeKind {
     /// By the order of a session or of time.
     Precedes(Order),
     Depends {
-        dependency: Dependency,
+        dependency: DependencyKind,
         /// The order from which it was inferred, besides that of the data.
         by: Order,
-        /// The place of its [`Fact`].
+        /// The place of its [`EdgeEvidence`].
         fact: u32,
     },
 }
 
-impl Link {
+impl EdgeKind {
     /// The order that a level must respect for the edge to count.
     pub(super) const fn order(self) -> Order {
         match self {
@@ -59,14 +59,14 @@ impl Link {
         }
     }
 
-    pub(super) fn is(self, dependency: Dependency) -> bool {
+    pub(super) fn is(self, dependency: DependencyKind) -> bool {
         matches!(self, Self::Depends { dependency: own, .. } if own == dependency)
     }
 }
 
 /// What an edge was inferred from: an object and two of its versions.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Fact {
+pub(super) struct EdgeEvidence {
     pub(super) key: Key,
     pub(super) is_list: bool,
     pub(super) from: Version,
@@ -74,25 +74,29 @@ pub(super) struct Fact {
 }
 
 /// The graph; the first nodes are the transactions, by their place in the history, the others are hubs.
-pub(super) struct Graph {
+pub(super) struct DependencyGraph {
     pub(super) transactions: usize,
-    pub(super) edges: DiGraph<(), Link>,
-    pub(super) facts: Vec<Fact>,
+    pub(super) edges: DiGraph<(), EdgeKind>,
+    pub(super) facts: Vec<EdgeEvidence>,
 }
 
-impl Graph {
+impl DependencyGraph {
     pub(super) const fn is_hub(&self, node: usize) -> bool {
         node >= self.transactions
     }
 }
 
-pub(super) fn graph(history: &TransactionHistory, objects: &[Object<'_>], took_effect: &[bool]) -> Graph {
+pub(super) fn graph(
+    history: &TransactionHistory,
+    objects: &[ObjectVersions<'_>],
+    took_effect: &[bool],
+) -> DependencyGraph {
     let mut edges = DiGraph::default();
     for _ in history.transactions() {
         edges.add_node(());
     }
-    let graph = Graph { transactions: edges.node_count(), edges, facts: Vec::new() };
-    let mut building = Building { history, took_effect, graph };
+    let graph = DependencyGraph { transactions: edges.node_count(), edges, facts: Vec::new() };
+    let mut building = GraphBuilder { history, took_effect, graph };
     for object in objects {
         if object.is_list {
             building.list(object);
@@ -103,7 +107,7 @@ pub(super) fn graph(history: &TransactionHistory, objects: &[Object<'_>], took_e
     let fate = |index: usize| history.transactions()[index].fate;
     let participants: Vec<usize> = (0..took_effect.len()).filter(|&index| fate(index) != Fate::Aborted).collect();
     let mut graph = building.graph;
-    let precede = |order: Order| move |(a, b)| (NodeIndex::new(a), NodeIndex::new(b), Link::Precedes(order));
+    let precede = |order: Order| move |(a, b)| (NodeIndex::new(a), NodeIndex::new(b), EdgeKind::Precedes(order));
     graph.edges.extend_with_edges(session_pairs(history, &participants).into_iter().map(precede(Order::Session)));
     let realtime = Realtime::new(history, &participants).edges(graph.edges.node_count());
     graph.edges.extend_with_edges(realtime.into_iter().map(precede(Order::Realtime)));
@@ -117,42 +121,49 @@ type EdgeEnd = (usize, Version);
 type Replacement = (Version, usize);
 
 /// What a transaction began with, who wrote that, and what it left.
-struct Access {
+struct VersionAccess {
     transaction: usize,
     first: Version,
     writer: Option<usize>,
     left: Version,
 }
 
-struct Building<'h> {
+struct GraphBuilder<'h> {
     history: &'h TransactionHistory,
     took_effect: &'h [bool],
-    graph: Graph,
+    graph: DependencyGraph,
 }
 
-impl Building<'_> {
-    fn link(&mut self, from: NodeIndex, to: NodeIndex, dependency: Dependency, by: Order, fact: Fact) {
+impl GraphBuilder<'_> {
+    fn link(&mut self, from: NodeIndex, to: NodeIndex, dependency: DependencyKind, by: Order, fact: EdgeEvidence) {
         let place = u32::try_from(self.graph.facts.len()).expect("less than 2^32 edges");
         self.graph.facts.push(fact);
-        self.graph.edges.add_edge(from, to, Link::Depends { dependency, by, fact: place });
+        self.graph.edges.add_edge(from, to, EdgeKind::Depends { dependency, by, fact: place });
     }
 
-    fn depend(&mut self, object: &Object<'_>, dependency: Dependency, by: Order, from: EdgeEnd, to: EdgeEnd) {
+    fn depend(
+        &mut self,
+        object: &ObjectVersions<'_>,
+        dependency: DependencyKind,
+        by: Order,
+        from: EdgeEnd,
+        to: EdgeEnd,
+    ) {
         if from.0 != to.0 {
-            let fact = Fact { key: object.key, is_list: object.is_list, from: from.1, to: to.1 };
+            let fact = EdgeEvidence { key: object.key, is_list: object.is_list, from: from.1, to: to.1 };
             self.link(NodeIndex::new(from.0), NodeIndex::new(to.0), dependency, by, fact);
         }
     }
 
     /// The writer of a version, unless it aborted or cannot be told.
-    fn writer(&self, object: &Object<'_>, version: Version) -> Option<usize> {
+    fn writer(&self, object: &ObjectVersions<'_>, version: Version) -> Option<usize> {
         object.writer(version).filter(|&writer| self.history.transactions()[writer].fate != Fate::Aborted)
     }
 
     /// What a transaction read of others, with the wr edges for it. Versions without a certain writer
     /// stay out, except for the initial one.
-    fn reads<'h>(&mut self, object: &Object<'h>) -> Vec<(usize, Found<'h>)> {
-        let mut reads: Vec<(usize, Found<'h>)> = Vec::new();
+    fn reads<'h>(&mut self, object: &ObjectVersions<'h>) -> Vec<(usize, ReadResult<'h>)> {
+        let mut reads: Vec<(usize, ReadResult<'h>)> = Vec::new();
         for read in &object.reads {
             let version = read.found.version();
             let writer = object.writer(version);
@@ -161,14 +172,14 @@ impl Building<'_> {
                 reads.push((read.transaction, read.found));
                 if let Some(writer) = self.writer(object, version) {
                     let (from, to) = ((writer, version), (read.transaction, version));
-                    self.depend(object, Dependency::Read, Order::Any, from, to);
+                    self.depend(object, DependencyKind::Read, Order::Any, from, to);
                 }
             }
         }
         reads
     }
 
-    fn list(&mut self, object: &Object<'_>) {
+    fn list(&mut self, object: &ObjectVersions<'_>) {
         let longest = object.longest();
         let mut place_of = BTreeMap::new();
         let mut written: Vec<(usize, EdgeEnd)> = Vec::new();
@@ -179,7 +190,7 @@ impl Building<'_> {
             }
         }
         for pair in written.windows(2) {
-            self.depend(object, Dependency::Write, Order::Any, pair[0].1, pair[1].1);
+            self.depend(object, DependencyKind::Write, Order::Any, pair[0].1, pair[1].1);
         }
         let is_unread =
             |&(&transaction, value): &(&usize, &i64)| self.took_effect[transaction] && !place_of.contains_key(value);
@@ -191,19 +202,19 @@ impl Building<'_> {
             .collect();
         if let Some(&(_, last)) = written.last() {
             for &end in &unread {
-                self.depend(object, Dependency::Write, Order::Any, last, end);
+                self.depend(object, DependencyKind::Write, Order::Any, last, end);
             }
         }
         let mut last_readers = Vec::new();
         for (reader, found) in self.reads(object) {
-            let Found::List(elements) = found else { continue };
+            let ReadResult::List(elements) = found else { continue };
             if !longest.starts_with(elements) {
                 continue;
             }
             let version = found.version();
             match written.get(written.partition_point(|&(place, _)| place < elements.len())) {
                 Some(&(_, next)) => {
-                    self.depend(object, Dependency::AntiRead, Order::Any, (reader, version), next);
+                    self.depend(object, DependencyKind::AntiRead, Order::Any, (reader, version), next);
                 }
                 None => last_readers.push((reader, version)),
             }
@@ -211,7 +222,7 @@ impl Building<'_> {
         self.replace(object, Order::Any, &last_readers, &unread);
     }
 
-    fn register(&mut self, object: &Object<'_>) {
+    fn register(&mut self, object: &ObjectVersions<'_>) {
         let mut readers: BTreeMap<Version, Vec<EdgeEnd>> = BTreeMap::new();
         for (reader, found) in self.reads(object) {
             readers.entry(found.version()).or_default().push((reader, found.version()));
@@ -239,13 +250,13 @@ impl Building<'_> {
     }
 
     /// What each transaction that read or wrote a register began with, and what it left, by transaction.
-    fn accesses(&self, object: &Object<'_>) -> Vec<Access> {
-        let mut accesses: Vec<Access> = Vec::new();
+    fn accesses(&self, object: &ObjectVersions<'_>) -> Vec<VersionAccess> {
+        let mut accesses: Vec<VersionAccess> = Vec::new();
         for read in &object.reads {
             let (transaction, version) = (read.transaction, read.found.version());
             match accesses.last_mut().filter(|last| last.transaction == transaction) {
                 Some(last) => last.left = version,
-                None => accesses.push(Access { transaction, first: version, writer: None, left: version }),
+                None => accesses.push(VersionAccess { transaction, first: version, writer: None, left: version }),
             }
         }
         let readers = accesses.len();
@@ -262,7 +273,7 @@ impl Building<'_> {
                         accesses[place].first = version;
                     }
                 }
-                Err(_) => accesses.push(Access { transaction, first: version, writer: None, left: version }),
+                Err(_) => accesses.push(VersionAccess { transaction, first: version, writer: None, left: version }),
             }
         }
         accesses.sort_unstable_by_key(|access| access.transaction);
@@ -274,7 +285,7 @@ impl Building<'_> {
 
     /// Which transactions are seen by an order, of which these are the pairs, to have replaced which versions of a register: one
     /// transaction left or read a version, and a later one began with another. In ascending order.
-    fn seen_in(&self, accesses: &[Access], pairs: impl Iterator<Item = (usize, usize)>) -> Vec<Replacement> {
+    fn seen_in(&self, accesses: &[VersionAccess], pairs: impl Iterator<Item = (usize, usize)>) -> Vec<Replacement> {
         let access = |transaction: usize| {
             let place = accesses.binary_search_by_key(&transaction, |access| access.transaction);
             &accesses[place.expect("pairs are of participants")]
@@ -292,7 +303,7 @@ impl Building<'_> {
     /// Adds the rw edges that follow from replacements, which are in ascending order.
     fn replacements(
         &mut self,
-        object: &Object<'_>,
+        object: &ObjectVersions<'_>,
         by: Order,
         readers: &BTreeMap<Version, Vec<EdgeEnd>>,
         replacements: &[Replacement],
@@ -307,19 +318,19 @@ impl Building<'_> {
     }
 
     /// Adds an rw edge from each reader to each writer, through a node of their own if they are many.
-    fn replace(&mut self, object: &Object<'_>, by: Order, readers: &[EdgeEnd], writers: &[EdgeEnd]) {
+    fn replace(&mut self, object: &ObjectVersions<'_>, by: Order, readers: &[EdgeEnd], writers: &[EdgeEnd]) {
         if readers.len() * writers.len() <= 2 * (readers.len() + writers.len()) {
             for &reader in readers {
                 for &writer in writers {
-                    self.depend(object, Dependency::AntiRead, by, reader, writer);
+                    self.depend(object, DependencyKind::AntiRead, by, reader, writer);
                 }
             }
             return;
         }
-        let fact = |from, to| Fact { key: object.key, is_list: object.is_list, from, to };
+        let fact = |from, to| EdgeEvidence { key: object.key, is_list: object.is_list, from, to };
         let hub = self.graph.edges.add_node(());
         for &(writer, value) in writers {
-            self.link(hub, NodeIndex::new(writer), Dependency::Through, by, fact(None, value));
+            self.link(hub, NodeIndex::new(writer), DependencyKind::Through, by, fact(None, value));
         }
         let place_of: BTreeMap<usize, usize> =
             (0..).zip(writers).map(|(place, &(writer, _))| (writer, place)).collect();
@@ -327,7 +338,7 @@ impl Building<'_> {
         for &(reader, version) in readers {
             let node = NodeIndex::new(reader);
             let Some(place) = place_of.get(&reader) else {
-                self.link(node, hub, Dependency::AntiRead, by, fact(version, None));
+                self.link(node, hub, DependencyKind::AntiRead, by, fact(version, None));
                 continue;
             };
             // All writers but the reader itself are below the siblings of its ancestors.
@@ -336,11 +347,11 @@ impl Building<'_> {
             while below > 1 {
                 let sibling = below ^ 1;
                 match sibling.checked_sub(writers.len()) {
-                    Some(leaf) => self.depend(object, Dependency::AntiRead, by, (reader, version), writers[leaf]),
+                    Some(leaf) => self.depend(object, DependencyKind::AntiRead, by, (reader, version), writers[leaf]),
                     None => self.link(
                         node,
                         NodeIndex::new(first + sibling),
-                        Dependency::AntiRead,
+                        DependencyKind::AntiRead,
                         by,
                         fact(version, None),
                     ),
@@ -352,7 +363,7 @@ impl Building<'_> {
 
     /// Nodes that lead to writers, as a binary tree: below node `i` are `2 i` and `2 i + 1`, and those from the number of writers on
     /// are the writers. Returns where node 0 would be.
-    fn tree(&mut self, writers: &[EdgeEnd], by: Order, fact: &impl Fn(Version, Version) -> Fact) -> usize {
+    fn tree(&mut self, writers: &[EdgeEnd], by: Order, fact: &impl Fn(Version, Version) -> EdgeEvidence) -> usize {
         let first = self.graph.edges.node_count();
         (0..writers.len()).for_each(|_| _ = self.graph.edges.add_node(()));
         for below in 2..2 * writers.len() {
@@ -360,7 +371,7 @@ impl Building<'_> {
                 Some(leaf) => (NodeIndex::new(writers[leaf].0), writers[leaf].1),
                 None => (NodeIndex::new(first + below), None),
             };
-            self.link(NodeIndex::new(first + below / 2), to, Dependency::Through, by, fact(None, value));
+            self.link(NodeIndex::new(first + below / 2), to, DependencyKind::Through, by, fact(None, value));
         }
         first
     }

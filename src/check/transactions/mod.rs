@@ -35,7 +35,7 @@ use crate::kernel::{Arrange, Gather};
 
 use super::linearizable::Budget;
 use super::sentence::list;
-use objects::Object;
+use objects::ObjectVersions;
 use plan::Plans;
 use search::Execution;
 use visibility::Visibility;
@@ -45,6 +45,10 @@ pub use criterion::Criterion;
 pub use given::serializes;
 pub use history::{Fate, MicroOperation, Transaction, TransactionError, TransactionHistory};
 pub use level::{IsolationLevel, Level, Order};
+
+/// The earlier name of [`IsolationReport`].
+#[deprecated = "it is called `IsolationReport`"]
+pub type Isolation = IsolationReport;
 
 /// Whether a history is of a level.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -59,7 +63,7 @@ pub enum Answer {
 
 /// The answer of [`check`].
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Isolation {
+pub struct IsolationReport {
     /// What went wrong, the gravest first; of each kind and order one.
     pub anomalies: Vec<Anomaly>,
     answers: BTreeMap<Criterion, Answer>,
@@ -82,7 +86,7 @@ fn strongest(criteria: impl Iterator<Item = Criterion>) -> Vec<Criterion> {
     criteria.iter().copied().filter(|&one| !is_implied(one)).collect()
 }
 
-impl Isolation {
+impl IsolationReport {
     /// Whether the history is of a level.
     #[must_use]
     pub fn answer(&self, level: Level) -> Answer {
@@ -155,7 +159,7 @@ impl Isolation {
 /// assert_eq!(isolation.strongest()[0].to_string(), "strict serializable");
 /// ```
 #[must_use]
-pub fn check(history: &TransactionHistory, budget: Budget) -> Isolation {
+pub fn check(history: &TransactionHistory, budget: Budget) -> IsolationReport {
     let objects = objects::objects(history);
     let took_effect = objects::took_effect(history, &objects);
     let mut judging = Judging { anomalies: direct::direct(history, &objects), ..Judging::new(budget) };
@@ -164,11 +168,11 @@ pub fn check(history: &TransactionHistory, budget: Budget) -> Isolation {
         // What shows directly takes no order to be seen, and fewer words.
         if !judging.anomalies.iter().any(|anomaly| anomaly.kind == cycle.kind) {
             judging.models.extend(cycle.model().map(|model| ((cycle.kind, cycle.order), model)));
-            judging.anomalies.push(story::tell(history, cycle));
+            judging.anomalies.push(story::explain(history, cycle));
         }
     }
     judging.infer(&proved(&objects, &took_effect));
-    if objects.iter().all(Object::tells_writers) && judging.is_open() {
+    if objects.iter().all(ObjectVersions::identifies_writers) && judging.is_open() {
         judging.see(&Visibility::new(history, &objects, &took_effect, &graph));
     }
     let plans = OnceCell::new();
@@ -180,16 +184,18 @@ pub fn check(history: &TransactionHistory, budget: Budget) -> Isolation {
     }
     let Judging { mut anomalies, answers, models, .. } = judging;
     anomalies.arrange_by_key(|anomaly| (anomaly.order, anomaly.kind));
-    Isolation { anomalies, answers, models }
+    IsolationReport { anomalies, answers, models }
 }
 
 /// The levels of which the absence of anomalies is a proof.
-fn proved(objects: &[Object<'_>], took_effect: &[bool]) -> Vec<IsolationLevel> {
-    let tell_writers = objects.iter().all(Object::tells_writers);
+fn proved(objects: &[ObjectVersions<'_>], took_effect: &[bool]) -> Vec<IsolationLevel> {
+    let tell_writers = objects.iter().all(ObjectVersions::identifies_writers);
     let are_lists = objects.iter().all(|object| object.is_list);
     let is_proved = |level: &IsolationLevel| match level {
         // Who wrote what was read in a register does not matter to the order of writes.
-        IsolationLevel::ReadUncommitted => objects.iter().all(|object| !object.is_list || object.tells_writers()),
+        IsolationLevel::ReadUncommitted => {
+            objects.iter().all(|object| !object.is_list || object.identifies_writers())
+        }
         // The versions of a register can be put into any order that the graph leaves open.
         IsolationLevel::ReadCommitted => tell_writers,
         // Where the versions have one order only, a history without a cycle that has no two rw edges in succession has

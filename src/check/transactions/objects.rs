@@ -27,12 +27,12 @@ pub(super) enum Writer {
 
 /// What a read found.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Found<'h> {
+pub(super) enum ReadResult<'h> {
     List(&'h [i64]),
     Register(Option<i64>),
 }
 
-impl Found<'_> {
+impl ReadResult<'_> {
     pub(super) fn version(&self) -> Version {
         match self {
             Self::List(elements) => elements.last().copied(),
@@ -43,32 +43,32 @@ impl Found<'_> {
 
 /// A read by a committed transaction.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Read<'h> {
+pub(super) struct CommittedRead<'h> {
     pub(super) transaction: usize,
-    pub(super) found: Found<'h>,
+    pub(super) found: ReadResult<'h>,
 }
 
 /// A committed transaction that read a version before it wrote the object.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Update {
+pub(super) struct ReadModifyWrite {
     pub(super) transaction: usize,
     pub(super) read: Version,
 }
 
 /// One list or register.
 #[derive(Debug)]
-pub(super) struct Object<'h> {
+pub(super) struct ObjectVersions<'h> {
     pub(super) key: Key,
     pub(super) is_list: bool,
     pub(super) writers: BTreeMap<i64, Writer>,
     /// The last write of each transaction that writes the object, by transaction.
     pub(super) last_writes: BTreeMap<usize, i64>,
     /// All reads, in the order of the history.
-    pub(super) reads: Vec<Read<'h>>,
-    pub(super) updates: Vec<Update>,
+    pub(super) reads: Vec<CommittedRead<'h>>,
+    pub(super) updates: Vec<ReadModifyWrite>,
 }
 
-impl<'h> Object<'h> {
+impl<'h> ObjectVersions<'h> {
     fn new(key: Key, is_list: bool) -> Self {
         let (writers, last_writes) = (BTreeMap::new(), BTreeMap::new());
         Self { key, is_list, writers, last_writes, reads: Vec::new(), updates: Vec::new() }
@@ -83,7 +83,7 @@ impl<'h> Object<'h> {
     }
 
     /// Whether what was read tells its writers: no value of it was written twice.
-    pub(super) fn tells_writers(&self) -> bool {
+    pub(super) fn identifies_writers(&self) -> bool {
         let is_told = |value: &i64| self.writers.get(value) != Some(&Writer::Several);
         match self.is_list {
             true => self.longest().iter().all(is_told),
@@ -102,7 +102,7 @@ impl<'h> Object<'h> {
     pub(super) fn longest(&self) -> &'h [i64] {
         let mut longest: &[i64] = &[];
         for read in &self.reads {
-            if let Found::List(elements) = read.found
+            if let ReadResult::List(elements) = read.found
                 && elements.len() > longest.len()
             {
                 longest = elements;
@@ -113,21 +113,21 @@ impl<'h> Object<'h> {
 }
 
 /// All objects, by key.
-pub(super) fn objects(history: &TransactionHistory) -> Vec<Object<'_>> {
-    let mut objects: BTreeMap<Key, Object<'_>> = BTreeMap::new();
+pub(super) fn objects(history: &TransactionHistory) -> Vec<ObjectVersions<'_>> {
+    let mut objects: BTreeMap<Key, ObjectVersions<'_>> = BTreeMap::new();
     for (index, transaction) in history.transactions().iter().enumerate() {
         for (place, operation) in transaction.operations.iter().enumerate() {
             let key = operation.key();
-            let object = objects.entry(key).or_insert_with(|| Object::new(key, operation.is_on_list()));
+            let object = objects.entry(key).or_insert_with(|| ObjectVersions::new(key, operation.is_on_list()));
             let found = match operation {
-                MicroOperation::ReadList { found, .. } => Found::List(found),
-                MicroOperation::ReadRegister { found, .. } => Found::Register(*found),
+                MicroOperation::ReadList { found, .. } => ReadResult::List(found),
+                MicroOperation::ReadRegister { found, .. } => ReadResult::Register(*found),
                 MicroOperation::Append { element: value, .. } | MicroOperation::Write { value, .. } => {
                     note_write(object, index, place, *value);
                     continue;
                 }
             };
-            object.reads.push(Read { transaction: index, found });
+            object.reads.push(CommittedRead { transaction: index, found });
         }
     }
     let mut objects: Vec<_> = objects.into_values().collect();
@@ -137,7 +137,7 @@ pub(super) fn objects(history: &TransactionHistory) -> Vec<Object<'_>> {
     objects
 }
 
-fn note_write(object: &mut Object<'_>, transaction: usize, place: usize, value: i64) {
+fn note_write(object: &mut ObjectVersions<'_>, transaction: usize, place: usize, value: i64) {
     let previous = object.last_writes.insert(transaction, value);
     let new = Writer::One { transaction, place, previous };
     let writer = object.writers.entry(value).or_insert(new);
@@ -147,7 +147,7 @@ fn note_write(object: &mut Object<'_>, transaction: usize, place: usize, value: 
 }
 
 /// Finds the transactions whose first access to the object is a read and that write it afterwards.
-fn note_updates(history: &TransactionHistory, object: &mut Object<'_>) {
+fn note_updates(history: &TransactionHistory, object: &mut ObjectVersions<'_>) {
     let mut last = None;
     for read in &object.reads {
         let transaction = &history.transactions()[read.transaction];
@@ -156,7 +156,7 @@ fn note_updates(history: &TransactionHistory, object: &mut Object<'_>) {
         {
             let first = transaction.operations.iter().find(|operation| operation.key() == object.key);
             if first.is_some_and(|operation| operation.written().is_none()) {
-                object.updates.push(Update { transaction: read.transaction, read: read.found.version() });
+                object.updates.push(ReadModifyWrite { transaction: read.transaction, read: read.found.version() });
             }
         }
     }
@@ -164,7 +164,7 @@ fn note_updates(history: &TransactionHistory, object: &mut Object<'_>) {
 
 /// Which transactions certainly took effect: those that committed, and those of unknown fate of which another one read
 /// a write.
-pub(super) fn took_effect(history: &TransactionHistory, objects: &[Object<'_>]) -> Vec<bool> {
+pub(super) fn took_effect(history: &TransactionHistory, objects: &[ObjectVersions<'_>]) -> Vec<bool> {
     let mut took_effect: Vec<bool> =
         history.transactions().iter().map(|transaction| transaction.fate == Fate::Committed).collect();
     for object in objects {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::history::{Fate, MicroOperation, TransactionHistory};
-use super::objects::{Found, Object, Writer};
+use super::objects::{ObjectVersions, ReadResult, Writer};
 use crate::host::Key;
 use crate::kernel::Gather;
 
@@ -13,7 +13,7 @@ pub(super) struct Access<'h> {
     /// The transaction, by its place among those that take effect.
     pub(super) transaction: u32,
     /// What others had left there, if it looked.
-    pub(super) found: Option<Found<'h>>,
+    pub(super) found: Option<ReadResult<'h>>,
     pub(super) left: Option<Left>,
 }
 
@@ -47,7 +47,7 @@ pub(super) struct Plans<'h> {
 impl<'h> Plans<'h> {
     /// The transactions that took effect, and those of unknown fate that may have written a value which was read. The latter need
     /// not be told apart: what is not read and nothing has to follow can come last. Transactions must agree with themselves.
-    pub(super) fn new(history: &'h TransactionHistory, objects: &[Object<'h>], took_effect: &[bool]) -> Self {
+    pub(super) fn new(history: &'h TransactionHistory, objects: &[ObjectVersions<'h>], took_effect: &[bool]) -> Self {
         let place_of: BTreeMap<Key, usize> = (0..).zip(objects).map(|(place, object)| (object.key, place)).gather();
         let mut plans = Self { transactions: Vec::new(), objects: vec![Vec::new(); objects.len()] };
         for (index, transaction) in history.transactions().iter().enumerate() {
@@ -78,12 +78,12 @@ impl<'h> Plans<'h> {
             (MicroOperation::Append { element, .. }, Some(Left::Elements(elements))) => elements.push(*element),
             (MicroOperation::Append { element, .. }, left) => *left = Some(Left::Elements(vec![*element])),
             (MicroOperation::ReadRegister { found, .. }, None) => {
-                access.found.get_or_insert(Found::Register(*found));
+                access.found.get_or_insert(ReadResult::Register(*found));
             }
             (MicroOperation::ReadRegister { .. }, Some(_)) => {}
             (MicroOperation::ReadList { found, .. }, left) => {
                 let own = left.as_ref().map_or(0, |left| left.elements().len());
-                access.found.get_or_insert(Found::List(&found[..found.len().saturating_sub(own)]));
+                access.found.get_or_insert(ReadResult::List(&found[..found.len().saturating_sub(own)]));
             }
         }
     }

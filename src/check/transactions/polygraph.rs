@@ -17,7 +17,7 @@ use super::acyclic::{Acyclic, NONE, number};
 use super::choices::{Edge, NO_EDGE};
 use super::history::{Fate, TransactionHistory};
 use super::level::Order;
-use super::objects::Found;
+use super::objects::ReadResult;
 use super::plan::{Access, Left, Plans};
 use super::precedence::session_pairs;
 use super::search::Execution;
@@ -47,7 +47,7 @@ impl Chain {
 
 /// What is looked at when an execution comes to an event, in this order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) enum Task {
+pub(super) enum EventCheck {
     /// This access, of this object, has to find what it found.
     Find { object: usize, access: usize },
     /// A chain begins, the one before it on this object must have ended.
@@ -60,13 +60,13 @@ pub(super) enum Task {
 
 /// What is to be done at each event.
 pub(super) struct Tasks {
-    tasks: Vec<Task>,
+    tasks: Vec<EventCheck>,
     /// Where those of each event begin, and where those of the last end.
     starts: Vec<u32>,
 }
 
 impl Tasks {
-    fn new(mut tasks: Vec<(u32, Task)>, events: usize) -> Self {
+    fn new(mut tasks: Vec<(u32, EventCheck)>, events: usize) -> Self {
         tasks.sort_unstable();
         let mut starts = vec![0; events + 1];
         tasks.iter().for_each(|&(event, _)| starts[event as usize + 1] += 1);
@@ -82,7 +82,7 @@ impl Tasks {
         from..to
     }
 
-    pub(super) fn get(&self, number: usize) -> Task {
+    pub(super) fn get(&self, number: usize) -> EventCheck {
         self.tasks[number]
     }
 }
@@ -102,7 +102,7 @@ impl Polygraph {
         execution: Execution,
         order: Order,
     ) -> Option<Self> {
-        let mut building = Building::new(history, plans, execution);
+        let mut building = PolygraphBuilder::new(history, plans, execution);
         building.keep_order(history, plans, order);
         for (object, accesses) in plans.objects.iter().enumerate() {
             let sources = match accesses.iter().any(is_of_list) {
@@ -111,7 +111,7 @@ impl Polygraph {
             };
             building.object(object, accesses, &sources?)?;
         }
-        let Building { hints, edges, chains, tasks, .. } = building;
+        let PolygraphBuilder { hints, edges, chains, tasks, .. } = building;
         Some(Self { graph: Acyclic::new(&hints, &edges)?, chains, tasks: Tasks::new(tasks, hints.len()) })
     }
 }
@@ -128,7 +128,7 @@ enum VersionSource {
 }
 
 const fn is_of_list(access: &Access<'_>) -> bool {
-    matches!(access.found, Some(Found::List(_))) || matches!(access.left, Some(Left::Elements(_)))
+    matches!(access.found, Some(ReadResult::List(_))) || matches!(access.left, Some(Left::Elements(_)))
 }
 
 /// Who wrote what, in the order of values and elements.
@@ -155,7 +155,7 @@ fn writers_of(writers: &[(i64, usize)], value: i64) -> impl Iterator<Item = usiz
 fn sources_of_register(accesses: &[Access<'_>]) -> Option<Vec<VersionSource>> {
     let writers = writers(accesses);
     let source = |(place, access): (usize, &Access<'_>)| match access.found {
-        Some(Found::Register(Some(value))) => {
+        Some(ReadResult::Register(Some(value))) => {
             let mut others = writers_of(&writers, value).filter(|&writer| writer != place);
             let first = others.next()?;
             Some(if others.next().is_none() { VersionSource::Version(first + 1) } else { VersionSource::Unclear })
@@ -169,13 +169,13 @@ fn sources_of_register(accesses: &[Access<'_>]) -> Option<Vec<VersionSource>> {
 /// Whose version of a list each access found, or followed as the longest list shows; `None` if no versions make these lists.
 fn sources_of_list(accesses: &[Access<'_>]) -> Option<Vec<VersionSource>> {
     let found = |access: &Access<'_>| match access.found {
-        Some(Found::List(elements)) => Some(elements.len()),
+        Some(ReadResult::List(elements)) => Some(elements.len()),
         _ => None,
     };
     let writers = writers(accesses);
     let longest =
         accesses.iter().filter_map(|access| access.found).fold(&[][..], |longest: &[i64], found| match found {
-            Found::List(elements) if elements.len() > longest.len() => elements,
+            ReadResult::List(elements) if elements.len() > longest.len() => elements,
             _ => longest,
         });
     let mut sources = vec![VersionSource::Unasked; accesses.len()];
@@ -200,7 +200,7 @@ fn sources_of_list(accesses: &[Access<'_>]) -> Option<Vec<VersionSource>> {
         versions.push((length, version));
     }
     for (source, access) in sources.iter_mut().zip(accesses) {
-        if let Some(Found::List(elements)) = access.found {
+        if let Some(ReadResult::List(elements)) = access.found {
             let place = versions.binary_search_by_key(&elements.len(), |&(length, _)| length).ok()?;
             let found = VersionSource::Version(versions[place].1);
             let expected = std::mem::replace(source, found);
@@ -212,16 +212,16 @@ fn sources_of_list(accesses: &[Access<'_>]) -> Option<Vec<VersionSource>> {
     Some(sources)
 }
 
-struct Building {
+struct PolygraphBuilder {
     execution: Execution,
     /// Where each node would like to be in the order.
     hints: Vec<u64>,
     edges: Vec<Edge>,
     chains: Vec<Chain>,
-    tasks: Vec<(u32, Task)>,
+    tasks: Vec<(u32, EventCheck)>,
 }
 
-impl Building {
+impl PolygraphBuilder {
     /// The events of transactions, which would like to be at the middle of their time.
     fn new(history: &TransactionHistory, plans: &Plans<'_>, execution: Execution) -> Self {
         let middle = |&place: &usize| {
@@ -383,8 +383,8 @@ impl Building {
             for chain in others {
                 let number = self.chains.len();
                 self.tasks.extend([
-                    (chain.begin, Task::Begin { chain: number }),
-                    (chain.commit, Task::Commit { chain: number }),
+                    (chain.begin, EventCheck::Begin { chain: number }),
+                    (chain.commit, EventCheck::Commit { chain: number }),
                 ]);
                 self.chains.push(*chain);
             }
@@ -398,10 +398,10 @@ impl Building {
         }
         for (place, (access, &source)) in accesses.iter().zip(sources).enumerate() {
             if source == VersionSource::Unclear {
-                self.tasks.push((self.begin(access.transaction), Task::Find { object, access: place }));
+                self.tasks.push((self.begin(access.transaction), EventCheck::Find { object, access: place }));
             }
             if access.left.is_some() {
-                self.tasks.push((self.commit(access.transaction), Task::Leave { object, access: place }));
+                self.tasks.push((self.commit(access.transaction), EventCheck::Leave { object, access: place }));
             }
         }
     }

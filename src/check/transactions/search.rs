@@ -16,9 +16,9 @@ use super::acyclic::NONE;
 use super::choices::{Choices, Edge, Literal, NO_EDGE};
 use super::history::{Fate, Transaction, TransactionHistory};
 use super::level::Order;
-use super::objects::Found;
+use super::objects::ReadResult;
 use super::plan::{Access, Left, Plans};
-use super::polygraph::{Chain, Polygraph, Task, Tasks};
+use super::polygraph::{Chain, EventCheck, Polygraph, Tasks};
 use crate::check::Budget;
 use crate::kernel::Time;
 
@@ -60,7 +60,7 @@ pub(super) fn search(
     match Polygraph::new(history, plans, execution, order) {
         Some(polygraph) => {
             let times = if order == Order::Realtime { times(history, plans) } else { Vec::new() };
-            Replay::new(plans, execution, times, polygraph).run(budget)
+            ExecutionSearch::new(plans, execution, times, polygraph).run(budget)
         }
         None => Some(false),
     }
@@ -95,7 +95,7 @@ enum Objection {
     Wrong(Vec<Literal>),
 }
 
-struct Replay<'p, 'h> {
+struct ExecutionSearch<'p, 'h> {
     plans: &'p Plans<'h>,
     execution: Execution,
     /// The times of transactions, if they count.
@@ -107,7 +107,7 @@ struct Replay<'p, 'h> {
     /// The place in the order that comes next.
     next: u32,
     /// What was done before, and at which place.
-    done: Vec<(u32, Task)>,
+    done: Vec<(u32, EventCheck)>,
     /// The latest chain of each object, and the one before each chain.
     latest: Vec<Option<usize>>,
     before: Vec<Option<usize>>,
@@ -115,7 +115,7 @@ struct Replay<'p, 'h> {
     left: Vec<Vec<usize>>,
 }
 
-impl<'p, 'h> Replay<'p, 'h> {
+impl<'p, 'h> ExecutionSearch<'p, 'h> {
     fn new(plans: &'p Plans<'h>, execution: Execution, times: Vec<(Time, Time)>, polygraph: Polygraph) -> Self {
         let Polygraph { graph, chains, tasks } = polygraph;
         Self {
@@ -173,7 +173,7 @@ impl<'p, 'h> Replay<'p, 'h> {
             for task in tasks {
                 let task = self.tasks.get(task);
                 if let Some(fault) = self.perform(task) {
-                    if let Task::Find { object, .. } = task {
+                    if let EventCheck::Find { object, .. } = task {
                         // Each access was looked at.
                         budget.steps = budget.steps.saturating_sub(self.plans.objects[object].len() as u64);
                     }
@@ -186,19 +186,19 @@ impl<'p, 'h> Replay<'p, 'h> {
         None
     }
 
-    fn take_back(&mut self, task: Task) {
+    fn take_back(&mut self, task: EventCheck) {
         match task {
-            Task::Begin { chain } => self.latest[self.chains[chain].object] = self.before[chain],
-            Task::Leave { object, .. } => drop(self.left[object].pop()),
-            Task::Find { .. } | Task::Commit { .. } => {}
+            EventCheck::Begin { chain } => self.latest[self.chains[chain].object] = self.before[chain],
+            EventCheck::Leave { object, .. } => drop(self.left[object].pop()),
+            EventCheck::Find { .. } | EventCheck::Commit { .. } => {}
         }
     }
 
     /// Does what is to be done at an event, unless it does not fit.
-    fn perform(&mut self, task: Task) -> Option<Objection> {
+    fn perform(&mut self, task: EventCheck) -> Option<Objection> {
         let has_come = |replay: &Self, other: u32| other == NONE || replay.place(other) <= replay.next;
         match task {
-            Task::Begin { chain } => {
+            EventCheck::Begin { chain } => {
                 let latest = &mut self.latest[self.chains[chain].object];
                 self.before[chain] = *latest;
                 let before = latest.replace(chain)?;
@@ -211,13 +211,13 @@ impl<'p, 'h> Replay<'p, 'h> {
                 let (first, second) = if is_first { (before, chain) } else { (chain, before) };
                 Some(Objection::Open(self.comes_before(first, second)))
             }
-            Task::Commit { chain } => {
+            EventCheck::Commit { chain } => {
                 let before = self.before[chain]?;
                 let is_free = has_come(self, self.chains[before].readers);
                 (!is_free).then(|| Objection::Open(self.comes_before(before, chain)))
             }
-            Task::Find { object, access } => self.find(object, access).map(Objection::Wrong),
-            Task::Leave { object, access } => {
+            EventCheck::Find { object, access } => self.find(object, access).map(Objection::Wrong),
+            EventCheck::Leave { object, access } => {
                 self.left[object].push(access);
                 None
             }
@@ -238,13 +238,13 @@ impl<'p, 'h> Replay<'p, 'h> {
     }
 }
 
-impl Replay<'_, '_> {
+impl ExecutionSearch<'_, '_> {
     /// Whether a transaction finds in an object what it found; if not, what could be otherwise.
     fn find(&mut self, object: usize, access: usize) -> Option<Vec<Literal>> {
         let accesses = &self.plans.objects[object];
         let reader = &accesses[access];
         match reader.found? {
-            Found::Register(value) => {
+            ReadResult::Register(value) => {
                 let latest = self.left[object].last().map(|&latest| &accesses[latest]);
                 let is_right = |writer: &&Access<'_>| value.map(Left::Value) == writer.left;
                 if latest.as_ref().map_or(value.is_none(), is_right) {
@@ -254,7 +254,7 @@ impl Replay<'_, '_> {
                 let right: Vec<&Access<'_>> = accesses.iter().filter(is_right).filter(is_other).collect();
                 Some(self.other_value(reader, latest, &right))
             }
-            Found::List(elements) => self.other_list(object, access, elements),
+            ReadResult::List(elements) => self.other_list(object, access, elements),
         }
     }
 

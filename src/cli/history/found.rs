@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use crate::import::begins_as_events;
 use crate::kernel::Arrange;
 
-use super::Failure;
+use super::CommandError;
 
 /// What a folder is known by that a run or a test of Jepsen left, and what its history is called. Jepsen writes it
 /// twice, and once more for each object and in its log.
@@ -21,7 +21,7 @@ const LEFT_BEHIND: [(&str, &[&str]); 3] = [
 const BEGINNING: u64 = 64 << 10;
 
 /// The histories of a folder and the folders in it, or the file itself.
-pub(super) fn histories(path: &Path) -> Result<Vec<PathBuf>, Failure> {
+pub(super) fn histories(path: &Path) -> Result<Vec<PathBuf>, CommandError> {
     if !path.is_dir() {
         return Ok(vec![path.to_owned()]);
     }
@@ -31,7 +31,7 @@ pub(super) fn histories(path: &Path) -> Result<Vec<PathBuf>, Failure> {
             files.push(history);
             continue;
         }
-        let failed = |error| Failure::io("read", &folder, &error);
+        let failed = |error| CommandError::io("read", &folder, &error);
         for entry in fs::read_dir(&folder).map_err(failed)? {
             let entry = entry.map_err(failed)?;
             let (path, kind) = (entry.path(), entry.file_type().map_err(failed)?);
@@ -48,7 +48,7 @@ pub(super) fn histories(path: &Path) -> Result<Vec<PathBuf>, Failure> {
         true => {
             let endings =
                 "no file that ends in .edn, .jsonl, .log or .txt, and none in .json that has events of Jepsen";
-            Err(Failure::usage(format!("error: the folder {} has {endings}", path.display())))
+            Err(CommandError::usage(format!("error: the folder {} has {endings}", path.display())))
         }
         false => Ok(files),
     }

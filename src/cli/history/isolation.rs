@@ -6,7 +6,7 @@ use serde_json::{Value as Json, json};
 
 use crate::check::Budget;
 use crate::check::transactions::{
-    self, Anomaly, AnomalyKind, Answer, Criterion, Isolation, TransactionError, TransactionHistory,
+    self, Anomaly, AnomalyKind, Answer, Criterion, IsolationReport, TransactionError, TransactionHistory,
 };
 use crate::load::History;
 
@@ -14,7 +14,7 @@ use crate::load::History;
 pub(super) struct Judgement {
     criterion: Criterion,
     history: TransactionHistory,
-    isolation: Isolation,
+    isolation: IsolationReport,
 }
 
 /// The criterion of this name, as in strong-session-snapshot-isolation.

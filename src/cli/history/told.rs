@@ -68,7 +68,7 @@ pub(super) fn document(path: &Path, judged: &Judged) -> Json {
     if let Some((name, details)) = &judged.details {
         document[name] = details.clone();
     }
-    tell(&judged.imported.words, &mut document);
+    restore_words(&judged.imported.words, &mut document);
     document
 }
 
@@ -78,7 +78,7 @@ fn hints(judged: &Judged) -> impl Iterator<Item = &str> {
 }
 
 /// Puts the words of the history in the place of the numbers that stand for them.
-fn tell(words: &Words, json: &mut Json) {
+fn restore_words(words: &Words, json: &mut Json) {
     match json {
         Json::String(text) => *text = words.tell(text),
         Json::Number(number) => {
@@ -86,8 +86,8 @@ fn tell(words: &Words, json: &mut Json) {
                 *json = Json::String(word.to_owned());
             }
         }
-        Json::Array(elements) => elements.iter_mut().for_each(|element| tell(words, element)),
-        Json::Object(fields) => fields.values_mut().for_each(|value| tell(words, value)),
+        Json::Array(elements) => elements.iter_mut().for_each(|element| restore_words(words, element)),
+        Json::Object(fields) => fields.values_mut().for_each(|value| restore_words(words, value)),
         _ => {}
     }
 }

@@ -9,7 +9,7 @@ use super::edit::{LENGTHS, faults, members, size, span, span_at};
 
 /// How much a scenario is: what stands first goes before all that follows.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) struct Measure {
+pub(super) struct ScenarioSize {
     /// Faults, single messages and operations. Chance in the network counts as much as the messages that may take its place.
     parts: u64,
     /// Clients, services and replicas.
@@ -29,7 +29,7 @@ pub(super) struct Measure {
 /// What messages take where nothing else is said.
 pub(super) const PLAIN_LATENCY: &str = "1ms";
 
-impl Measure {
+impl ScenarioSize {
     pub(super) fn of(scenario: &Value) -> Self {
         let size = size(scenario);
         let chance = if has_chance(scenario) { MOST_LEFT + 1 } else { 0 };

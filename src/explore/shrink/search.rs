@@ -13,7 +13,7 @@ use crate::scenario::{Document, Run, RunError, RunOptions, Scenario};
 use super::super::row::Failure;
 use super::edit::{size, with};
 use super::lineage::Lineage;
-use super::measure::Measure;
+use super::measure::ScenarioSize;
 use super::task::{ShrinkError, Shrinking, Size};
 
 /// Of runs with fewer events the trace is kept: it costs little, and the next step may need it.
@@ -37,7 +37,7 @@ pub(super) struct Shrinker<'a> {
     seeds: u64,
     /// The smallest scenario so far that fails alike.
     pub(super) best: Value,
-    measure: Measure,
+    measure: ScenarioSize,
     size: Size,
     /// The run of the best scenario.
     pub(super) run: Run,
@@ -54,7 +54,7 @@ impl<'a> Shrinker<'a> {
         target: Failure,
         (best, run): (Value, Run),
     ) -> Self {
-        let (measure, size) = (Measure::of(&best), size(&best));
+        let (measure, size) = (ScenarioSize::of(&best), size(&best));
         let (lineage, refused, last) = (None, BTreeSet::new(), settings.budget);
         Self {
             settings,
@@ -135,7 +135,7 @@ impl<'a> Shrinker<'a> {
             return Break(());
         }
         let candidate = change(&self.best);
-        if Measure::of(&candidate) >= self.measure { Continue(false) } else { self.fails(candidate) }
+        if ScenarioSize::of(&candidate) >= self.measure { Continue(false) } else { self.fails(candidate) }
     }
 
     /// As [`Self::ask`], of a change that leaves out operations. Where messages are named, they stay the same messages.
@@ -202,7 +202,7 @@ impl<'a> Shrinker<'a> {
         }
         match self.play(&candidate, self.run.events <= TRACED) {
             Ok(run) if self.is_alike(&run) => {
-                let measure = Measure::of(&candidate);
+                let measure = ScenarioSize::of(&candidate);
                 if measure < self.measure {
                     (self.measure, self.size) = (measure, size(&candidate));
                     (self.best, self.run, self.lineage) = (candidate, run, None);

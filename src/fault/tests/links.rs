@@ -40,11 +40,11 @@ fn swizzle(among: Selector) -> Effect {
 }
 
 fn links(shape: LinkSelector) -> Effect {
-    Effect::Partition { shape: Shape::Links(shape), cut_at: CutAt::SendAndArrival }
+    Effect::Partition { shape: PartitionShape::Links(shape), cut_at: CutAt::SendAndArrival }
 }
 
 fn drawn(pattern: Pattern) -> Effect {
-    Effect::Partition { shape: Shape::Drawn { of: "n".into(), pattern }, cut_at: CutAt::SendAndArrival }
+    Effect::Partition { shape: PartitionShape::Drawn { of: "n".into(), pattern }, cut_at: CutAt::SendAndArrival }
 }
 
 const PATTERNS: [Pattern; 6] = [
@@ -110,7 +110,7 @@ fn cut(pattern: Pattern, seed: u64) -> Cut {
         Selector::Replicas { .. } => panic!("not resolved"),
     };
     match shape {
-        Shape::Groups(groups) => Cut::Groups(
+        PartitionShape::Groups(groups) => Cut::Groups(
             groups
                 .iter()
                 .map(|group| match group {
@@ -119,7 +119,7 @@ fn cut(pattern: Pattern, seed: u64) -> Cut {
                 })
                 .collect(),
         ),
-        Shape::Links(LinkSelector::Pairs(pairs)) => {
+        PartitionShape::Links(LinkSelector::Pairs(pairs)) => {
             Cut::Links(crate::host::Links(pairs.iter().map(|(from, to)| (set(from), set(to))).collect()))
         }
         shape => panic!("{shape:?} is not resolved"),

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::Disk;
-use super::image::{Change, Image};
+use super::image::{DiskChange, Image};
 use crate::kernel::Time;
 
 /// What survives on the disk when the machine loses power: of the unsynced changes, unless the disk itself is replaced.
@@ -80,7 +80,7 @@ impl CrashKeeps {
     }
 
     /// Which parts of which changes survive.
-    fn draw(self, changes: &[Change], draws: &mut dyn FnMut() -> u64) -> Vec<Vec<bool>> {
+    fn draw(self, changes: &[DiskChange], draws: &mut dyn FnMut() -> u64) -> Vec<Vec<bool>> {
         match self {
             Self::Everything => draw_parts(changes, |_| true),
             Self::Nothing | Self::Wiped | Self::Backup { .. } => draw_parts(changes, |_| false),
@@ -97,7 +97,7 @@ impl CrashKeeps {
             Self::Independent => {
                 let of_names = changes.iter().filter(|change| change.file().is_none()).count();
                 let mut journaled = up_to(of_names, draws);
-                let part = |change: &Change| {
+                let part = |change: &DiskChange| {
                     if change.file().is_some() {
                         return draws() >> 63 == 1;
                     }
@@ -111,7 +111,7 @@ impl CrashKeeps {
     }
 }
 
-fn draw_parts(changes: &[Change], mut part: impl FnMut(&Change) -> bool) -> Vec<Vec<bool>> {
+fn draw_parts(changes: &[DiskChange], mut part: impl FnMut(&DiskChange) -> bool) -> Vec<Vec<bool>> {
     changes.iter().map(|change| (0..change.parts()).map(|_| part(change)).collect()).collect()
 }
 
@@ -122,7 +122,7 @@ fn up_to(most: usize, draws: &mut dyn FnMut() -> u64) -> usize {
 }
 
 impl CrashLoss {
-    fn between(seen: &Image, left: &Image, changes: &[Change], survives: &[Vec<bool>]) -> Self {
+    fn between(seen: &Image, left: &Image, changes: &[DiskChange], survives: &[Vec<bool>]) -> Self {
         let mut loss = Self::default();
         // Sectors that a later write, seen first here, carried to the disk together with what was in them.
         let mut carried = BTreeSet::new();
@@ -132,7 +132,7 @@ impl CrashLoss {
                 continue;
             }
             let file_left = file.is_none_or(|file| left.holds(file));
-            let Change::Write { data, .. } = change else {
+            let DiskChange::Write { data, .. } = change else {
                 loss.changes_lost += u64::from(!(file_left && parts[0]));
                 continue;
             };

@@ -14,7 +14,7 @@ pub(super) struct FileId(pub(super) u64);
 
 /// A change of a disk. Those of names are atomic; a write goes to the disk sector by sector.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) enum Change {
+pub(super) enum DiskChange {
     Create { name: String, file: FileId },
     Rename { from: String, to: String },
     Remove { name: String },
@@ -30,7 +30,7 @@ pub(super) struct Image {
     bytes: u64,
 }
 
-impl Change {
+impl DiskChange {
     /// The file whose content changes; none for a change of names.
     pub(super) const fn file(&self) -> Option<FileId> {
         match self {
@@ -95,8 +95,8 @@ impl Image {
     }
 
     /// Shares the memory of a write with another image that has it too.
-    pub(super) fn share(&mut self, other: &Self, change: &Change) {
-        if let Change::Write { file, offset, data } = change
+    pub(super) fn share(&mut self, other: &Self, change: &DiskChange) {
+        if let DiskChange::Write { file, offset, data } = change
             && let Some(content) = self.contents.get_mut(file)
         {
             content.share(other.content(*file), *offset..offset + data.len());
@@ -131,37 +131,37 @@ impl Image {
     }
 
     /// Makes a change. What names a file that the image does not hold changes nothing: the file's creation was lost.
-    pub(super) fn apply(&mut self, change: &Change) {
+    pub(super) fn apply(&mut self, change: &DiskChange) {
         match change {
-            Change::Create { name, file } => {
+            DiskChange::Create { name, file } => {
                 // Only where the disk lied about a file of that name.
                 let replaced = self.names.insert(name.clone(), *file);
                 self.forget(replaced);
                 self.contents.insert(*file, FileContent::EMPTY);
             }
-            Change::Rename { from, to } => {
+            DiskChange::Rename { from, to } => {
                 if let Some(file) = self.names.remove(from) {
                     let replaced = self.names.insert(to.clone(), file);
                     self.forget(replaced);
                 }
             }
-            Change::Remove { name } => {
+            DiskChange::Remove { name } => {
                 let removed = self.names.remove(name);
                 self.forget(removed);
             }
-            Change::Truncate { file, length } => self.resize(*file, *length),
-            Change::Write { file, offset, data } => self.write(*file, *offset, data),
+            DiskChange::Truncate { file, length } => self.resize(*file, *length),
+            DiskChange::Write { file, offset, data } => self.write(*file, *offset, data),
         }
     }
 
     /// Makes those parts of `changes` that `survives` marks, in order, and no others. A sector is written as a page
     /// cache writes it back: with all that was in it once the write was made, older writes that were lost included.
-    pub(super) fn apply_surviving(&mut self, changes: &[Change], survives: &[Vec<bool>]) {
+    pub(super) fn apply_surviving(&mut self, changes: &[DiskChange], survives: &[Vec<bool>]) {
         let mut cache = self.clone();
         for (change, parts) in changes.iter().zip(survives) {
             cache.apply(change);
             match change {
-                Change::Write { file, .. } => {
+                DiskChange::Write { file, .. } => {
                     for (sector, _) in change.sectors().zip(parts).filter(|(_, survives)| **survives) {
                         self.write_sector(*file, sector, cache.sector(*file, sector));
                     }

@@ -25,7 +25,7 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub use crash::{CrashKeeps, CrashLoss};
-use image::{Change, FileId, Image};
+use image::{DiskChange, FileId, Image};
 
 use crate::kernel::{Time, stable_hash};
 
@@ -143,9 +143,9 @@ pub struct Disk {
     /// What it held when it was backed up.
     backups: BTreeMap<Time, Image>,
     /// Unsynced changes of names, each with its number in the order of all changes.
-    unsynced_names: Vec<(u64, Change)>,
+    unsynced_names: Vec<(u64, DiskChange)>,
     /// Unsynced changes of contents, likewise.
-    unsynced_contents: BTreeMap<FileId, Vec<(u64, Change)>>,
+    unsynced_contents: BTreeMap<FileId, Vec<(u64, DiskChange)>>,
     /// The number of the next change, and the id of the file that it makes.
     next: u64,
 }
@@ -200,7 +200,7 @@ impl Disk {
             DiskOperation::Truncate { file, length } => {
                 let file = self.find(&file)?;
                 let length = self.room(self.cached.content(file).len(), length)?;
-                self.change(Change::Truncate { file, length });
+                self.change(DiskChange::Truncate { file, length });
             }
             DiskOperation::Read { file, offset, length } => {
                 let content = self.cached.content(self.find(&file)?);
@@ -215,12 +215,12 @@ impl Disk {
             DiskOperation::Rename { from, to } => {
                 self.find(&from)?;
                 if from != to {
-                    self.change(Change::Rename { from, to });
+                    self.change(DiskChange::Rename { from, to });
                 }
             }
             DiskOperation::Remove { file } => {
                 self.find(&file)?;
-                self.change(Change::Remove { name: file });
+                self.change(DiskChange::Remove { name: file });
             }
             DiskOperation::List => return Ok(DiskOutput::Files(self.cached.names.keys().cloned().collect())),
         }
@@ -237,8 +237,8 @@ impl Disk {
     /// The bytes of all writes that a crash may take.
     #[must_use]
     pub fn unsynced_bytes(&self) -> u64 {
-        let written = |(_, change): &(u64, Change)| match change {
-            Change::Write { data, .. } => data.len() as u64,
+        let written = |(_, change): &(u64, DiskChange)| match change {
+            DiskChange::Write { data, .. } => data.len() as u64,
             _ => 0,
         };
         self.unsynced_contents.values().flatten().map(written).sum()
@@ -271,19 +271,19 @@ impl Disk {
         }
         let file = found.unwrap_or_else(|| self.create(name));
         if !data.is_empty() {
-            self.change(Change::Write { file, offset: offset as usize, data });
+            self.change(DiskChange::Write { file, offset: offset as usize, data });
         }
         Ok(offset)
     }
 
     fn create(&mut self, name: &str) -> FileId {
         let file = FileId(self.next);
-        self.change(Change::Create { name: name.to_owned(), file });
+        self.change(DiskChange::Create { name: name.to_owned(), file });
         file
     }
 
     /// Makes a change that is not durable yet.
-    fn change(&mut self, change: Change) {
+    fn change(&mut self, change: DiskChange) {
         self.cached.apply(&change);
         let unsynced = match change.file() {
             Some(file) => self.unsynced_contents.entry(file).or_default(),
@@ -308,13 +308,14 @@ impl Disk {
             }
         }
         of_content.clear();
-        if of_names.iter().any(|(_, change)| matches!(change, Change::Remove { .. } | Change::Rename { .. })) {
+        if of_names.iter().any(|(_, change)| matches!(change, DiskChange::Remove { .. } | DiskChange::Rename { .. }))
+        {
             self.unsynced_contents.retain(|&file, _| self.cached.holds(file));
         }
     }
 
     /// Takes all unsynced changes, in the order in which they were made.
-    fn take_unsynced(&mut self) -> Vec<Change> {
+    fn take_unsynced(&mut self) -> Vec<DiskChange> {
         let mut changes = std::mem::take(&mut self.unsynced_names);
         changes.extend(std::mem::take(&mut self.unsynced_contents).into_values().flatten());
         changes.sort_unstable_by_key(|&(number, _)| number);

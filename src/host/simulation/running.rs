@@ -2,7 +2,7 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use super::{End, Moment, Simulation, Step, Time};
+use super::{CurrentEvent, End, Simulation, Step, Time};
 
 impl Simulation {
     /// Runs until there is something to tell. A panic in a node's code ends the run and names the node.
@@ -45,7 +45,7 @@ impl Simulation {
                 .map(|text| (*text).to_owned())
                 .or_else(|| panic.downcast_ref::<String>().cloned())
                 .unwrap_or_else(|| "a panic without a message".to_owned());
-            let Moment { node, record, .. } = self.core.moment;
+            let CurrentEvent { node, record, .. } = self.core.moment;
             let end = End::Panic { node, record, message };
             self.core.ended = Some(end.clone());
             T::from(Step::Ended(end))

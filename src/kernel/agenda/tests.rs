@@ -67,10 +67,10 @@ fn check_against_model<Q: Pending>(agenda: &mut Agenda<u32, Q>, calls: &[Call]) 
             Call::Schedule { delay, class } | Call::ScheduleWithTie { delay, class, .. } => {
                 let at = model.now + delay;
                 let (result, rank) = if let Call::ScheduleWithTie { tie, .. } = *call {
-                    (agenda.schedule_with_tie(Time::from_nanos(at), Class::new(class), tie, event), tie)
+                    (agenda.schedule_with_tie(Time::from_nanos(at), EventClass::new(class), tie, event), tie)
                 } else {
                     model.sequence += 1;
-                    (agenda.schedule(Time::from_nanos(at), Class::new(class), event), model.sequence)
+                    (agenda.schedule(Time::from_nanos(at), EventClass::new(class), event), model.sequence)
                 };
                 let id = result.expect("there is room");
                 assert_eq!(model.events.insert((at, class, rank, id.slot), (id, event)), None);
@@ -101,7 +101,7 @@ fn check_against_model<Q: Pending>(agenda: &mut Agenda<u32, Q>, calls: &[Call]) 
             Call::Pop => {
                 let expected = model.events.pop_first().map(|((time, class, ..), (_, event))| Fired {
                     time: Time::from_nanos(time),
-                    class: Class::new(class),
+                    class: EventClass::new(class),
                     event,
                 });
                 assert_eq!(agenda.pop(), expected);
@@ -158,7 +158,7 @@ proptest! {
     }
 }
 
-const CLASS: Class = Class::new(7);
+const CLASS: EventClass = EventClass::new(7);
 
 fn at(nanoseconds: u64) -> Time {
     Time::from_nanos(nanoseconds)
@@ -253,7 +253,7 @@ fn a_peek_past_tombstones_leaves_room_for_earlier_events() {
 #[test]
 fn a_pop_brings_what_follows_into_sight() {
     let mut agenda = Agenda::<u32>::new();
-    let ids: Vec<_> = (0..3).map(|n| agenda.schedule(Time::from_nanos(64), Class::new(0), n).unwrap()).collect();
+    let ids: Vec<_> = (0..3).map(|n| agenda.schedule(Time::from_nanos(64), EventClass::new(0), n).unwrap()).collect();
     assert_eq!(agenda.upcoming(), None);
     agenda.pop();
     assert_eq!(agenda.upcoming(), Some(&1));

@@ -54,14 +54,14 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::kernel::{Class, Time};
+    use crate::kernel::{EventClass, Time};
 
     proptest! {
         /// Also with equal keys, equal times, and times that differ only in bits that the ranks leave out.
         #[test]
         fn any_keys_are_sorted(parts in vec((0..20u64, 0..3u64, 0..2u64), 0..2 * SMALL), bits in 0..60u32) {
             let key = |(high, low, sequence)| {
-                EventKey::new(Time::from_nanos((high << bits >> 5) + low), Class::new(0), sequence, 0)
+                EventKey::new(Time::from_nanos((high << bits >> 5) + low), EventClass::new(0), sequence, 0)
             };
             let mut keys: Vec<_> = parts.into_iter().filter_map(key).collect();
             let mut run = Vec::new();

@@ -1,5 +1,5 @@
 use super::*;
-use crate::kernel::{Class, Time};
+use crate::kernel::{EventClass, Time};
 
 /// SplitMix64 (Steele, Lea and Flood, OOPSLA 2014), enough to draw operations.
 struct Draws(u64);
@@ -49,7 +49,8 @@ struct Pair {
 impl Pair {
     fn push(&mut self, time: u64, class: u8, rank: u64) {
         let slot = (self.pushed % (1 << 24)) as u32;
-        let key = EventKey::new(Time::from_nanos(time), Class::new(class), rank % (1 << 36), slot).expect("in range");
+        let key =
+            EventKey::new(Time::from_nanos(time), EventClass::new(class), rank % (1 << 36), slot).expect("in range");
         self.pushed += 1;
         self.ladder.push(key);
         self.heap.push(key);
@@ -198,7 +199,7 @@ fn a_look_ahead_leaves_room_for_earlier_keys() {
 #[test]
 fn a_lower_class_at_the_present_instant_goes_first() {
     let mut pair = Pair::default();
-    let key = |class, rank| EventKey::new(Time::from_nanos(9), Class::new(class), rank, 0);
+    let key = |class, rank| EventKey::new(Time::from_nanos(9), EventClass::new(class), rank, 0);
     pair.push(9, 4, 0);
     pair.push(9, 6, 1);
     assert_eq!(pair.ladder.pop(), key(4, 0));

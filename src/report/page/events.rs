@@ -13,7 +13,7 @@ use crate::load::Recording;
 
 use super::super::json::{integer, with};
 use super::super::trace::clock_change;
-use super::texts::Texts;
+use super::texts::TextPool;
 
 /// With more events than this, some are left out.
 const MOST_EVENTS: usize = 400_000;
@@ -33,7 +33,7 @@ const NOBODY: i64 = -1;
 /// | `number` | a call (request, answer, call_timeout), a fault's place (cut, heal, disturb), why a message died (drop), an epoch (role), an incarnation (start), silent or not (crash), the change (clock), a class (token); else 0 |
 ///
 /// `total` and `messages_total` say how many there were, `dropped_calls` of which call a dropped request or answer was.
-pub(super) fn events(trace: &Trace, faults: &[u64], evidence: &BTreeSet<CallId>, texts: &mut Texts) -> Value {
+pub(super) fn events(trace: &Trace, faults: &[u64], evidence: &BTreeSet<CallId>, texts: &mut TextPool) -> Value {
     let records = trace.records();
     let kept = shown(trace, evidence, MOST_EVENTS);
     let place =
@@ -161,7 +161,7 @@ mod tests {
         trace.enter(fact(7, Tag::Drop, 0, 1, 3 * 16 + 1), Some(0), "request\tcall 6: read k1");
         trace.enter(fact(7, Tag::Cut, 0, 0, 77), None, "");
         trace.enter(fact(9, Tag::Request, 0, 1, 4), Some(0), "read\tread k1");
-        let mut texts = Texts::default();
+        let mut texts = TextPool::default();
         let columns = events(&trace, &[70, 77], &BTreeSet::new(), &mut texts);
         let expected = json!({
             "total": 4, "messages_total": 2,

@@ -1,7 +1,7 @@
 //! What a page knows: one JSON document about one run, or two.
 //!
 //! `web/model.js` reads it. Times are nanoseconds since the start of the run; what there may be much of stands in
-//! columns; texts that recur stand once, in a table (see [`Texts`]). Every figure was computed below.
+//! columns; texts that recur stand once, in a table (see [`TextPool`]). Every figure was computed below.
 
 use std::collections::BTreeSet;
 
@@ -20,7 +20,7 @@ use super::super::side_by_side::Side;
 use super::super::trace::{Leg, TraceFile};
 use super::events::{calls_of, events};
 use super::moments::moments;
-use super::texts::Texts;
+use super::texts::TextPool;
 
 /// The version of the document's form.
 const VERSION: u32 = 1;
@@ -39,8 +39,8 @@ pub(crate) fn document(sides: &[Side<'_>]) -> Value {
 
 fn run(side: &Side<'_>) -> Value {
     let Side { name, scenario, run } = *side;
-    let mut texts = Texts::default();
-    let evidence: BTreeSet<usize> = run.checks.iter().flat_map(telling).gather();
+    let mut texts = TextPool::default();
+    let evidence: BTreeSet<usize> = run.checks.iter().flat_map(evidence).gather();
     let shown = shown(run, &evidence);
     let hosts: Vec<u64> = run.faults.iter().map(|fault| stable_hash_str(&fault.id)).collect();
     let events = events(&run.trace, &hosts, &calls_of(&run.recording, &evidence), &mut texts);
@@ -90,7 +90,7 @@ fn verdict(verdict: Verdict) -> Value {
 }
 
 /// The operations that tell of a check that did not hold.
-fn telling(check: &Check) -> impl Iterator<Item = usize> {
+fn evidence(check: &Check) -> impl Iterator<Item = usize> {
     own(check).chain(check.edges.iter().flat_map(|edge| [Some(edge.from), edge.to]).flatten())
 }
 
@@ -132,7 +132,7 @@ fn check(check: &Check, shown: &[usize]) -> Value {
 /// `key`, or null; `outcome` (0 ok, 1 no, 2 fail, 3 info); `intended`, `invoked` and `completed`, in nanoseconds, the first
 /// since the operation before, the others since the one named before; `calls` by which it asked; `by_design` lists those
 /// that could not have been served, `stale` the reads that were stale, `total` says how many operations there were.
-fn operations(run: &Run, shown: &[usize], texts: &mut Texts) -> Value {
+fn operations(run: &Run, shown: &[usize], texts: &mut TextPool) -> Value {
     let history = run.history();
     let all = || shown.iter().map(|&index| &history.operations[index]);
     let column = |of: &dyn Fn(&Operation) -> Value| all().map(of).collect::<Value>();
@@ -239,7 +239,7 @@ const MOST_REQUESTS: usize = 12;
 
 /// The operations that are shown with their legs: the slowest, and the first that were not answered. A leg is `[kind, node,
 /// peer, start, end, parent, said, failure]`; `parent` is a place in the same list, `said` and `failure` are texts.
-fn requests(name: &str, run: &Run, shown: &[usize], texts: &mut Texts) -> Vec<Value> {
+fn requests(name: &str, run: &Run, shown: &[usize], texts: &mut TextPool) -> Vec<Value> {
     let Some(trace) = TraceFile::of(name, run) else { return Vec::new() };
     let operations = &run.history().operations;
     let (mut slow, mut unanswered): (Vec<_>, Vec<_>) =
@@ -258,7 +258,7 @@ fn requests(name: &str, run: &Run, shown: &[usize], texts: &mut Texts) -> Vec<Va
     all.into_iter().zip(trace.legs_of(&wanted)).map(&mut request).collect()
 }
 
-fn leg(leg: &Leg<'_>, texts: &mut Texts) -> Value {
+fn leg(leg: &Leg<'_>, texts: &mut TextPool) -> Value {
     json!([
         leg.kind.name(),
         leg.node,

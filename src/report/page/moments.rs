@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::check::{Check, Class, Verdict, stale_reads};
 use crate::host::{Key, NodeId, Tag};
 use crate::kernel::{Arrange, Span, Time};
-use crate::scenario::{Change, Run, Scenario, Turn};
+use crate::scenario::{Run, Scenario, Turn, TurnEvent};
 
 use super::super::brief::targets;
 use super::super::json::integer;
@@ -90,8 +90,8 @@ pub(super) fn moments(scenario: &Scenario, run: &Run, shown: &[usize]) -> Vec<Va
     moments.truncate(MOST - 1);
     for turn in run.turns() {
         let room = match turn.change {
-            Change::Single(_) => MOST,
-            Change::Usual(_) | Change::Tail { .. } | Change::Rare { .. } => FEW,
+            TurnEvent::Single(_) => MOST,
+            TurnEvent::Usual(_) | TurnEvent::Tail { .. } | TurnEvent::Rare { .. } => FEW,
             _ => {
                 if unsafe_check.is_some() {
                     FEW
@@ -173,12 +173,12 @@ fn faults(run: &Run, is_about_leaders: bool) -> Vec<Scene> {
 
 fn turning(run: &Run, turn: &Turn, shown: &[usize]) -> Scene {
     let chosen = match turn.change {
-        Change::Single(index)
-        | Change::Usual(index)
-        | Change::Unanswered(index)
-        | Change::Again(index)
-        | Change::Slowest { operation: index, .. } => place(index, shown),
-        Change::Circuit { node, .. } | Change::Started(node) | Change::Rare { node, .. } => {
+        TurnEvent::Single(index)
+        | TurnEvent::Usual(index)
+        | TurnEvent::Unanswered(index)
+        | TurnEvent::Again(index)
+        | TurnEvent::Slowest { operation: index, .. } => place(index, shown),
+        TurnEvent::Circuit { node, .. } | TurnEvent::Started(node) | TurnEvent::Rare { node, .. } => {
             Some(json!({ "kind": "node", "index": node.0 }))
         }
         _ => None,

@@ -15,14 +15,14 @@ const LIST_SHOWN: usize = 16;
 
 /// Each text once. A text is kept as the pieces between its runs of digits, which many texts share, and these runs.
 #[derive(Default)]
-pub(super) struct Texts {
+pub(super) struct TextPool {
     ids: BTreeMap<String, usize>,
     forms: BTreeMap<Vec<String>, usize>,
     /// By text: the number of its form, and its runs of digits with a space between two.
     texts: Vec<(usize, String)>,
 }
 
-impl Texts {
+impl TextPool {
     /// The number of a text, from 0 in order of first use.
     pub(super) fn id(&mut self, text: &str) -> usize {
         if let Some(&id) = self.ids.get(text) {
@@ -117,7 +117,7 @@ mod tests {
 
         #[test]
         fn texts_are_read_as_they_were_written(written in proptest::collection::vec("[ 0-9a#\\\\<]{0,9}", 0..20)) {
-            let mut texts = Texts::default();
+            let mut texts = TextPool::default();
             let ids: Vec<_> = written.iter().map(|text| texts.id(text)).collect();
             let read = decoded(&texts.json());
             for (text, id) in written.iter().zip(ids) {
@@ -128,7 +128,7 @@ mod tests {
 
     #[test]
     fn texts_of_one_form_share_it() {
-        let mut texts = Texts::default();
+        let mut texts = TextPool::default();
         let ids = ["write k1 = 20", "write k3 = 4", "write k1 = 20", ""].map(|text| texts.id(text));
         assert_eq!(ids, [0, 1, 0, 2]);
         let expected = json!({
@@ -157,7 +157,7 @@ mod tests {
 
     #[test]
     fn a_very_long_text_is_cut() {
-        let mut texts = Texts::default();
+        let mut texts = TextPool::default();
         texts.id(&"ab".repeat(LONGEST));
         let text = decoded(&texts.json()).remove(0);
         assert!(text.len() < LONGEST + 30 && text.ends_with("... (8000 characters)"), "{text}");

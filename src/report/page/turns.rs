@@ -4,7 +4,7 @@ use crate::check::Quantity;
 use crate::host::{FOR_CORE, MESSAGES, Request};
 use crate::kernel::Span;
 use crate::load::{Operation, Outcome};
-use crate::scenario::{Change, Run, Turn};
+use crate::scenario::{Run, Turn, TurnEvent};
 
 use super::super::prose::{in_prose, shortened};
 
@@ -12,7 +12,7 @@ use super::super::prose::{in_prose, shortened};
 pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
     let operation = |index: usize| run.history().operations.get(index);
     match &turn.change {
-        Change::Beginning { answered, of, usually } => {
+        TurnEvent::Beginning { answered, of, usually } => {
             let share = if answered == of {
                 "every request is".to_owned()
             } else {
@@ -21,16 +21,16 @@ pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
             let when = if *answered > 0 { format!(", usually after {}", duration(*usually)) } else { String::new() };
             format!("At first {share} answered{when}.")
         }
-        Change::Herd { cache, behind, key, calls } => {
+        TurnEvent::Herd { cache, behind, key, calls } => {
             let calls = count(*calls);
             format!("{cache} has no {key}: {calls} requests go on to {behind} before the first answer is back.")
         }
-        Change::Single(index) => operation(*index).map_or_else(String::new, |it| about(run, it)),
-        Change::Load { before, now } => {
+        TurnEvent::Single(index) => operation(*index).map_or_else(String::new, |it| about(run, it)),
+        TurnEvent::Load { before, now } => {
             let verb = if now > before { "rises" } else { "falls" };
             format!("The load {verb} from {} to {} requests a second.", count(*before), count(*now))
         }
-        Change::Circuit { node, state } => {
+        TurnEvent::Circuit { node, state } => {
             let (node, does) = (
                 run.name(*node),
                 match state.as_str() {
@@ -41,7 +41,7 @@ pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
             );
             format!("The circuit breaker of {node} {does}.")
         }
-        Change::Burst { caller, callee, calls, usually } => {
+        TurnEvent::Burst { caller, callee, calls, usually } => {
             let within = duration(turn.to.since(turn.from));
             format!(
                 "{caller} asks {callee} {} times within {within}. Before, it was {}.",
@@ -49,43 +49,43 @@ pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
                 count(*usually)
             )
         }
-        Change::Unanswered(index) => operation(*index)
+        TurnEvent::Unanswered(index) => operation(*index)
             .map_or_else(String::new, |it| format!("The first without an answer: {}", about(run, it))),
-        Change::Longest { queue, of, length } => match *queue {
+        TurnEvent::Longest { queue, of, length } => match *queue {
             MESSAGES => format!("{} messages wait in {of}, the most of the run.", count(*length)),
             FOR_CORE => format!("{} requests wait for a processor of {of}, the most of the run.", count(*length)),
             _ => format!("{} requests wait to be let in at {of}, the most of the run.", count(*length)),
         },
-        Change::Worst { answered, of } => {
+        TurnEvent::Worst { answered, of } => {
             format!("The worst moment: {} of {} requests are answered.", count(*answered), count(*of))
         }
-        Change::Lasting { healed, answered, of } => format!(
+        TurnEvent::Lasting { healed, answered, of } => format!(
             "{} after the fault has ended, {} of {} requests are answered: the trigger has gone, and the failure stays.",
             duration(*healed),
             count(*answered),
             count(*of)
         ),
-        Change::Recovered => "From here on everything is answered again.".to_owned(),
-        Change::Again(index) => operation(*index).map_or_else(String::new, |it| {
+        TurnEvent::Recovered => "From here on everything is answered again.".to_owned(),
+        TurnEvent::Again(index) => operation(*index).map_or_else(String::new, |it| {
             format!("{} is the first request to be sent again.", run.history().id(it))
         }),
-        Change::Started(node) => format!("{} starts.", run.name(*node)),
-        Change::Slowest { operation: index, usually } => operation(*index).map_or_else(String::new, |it| {
+        TurnEvent::Started(node) => format!("{} starts.", run.name(*node)),
+        TurnEvent::Slowest { operation: index, usually } => operation(*index).map_or_else(String::new, |it| {
             let (id, took) = (run.history().id(it), duration(it.completed.since(it.invoked)));
             format!("The longest wait for an answer: {id} waits for {took}. Usual are {}.", duration(*usually))
         }),
-        Change::Tail { slow, of } => {
+        TurnEvent::Tail { slow, of } => {
             format!(
                 "In all, {} of {} answers take three times as long as usual, or longer.",
                 count(*slow),
                 count(*of)
             )
         }
-        Change::Usual(index) => operation(*index).map_or_else(String::new, |it| {
+        TurnEvent::Usual(index) => operation(*index).map_or_else(String::new, |it| {
             let took = duration(it.completed.since(it.invoked));
             format!("One request on its way: {} is answered after {took}.", run.history().id(it))
         }),
-        Change::Rare { node, path, times } => {
+        TurnEvent::Rare { node, path, times } => {
             let often =
                 if *times == 1 { "once".to_owned() } else { format!("for the first of {} times", count(*times)) };
             format!("{}: {}, {often}.", run.name(*node), rare(path))

@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 use crate::host::Tag;
 use crate::kernel::{Arrange, Gather, Time};
 
-use super::file::{Fault, TraceFile, TraceOperation};
+use super::file::{TraceFile, TraceOperation, TracedFault};
 use super::reading::{Flight, Happening, Lane, TraceReading};
 use super::window::Window;
 
@@ -200,7 +200,7 @@ fn operations<'a>(
         events.push(over);
         events
     };
-    reading.file.header.operations.iter().filter(move |operation| window.meets(operation.ends())).flat_map(spans)
+    reading.file.header.operations.iter().filter(move |operation| window.overlaps(operation.ends())).flat_map(spans)
 }
 
 /// The processors at work.
@@ -216,7 +216,7 @@ fn work<'a>(
         let name = format!("{} works", reading.file.name(reading.record(end).fact.a));
         let ends = (reading.time(begin), reading.time(end));
         window
-            .meets(ends)
+            .overlaps(ends)
             .then(|| span("work", &name, &format!("work-{begin}"), pid, ends, json!({ "event": begin })))
     };
     ends.filter_map(job).flatten()
@@ -224,8 +224,8 @@ fn work<'a>(
 
 /// The faults while they were at work; those without an end until the end of the trace.
 fn faults(file: &TraceFile, window: Window) -> impl Iterator<Item = Value> {
-    let spans = move |fault: &Fault| {
-        let ends = file.span_of(fault).filter(|&ends| window.meets(ends))?;
+    let spans = move |fault: &TracedFault| {
+        let ends = file.span_of(fault).filter(|&ends| window.overlaps(ends))?;
         let targets: Vec<_> = fault.targets.iter().map(|&node| file.name(node)).collect();
         let args = json!({ "id": fault.id, "targets": targets });
         Some(span("fault", &fault.kind, &fault.id, FAULTS, ends, args))

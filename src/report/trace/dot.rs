@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use super::file::{Fault, TraceFile};
+use super::file::{TraceFile, TracedFault};
 use super::reading::TraceReading;
 use super::window::Window;
 
@@ -52,7 +52,7 @@ fn attributes(file: &TraceFile, node: u32, window: Window) -> String {
         Some(service) => format!("label={}, fillcolor=\"{}\"", quoted(&name), FILLS[place(service) % FILLS.len()]),
         None => format!("label={}, shape=ellipse, fillcolor=white", quoted(&name)),
     };
-    let is_at_work = |fault: &Fault| file.span_of(fault).is_some_and(|span| window.meets(span));
+    let is_at_work = |fault: &TracedFault| file.span_of(fault).is_some_and(|span| window.overlaps(span));
     let hit = file.header.faults.iter().filter(|fault| fault.targets.contains(&node) && is_at_work(fault));
     let hit: Vec<_> = hit.map(|fault| format!("{} ({})", fault.id, fault.kind)).collect();
     if !hit.is_empty() {
@@ -71,7 +71,7 @@ enum Arrow {
 fn links(reading: &TraceReading<'_>, window: Window) -> BTreeMap<(u32, u32), Arrow> {
     let mut links = BTreeMap::new();
     let messages = (0..reading.file.len()).filter_map(|number| reading.message(number));
-    for message in messages.filter(|message| window.meets((message.sent, message.ended))) {
+    for message in messages.filter(|message| window.overlaps((message.sent, message.ended))) {
         let pair = (message.from.min(message.to), message.from.max(message.to));
         let found = if message.death == Some("partition") { Arrow::Cut } else { Arrow::Whole };
         if message.from != message.to {

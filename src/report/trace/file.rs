@@ -16,7 +16,7 @@ use super::super::json::{digest, integer};
 /// What a trace's records speak of.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct Header {
+pub(super) struct TraceHeader {
     pub(super) scenario: String,
     pub(super) seed: Value,
     /// The names of the nodes, by number.
@@ -25,7 +25,7 @@ pub(super) struct Header {
     pub(super) services: Vec<Option<String>>,
     /// The zone of each node; empty where the scenario names none.
     pub(super) zones: Vec<String>,
-    pub(super) faults: Vec<Fault>,
+    pub(super) faults: Vec<TracedFault>,
     /// The operations of the clients, in the order in which they began.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) operations: Vec<TraceOperation>,
@@ -33,7 +33,7 @@ pub(super) struct Header {
 
 /// A fault.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub(super) struct Fault {
+pub(super) struct TracedFault {
     pub(super) id: String,
     /// By which records know it: the stable hash of its id, in hexadecimal digits.
     pub(super) number: String,
@@ -72,7 +72,7 @@ impl TraceOperation {
     }
 }
 
-impl Header {
+impl TraceHeader {
     fn of(scenario: &str, run: &Run) -> Self {
         Self {
             scenario: scenario.to_owned(),
@@ -86,8 +86,8 @@ impl Header {
     }
 }
 
-fn faults(run: &Run) -> Vec<Fault> {
-    let fault = |fault: &crate::fault::FaultReport| Fault {
+fn faults(run: &Run) -> Vec<TracedFault> {
+    let fault = |fault: &crate::fault::FaultReport| TracedFault {
         id: fault.id.clone(),
         number: digest(stable_hash_str(&fault.id)),
         kind: fault.kind.to_owned(),
@@ -124,14 +124,14 @@ fn operations(run: &Run) -> Vec<TraceOperation> {
 /// kept. `scenario` is what the scenario is called.
 #[must_use]
 pub fn trace_file(scenario: &str, run: &Run) -> Option<Vec<u8>> {
-    let header = serde_json::to_vec(&Header::of(scenario, run)).unwrap_or_default();
+    let header = serde_json::to_vec(&TraceHeader::of(scenario, run)).unwrap_or_default();
     run.trace.encode(&header)
 }
 
 /// A trace read from a file.
 #[derive(Clone, Debug)]
 pub struct TraceFile {
-    pub(super) header: Header,
+    pub(super) header: TraceHeader,
     pub(super) trace: DecodedTrace,
 }
 
@@ -170,7 +170,7 @@ impl TraceFile {
     }
 
     /// How long a fault was at work; if nothing ended it, until the end of the trace. `None` if it never started.
-    pub(super) fn span_of(&self, fault: &Fault) -> Option<(Time, Time)> {
+    pub(super) fn span_of(&self, fault: &TracedFault) -> Option<(Time, Time)> {
         let start = Time::from_nanos(fault.start_ns?);
         let last = self.records().last().map_or(Time::ZERO, |record| record.fact.time);
         Some((start, fault.end_ns.map_or(last, Time::from_nanos).max(start)))

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::host::Tag;
 
 use super::super::json::{digest, integer, signed};
-use super::file::{Fault, TraceFile};
+use super::file::{TraceFile, TracedFault};
 use super::reading::TraceReading;
 use super::select::Selection;
 use super::words::clock_change;
@@ -35,7 +35,7 @@ pub(super) fn write(file: &TraceFile, selection: &Selection) -> String {
 
 fn header(file: &TraceFile) -> Value {
     let header = &file.header;
-    let fault = |fault: &Fault| {
+    let fault = |fault: &TracedFault| {
         json!({
             "id": fault.id,
             "number": fault.number,

@@ -34,7 +34,7 @@ pub(super) fn write(file: &TraceFile, window: Window) -> String {
     // Of this run alone: two runs of one scenario may stand beside each other in one tool.
     let run = stable_hash_str(&format!("{} {:016x}", file.header.scenario, file.trace.digest));
     let operations = file.header.operations.iter().enumerate();
-    for (place, operation) in operations.filter(|(_, operation)| window.meets(operation.ends())) {
+    for (place, operation) in operations.filter(|(_, operation)| window.overlaps(operation.ends())) {
         let legs = reading.legs(operation);
         // An operation that never left its client, since the run ended, has nothing to show.
         let Some(client) = legs.first().map(|leg| leg.node) else { continue };

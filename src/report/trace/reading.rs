@@ -41,7 +41,7 @@ pub(super) struct Flight {
 
 /// A message that ended: delivered, or died on the way.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Message<'a> {
+pub(super) struct TracedMessage<'a> {
     pub(super) from: u32,
     pub(super) to: u32,
     /// The record of the event at which it was sent.
@@ -56,7 +56,7 @@ pub(super) struct Message<'a> {
 
 /// A call between a client or a node and a node. Records are given by number.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(super) struct Call {
+pub(super) struct TracedCall {
     /// When the callee began to handle it.
     pub(super) request: Option<usize>,
     /// When the request died.
@@ -72,7 +72,7 @@ pub(super) struct Call {
 /// A trace, put together.
 pub(super) struct TraceReading<'a> {
     pub(super) file: &'a TraceFile,
-    pub(super) calls: BTreeMap<u64, Call>,
+    pub(super) calls: BTreeMap<u64, TracedCall>,
     /// The operation of each call of a client, by its place in the header.
     pub(super) operations: BTreeMap<u64, usize>,
     /// By record: where those that it led to begin in `effects`.
@@ -142,7 +142,7 @@ impl<'a> TraceReading<'a> {
     }
 
     /// The message that ended with a record; `None` if none did.
-    pub(super) fn message(&self, number: usize) -> Option<Message<'a>> {
+    pub(super) fn message(&self, number: usize) -> Option<TracedMessage<'a>> {
         let record = self.record(number);
         let fact = &record.fact;
         let cause = self.file.cause(number);
@@ -160,7 +160,7 @@ impl<'a> TraceReading<'a> {
         let (kind, content) = self.file.label(record);
         let sent = cause.map_or(fact.time, |cause| self.time(cause));
         let (from, to) = (fact.b, fact.a);
-        is_end.then_some(Message { from, to, cause, sent, ended: fact.time, kind, content, death })
+        is_end.then_some(TracedMessage { from, to, cause, sent, ended: fact.time, kind, content, death })
     }
 
     /// The lane of a record; `None` if nothing in the simulated world happens with it.

@@ -63,7 +63,7 @@ fn asides(reading: &TraceReading<'_>, number: usize) -> Vec<String> {
     }
     if let Some(message) = reading.message(number).filter(|message| message.death == Some("partition")) {
         let at = message.ended.as_nanos();
-        let is_at_work = |fault: &&super::file::Fault| {
+        let is_at_work = |fault: &&super::file::TracedFault| {
             let (start, end) = (fault.start_ns.unwrap_or(u64::MAX), fault.end_ns.unwrap_or(u64::MAX));
             start <= at && at <= end && matches!(fault.kind.as_str(), "partition" | "flapping")
         };

@@ -17,7 +17,7 @@ impl Window {
     }
 
     /// Whether something that lasted from one instant to another was there in between.
-    pub(super) fn meets(self, (start, end): (Time, Time)) -> bool {
+    pub(super) fn overlaps(self, (start, end): (Time, Time)) -> bool {
         self.from <= end && self.until.is_none_or(|until| start < until)
     }
 

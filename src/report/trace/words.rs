@@ -3,7 +3,7 @@
 use crate::host::{DropCause, Tag, class};
 use crate::kernel::Fact;
 
-use super::file::{Fault, TraceFile};
+use super::file::{TraceFile, TracedFault};
 
 impl TraceFile {
     /// One event in words: who, what, about what.
@@ -56,7 +56,7 @@ impl TraceFile {
 
     /// What happens when an upper layer is told that an instant of this class has come.
     fn occasion(&self, number: u32, at_ns: u64) -> String {
-        let faults = |what: &str, when: fn(&Fault) -> Option<u64>| {
+        let faults = |what: &str, when: fn(&TracedFault) -> Option<u64>| {
             let these: Vec<_> = self.header.faults.iter().filter(|fault| when(fault) == Some(at_ns)).collect();
             match these.as_slice() {
                 [fault] => format!("the fault {} ({}) {what}", fault.id, fault.kind),

@@ -17,7 +17,7 @@ use crate::kernel::{Arrange, Gather};
 use crate::load::Operation;
 use crate::scenario::faults::Harm;
 
-use super::strain::Load;
+use super::strain::StrainJudge;
 use trail::{How, Stop, Trails};
 
 /// How many groups of requests are told of.
@@ -28,7 +28,7 @@ const SMALLEST: usize = 10;
 
 /// What the causes are looked for in.
 pub(super) struct Causes<'a> {
-    load: Load<'a>,
+    load: StrainJudge<'a>,
     faults: &'a [FaultReport],
     phase: Phase,
     trails: Trails<'a>,
@@ -62,7 +62,7 @@ impl Requests<'_> {
 type Ending = (Option<usize>, How);
 
 impl<'a> Causes<'a> {
-    pub(super) fn new(load: Load<'a>, faults: &'a [FaultReport], phase: Phase) -> Self {
+    pub(super) fn new(load: StrainJudge<'a>, faults: &'a [FaultReport], phase: Phase) -> Self {
         Self { load, faults, phase, trails: Trails::new(load.scenario, load.simulation, load.recording) }
     }
 
@@ -73,13 +73,13 @@ impl<'a> Causes<'a> {
         let wrong = operations.clone().enumerate().filter(|(_, it)| counts(it) && is_wrong(it));
         let (places, wrong): (Vec<_>, Vec<_>) = wrong.unzip();
         let stops = places.into_iter().filter_map(|place| self.trails.of_operation(place)).collect();
-        let told = self.tell(stops, Requests::Of(what))?;
+        let told = self.explain_stops(stops, Requests::Of(what))?;
         let kind = one_kind(&wrong, operations.filter(counts)).unwrap_or_default();
         Some(told + &kind)
     }
 
     /// The largest groups of requests with one fate, each with its cause.
-    fn tell(&self, stops: Vec<Stop>, requests: Requests<'_>) -> Option<String> {
+    fn explain_stops(&self, stops: Vec<Stop>, requests: Requests<'_>) -> Option<String> {
         let total = stops.len();
         let mut groups = self.groups(&stops, true);
         if groups.first()?.1.len() * 2 < total {
@@ -136,7 +136,7 @@ impl<'a> Causes<'a> {
             How::Guarded => {
                 let failed = self.trails.failures(&nodes, |at| self.load.counts(at));
                 let failed = failed.into_iter().filter(|stop| stop.how != How::Guarded).collect();
-                let why = self.tell(failed, Requests::BehindGuard);
+                let why = self.explain_stops(failed, Requests::BehindGuard);
                 let why = why.unwrap_or_else(|| "No call behind it had failed.".to_owned());
                 format!("{subject} {verb} refused by {} of {who}. {why}", self.guards(&nodes))
             }

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use serde_json::{Value, json};
 
 use super::doses;
-use crate::scenario::dose::{Knob, Subject};
+use crate::scenario::dose::{ChaosTarget, Knob};
 use crate::store::{Crashes, Tolerance};
 
 const INTRO: &str = r#"# Chaos
@@ -65,8 +65,8 @@ From the sources of TigerBeetle (`vopr.zig`, 2026-07) and FoundationDB (`RandomC
 "#;
 
 /// A service that tolerates everything: it shows what a family does.
-pub(super) fn example(written: &Value) -> Subject<'_> {
-    Subject {
+pub(super) fn example(written: &Value) -> ChaosTarget<'_> {
+    ChaosTarget {
         name: "store",
         tolerance: Tolerance { timings: &["timeout"], ..Tolerance::asynchronous(Crashes::All) },
         has_time_servers: true,

@@ -9,7 +9,7 @@ use super::super::vary::{WrittenVariation, vary};
 
 /// The intensity of chaos.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(in crate::scenario) enum Level {
+pub(in crate::scenario) enum Intensity {
     Calm,
     Realistic,
     Harsh,
@@ -19,10 +19,10 @@ pub(in crate::scenario) enum Level {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(in crate::scenario) enum Chaos {
     /// Every family, at a level.
-    Preset(Level),
+    Preset(Intensity),
     /// Each family or not, with a probability of one half; its intensity is drawn, on a logarithmic scale, from calm up
     /// to a level.
-    Swarm(Level),
+    Swarm(Intensity),
 }
 
 /// The fields `chaos` and `swarm`.
@@ -47,7 +47,7 @@ pub(in crate::scenario) fn chaos(fields: &mut Fields<'_>) -> WrittenChaos {
     WrittenChaos { chaos: level.map(Chaos::Swarm).or(preset.map(Chaos::Preset)), vary }
 }
 
-fn swarm(fields: &mut Fields<'_>) -> Option<(Option<Level>, WrittenVariation)> {
+fn swarm(fields: &mut Fields<'_>) -> Option<(Option<Intensity>, WrittenVariation)> {
     let level = fields.maybe("level", "The highest intensity of the faults; without it there are none.", level());
     let doc = "Values of the file that the seed draws, by JSON Pointer: one of a list, or a number from a range on \
                a logarithmic scale. Not `/seed`, `/version`, `/swarm` or `/sweep`.";
@@ -55,12 +55,12 @@ fn swarm(fields: &mut Fields<'_>) -> Option<(Option<Level>, WrittenVariation)> {
     Some((level?, vary?))
 }
 
-fn level() -> Shape<Level> {
-    one_of([("calm", Level::Calm), ("realistic", Level::Realistic), ("harsh", Level::Harsh)])
+fn level() -> Shape<Intensity> {
+    one_of([("calm", Intensity::Calm), ("realistic", Intensity::Realistic), ("harsh", Intensity::Harsh)])
 }
 
 impl Chaos {
-    pub(super) const fn level(self) -> Level {
+    pub(super) const fn level(self) -> Intensity {
         match self {
             Self::Preset(level) | Self::Swarm(level) => level,
         }
@@ -81,10 +81,10 @@ impl fmt::Display for Chaos {
     }
 }
 
-const fn name(level: Level) -> &'static str {
+const fn name(level: Intensity) -> &'static str {
     match level {
-        Level::Calm => "calm",
-        Level::Realistic => "realistic",
-        Level::Harsh => "harsh",
+        Intensity::Calm => "calm",
+        Intensity::Realistic => "realistic",
+        Intensity::Harsh => "harsh",
     }
 }

@@ -102,8 +102,8 @@ fn a_swarm_has_each_family_in_half_of_its_seeds() {
     assert!(counts.values().all(|count| count.abs_diff(200) < 50), "{counts:?}");
 }
 
-fn subject(tolerance: Tolerance, written: &Value) -> Subject<'_> {
-    Subject { tolerance, replicas: 5, zones: Vec::new(), clients: Vec::new(), ..page::example(written) }
+fn subject(tolerance: Tolerance, written: &Value) -> ChaosTarget<'_> {
+    ChaosTarget { tolerance, replicas: 5, zones: Vec::new(), clients: Vec::new(), ..page::example(written) }
 }
 
 /// Doses that need more or less of a service than the tolerance of their effect: failing disks can end all processes, other
@@ -161,7 +161,7 @@ fn only_what_is_tolerated_takes_part() {
         Tolerance { crashes: Crashes::All, ..nothing },
     ];
     for tolerance in tolerances {
-        let subject = Subject { tolerance, ..page::example(written) };
+        let subject = ChaosTarget { tolerance, ..page::example(written) };
         for &(dose, demand) in &demands {
             assert_eq!((dose.tolerated)(&subject), !is_beyond(demand, tolerance), "{}: {tolerance:?}", dose.name);
         }
@@ -198,10 +198,10 @@ fn a_drift_keeps_to_its_bound() {
 #[test]
 fn a_limit_of_memory_is_one_that_a_replica_can_live_with() {
     let nothing = json!({});
-    let subject = Subject { memory: Some(64 << 10), ..page::example(&nothing) };
+    let subject = ChaosTarget { memory: Some(64 << 10), ..page::example(&nothing) };
     let limit = |parts| (named("memory").settings)(&subject, parts)["limit"].clone();
     assert_eq!([1, 2, 4].map(limit), ["131072B", "65536B", "32768B"].map(|bytes| json!(bytes)));
-    assert!(!(named("memory").tolerated)(&Subject { memory: None, ..subject }));
+    assert!(!(named("memory").tolerated)(&ChaosTarget { memory: None, ..subject }));
 }
 
 #[test]

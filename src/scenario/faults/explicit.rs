@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::fault::{Effect, Group, LinkEffect, LinkSelector, Selector, Shape, Stage, Stages, Swizzle};
+use crate::fault::{Effect, Group, LinkEffect, LinkSelector, PartitionShape, Selector, Stage, Stages, Swizzle};
 use crate::host::NodeId;
 
 /// The fields that replace those of the file; `None` removes a field.
@@ -42,16 +42,16 @@ pub(in crate::scenario) fn explicit(
         Effect::Links(LinkEffect::Disturb { links, .. } | LinkEffect::Flap { links, .. }) => {
             vec![("links", Some(pairs(links)))]
         }
-        Effect::Partition { shape: Shape::Groups(groups), .. } => {
+        Effect::Partition { shape: PartitionShape::Groups(groups), .. } => {
             vec![("pattern", None), ("groups", Some(whole(groups.iter().map(side).collect())))]
         }
-        Effect::Partition { shape: Shape::OneWay { from, to }, .. } => {
+        Effect::Partition { shape: PartitionShape::OneWay { from, to }, .. } => {
             vec![("from", Some(side(from))), ("to", Some(side(to)))]
         }
-        Effect::Partition { shape: Shape::Links(links), .. } => {
+        Effect::Partition { shape: PartitionShape::Links(links), .. } => {
             vec![("links", Some(pairs(links))), ("pattern", None)]
         }
-        Effect::Partition { shape: Shape::Drawn { .. }, .. }
+        Effect::Partition { shape: PartitionShape::Drawn { .. }, .. }
         | Effect::Staged { stages: Stages::Drawn(_), .. }
         | Effect::Links(LinkEffect::SwizzleClog(Swizzle::Among(_)) | LinkEffect::Message(_)) => Vec::new(),
     };

@@ -6,7 +6,7 @@ use crate::fault::{Effect, LinkEffect, Swizzle, family};
 use crate::host::{BurstLoss, ConnectionFault, LinkFault, MessageDeed, MessageFault, NodeId, OldPlace};
 use crate::kernel::{Sampler, Span, Time};
 use crate::scenario::distribution::{distribution, weight_ppb};
-use crate::scenario::dose::{Dose, Keeps, Subject, among, dose, messages, partitions};
+use crate::scenario::dose::{ChaosTarget, Dose, Keeps, among, dose, messages, partitions};
 use crate::scenario::input::{
     Fields, Shape, Spanned, bandwidth, boolean, count, duration, either, name, number, object, one_of,
     positive_duration, ratio, text,
@@ -209,12 +209,12 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
 pub(super) const MESSAGE: &str = "message";
 
 /// Messages among the replicas.
-const fn within(name: &'static str, settings: fn(&Subject<'_>, u64) -> Value) -> Dose {
+const fn within(name: &'static str, settings: fn(&ChaosTarget<'_>, u64) -> Value) -> Dose {
     Dose { faults: [1, 4, 12], ..dose(name, among, settings) }
 }
 
 /// Calls to the replicas.
-const fn of_calls(name: &'static str, unit: &'static str, settings: fn(&Subject<'_>, u64) -> Value) -> Dose {
+const fn of_calls(name: &'static str, unit: &'static str, settings: fn(&ChaosTarget<'_>, u64) -> Value) -> Dose {
     let strength = Some(([1, 10, 50], unit));
     Dose { lasts_ms: Some([200, 1_000, 3_000]), strength, ..dose(name, messages, settings) }
 }

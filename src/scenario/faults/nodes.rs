@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::fault::{NodeEffect, family};
 use crate::host::{CrashKeeps, CrashSettings};
 use crate::kernel::Time;
-use crate::scenario::dose::{Dose, Keeps, Subject, clocks, crashes, damage, dose, pauses};
+use crate::scenario::dose::{ChaosTarget, Dose, Keeps, clocks, crashes, damage, dose, pauses};
 use crate::scenario::input::{Fields, boolean, drift, duration, either, named, object, one_of, signed_duration};
 
 use super::entry::{FamilyEntry, FaultFields, Harm, on_nodes};
@@ -173,13 +173,13 @@ const fn of_clients(name: &'static str) -> Dose {
 /// A crash that ends by itself.
 const fn at_once(
     name: &'static str,
-    tolerated: fn(&Subject<'_>) -> bool,
-    settings: fn(&Subject<'_>, u64) -> Value,
+    tolerated: fn(&ChaosTarget<'_>) -> bool,
+    settings: fn(&ChaosTarget<'_>, u64) -> Value,
 ) -> Dose {
     Dose { faults: [1, 1, 3], lasts_ms: None, keeps: Keeps::AsTolerated, ..dose(name, tolerated, settings) }
 }
 
-fn loses_disks(of: &Subject<'_>) -> bool {
+fn loses_disks(of: &ChaosTarget<'_>) -> bool {
     crashes(of) && damage(of)
 }
 

@@ -2,9 +2,9 @@
 
 use serde_json::{Value, json};
 
-use crate::fault::{Effect, Pattern, Shape as Sides, family};
+use crate::fault::{Effect, PartitionShape, Pattern, family};
 use crate::host::CutAt;
-use crate::scenario::dose::{Dose, Keeps, Subject, dose, partitions};
+use crate::scenario::dose::{ChaosTarget, Dose, Keeps, dose, partitions};
 use crate::scenario::input::{Kind, Spanned, count, kind, list, object, one_of};
 
 use super::entry::{FamilyEntry, FaultFields, Harm, Timed};
@@ -40,8 +40,8 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[FamilyEntry {
 }];
 
 /// A split of a service with three replicas or more.
-const fn split(name: &'static str, settings: fn(&Subject<'_>, u64) -> Value) -> Dose {
-    let tolerated: fn(&Subject<'_>) -> bool = |of| partitions(of) && of.replicas > 2;
+const fn split(name: &'static str, settings: fn(&ChaosTarget<'_>, u64) -> Value) -> Dose {
+    let tolerated: fn(&ChaosTarget<'_>) -> bool = |of| partitions(of) && of.replicas > 2;
     Dose { lasts_ms: Some([200, 1_500, 4_000]), keeps: Keeps::UnlessHarsh, ..dose(name, tolerated, settings) }
 }
 
@@ -57,18 +57,20 @@ fn partition(fault: &mut FaultFields<'_, '_>) -> Option<Timed> {
     let when = fault.when();
     let (groups, from, to, links, pattern, cut_at) = (groups?, from?, to?, links?, pattern?, cut_at?);
     let shape = match (groups, (from, to), links, pattern) {
-        (Some(groups), (None, None), None, None) if groups.len() >= 2 => {
-            Unresolved::new(move |names| Sides::Groups(groups.iter().map(|side| side.resolve(names)).collect()))
-        }
+        (Some(groups), (None, None), None, None) if groups.len() >= 2 => Unresolved::new(move |names| {
+            PartitionShape::Groups(groups.iter().map(|side| side.resolve(names)).collect())
+        }),
         (Some(_), (None, None), None, None) => {
             return fault.refuse("groups", "a partition needs two groups or more");
         }
         (None, (Some(from), Some(to)), None, None) => {
-            Unresolved::new(move |names| Sides::OneWay { from: from.resolve(names), to: to.resolve(names) })
+            Unresolved::new(move |names| PartitionShape::OneWay { from: from.resolve(names), to: to.resolve(names) })
         }
-        (None, (None, None), Some(links), None) => Unresolved::new(move |names| Sides::Links(links.resolve(names))),
+        (None, (None, None), Some(links), None) => {
+            Unresolved::new(move |names| PartitionShape::Links(links.resolve(names)))
+        }
         (None, (None, None), None, Some((of, pattern))) => {
-            Unresolved::new(move |names| Sides::Drawn { of: names.service(&of), pattern })
+            Unresolved::new(move |names| PartitionShape::Drawn { of: names.service(&of), pattern })
         }
         _ => {
             let says = "a partition has \"groups\", or \"from\" and \"to\", or \"links\", or a \"pattern\"";

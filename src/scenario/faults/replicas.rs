@@ -5,7 +5,7 @@ use serde_json::json;
 use crate::fault::{NodeEffect, family};
 use crate::host::{DiskAccess, DiskFault, MemoryLimit, PanicOn, PlantedPanic, SwitchId};
 use crate::scenario::distribution::weight_ppb;
-use crate::scenario::dose::{Dose, Keeps, Subject, clocks, crashes, damage, dose, pauses};
+use crate::scenario::dose::{ChaosTarget, Dose, Keeps, clocks, crashes, damage, dose, pauses};
 use crate::scenario::input::{Shape, boolean, count, duration, name, number, one_of, positive_duration, ratio, size};
 use crate::store::{Crashes, Tolerance};
 
@@ -191,7 +191,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
 /// Faults of disks; `unit` says what `percent` is a share of.
 const fn of_disks(
     name: &'static str,
-    tolerated: fn(&Subject<'_>) -> bool,
+    tolerated: fn(&ChaosTarget<'_>) -> bool,
     unit: &'static str,
     percent: [u64; 3],
 ) -> Dose {
@@ -203,7 +203,7 @@ const fn of_disks(
 }
 
 /// Whether a service tolerates failing disks: they can end any number of its processes.
-fn fails(of: &Subject<'_>) -> bool {
+fn fails(of: &ChaosTarget<'_>) -> bool {
     of.tolerance.crashes == Crashes::All
 }
 

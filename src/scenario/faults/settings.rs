@@ -6,7 +6,7 @@ use serde_json::json;
 
 use crate::fault::{Effect, NodeEffect, family};
 use crate::host::NodeId;
-use crate::scenario::dose::{Dose, Keeps, Subject, crashes, dose};
+use crate::scenario::dose::{ChaosTarget, Dose, Keeps, crashes, dose};
 use crate::scenario::input::{Spanned, named, object};
 use crate::scenario::problem::Problem;
 use crate::scenario::registry::Deployable;
@@ -38,7 +38,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[FamilyEntry {
 }];
 
 /// Whether a service tolerates replicas with longer timings.
-pub(super) fn slow_timings(of: &Subject<'_>) -> bool {
+pub(super) fn slow_timings(of: &ChaosTarget<'_>) -> bool {
     crashes(of) && !of.tolerance.timings.is_empty()
 }
 

@@ -5,7 +5,7 @@ use serde_json::{Map, Value, json};
 use super::scalars::{NAME_PATTERN, name, name_flaw};
 use super::shape::{Definitions, Form, Input, Reading, Shape, Spanned, Types};
 use crate::scenario::problem::{Problem, quoted};
-use crate::scenario::tree::Node;
+use crate::scenario::tree::TreeValue;
 
 impl<T: 'static> Shape<T> {
     /// The same notation for another value.
@@ -54,7 +54,7 @@ struct List<T> {
 
 impl<T> Form<Vec<T>> for List<T> {
     fn read(&self, mut input: Input<'_>) -> Option<Reading<Vec<T>>> {
-        let Node::List(items) = &input.tree.node else {
+        let TreeValue::List(items) = &input.tree.node else {
             input.unexpected(&self.expects(), None);
             return None;
         };
@@ -175,7 +175,7 @@ type Entries<T> = Vec<(Spanned<String>, T)>;
 
 impl<T> Form<Entries<T>> for Entrywise<T> {
     fn read(&self, mut input: Input<'_>) -> Option<Reading<Entries<T>>> {
-        let Node::Object(members) = &input.tree.node else {
+        let TreeValue::Object(members) = &input.tree.node else {
             input.unexpected(&self.expects(), None);
             return None;
         };
@@ -229,15 +229,15 @@ pub fn either<T: 'static>(one: Shape<T>, other: Shape<T>) -> Shape<T> {
         one.0.expects(),
         other.0.expects()
     );
-    Shape::new(Either { one, other })
+    Shape::new(EitherForm { one, other })
 }
 
-struct Either<T> {
+struct EitherForm<T> {
     one: Shape<T>,
     other: Shape<T>,
 }
 
-impl<T> Form<T> for Either<T> {
+impl<T> Form<T> for EitherForm<T> {
     fn read(&self, input: Input<'_>) -> Option<Reading<T>> {
         let found = Types::of(&input.tree.node);
         if self.one.0.types().overlaps(found) {

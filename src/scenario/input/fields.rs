@@ -4,7 +4,7 @@ use serde_json::{Map, Value, json};
 
 use super::shape::{Definitions, Form, Input, Kind, Reading, Shape, Types};
 use crate::scenario::problem::{Place, Problem, Problems, listed, quoted};
-use crate::scenario::tree::{Member, Node, Tree};
+use crate::scenario::tree::{Member, Tree, TreeValue};
 
 /// The field that every object has.
 const NOTE: &str = "note";
@@ -40,7 +40,7 @@ fn read_object(
     read: &mut dyn FnMut(&mut Fields<'_>),
     ask: &dyn Fn(&mut Fields<'_>),
 ) -> Option<Value> {
-    let Node::Object(members) = &input.tree.node else {
+    let TreeValue::Object(members) = &input.tree.node else {
         input.unexpected("an object", None);
         return None;
     };

@@ -5,7 +5,7 @@ use serde_json::{Map, Value, json};
 use super::fields::object;
 use super::shape::{Definitions, Form, Input, Kind, Reading, Shape, Types};
 use crate::scenario::problem::{Problem, listed, quoted};
-use crate::scenario::tree::{Node, Tree};
+use crate::scenario::tree::{Tree, TreeValue};
 
 /// A kind with settings.
 #[must_use]
@@ -23,21 +23,21 @@ pub fn bare<T: Clone + Send + Sync + 'static>(name: impl Into<String>, doc: impl
 /// the name alone will do: `"linearizable"`. `noun` names in messages what there are kinds of.
 #[must_use]
 pub fn tagged<T: 'static>(noun: impl Into<String>, kinds: Vec<Kind<T>>) -> Shape<T> {
-    Shape::new(Tagged { noun: noun.into(), kinds })
+    Shape::new(TaggedForm { noun: noun.into(), kinds })
 }
 
 /// The name of a kind whose settings all have defaults. It is the part of [`tagged`] that is text, for objects that have other fields
 /// beside the kind.
 pub(in crate::scenario) fn untagged<T: 'static>(noun: impl Into<String>, kinds: Vec<Kind<T>>) -> Shape<T> {
-    Shape::new(Untagged(Tagged { noun: noun.into(), kinds }))
+    Shape::new(Untagged(TaggedForm { noun: noun.into(), kinds }))
 }
 
-struct Untagged<T>(Tagged<T>);
+struct Untagged<T>(TaggedForm<T>);
 
 impl<T: 'static> Form<T> for Untagged<T> {
     fn read(&self, input: Input<'_>) -> Option<Reading<T>> {
         match &input.tree.node {
-            Node::Text(name) => self.0.read_bare(name, input),
+            TreeValue::Text(name) => self.0.read_bare(name, input),
             _ => {
                 input.unexpected(&self.expects(), None);
                 None
@@ -58,12 +58,12 @@ impl<T: 'static> Form<T> for Untagged<T> {
     }
 }
 
-struct Tagged<T> {
+struct TaggedForm<T> {
     noun: String,
     kinds: Vec<Kind<T>>,
 }
 
-impl<T: 'static> Tagged<T> {
+impl<T: 'static> TaggedForm<T> {
     fn full(&self) -> Shape<T> {
         let (noun, kinds) = (self.noun.clone(), self.kinds.clone());
         object(move |fields| fields.kind(&noun, kinds.clone()))
@@ -93,7 +93,7 @@ impl<T: 'static> Tagged<T> {
             input.problems.add(Problem::new(&input.place, says).help(help));
             return None;
         }
-        let empty = Tree { node: Node::Object(Vec::new()), span: input.tree.span.clone() };
+        let empty = Tree { node: TreeValue::Object(Vec::new()), span: input.tree.span.clone() };
         let Reading { value, resolved } =
             kind.settings.0.read(Input { tree: &empty, place: input.place, problems: input.problems })?;
         let plain = resolved.as_object().is_some_and(Map::is_empty);
@@ -101,11 +101,11 @@ impl<T: 'static> Tagged<T> {
     }
 }
 
-impl<T: 'static> Form<T> for Tagged<T> {
+impl<T: 'static> Form<T> for TaggedForm<T> {
     fn read(&self, input: Input<'_>) -> Option<Reading<T>> {
         match &input.tree.node {
-            Node::Text(name) => self.read_bare(name, input),
-            Node::Object(_) => self.full().0.read(input),
+            TreeValue::Text(name) => self.read_bare(name, input),
+            TreeValue::Object(_) => self.full().0.read(input),
             _ => {
                 input.unexpected(&self.expects(), None);
                 None

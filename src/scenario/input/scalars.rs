@@ -8,22 +8,22 @@ use super::shape::{Definitions, Form, Input, Reading, Shape, Types};
 use crate::host::Drift;
 use crate::kernel::Span;
 use crate::scenario::problem::{closest, quoted};
-use crate::scenario::tree::Node;
-use crate::scenario::units::{self, PERCENTAGE_PATTERN, Quantity, Rate};
+use crate::scenario::tree::TreeValue;
+use crate::scenario::units::{self, Frequency, PERCENTAGE_PATTERN, UnitKind};
 
 /// A form without parts.
 trait Scalar<T>: Send + Sync {
     /// The value, or why there is none in a few words, where there is more to say than what is expected.
-    fn value(&self, node: &Node) -> Result<T, Option<String>>;
+    fn value(&self, node: &TreeValue) -> Result<T, Option<String>>;
     fn schema(&self) -> Value;
     fn types(&self) -> Types;
     fn expects(&self) -> String;
 }
 
 /// Makes a form of a scalar.
-struct Leaf<S>(S);
+struct ScalarForm<S>(S);
 
-impl<T, S: Scalar<T>> Form<T> for Leaf<S> {
+impl<T, S: Scalar<T>> Form<T> for ScalarForm<S> {
     fn read(&self, input: Input<'_>) -> Option<Reading<T>> {
         match self.0.value(&input.tree.node) {
             Ok(value) => Some(Reading { value, resolved: input.tree.to_value() }),
@@ -50,15 +50,15 @@ impl<T, S: Scalar<T>> Form<T> for Leaf<S> {
 /// `true` or `false`.
 #[must_use]
 pub fn boolean() -> Shape<bool> {
-    Shape::new(Leaf(Boolean))
+    Shape::new(ScalarForm(Boolean))
 }
 
 struct Boolean;
 
 impl Scalar<bool> for Boolean {
-    fn value(&self, node: &Node) -> Result<bool, Option<String>> {
+    fn value(&self, node: &TreeValue) -> Result<bool, Option<String>> {
         match node {
-            Node::Bool(bool) => Ok(*bool),
+            TreeValue::Bool(bool) => Ok(*bool),
             _ => Err(None),
         }
     }
@@ -106,15 +106,15 @@ impl Form<Value> for Anything {
 /// Any text.
 #[must_use]
 pub fn text() -> Shape<String> {
-    Shape::new(Leaf(Text))
+    Shape::new(ScalarForm(Text))
 }
 
 struct Text;
 
 impl Scalar<String> for Text {
-    fn value(&self, node: &Node) -> Result<String, Option<String>> {
+    fn value(&self, node: &TreeValue) -> Result<String, Option<String>> {
         match node {
-            Node::Text(text) => Ok(text.clone()),
+            TreeValue::Text(text) => Ok(text.clone()),
             _ => Err(None),
         }
     }
@@ -145,15 +145,15 @@ pub(super) fn name_flaw(text: &str) -> Option<&'static str> {
 /// A name: `[a-z][a-z0-9_-]*`.
 #[must_use]
 pub fn name() -> Shape<String> {
-    Shape::new(Leaf(Name))
+    Shape::new(ScalarForm(Name))
 }
 
 struct Name;
 
 impl Scalar<String> for Name {
-    fn value(&self, node: &Node) -> Result<String, Option<String>> {
+    fn value(&self, node: &TreeValue) -> Result<String, Option<String>> {
         match node {
-            Node::Text(text) => match name_flaw(text) {
+            TreeValue::Text(text) => match name_flaw(text) {
                 None => Ok(text.clone()),
                 Some(flaw) => Err(Some(flaw.into())),
             },
@@ -175,10 +175,10 @@ impl Scalar<String> for Name {
 }
 
 /// The number that stands there as one. A text of which `is_number` is true has quotes too many.
-fn number_in(node: &Node, is_number: impl Fn(&str) -> bool) -> Result<&str, Option<String>> {
+fn number_in(node: &TreeValue, is_number: impl Fn(&str) -> bool) -> Result<&str, Option<String>> {
     match node {
-        Node::Number(number) => Ok(number),
-        Node::Text(text) if is_number(text) => Err(Some("write it without quotes".into())),
+        TreeValue::Number(number) => Ok(number),
+        TreeValue::Text(text) if is_number(text) => Err(Some("write it without quotes".into())),
         _ => Err(None),
     }
 }
@@ -193,14 +193,14 @@ where
     N: Copy + TryFrom<u64> + TryInto<u64> + Send + Sync + 'static,
 {
     let bound = |number: N| number.try_into().unwrap_or_else(|_| panic!("a count is never below 0"));
-    let inner = Shape::new(Leaf(Count(bound(*range.start())..=bound(*range.end()))));
+    let inner = Shape::new(ScalarForm(CountForm(bound(*range.start())..=bound(*range.end()))));
     inner.try_map(|number| N::try_from(number).map_err(|_| "too large".into()))
 }
 
-struct Count(RangeInclusive<u64>);
+struct CountForm(RangeInclusive<u64>);
 
-impl Scalar<u64> for Count {
-    fn value(&self, node: &Node) -> Result<u64, Option<String>> {
+impl Scalar<u64> for CountForm {
+    fn value(&self, node: &TreeValue) -> Result<u64, Option<String>> {
         let number = number_in(node, |text| units::count(text).is_ok())?;
         units::count(number).ok().filter(|count| self.0.contains(count)).ok_or(None)
     }
@@ -229,13 +229,13 @@ impl Scalar<u64> for Count {
 /// A whole number in a range.
 #[must_use]
 pub fn integer(range: RangeInclusive<i64>) -> Shape<i64> {
-    Shape::new(Leaf(Integer(range)))
+    Shape::new(ScalarForm(Integer(range)))
 }
 
 struct Integer(RangeInclusive<i64>);
 
 impl Scalar<i64> for Integer {
-    fn value(&self, node: &Node) -> Result<i64, Option<String>> {
+    fn value(&self, node: &TreeValue) -> Result<i64, Option<String>> {
         let number = number_in(node, |text| units::integer(text).is_ok())?;
         units::integer(number).ok().filter(|integer| self.0.contains(integer)).ok_or(None)
     }
@@ -256,13 +256,13 @@ impl Scalar<i64> for Integer {
 /// A number in a range. For ratios that decide an event use [`ratio`], which is exact.
 #[must_use]
 pub fn number(range: RangeInclusive<f64>) -> Shape<f64> {
-    Shape::new(Leaf(Number(range)))
+    Shape::new(ScalarForm(Number(range)))
 }
 
 struct Number(RangeInclusive<f64>);
 
 impl Scalar<f64> for Number {
-    fn value(&self, node: &Node) -> Result<f64, Option<String>> {
+    fn value(&self, node: &TreeValue) -> Result<f64, Option<String>> {
         let number = number_in(node, |text| text.parse::<f64>().is_ok())?;
         number.parse().ok().filter(|number| self.0.contains(number)).ok_or(None)
     }
@@ -287,7 +287,7 @@ where
     T: Clone + Send + Sync + 'static,
     W: Into<String>,
 {
-    Shape::new(Leaf(OneOf(choices.into_iter().map(|(word, meaning)| (word.into(), meaning)).collect())))
+    Shape::new(ScalarForm(OneOf(choices.into_iter().map(|(word, meaning)| (word.into(), meaning)).collect())))
 }
 
 struct OneOf<T>(Vec<(String, T)>);
@@ -299,8 +299,8 @@ impl<T> OneOf<T> {
 }
 
 impl<T: Clone + Send + Sync> Scalar<T> for OneOf<T> {
-    fn value(&self, node: &Node) -> Result<T, Option<String>> {
-        let Node::Text(text) = node else { return Err(None) };
+    fn value(&self, node: &TreeValue) -> Result<T, Option<String>> {
+        let TreeValue::Text(text) = node else { return Err(None) };
         match self.0.iter().find(|(word, _)| word == text) {
             Some((_, meaning)) => Ok(meaning.clone()),
             None => Err(closest(text, self.words()).map(|near| format!("did you mean {}?", quoted(near)))),
@@ -326,17 +326,17 @@ impl<T: Clone + Send + Sync> Scalar<T> for OneOf<T> {
 
 /// A text of a number and a unit.
 struct WithUnit<T> {
-    quantity: Quantity,
+    quantity: UnitKind,
     value: fn(&str) -> Result<T, String>,
     noun: &'static str,
     example: &'static str,
 }
 
 impl<T> Scalar<T> for WithUnit<T> {
-    fn value(&self, node: &Node) -> Result<T, Option<String>> {
+    fn value(&self, node: &TreeValue) -> Result<T, Option<String>> {
         match node {
-            Node::Text(text) => (self.value)(text).map_err(Some),
-            Node::Number(_) => Err(Some(format!("add a unit and double quotes, as in \"{}\"", self.example))),
+            TreeValue::Text(text) => (self.value)(text).map_err(Some),
+            TreeValue::Number(_) => Err(Some(format!("add a unit and double quotes, as in \"{}\"", self.example))),
             _ => Err(None),
         }
     }
@@ -360,7 +360,7 @@ impl<T> Scalar<T> for WithUnit<T> {
 #[must_use]
 pub fn duration() -> Shape<Span> {
     let value = units::duration;
-    Shape::new(Leaf(WithUnit { quantity: Quantity::Duration, value, noun: "a duration", example: "250ms" }))
+    Shape::new(ScalarForm(WithUnit { quantity: UnitKind::Duration, value, noun: "a duration", example: "250ms" }))
 }
 
 /// A length of time of at least a nanosecond.
@@ -370,58 +370,63 @@ pub fn positive_duration() -> Shape<Span> {
         Span::ZERO => Err("it must be more than zero".into()),
         span => Ok(span),
     };
-    let (quantity, noun) = (Quantity::PositiveDuration, "a duration above zero");
-    Shape::new(Leaf(WithUnit { quantity, value, noun, example: "250ms" }))
+    let (quantity, noun) = (UnitKind::PositiveDuration, "a duration above zero");
+    Shape::new(ScalarForm(WithUnit { quantity, value, noun, example: "250ms" }))
 }
 
 /// A length of time that may be negative, in nanoseconds: `"-50ms"`.
 #[must_use]
 pub fn signed_duration() -> Shape<i64> {
-    let (quantity, value) = (Quantity::SignedDuration, units::signed_duration);
-    Shape::new(Leaf(WithUnit { quantity, value, noun: "a duration, negative or not,", example: "-50ms" }))
+    let (quantity, value) = (UnitKind::SignedDuration, units::signed_duration);
+    Shape::new(ScalarForm(WithUnit { quantity, value, noun: "a duration, negative or not,", example: "-50ms" }))
 }
 
 /// By how much a clock runs fast or, if negative, slow: `"50ppm"`, `"-3ppb"`, `"1%"`; what [`Drift`] can be.
 #[must_use]
 pub fn drift() -> Shape<Drift> {
     let value = units::drift;
-    Shape::new(Leaf(WithUnit { quantity: Quantity::Drift, value, noun: "a drift", example: "50ppm" }))
+    Shape::new(ScalarForm(WithUnit { quantity: UnitKind::Drift, value, noun: "a drift", example: "50ppm" }))
 }
 
 /// How often something happens: `"200/s"`, `"0.5/s"`, `"12000/m"`; units `/ms`, `/s`, `/m`, `/h`.
 #[must_use]
-pub fn rate() -> Shape<Rate> {
+pub fn rate() -> Shape<Frequency> {
     let value = units::rate;
-    Shape::new(Leaf(WithUnit { quantity: Quantity::Rate, value, noun: "a rate", example: "200/s" }))
+    Shape::new(ScalarForm(WithUnit { quantity: UnitKind::Rate, value, noun: "a rate", example: "200/s" }))
 }
 
 /// A number of bytes: `"512B"`, `"4KiB"`, `"1MB"`.
 #[must_use]
 pub fn size() -> Shape<u64> {
     let value = units::size;
-    Shape::new(Leaf(WithUnit { quantity: Quantity::Size, value, noun: "a size", example: "4KiB" }))
+    Shape::new(ScalarForm(WithUnit { quantity: UnitKind::Size, value, noun: "a size", example: "4KiB" }))
 }
 
 /// A throughput in bytes a second: `"10Mbit/s"`, `"1MiB/s"`.
 #[must_use]
 pub fn bandwidth() -> Shape<u64> {
     let value = units::bandwidth;
-    Shape::new(Leaf(WithUnit { quantity: Quantity::Bandwidth, value, noun: "a bandwidth", example: "10Mbit/s" }))
+    Shape::new(ScalarForm(WithUnit {
+        quantity: UnitKind::Bandwidth,
+        value,
+        noun: "a bandwidth",
+        example: "10Mbit/s",
+    }))
 }
 
 /// A part of a whole in parts per billion, exact: `0.2` or `"20%"`.
 #[must_use]
 pub fn ratio() -> Shape<u64> {
-    Shape::new(Leaf(Ratio))
+    Shape::new(ScalarForm(Ratio))
 }
 
 struct Ratio;
 
 impl Scalar<u64> for Ratio {
-    fn value(&self, node: &Node) -> Result<u64, Option<String>> {
+    fn value(&self, node: &TreeValue) -> Result<u64, Option<String>> {
         match node {
-            Node::Number(number) => units::ratio(number).map_err(Some),
-            Node::Text(text) => units::percentage(text).map_err(Some),
+            TreeValue::Number(number) => units::ratio(number).map_err(Some),
+            TreeValue::Text(text) => units::percentage(text).map_err(Some),
             _ => Err(None),
         }
     }

@@ -6,7 +6,7 @@ use serde_json::{Map, Value, json};
 
 use crate::scenario::document::Document;
 use crate::scenario::problem::{Place, Problem, Problems, quoted};
-use crate::scenario::tree::{Node, Tree};
+use crate::scenario::tree::{Tree, TreeValue};
 
 /// How a `T` is written in JSON. See the [module](super) for how to build and use one.
 pub struct Shape<T>(pub(super) Arc<dyn Form<T>>);
@@ -68,19 +68,19 @@ impl<'a> Input<'a> {
 }
 
 /// What stands in the file, in words.
-fn found(node: &Node) -> String {
+fn found(node: &TreeValue) -> String {
     const SHOWN: usize = 40;
     match node {
-        Node::Null => "null".into(),
-        Node::Bool(bool) => bool.to_string(),
-        Node::Number(number) => format!("the number {number}"),
-        Node::Text(text) if text.chars().count() > SHOWN => {
+        TreeValue::Null => "null".into(),
+        TreeValue::Bool(bool) => bool.to_string(),
+        TreeValue::Number(number) => format!("the number {number}"),
+        TreeValue::Text(text) if text.chars().count() > SHOWN => {
             format!("{}…", quoted(&text.chars().take(SHOWN).collect::<String>()))
         }
-        Node::Text(text) => quoted(text),
-        Node::List(items) if items.is_empty() => "an empty list".into(),
-        Node::List(_) => "a list".into(),
-        Node::Object(_) => "an object".into(),
+        TreeValue::Text(text) => quoted(text),
+        TreeValue::List(items) if items.is_empty() => "an empty list".into(),
+        TreeValue::List(_) => "a list".into(),
+        TreeValue::Object(_) => "an object".into(),
     }
 }
 
@@ -133,14 +133,14 @@ impl Types {
     pub(super) const OBJECT: Self = Self(16);
 
     /// The type of a value. No shape reads `null`: a field without a value is left out.
-    pub(super) const fn of(node: &Node) -> Self {
+    pub(super) const fn of(node: &TreeValue) -> Self {
         match node {
-            Node::Null => Self::NONE,
-            Node::Bool(_) => Self::BOOL,
-            Node::Number(_) => Self::NUMBER,
-            Node::Text(_) => Self::TEXT,
-            Node::List(_) => Self::LIST,
-            Node::Object(_) => Self::OBJECT,
+            TreeValue::Null => Self::NONE,
+            TreeValue::Bool(_) => Self::BOOL,
+            TreeValue::Number(_) => Self::NUMBER,
+            TreeValue::Text(_) => Self::TEXT,
+            TreeValue::List(_) => Self::LIST,
+            TreeValue::Object(_) => Self::OBJECT,
         }
     }
 

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 use super::*;
 use crate::host::Drift;
 use crate::kernel::Span;
-use crate::scenario::units::Rate;
+use crate::scenario::units::Frequency;
 use crate::scenario::{Document, Place, Problem};
 
 mod validator;
@@ -110,7 +110,7 @@ struct Sample {
     drift: Drift,
     wait: Span,
     latency: Spread,
-    load: Rate,
+    load: Frequency,
     loss: u64,
     page: u64,
     bandwidth: u64,

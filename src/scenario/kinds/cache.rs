@@ -8,9 +8,9 @@ use super::super::guards::guards;
 use super::super::input::{
     Fields, bare, boolean, count, duration, kind, positive_duration, ratio, service_name, tagged,
 };
-use super::super::registry::Either;
+use super::super::registry::EitherProtocol;
 
-pub(super) fn cache(fields: &mut Fields<'_>) -> Option<Either<Cache, CacheBeside>> {
+pub(super) fn cache(fields: &mut Fields<'_>) -> Option<EitherProtocol<Cache, CacheBeside>> {
     let of = fields.maybe(
         "of",
         "The service that has the objects. Without it, the cache stands beside the service, and a `call` of a handler names it.",
@@ -101,9 +101,9 @@ pub(super) fn cache(fields: &mut Fields<'_>) -> Option<Either<Cache, CacheBeside
             fields.refuse(name, "only a cache in front of a service has it: name the service with \"of\"");
             return None;
         }
-        return Some(Either::Other(CacheBeside { ttl, ttl_jitter, capacity, coalesces, leases }));
+        return Some(EitherProtocol::Other(CacheBeside { ttl, ttl_jitter, capacity, coalesces, leases }));
     };
-    Some(Either::One(Cache {
+    Some(EitherProtocol::One(Cache {
         of,
         ttl: ttl?,
         ttl_jitter: ttl_jitter?,

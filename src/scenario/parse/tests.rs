@@ -2,7 +2,7 @@ use proptest::prelude::*;
 use serde_json::{Map, Value};
 
 use super::*;
-use crate::scenario::tree::Node;
+use crate::scenario::tree::TreeValue;
 
 fn says(text: &str) -> Vec<(Range<usize>, String)> {
     parse(text).unwrap_err().into_iter().map(|flaw| (flaw.span, flaw.says)).collect()
@@ -91,11 +91,11 @@ fn spans_cover_keys_and_values_exactly() {
     let text = "  { \"k\" : [ 1.50 , \"é\\n\" ] }\n";
     let tree = parse(text).unwrap();
     assert_eq!(&text[tree.span.clone()], "{ \"k\" : [ 1.50 , \"é\\n\" ] }");
-    let Node::Object(members) = &tree.node else { panic!("{tree:?}") };
+    let TreeValue::Object(members) = &tree.node else { panic!("{tree:?}") };
     assert_eq!(&text[members[0].key_span.clone()], "\"k\"");
-    let Node::List(items) = &members[0].value.node else { panic!("{tree:?}") };
-    assert_eq!((&items[0].node, &text[items[0].span.clone()]), (&Node::Number("1.50".into()), "1.50"));
-    assert_eq!((&items[1].node, &text[items[1].span.clone()]), (&Node::Text("é\n".into()), "\"é\\n\""));
+    let TreeValue::List(items) = &members[0].value.node else { panic!("{tree:?}") };
+    assert_eq!((&items[0].node, &text[items[0].span.clone()]), (&TreeValue::Number("1.50".into()), "1.50"));
+    assert_eq!((&items[1].node, &text[items[1].span.clone()]), (&TreeValue::Text("é\n".into()), "\"é\\n\""));
 }
 
 /// Any JSON value whose nesting both parsers accept.

@@ -9,7 +9,7 @@ use crate::host::{Birth, Context, Key, Node, NodeId, NodeSet, NotDone, Reply, Re
 use crate::kernel::{Span, Time};
 use crate::store::{Crashes, Protocol, Tolerance};
 
-use super::memory::{Memory, Remembered};
+use super::memory::{Lru, Remembered};
 use super::{reply, sooner};
 
 /// How long readers wait for the holder of a lease; then the next one gets one.
@@ -63,7 +63,7 @@ impl Protocol for CacheBeside {
 #[derive(Clone, Debug)]
 pub struct CacheBesideNode {
     settings: CacheBeside,
-    memory: Memory,
+    memory: Lru,
     /// The number before the first lease of this process, and that of the last one.
     first: i64,
     given: i64,
@@ -89,7 +89,7 @@ pub enum CacheBesideTimer {
 
 impl CacheBesideNode {
     fn new(settings: CacheBeside) -> Self {
-        let memory = Memory::new(settings.capacity.map_or(usize::MAX, |capacity| capacity as usize));
+        let memory = Lru::new(settings.capacity.map_or(usize::MAX, |capacity| capacity as usize));
         Self { settings, memory, first: 0, given: 0, outdated: BTreeMap::new(), fetched: BTreeMap::new() }
     }
 

@@ -21,7 +21,7 @@ pub(super) struct Remembered {
 
 /// The objects that were used last, up to a number of them.
 #[derive(Clone, Debug)]
-pub(super) struct Memory {
+pub(super) struct Lru {
     capacity: usize,
     objects: BTreeMap<Key, (u64, Remembered)>,
     /// The objects by their last use.
@@ -29,7 +29,7 @@ pub(super) struct Memory {
     uses: u64,
 }
 
-impl Memory {
+impl Lru {
     pub(super) const fn new(capacity: usize) -> Self {
         Self { capacity, objects: BTreeMap::new(), by_use: BTreeMap::new(), uses: 0 }
     }
@@ -80,7 +80,7 @@ mod tests {
             capacity in 1usize..6,
             steps in prop::collection::vec((0u64..8, 0u8..4), 1..80),
         ) {
-            let (mut memory, mut list): (_, Vec<u64>) = (Memory::new(capacity), Vec::new());
+            let (mut memory, mut list): (_, Vec<u64>) = (Lru::new(capacity), Vec::new());
             for (key, what) in steps {
                 let is_known = list.contains(&key);
                 match what {

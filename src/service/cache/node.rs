@@ -11,7 +11,7 @@ use crate::kernel::{Draw, Purpose, Span, Time};
 
 use super::super::call_site;
 use super::super::circuits::{Circuits, has_breaker};
-use super::memory::{Memory, Remembered};
+use super::memory::{Lru, Remembered};
 use super::{Cache, CacheWrites, reply, sooner};
 
 /// What guards leave to chance, and who refreshes early.
@@ -23,7 +23,7 @@ const EARLY: Purpose = Purpose::new("cache refresh");
 pub struct CacheNode {
     settings: Cache,
     replica: u32,
-    memory: Memory,
+    memory: Lru,
     /// The calls to the service behind; known from the first one on.
     site: Option<CallSite>,
     circuits: Circuits,
@@ -80,7 +80,7 @@ impl CacheNode {
             circuits: Circuits::new(has_breaker(&settings.guards)),
             settings,
             replica: birth.replica,
-            memory: Memory::new(capacity),
+            memory: Lru::new(capacity),
             site: None,
             calls: BTreeMap::new(),
             asked: BTreeMap::new(),

@@ -3,7 +3,7 @@
 use crate::host::{CallError, CallId, Context, Key, NodeId, Reply, Request, Terms, Value};
 use crate::kernel::{Span, stable_hash};
 
-use super::node::{Answer, Awaited, HandlerNode};
+use super::node::{Awaited, HandlerNode, PartialAnswer};
 
 /// The cache beside a call.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -38,14 +38,14 @@ impl HandlerNode {
     }
 
     /// Tells the cache beside a call what the strand has found, or that it has changed the object. Answers whether it is to be waited for.
-    pub(super) fn tell(&mut self, number: u64, place: usize, cx: &mut Context<'_, Self>) -> bool {
+    pub(super) fn update_cache(&mut self, number: u64, place: usize, cx: &mut Context<'_, Self>) -> bool {
         let Some(strand) = self.strands.get_mut(number) else { return false };
         let Some(job) = self.jobs.get(strand.job) else { return false };
         if !job.request.is_read() {
             let call = self.let_forget(number, place, cx);
             return self.await_cache(number, call);
         }
-        let Answer { is_no, is_degraded, value, seen } = &strand.answer;
+        let PartialAnswer { is_no, is_degraded, value, seen } = &strand.answer;
         if !is_no
             && !is_degraded
             && let Some(Lease { key, number: lease, .. }) = strand.lease.take()
@@ -83,7 +83,7 @@ impl HandlerNode {
             (Ok(Reply::Ok(value)), Some(_)) => {
                 let is_degraded = strand.answer.is_degraded;
                 strand.answer =
-                    Answer { is_no: false, is_degraded, value: value.clone(), seen: cx.terms().seen.clone() };
+                    PartialAnswer { is_no: false, is_degraded, value: value.clone(), seen: cx.terms().seen.clone() };
                 strand.next += 2;
             }
             (Ok(Reply::No(Value::Int(number))), Some(key)) => {

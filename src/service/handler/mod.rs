@@ -21,8 +21,8 @@ use super::circuits;
 
 pub use aside::Aside;
 pub use node::{HandlerNode, HandlerTimer};
+use program::HandlerProgram;
 pub use program::HandlerStep;
-use program::Program;
 
 /// The kind `handler`, with its settings.
 #[derive(Clone, Debug, Default)]
@@ -64,7 +64,7 @@ impl Protocol for Handler {
     type Node = HandlerNode;
 
     fn node(&self, birth: Birth) -> HandlerNode {
-        HandlerNode::new(self, Arc::new(Program::new(&self.steps)), birth)
+        HandlerNode::new(self, Arc::new(HandlerProgram::new(&self.steps)), birth)
     }
 
     fn tolerates(&self) -> Tolerance {
@@ -73,7 +73,7 @@ impl Protocol for Handler {
     }
 
     fn roles(&self) -> &'static [&'static str] {
-        if Program::new(&self.steps).has_breaker() { &circuits::ROLES } else { &[] }
+        if HandlerProgram::new(&self.steps).has_breaker() { &circuits::ROLES } else { &[] }
     }
 
     fn scales(&self) -> bool {

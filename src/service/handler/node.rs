@@ -13,7 +13,7 @@ use crate::kernel::{Purpose, Span, Table, Time};
 use super::super::call_site;
 use super::super::circuits::Circuits;
 use super::aside::Lease;
-use super::program::{Instruction, Program};
+use super::program::{HandlerProgram, Instruction};
 use super::{Deadlines, Handler, Work};
 
 /// A request was dropped because its caller no longer waited when its turn came.
@@ -37,7 +37,7 @@ const GUARDS: Purpose = Purpose::new("handler guards");
 /// A replica of [`Handler`].
 #[derive(Clone, Debug)]
 pub struct HandlerNode {
-    pub(super) program: Arc<Program>,
+    pub(super) program: Arc<HandlerProgram>,
     deadlines: Deadlines,
     /// The guards at the entry, outermost first.
     entry: Vec<GateLine<u64>>,
@@ -47,7 +47,7 @@ pub struct HandlerNode {
     replica: u32,
     /// How many requests and strands there were: both are numbered.
     begun: u64,
-    pub(super) jobs: Table<u64, Job>,
+    pub(super) jobs: Table<u64, ActiveRequest>,
     pub(super) strands: Table<u64, Strand>,
     computing: Table<ComputationId, u64>,
     /// The strands that call, by place and by the number of the call there.
@@ -78,7 +78,7 @@ pub(super) enum Origin {
 
 /// A request.
 #[derive(Clone, Debug)]
-pub(super) struct Job {
+pub(super) struct ActiveRequest {
     pub(super) origin: Origin,
     pub(super) request: Request,
     pub(super) terms: Terms,
@@ -108,7 +108,7 @@ pub(super) struct Strand {
     /// How many strands it waits for.
     forked: usize,
     pub(super) awaits: Option<Awaited>,
-    pub(super) answer: Answer,
+    pub(super) answer: PartialAnswer,
     /// The leave to fill a cache.
     pub(super) lease: Option<Lease>,
 }
@@ -125,7 +125,7 @@ pub(super) enum Awaited {
 
 /// What a request was answered with so far.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Answer {
+pub(super) struct PartialAnswer {
     /// `No` instead of `Ok`: answered with a definite "no".
     pub(super) is_no: bool,
     /// Whether a part is missing, or took the place of one that failed.
@@ -150,7 +150,7 @@ pub enum HandlerTimer {
 }
 
 impl HandlerNode {
-    pub(super) fn new(settings: &Handler, program: Arc<Program>, birth: Birth) -> Self {
+    pub(super) fn new(settings: &Handler, program: Arc<HandlerProgram>, birth: Birth) -> Self {
         Self {
             sites: program.calls.iter().map(|_| None).collect(),
             calling: program.calls.iter().map(|_| Table::new()).collect(),
@@ -174,7 +174,7 @@ impl HandlerNode {
         }
     }
 
-    pub(super) fn accept(&mut self, job: Job, cx: &mut Context<'_, Self>) {
+    pub(super) fn accept(&mut self, job: ActiveRequest, cx: &mut Context<'_, Self>) {
         let number = self.number();
         self.jobs.insert(number, job);
         self.admit(number, cx);
@@ -261,7 +261,8 @@ impl HandlerNode {
     }
 
     fn begin(&mut self, job: u64, parent: Option<(u64, bool)>, next: usize) -> u64 {
-        let strand = Strand { job, parent, next, forked: 0, awaits: None, answer: Answer::default(), lease: None };
+        let strand =
+            Strand { job, parent, next, forked: 0, awaits: None, answer: PartialAnswer::default(), lease: None };
         let number = self.number();
         self.jobs.get_mut(job).into_iter().for_each(|job| job.strands.push(number));
         self.strands.insert(number, strand);
@@ -299,7 +300,7 @@ impl HandlerNode {
                     }
                 }
                 Instruction::Tell(site) => {
-                    if self.tell(number, *site, cx) {
+                    if self.update_cache(number, *site, cx) {
                         return;
                     }
                 }
@@ -332,7 +333,7 @@ impl HandlerNode {
                 }
                 Instruction::Jump(there) => strand.next = *there,
                 Instruction::Answer => {
-                    let (job, Answer { is_no, is_degraded, value, seen }) =
+                    let (job, PartialAnswer { is_no, is_degraded, value, seen }) =
                         (strand.job, std::mem::take(&mut strand.answer));
                     let reply = match (is_degraded, is_no) {
                         (true, _) => Reply::Degraded(value),
@@ -357,7 +358,7 @@ impl HandlerNode {
             Some(_) => waiting.answer.is_degraded = true,
             None if has_answer => {
                 let is_degraded = waiting.answer.is_degraded || answer.is_degraded;
-                waiting.answer = Answer { is_degraded, ..answer };
+                waiting.answer = PartialAnswer { is_degraded, ..answer };
             }
             None => waiting.answer.is_degraded |= answer.is_degraded,
         }
@@ -441,8 +442,12 @@ impl HandlerNode {
                 return self.fail(number, &reason, cx);
             }
         };
-        strand.answer =
-            Answer { is_no, is_degraded: is_degraded || strand.answer.is_degraded, value, seen: seen.cloned() };
+        strand.answer = PartialAnswer {
+            is_no,
+            is_degraded: is_degraded || strand.answer.is_degraded,
+            value,
+            seen: seen.cloned(),
+        };
         self.go_on(number, cx);
     }
 
@@ -454,7 +459,7 @@ impl HandlerNode {
             return self.join(number, Some(reason), cx);
         }
         let job = strand.job;
-        let Some(Job { request, has_effect, strands, .. }) = self.jobs.get(job) else { return };
+        let Some(ActiveRequest { request, has_effect, strands, .. }) = self.jobs.get(job) else { return };
         // Calls beside this one may still change something.
         let calls =
             |&strand: &u64| matches!(self.strands.get(strand), Some(Strand { awaits: Some(Awaited::Call(..)), .. }));
@@ -566,7 +571,7 @@ impl Node for HandlerNode {
         }
         let trail = Trail { hops: passed.hops + 1, ..passed };
         self.accept(
-            Job {
+            ActiveRequest {
                 origin,
                 request,
                 terms,

@@ -83,7 +83,7 @@ pub(super) enum Instruction {
 
 /// The instructions of a handler, and its calls: the service, the guards, and the choice of a replica.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Program {
+pub(super) struct HandlerProgram {
     pub(super) instructions: Vec<Instruction>,
     pub(super) calls: Vec<(String, Arc<[Guard]>, Balance)>,
     /// The version in which each asks, where it is not that of the request.
@@ -92,7 +92,7 @@ pub(super) struct Program {
     pub(super) caches: Vec<Option<Aside>>,
 }
 
-impl Program {
+impl HandlerProgram {
     pub(super) fn new(steps: &[HandlerStep]) -> Self {
         let mut program = Self::default();
         program.add(steps);

@@ -4,7 +4,7 @@ use crate::host::{CallError, Context, IdempotencyKey, NodeId, NotDone, QueuedReq
 use crate::kernel::Span;
 
 use super::Work;
-use super::node::{HandlerNode, HandlerTimer, Job, Origin};
+use super::node::{ActiveRequest, HandlerNode, HandlerTimer, Origin};
 
 /// How long a worker waits for a message, and for how long it leaves a queue alone that it cannot reach.
 const LONG_POLL: Span = Span::from_secs(20);
@@ -82,7 +82,7 @@ impl HandlerNode {
         let QueuedRequest { request, terms, version, .. } = delivery.clone();
         let origin = Origin::Queue { node, receipt };
         self.accept(
-            Job {
+            ActiveRequest {
                 origin,
                 request,
                 terms,

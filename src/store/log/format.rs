@@ -11,12 +11,12 @@ use crate::host::Value;
 use crate::kernel::StableHasher;
 
 /// A payload that a log can hold.
-pub trait Record: Clone + 'static {
+pub trait LogRecord: Clone + 'static {
     /// Appends the record's bytes.
     fn encode(&self, bytes: &mut Vec<u8>);
 
     /// Reads a record back; `None` if no record has these bytes.
-    fn decode(fields: &mut Fields<'_>) -> Option<Self>;
+    fn decode(fields: &mut RecordReader<'_>) -> Option<Self>;
 }
 
 /// What a log ends with: the first record follows 0.
@@ -25,7 +25,7 @@ pub(super) type Checksum = u64;
 const HEADER_BYTES: usize = 12;
 
 /// Appends a record that follows the one with checksum `previous`, and answers its own checksum.
-pub(super) fn write_record(record: &impl Record, previous: Checksum, bytes: &mut Vec<u8>) -> Checksum {
+pub(super) fn write_record(record: &impl LogRecord, previous: Checksum, bytes: &mut Vec<u8>) -> Checksum {
     let header = bytes.len();
     bytes.resize(header + HEADER_BYTES, 0);
     record.encode(bytes);
@@ -46,7 +46,7 @@ fn checksum(previous: Checksum, payload: &[u8]) -> Checksum {
 
 /// Reads a log in pieces, from its beginning to its end or to the first byte that is damaged.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Replay {
+pub(super) struct LogReader {
     /// Bytes of whole, valid records so far.
     pub(super) valid: u64,
     /// The checksum of the last of them.
@@ -57,9 +57,9 @@ pub(super) struct Replay {
     rest: Vec<u8>,
 }
 
-impl Replay {
+impl LogReader {
     /// Reads the next piece and answers the records that it completes.
-    pub(super) fn feed<R: Record>(&mut self, piece: &[u8]) -> Vec<R> {
+    pub(super) fn feed<R: LogRecord>(&mut self, piece: &[u8]) -> Vec<R> {
         self.rest.extend_from_slice(piece);
         let mut records = Vec::new();
         let mut read = 0;
@@ -99,18 +99,18 @@ fn split_record(bytes: &[u8]) -> Option<(&[u8], Checksum)> {
     Some((payload, u64::from_le_bytes(*checksum)))
 }
 
-fn decode<R: Record>(payload: &[u8]) -> Option<R> {
-    let mut fields = Fields { rest: payload };
+fn decode<R: LogRecord>(payload: &[u8]) -> Option<R> {
+    let mut fields = RecordReader { rest: payload };
     let record = R::decode(&mut fields)?;
     fields.rest.is_empty().then_some(record)
 }
 
 /// Reads the fields of a record one after the other.
-pub struct Fields<'a> {
+pub struct RecordReader<'a> {
     rest: &'a [u8],
 }
 
-impl<'a> Fields<'a> {
+impl<'a> RecordReader<'a> {
     /// The fields in these bytes.
     pub const fn new(bytes: &'a [u8]) -> Self {
         Self { rest: bytes }
@@ -176,18 +176,18 @@ const LIST: u8 = 2;
 const SIBLINGS: u8 = 3;
 const ANSWERS: u8 = 4;
 
-/// Appends a number as [`Fields::number`] reads it.
+/// Appends a number as [`RecordReader::number`] reads it.
 pub fn put_number(number: u64, bytes: &mut Vec<u8>) {
     bytes.extend_from_slice(&number.to_le_bytes());
 }
 
-/// Appends bytes as [`Fields::bytes`] reads them.
+/// Appends bytes as [`RecordReader::bytes`] reads them.
 pub fn put_bytes(content: &[u8], bytes: &mut Vec<u8>) {
     put_number(content.len() as u64, bytes);
     bytes.extend_from_slice(content);
 }
 
-/// Appends a value as [`Fields::value`] reads it.
+/// Appends a value as [`RecordReader::value`] reads it.
 pub fn put_value(value: &Value, bytes: &mut Vec<u8>) {
     match value {
         Value::Nil => bytes.push(NIL),
@@ -218,13 +218,13 @@ mod tests {
     #[derive(Clone, Debug, PartialEq)]
     struct Pair(u64, Value);
 
-    impl Record for Pair {
+    impl LogRecord for Pair {
         fn encode(&self, bytes: &mut Vec<u8>) {
             put_number(self.0, bytes);
             put_value(&self.1, bytes);
         }
 
-        fn decode(fields: &mut Fields<'_>) -> Option<Self> {
+        fn decode(fields: &mut RecordReader<'_>) -> Option<Self> {
             Some(Self(fields.number()?, fields.value()?))
         }
     }
@@ -250,8 +250,8 @@ mod tests {
         (bytes, ends)
     }
 
-    fn read(bytes: &[u8], piece: usize) -> (Vec<Pair>, Replay) {
-        let mut replay = Replay::default();
+    fn read(bytes: &[u8], piece: usize) -> (Vec<Pair>, LogReader) {
+        let mut replay = LogReader::default();
         let records = bytes.chunks(piece).flat_map(|piece| replay.feed(piece)).collect();
         (records, replay)
     }

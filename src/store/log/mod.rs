@@ -14,8 +14,8 @@ use std::collections::VecDeque;
 use crate::host::{Context, DiskError, DiskId, DiskOperation, DiskOutput, DiskResult, Node};
 
 use super::RarePoint;
-use format::{Checksum, Replay, write_record};
-pub use format::{Fields, Record, put_bytes, put_number, put_value};
+use format::{Checksum, LogReader, write_record};
+pub use format::{LogRecord, RecordReader, put_bytes, put_number, put_value};
 
 /// The rare path of every kind of service that keeps such a log.
 pub const TORN_TAIL: &str = "cut the torn tail of a log";
@@ -55,12 +55,12 @@ pub enum LogEvent<R> {
     /// These records are accepted, in this order.
     Accepted(Vec<(u64, R)>),
     /// Nothing that was pushed and not accepted will be.
-    Failed(Failure),
+    Failed(LogFailure),
 }
 
 /// What is certain of the records of a failed log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Failure {
+pub enum LogFailure {
     /// They are not in the file. The log takes others.
     NotWritten,
     /// They may or may not be durable. The log takes no others: after a failed sync it is unknown what the file holds
@@ -73,7 +73,7 @@ pub enum Failure {
 pub struct Log<R> {
     file: &'static str,
     acceptance: Acceptance,
-    state: State,
+    state: LogState,
     /// The checksum of the last record in the file.
     last: Checksum,
     /// How many records were accepted.
@@ -88,9 +88,9 @@ pub struct Log<R> {
 
 /// What the log waits for.
 #[derive(Clone, Debug)]
-enum State {
+enum LogState {
     Closed,
-    Reading(DiskId, Replay),
+    Reading(DiskId, LogReader),
     Cutting(DiskId),
     /// For the sync of what was read.
     Opening(DiskId),
@@ -116,23 +116,23 @@ enum LogStep {
     Ending,
 }
 
-impl<R: Record> Log<R> {
+impl<R: LogRecord> Log<R> {
     /// The log in that file, which is made with the first record.
     pub const fn new(file: &'static str, acceptance: Acceptance) -> Self {
         let pending = VecDeque::new();
-        let (state, replacement) = (State::Closed, None);
+        let (state, replacement) = (LogState::Closed, None);
         Self { file, acceptance, state, last: 0, accepted: 0, pending, under_way: 0, replacement }
     }
 
     /// Begins to read what the disk holds; to be called once, at the node's start.
     pub fn open<N: Node>(&mut self, cx: &mut Context<'_, N>) {
-        self.read_on(Replay::default(), cx);
+        self.read_on(LogReader::default(), cx);
     }
 
-    fn read_on<N: Node>(&mut self, replay: Replay, cx: &mut Context<'_, N>) {
+    fn read_on<N: Node>(&mut self, replay: LogReader, cx: &mut Context<'_, N>) {
         let (offset, file) = (replay.position(), self.file.to_owned());
         let read = cx.disk(DiskOperation::Read { file, offset, length: CHUNK_BYTES });
-        self.state = State::Reading(read, replay);
+        self.state = LogState::Reading(read, replay);
     }
 
     /// Adds a record and answers its number, by which it will be accepted; `None` if the log takes none now, because
@@ -166,7 +166,10 @@ impl<R: Record> Log<R> {
     }
 
     const fn is_open(&self) -> bool {
-        matches!(self.state, State::Idle | State::Appending(..) | State::Syncing(_) | State::Replacing(..))
+        matches!(
+            self.state,
+            LogState::Idle | LogState::Appending(..) | LogState::Syncing(_) | LogState::Replacing(..)
+        )
     }
 
     /// The number of the last accepted record.
@@ -191,10 +194,10 @@ impl<R: Record> Log<R> {
     /// Why the log takes no records, if it does not.
     pub const fn waits_for(&self) -> Option<&'static str> {
         match self.state {
-            State::Closed | State::Reading(..) => Some("its log to be read"),
-            State::Cutting(_) | State::Opening(_) => Some("its log to be mended"),
-            State::Broken => Some("a restart, because its disk has failed"),
-            State::Idle | State::Appending(..) | State::Syncing(_) | State::Replacing(..) => None,
+            LogState::Closed | LogState::Reading(..) => Some("its log to be read"),
+            LogState::Cutting(_) | LogState::Opening(_) => Some("its log to be mended"),
+            LogState::Broken => Some("a restart, because its disk has failed"),
+            LogState::Idle | LogState::Appending(..) | LogState::Syncing(_) | LogState::Replacing(..) => None,
         }
     }
 
@@ -209,29 +212,31 @@ impl<R: Record> Log<R> {
 
     /// Takes note of a completed disk operation. The node must have no others than those of this log.
     pub fn disk<N: Node>(&mut self, done: DiskId, result: &DiskResult, cx: &mut Context<'_, N>) -> LogEvent<R> {
-        match (std::mem::replace(&mut self.state, State::Idle), result) {
-            (State::Reading(read, replay), _) if read == done => self.after_read(replay, result, cx),
+        match (std::mem::replace(&mut self.state, LogState::Idle), result) {
+            (LogState::Reading(read, replay), _) if read == done => self.after_read(replay, result, cx),
             // The file is as it was before: `last` stays.
-            (State::Appending(append, _), Err(_)) if append == done => self.fail(Failure::NotWritten),
-            (State::Replacing(step, LogStep::Clearing, last), Err(DiskError::NotFound)) if step == done => {
+            (LogState::Appending(append, _), Err(_)) if append == done => self.fail(LogFailure::NotWritten),
+            (LogState::Replacing(step, LogStep::Clearing, last), Err(DiskError::NotFound)) if step == done => {
                 self.replace_on(LogStep::Clearing, last, cx)
             }
-            (_, Err(_)) => self.fail(Failure::Unknown),
-            (State::Cutting(cut), Ok(_)) if cut == done => {
-                self.state = State::Opening(self.start_sync(cx));
+            (_, Err(_)) => self.fail(LogFailure::Unknown),
+            (LogState::Cutting(cut), Ok(_)) if cut == done => {
+                self.state = LogState::Opening(self.start_sync(cx));
                 LogEvent::Nothing
             }
-            (State::Opening(sync), Ok(_)) if sync == done => LogEvent::Opened,
-            (State::Appending(append, last), Ok(_)) if append == done => {
+            (LogState::Opening(sync), Ok(_)) if sync == done => LogEvent::Opened,
+            (LogState::Appending(append, last), Ok(_)) if append == done => {
                 self.last = last;
                 self.after_append(cx)
             }
-            (State::Syncing(sync), Ok(_)) if sync == done => {
+            (LogState::Syncing(sync), Ok(_)) if sync == done => {
                 let accepted = self.accept_group();
                 self.append_next(cx);
                 accepted
             }
-            (State::Replacing(operation, step, last), Ok(_)) if operation == done => self.replace_on(step, last, cx),
+            (LogState::Replacing(operation, step, last), Ok(_)) if operation == done => {
+                self.replace_on(step, last, cx)
+            }
             // A sync that the node asked for.
             (state, Ok(_)) => {
                 self.state = state;
@@ -242,14 +247,14 @@ impl<R: Record> Log<R> {
 
     fn after_read<N: Node>(
         &mut self,
-        mut replay: Replay,
+        mut replay: LogReader,
         result: &DiskResult,
         cx: &mut Context<'_, N>,
     ) -> LogEvent<R> {
         let piece = match result {
             Ok(DiskOutput::Data(piece)) => piece,
             Err(DiskError::NotFound) => return LogEvent::Opened,
-            _ => return self.fail(Failure::Unknown),
+            _ => return self.fail(LogFailure::Unknown),
         };
         let found: Vec<R> = replay.feed(piece);
         if piece.len() as u64 == CHUNK_BYTES && !replay.damaged {
@@ -262,19 +267,19 @@ impl<R: Record> Log<R> {
 
     /// Cuts off what no record begins with, and makes what was read durable before it is used: the process that
     /// wrote it may have died before its sync.
-    fn end_reading<N: Node>(&mut self, replay: &Replay, cx: &mut Context<'_, N>) {
+    fn end_reading<N: Node>(&mut self, replay: &LogReader, cx: &mut Context<'_, N>) {
         self.last = replay.last;
         self.state = if replay.has_tail() {
             cx.reached(TORN_TAIL);
-            State::Cutting(cx.disk(DiskOperation::Truncate { file: self.file.to_owned(), length: replay.valid }))
+            LogState::Cutting(cx.disk(DiskOperation::Truncate { file: self.file.to_owned(), length: replay.valid }))
         } else {
-            State::Opening(self.start_sync(cx))
+            LogState::Opening(self.start_sync(cx))
         };
     }
 
     /// Starts the next group, if there is one and the disk is free.
     fn append_next<N: Node>(&mut self, cx: &mut Context<'_, N>) {
-        if !matches!(self.state, State::Idle) {
+        if !matches!(self.state, LogState::Idle) {
             return;
         }
         let mut group = self.replacement.as_ref().map_or(self.pending.len(), |(before, _)| *before);
@@ -284,7 +289,7 @@ impl<R: Record> Log<R> {
         if group == 0 {
             if self.is_being_replaced() {
                 let clear = cx.disk(DiskOperation::Remove { file: self.new_file() });
-                self.state = State::Replacing(clear, LogStep::Clearing, 0);
+                self.state = LogState::Replacing(clear, LogStep::Clearing, 0);
             }
             return;
         }
@@ -293,7 +298,7 @@ impl<R: Record> Log<R> {
             last = write_record(record, last, &mut data);
         }
         self.under_way = group;
-        self.state = State::Appending(cx.disk(DiskOperation::Append { file: self.file.to_owned(), data }), last);
+        self.state = LogState::Appending(cx.disk(DiskOperation::Append { file: self.file.to_owned(), data }), last);
     }
 
     /// Where a replacement is written.
@@ -325,18 +330,18 @@ impl<R: Record> Log<R> {
                 return LogEvent::Accepted(records.into_iter().map(|record| (number, record)).collect());
             }
         };
-        self.state = State::Replacing(cx.disk(operation), step, last);
+        self.state = LogState::Replacing(cx.disk(operation), step, last);
         LogEvent::Nothing
     }
 
     fn after_append<N: Node>(&mut self, cx: &mut Context<'_, N>) -> LogEvent<R> {
         match self.acceptance {
             Acceptance::Durable => {
-                self.state = State::Syncing(self.start_sync(cx));
+                self.state = LogState::Syncing(self.start_sync(cx));
                 LogEvent::Nothing
             }
             Acceptance::WrittenThenSynced => {
-                self.state = State::Syncing(self.start_sync(cx));
+                self.state = LogState::Syncing(self.start_sync(cx));
                 self.accept_group()
             }
             Acceptance::Written => {
@@ -356,9 +361,9 @@ impl<R: Record> Log<R> {
         if accepted.is_empty() { LogEvent::Nothing } else { LogEvent::Accepted(accepted) }
     }
 
-    fn fail(&mut self, failure: Failure) -> LogEvent<R> {
-        if failure == Failure::Unknown {
-            self.state = State::Broken;
+    fn fail(&mut self, failure: LogFailure) -> LogEvent<R> {
+        if failure == LogFailure::Unknown {
+            self.state = LogState::Broken;
         }
         self.pending.clear();
         self.replacement = None;
@@ -379,16 +384,16 @@ fn number<R>(accepted: &mut u64, records: impl IntoIterator<Item = R>) -> Vec<(u
 /// Which records of a log were seen by an observer that looks at it after every handler of its node: no record is accepted within the
 /// handler that pushes it, so that each is pending at some look.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Seen(u64);
+pub struct SeenRecords(u64);
 
-impl Seen {
+impl SeenRecords {
     /// Whether nothing was pushed or taken away since the last look.
-    pub fn is_all_of<R: Record>(&self, log: &Log<R>) -> bool {
+    pub fn is_all_of<R: LogRecord>(&self, log: &Log<R>) -> bool {
         self.0 == log.last()
     }
 
     /// The records that were pushed since the last look, with their numbers.
-    pub fn look<'l, R: Record>(&mut self, log: &'l Log<R>) -> impl Iterator<Item = (u64, &'l R)> + use<'l, R> {
+    pub fn look<'l, R: LogRecord>(&mut self, log: &'l Log<R>) -> impl Iterator<Item = (u64, &'l R)> + use<'l, R> {
         let last = log.last();
         // What a crash or a failed disk took has left its numbers to others.
         let before = std::mem::replace(&mut self.0, last).min(last);

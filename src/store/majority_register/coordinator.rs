@@ -8,7 +8,7 @@ use std::cmp::Ordering;
 
 use crate::host::{Context, Key, NodeId, NodeSet, NotDone, Reply, RequestId, Value};
 
-use super::message::{MajorityRegisterMessage as Message, Tag, Tagged};
+use super::message::{MajorityRegisterMessage as Message, RegisterTag, Tagged};
 use super::points;
 use super::{MajorityRegisterNode, MajorityRegisterSafeguard as Safeguard, MajorityRegisterTimer as Timer};
 
@@ -17,18 +17,18 @@ use super::{MajorityRegisterNode, MajorityRegisterSafeguard as Safeguard, Majori
 pub(super) struct RegisterOperation {
     id: RequestId,
     key: Key,
-    goal: Goal,
-    phase: Phase,
+    goal: RegisterGoal,
+    phase: RegisterPhase,
 }
 
 #[derive(Clone, Debug)]
-enum Goal {
+enum RegisterGoal {
     Read,
     Write(Value),
 }
 
 #[derive(Clone, Debug)]
-enum Phase {
+enum RegisterPhase {
     /// What is the newest that a majority holds? Every completed operation has left its value or a newer one at a
     /// majority, and two majorities have a replica in common.
     Query {
@@ -45,12 +45,12 @@ type Cx<'a> = Context<'a, MajorityRegisterNode>;
 
 impl MajorityRegisterNode {
     pub(super) fn read(&mut self, id: RequestId, key: Key, cx: &mut Cx<'_>) {
-        let number = self.begin(id, key, Goal::Read, cx);
+        let number = self.begin(id, key, RegisterGoal::Read, cx);
         self.ask(number, cx);
     }
 
     pub(super) fn write(&mut self, id: RequestId, key: Key, value: Value, cx: &mut Cx<'_>) {
-        let number = self.begin(id, key, Goal::Write(value), cx);
+        let number = self.begin(id, key, RegisterGoal::Write(value), cx);
         if self.settings.without.contains(&Safeguard::QuorumQuery) {
             self.after_query(number, self.replica.held(key).clone(), NodeSet::default(), cx);
         } else {
@@ -58,11 +58,11 @@ impl MajorityRegisterNode {
         }
     }
 
-    fn begin(&mut self, id: RequestId, key: Key, goal: Goal, cx: &mut Cx<'_>) -> u64 {
+    fn begin(&mut self, id: RequestId, key: Key, goal: RegisterGoal, cx: &mut Cx<'_>) -> u64 {
         let number = self.next_operation;
         self.next_operation = number.wrapping_add(1);
         let (answered, holders) = (NodeSet::default(), NodeSet::default());
-        let phase = Phase::Query { answered, newest: Tagged::UNWRITTEN, holders };
+        let phase = RegisterPhase::Query { answered, newest: Tagged::UNWRITTEN, holders };
         self.operations.insert(number, RegisterOperation { id, key, goal, phase });
         cx.set_timer(Timer::GiveUp(number), self.settings.timeout);
         number
@@ -98,7 +98,7 @@ impl MajorityRegisterNode {
     /// A replica tells what it holds.
     pub(super) fn found(&mut self, from: NodeId, number: u64, held: &Tagged, cx: &mut Cx<'_>) {
         let Some(operation) = self.operations.get_mut(&number) else { return };
-        let Phase::Query { answered, newest, holders } = &mut operation.phase else { return };
+        let RegisterPhase::Query { answered, newest, holders } = &mut operation.phase else { return };
         answered.insert(from);
         match held.tag.cmp(&newest.tag) {
             Ordering::Less => {}
@@ -125,7 +125,7 @@ impl MajorityRegisterNode {
     fn after_query(&mut self, number: u64, newest: Tagged, holders: NodeSet, cx: &mut Cx<'_>) {
         let Some(operation) = self.operations.get_mut(&number) else { return };
         let (stored, newer) = match &operation.goal {
-            Goal::Read => {
+            RegisterGoal::Read => {
                 let must_write_back = !self.settings.without.contains(&Safeguard::ReadWriteBack);
                 let is_held = holders.len() >= cx.majority();
                 if !must_write_back || is_held && !cx.maybe(points::WRITE_BACK.name) {
@@ -137,25 +137,25 @@ impl MajorityRegisterNode {
                 let holders = if is_held { NodeSet::default() } else { holders };
                 (holders, newest)
             }
-            Goal::Write(value) => {
-                let tag = Tag { counter: newest.tag.counter + 1, coordinator: cx.me(), operation: number };
+            RegisterGoal::Write(value) => {
+                let tag = RegisterTag { counter: newest.tag.counter + 1, coordinator: cx.me(), operation: number };
                 self.last_tagged = Some(number);
                 (NodeSet::default(), Tagged { tag, value: value.clone() })
             }
         };
-        operation.phase = Phase::Store { stored, newer };
+        operation.phase = RegisterPhase::Store { stored, newer };
         self.ask(number, cx);
     }
 
     /// A replica says that it holds what the operation lets it hold, or something newer.
     pub(super) fn stored(&mut self, from: NodeId, number: u64, cx: &mut Cx<'_>) {
         let Some(operation) = self.operations.get_mut(&number) else { return };
-        let Phase::Store { stored, newer } = &mut operation.phase else { return };
+        let RegisterPhase::Store { stored, newer } = &mut operation.phase else { return };
         stored.insert(from);
         if stored.len() >= cx.majority() {
             let answer = match operation.goal {
-                Goal::Read => std::mem::take(&mut newer.value),
-                Goal::Write(_) => Value::Nil,
+                RegisterGoal::Read => std::mem::take(&mut newer.value),
+                RegisterGoal::Write(_) => Value::Nil,
             };
             self.finish(number, Reply::Ok(answer), cx);
         }
@@ -166,7 +166,7 @@ impl MajorityRegisterNode {
     pub(super) fn give_up(&mut self, number: u64, cx: &mut Cx<'_>) {
         let Some(operation) = self.operations.get(&number) else { return };
         let reply = match (&operation.goal, &operation.phase) {
-            (Goal::Write(_), Phase::Store { stored, .. }) => {
+            (RegisterGoal::Write(_), RegisterPhase::Store { stored, .. }) => {
                 Reply::Unknown(format!("{} of {} replicas stored it in time", stored.len(), cx.replicas().len()))
             }
             _ => Reply::NotDone(NotDone::Unavailable),
@@ -183,7 +183,7 @@ impl MajorityRegisterNode {
     }
 }
 
-impl Phase {
+impl RegisterPhase {
     /// The replicas that need not be asked any more.
     const fn heard(&self) -> &NodeSet {
         match self {
@@ -204,7 +204,7 @@ impl RegisterOperation {
     /// The register that a write sets, and to what, once it has a tag.
     pub(super) const fn tagged(&self) -> Option<(Key, &Tagged)> {
         match (&self.goal, &self.phase) {
-            (Goal::Write(_), Phase::Store { newer, .. }) => Some((self.key, newer)),
+            (RegisterGoal::Write(_), RegisterPhase::Store { newer, .. }) => Some((self.key, newer)),
             _ => None,
         }
     }
@@ -220,12 +220,12 @@ impl RegisterOperation {
             .collect();
         let missing = (replicas.len() / 2 + 1).saturating_sub(heard.len());
         let goal = match self.goal {
-            Goal::Read => "read",
-            Goal::Write(_) => "write",
+            RegisterGoal::Read => "read",
+            RegisterGoal::Write(_) => "write",
         };
         let what = match self.phase {
-            Phase::Query { .. } => "say what they hold",
-            Phase::Store { .. } => "store it",
+            RegisterPhase::Query { .. } => "say what they hold",
+            RegisterPhase::Store { .. } => "store it",
         };
         format!("{goal} {} waits for {missing} of replicas {} to {what}", self.key, silent.join(", "))
     }

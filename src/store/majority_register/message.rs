@@ -1,15 +1,17 @@
 //! What the replicas of a majority register say to each other.
 
+use std::fmt;
+
 use crate::host::{Key, Message, NodeId, Value};
-use crate::store::log::{Fields, Record, put_number, put_value};
+use crate::store::log::{LogRecord, RecordReader, put_number, put_value};
 
 /// The version of a register's value: any two writes of a register have different ones.
 ///
 /// Lynch and Shvartsman (1997) order writes by a counter and, where two have the same, by the writer. Their writers run
 /// one write after the other and never come back from a crash. A coordinator here runs many at once, and comes back
 /// without knowing which counters it has used: so the writer is not the node but its operation.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Tag {
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct RegisterTag {
     /// One more than the highest that a majority knew.
     pub(super) counter: u64,
     /// The coordinator of the write.
@@ -18,17 +20,29 @@ pub struct Tag {
     pub(super) operation: u64,
 }
 
+impl fmt::Debug for RegisterTag {
+    /// Stored traces have this text.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { counter, coordinator, operation } = self;
+        f.debug_struct("Tag")
+            .field("counter", counter)
+            .field("coordinator", coordinator)
+            .field("operation", operation)
+            .finish()
+    }
+}
+
 /// What a register holds, with its version.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Tagged {
-    pub(super) tag: Tag,
+    pub(super) tag: RegisterTag,
     pub(super) value: Value,
 }
 
 impl Tagged {
     /// What a register holds that was never written: less than every write.
     pub(super) const UNWRITTEN: Self =
-        Self { tag: Tag { counter: 0, coordinator: NodeId(0), operation: 0 }, value: Value::Nil };
+        Self { tag: RegisterTag { counter: 0, coordinator: NodeId(0), operation: 0 }, value: Value::Nil };
 }
 
 /// A message of the protocol. The operation is the coordinator's number for it, and ties an answer to what was asked.
@@ -111,20 +125,20 @@ pub(super) struct Update {
     pub(super) newer: Tagged,
 }
 
-impl Record for Update {
+impl LogRecord for Update {
     fn encode(&self, bytes: &mut Vec<u8>) {
-        let Tag { counter, coordinator, operation } = self.newer.tag;
+        let RegisterTag { counter, coordinator, operation } = self.newer.tag;
         for number in [self.key.0, counter, u64::from(coordinator.0), operation] {
             put_number(number, bytes);
         }
         put_value(&self.newer.value, bytes);
     }
 
-    fn decode(fields: &mut Fields<'_>) -> Option<Self> {
+    fn decode(fields: &mut RecordReader<'_>) -> Option<Self> {
         let key = Key(fields.number()?);
         let counter = fields.number()?;
         let coordinator = NodeId(u32::try_from(fields.number()?).ok()?);
-        let tag = Tag { counter, coordinator, operation: fields.number()? };
+        let tag = RegisterTag { counter, coordinator, operation: fields.number()? };
         Some(Self { key, newer: Tagged { tag, value: fields.value()? } })
     }
 }

@@ -31,7 +31,7 @@ use super::{Crashes, Promise, Protocol, RarePoint, Tolerance};
 use coordinator::RegisterOperation;
 use message::{MajorityRegisterMessage as Message, Update};
 use order::RegisterOrder;
-use replica::Replica;
+use replica::RegisterStorage;
 
 /// A part of the protocol that can be left out, to see what it is there for.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -89,7 +89,7 @@ impl Protocol for MajorityRegister {
         MajorityRegisterNode {
             settings: self.clone(),
             birth,
-            replica: Replica::new(acceptance),
+            replica: RegisterStorage::new(acceptance),
             operations: BTreeMap::new(),
             next_operation: 0,
             last_tagged: None,
@@ -142,7 +142,7 @@ impl Protocol for MajorityRegister {
 pub struct MajorityRegisterNode {
     settings: MajorityRegister,
     birth: Birth,
-    replica: Replica,
+    replica: RegisterStorage,
     /// What this node coordinates.
     operations: BTreeMap<u64, RegisterOperation>,
     /// The number of the next operation.

@@ -11,12 +11,12 @@ use std::collections::BTreeMap;
 use crate::host::{Breach, Key, NodeId, Request, Value, Watch};
 
 use super::MajorityRegisterNode;
-use super::message::Tag;
+use super::message::RegisterTag;
 
 /// Every write that has taken a tag so far.
 #[derive(Clone, Debug, Default)]
 pub(super) struct RegisterOrder {
-    writes: BTreeMap<(Key, Tag), Value>,
+    writes: BTreeMap<(Key, RegisterTag), Value>,
     /// By the coordinator's number the last of its writes.
     seen: Vec<Option<u64>>,
 }
@@ -37,7 +37,7 @@ impl Watch<MajorityRegisterNode> for RegisterOrder {
     }
 
     fn applied(&self) -> Cow<'_, [Request]> {
-        let write = |(&(key, _), value): (&(Key, Tag), &Value)| Request::Write { key, value: value.clone() };
+        let write = |(&(key, _), value): (&(Key, RegisterTag), &Value)| Request::Write { key, value: value.clone() };
         self.writes.iter().map(write).collect()
     }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::host::{Context, DiskId, DiskResult, Key, NodeId, View};
-use crate::store::log::{Acceptance, Failure, Log, LogEvent};
+use crate::store::log::{Acceptance, Log, LogEvent, LogFailure};
 
 use super::MajorityRegisterNode;
 use super::message::{MajorityRegisterMessage as Message, Tagged, Update};
@@ -18,7 +18,7 @@ pub(super) const REGISTER_BYTES: u64 = 96;
 /// registers log a value before they acknowledge it (Cachin, Guerraoui and Rodrigues, Reliable and Secure Distributed
 /// Programming, 2011).
 #[derive(Clone, Debug)]
-pub(super) struct Replica {
+pub(super) struct RegisterStorage {
     log: Log<Update>,
     is_open: bool,
     registers: BTreeMap<Key, Tagged>,
@@ -28,7 +28,7 @@ pub(super) struct Replica {
 
 type Cx<'a> = Context<'a, MajorityRegisterNode>;
 
-impl Replica {
+impl RegisterStorage {
     pub(super) const fn new(acceptance: Acceptance) -> Self {
         let log = Log::new("registers", acceptance);
         Self { log, is_open: false, registers: BTreeMap::new(), waiting: Vec::new() }
@@ -78,9 +78,9 @@ impl Replica {
                 self.registers.extend(updates.into_iter().map(|(_, update)| (update.key, update.newer)));
                 self.acknowledge(cx);
             }
-            LogEvent::Failed(Failure::NotWritten) => self.waiting.clear(),
+            LogEvent::Failed(LogFailure::NotWritten) => self.waiting.clear(),
             // What it holds may not be what is on its disk, so it has to read that again.
-            LogEvent::Failed(Failure::Unknown) => cx.exit("its disk has failed"),
+            LogEvent::Failed(LogFailure::Unknown) => cx.exit("its disk has failed"),
         }
         cx.holds(self.registers.len() as u64 * REGISTER_BYTES);
     }

@@ -1,13 +1,14 @@
 //! Messages, and their form on a disk.
 
+use std::fmt;
 use std::hash::{Hash, Hasher};
 
 use crate::host::{IdempotencyKey, Key, NodeId, ReplyTo, Request, Terms};
-use crate::store::log::{Fields, Record, put_number, put_value};
+use crate::store::log::{LogRecord, RecordReader, put_number, put_value};
 
 /// A request that waits to be done.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Message {
+#[derive(Clone, PartialEq, Eq)]
+pub struct QueueItem {
     pub(in crate::store) request: Request,
     pub(in crate::store) idempotency: Option<IdempotencyKey>,
     /// The version in which it was asked.
@@ -16,7 +17,20 @@ pub struct Message {
     pub(in crate::store) notify: Option<ReplyTo>,
 }
 
-impl Hash for Message {
+impl fmt::Debug for QueueItem {
+    /// Stored traces have this text.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { request, idempotency, version, notify } = self;
+        f.debug_struct("Message")
+            .field("request", request)
+            .field("idempotency", idempotency)
+            .field("version", version)
+            .field("notify", notify)
+            .finish()
+    }
+}
+
+impl Hash for QueueItem {
     /// What is not there does not count: the digests of earlier releases stay.
     fn hash<H: Hasher>(&self, state: &mut H) {
         let Self { request, idempotency, version, notify } = self;
@@ -28,7 +42,7 @@ impl Hash for Message {
 /// What the disk of a queue knows.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(in crate::store) enum QueueRecord {
-    Captured(u64, Message),
+    Captured(u64, QueueItem),
     /// The message of this number was given out so often.
     Delivered(u64, u32),
     /// A message with this key was captured, and is done.
@@ -37,7 +51,7 @@ pub(in crate::store) enum QueueRecord {
     Removed(u64),
 }
 
-impl Message {
+impl QueueItem {
     /// The request with its terms, if it can wait. `notify` is who is to be told when it is done.
     pub(in crate::store) fn of(
         request: &Request,
@@ -73,9 +87,9 @@ const NOTIFIED: u64 = 8;
 /// What a version adds to the kind of a message.
 const VERSIONS: u64 = 16;
 
-impl Record for QueueRecord {
+impl LogRecord for QueueRecord {
     fn encode(&self, bytes: &mut Vec<u8>) {
-        let (number, Message { request, idempotency, version, notify }) = match self {
+        let (number, QueueItem { request, idempotency, version, notify }) = match self {
             Self::Captured(number, message) => (number, message),
             Self::Removed(number) => {
                 return [REMOVED, *number].into_iter().for_each(|field| put_number(field, bytes));
@@ -110,7 +124,7 @@ impl Record for QueueRecord {
         }
     }
 
-    fn decode(fields: &mut Fields<'_>) -> Option<Self> {
+    fn decode(fields: &mut RecordReader<'_>) -> Option<Self> {
         let (kind, number) = (fields.number()?, fields.number()?);
         let (version, kind) = (u32::try_from(kind / VERSIONS).ok()?, kind % VERSIONS);
         let (is_notified, kind) = (kind >= NOTIFIED, kind % NOTIFIED);
@@ -136,7 +150,7 @@ impl Record for QueueRecord {
             _ => return None,
         };
         let idempotency = (idempotency != NO_KEY).then_some(idempotency);
-        Some(Self::Captured(number, Message { request, idempotency, version, notify }))
+        Some(Self::Captured(number, QueueItem { request, idempotency, version, notify }))
     }
 }
 
@@ -161,7 +175,7 @@ mod tests {
         let client = named.map(|key| ReplyTo { client: NodeId(4), key });
         let others = [(None, 0, client), (named, 1, None), (None, 7, None), (named, 2, client)];
         let messages = requests.into_iter().zip(others);
-        let message = |(request, (idempotency, version, notify))| Message { request, idempotency, version, notify };
+        let message = |(request, (idempotency, version, notify))| QueueItem { request, idempotency, version, notify };
         let captured = messages.map(|it| QueueRecord::Captured(3, message(it)));
         let others = [
             QueueRecord::Removed(u64::MAX),
@@ -171,7 +185,7 @@ mod tests {
         for entry in captured.chain(others) {
             let mut bytes = Vec::new();
             entry.encode(&mut bytes);
-            assert_eq!(QueueRecord::decode(&mut Fields::new(&bytes)), Some(entry));
+            assert_eq!(QueueRecord::decode(&mut RecordReader::new(&bytes)), Some(entry));
         }
     }
 }

@@ -5,17 +5,17 @@ use std::collections::BTreeMap;
 
 use crate::host::{QueuedRequest, ReplyTo};
 use crate::kernel::{Span, Time};
-use crate::store::log::{Fields, Record, put_number};
+use crate::store::log::{LogRecord, RecordReader, put_number};
 
 use super::Queue;
 use super::lines::Lines;
-use super::message::{Message, QueueRecord};
+use super::message::{QueueItem, QueueRecord};
 
 /// The messages that are not done.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(in crate::store) struct Messages {
     max_receives: Option<u32>,
-    all: BTreeMap<u64, Kept>,
+    all: BTreeMap<u64, PendingMessage>,
     lines: Lines,
     /// How many workers have one.
     away: usize,
@@ -23,8 +23,8 @@ pub(in crate::store) struct Messages {
 
 /// A message that is not done.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(in crate::store) struct Kept {
-    pub(super) message: Message,
+pub(in crate::store) struct PendingMessage {
+    pub(super) message: QueueItem,
     since: Time,
     /// How often it was given out; the last time is its receipt.
     pub(super) deliveries: u32,
@@ -33,7 +33,7 @@ pub(in crate::store) struct Kept {
 }
 
 /// What comes next.
-pub(in crate::store) enum Next {
+pub(in crate::store) enum NextDelivery {
     /// A message for a worker, and how long it has waited.
     Given(QueuedRequest, Span),
     /// The message of this number was given out as often as it may be. It still has to be [forgotten](Messages::forget).
@@ -61,17 +61,17 @@ impl Messages {
     }
 
     /// Adds a message, with a higher number than all others.
-    pub(in crate::store) fn add(&mut self, number: u64, message: Message, since: Time) {
+    pub(in crate::store) fn add(&mut self, number: u64, message: QueueItem, since: Time) {
         self.lines.add(number, message.request.key());
-        self.all.insert(number, Kept { message, since, deliveries: 0, is_away: false });
+        self.all.insert(number, PendingMessage { message, since, deliveries: 0, is_away: false });
     }
 
     /// The next message, which is away then.
-    pub(in crate::store) fn next(&mut self, now: Time) -> Option<Next> {
+    pub(in crate::store) fn next(&mut self, now: Time) -> Option<NextDelivery> {
         let number = self.lines.take()?;
         let kept = self.all.get_mut(&number)?;
         if self.max_receives.is_some_and(|most| kept.deliveries >= most) {
-            return Some(Next::Dead(number));
+            return Some(NextDelivery::Dead(number));
         }
         kept.deliveries += 1;
         kept.is_away = true;
@@ -80,7 +80,7 @@ impl Messages {
         let receipt = receipt(number, kept.deliveries);
         let (version, deliveries) = (kept.message.version, kept.deliveries);
         let delivery = QueuedRequest { receipt, request, terms, version, deliveries };
-        Some(Next::Given(delivery, now.since(kept.since)))
+        Some(NextDelivery::Given(delivery, now.since(kept.since)))
     }
 
     /// Who is to be told that a message is done.
@@ -91,7 +91,7 @@ impl Messages {
     /// The number of the message that a worker has with this receipt.
     pub(in crate::store) fn received(&self, receipt: u64) -> Option<u64> {
         let number = receipt >> RECEIVES;
-        let is_current = |kept: &&Kept| kept.is_away && self::receipt(number, kept.deliveries) == receipt;
+        let is_current = |kept: &&PendingMessage| kept.is_away && self::receipt(number, kept.deliveries) == receipt;
         self.all.get(&number).filter(is_current).map(|_| number)
     }
 
@@ -118,7 +118,7 @@ impl Messages {
     }
 
     /// All messages by their numbers.
-    pub(super) fn iter(&self) -> impl Iterator<Item = (u64, &Kept)> {
+    pub(super) fn iter(&self) -> impl Iterator<Item = (u64, &PendingMessage)> {
         self.all.iter().map(|(&number, kept)| (number, kept))
     }
 
@@ -146,7 +146,7 @@ impl Messages {
     }
 
     /// Takes over what another replica with the same settings has encoded.
-    pub(in crate::store) fn decode(settings: &Queue, fields: &mut Fields<'_>) -> Option<Self> {
+    pub(in crate::store) fn decode(settings: &Queue, fields: &mut RecordReader<'_>) -> Option<Self> {
         let mut messages = Self::new(settings);
         for _ in 0..fields.number()? {
             let QueueRecord::Captured(number, message) = QueueRecord::decode(fields)? else { return None };

@@ -6,11 +6,11 @@ use crate::host::{
     Context, DiskId, DiskResult, MESSAGES, Node, NotDone, Reply, Request, RequestId, Value, View, WAITED,
 };
 use crate::kernel::{Span, Time};
-use crate::store::log::{Acceptance, Failure, Log, LogEvent};
+use crate::store::log::{Acceptance, Log, LogEvent, LogFailure};
 
-use super::message::{Message, QueueRecord};
-use super::messages::{Messages, Next, RECEIVES};
-use super::recognised::{Known, Recognised};
+use super::message::{QueueItem, QueueRecord};
+use super::messages::{Messages, NextDelivery, RECEIVES};
+use super::recognised::{Known, RecentKeys};
 use super::{Queue, QueueReplies};
 
 /// A message was not acknowledged in time, and is there again.
@@ -45,7 +45,7 @@ pub struct QueueNode {
     waiting: BTreeMap<u64, Vec<(RequestId, u64)>>,
     /// Senders that wait until their message is done.
     senders: BTreeMap<u64, Vec<RequestId>>,
-    recognised: Recognised,
+    recognised: RecentKeys,
 }
 
 /// The timers of a queue.
@@ -66,14 +66,14 @@ impl QueueNode {
             takers: VecDeque::new(),
             waiting: BTreeMap::new(),
             senders: BTreeMap::new(),
-            recognised: Recognised::new(settings.deduplicate_for),
+            recognised: RecentKeys::new(settings.deduplicate_for),
             settings,
         }
     }
 
     fn capture(&mut self, id: RequestId, request: &Request, cx: &mut Context<'_, Self>) {
         let notify = cx.trail(id).reply_to.filter(|_| self.settings.replies == QueueReplies::Notified);
-        let Some(message) = Message::of(request, cx.terms(), cx.version(id), notify) else {
+        let Some(message) = QueueItem::of(request, cx.terms(), cx.version(id), notify) else {
             return cx.reply(id, Reply::NotDone(NotDone::Unsupported));
         };
         let now = Time::from_nanos(cx.monotonic_now());
@@ -153,7 +153,7 @@ impl QueueNode {
         entries
     }
 
-    fn keep(&mut self, number: u64, message: Message, since: Time) {
+    fn keep(&mut self, number: u64, message: QueueItem, since: Time) {
         self.accepted = number;
         self.messages.add(number, message, since);
     }
@@ -193,12 +193,12 @@ impl QueueNode {
         while !self.takers.is_empty() {
             match self.messages.next(Time::from_nanos(now)) {
                 None => break,
-                Some(Next::Dead(number)) => {
+                Some(NextDelivery::Dead(number)) => {
                     cx.reached(DEAD);
                     cx.count(DEAD_LETTERS);
                     self.remove(number, &Reply::Unknown(GIVEN_UP.to_owned()), cx);
                 }
-                Some(Next::Given(delivery, waited)) => {
+                Some(NextDelivery::Given(delivery, waited)) => {
                     let Some((taker, _)) = self.takers.pop_front() else { return };
                     let (number, deliveries) = (delivery.receipt >> RECEIVES, delivery.deliveries);
                     cx.measure(WAITED, waited);
@@ -272,14 +272,14 @@ impl Node for QueueNode {
                 self.answer_written(cx);
                 self.hand_out(cx);
             }
-            LogEvent::Failed(Failure::NotWritten) => {
+            LogEvent::Failed(LogFailure::NotWritten) => {
                 self.answer_written(cx);
                 self.recognised.forget_after(self.log.accepted());
                 for (id, _) in std::mem::take(&mut self.waiting).into_values().flatten() {
                     cx.reply(id, Reply::NotDone(NotDone::Unavailable));
                 }
             }
-            LogEvent::Failed(Failure::Unknown) => cx.exit("its disk has failed"),
+            LogEvent::Failed(LogFailure::Unknown) => cx.exit("its disk has failed"),
         }
     }
 

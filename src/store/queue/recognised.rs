@@ -7,7 +7,7 @@ use crate::kernel::{Span, Time};
 
 /// The keys of the messages that were captured within a time.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(in crate::store) struct Recognised {
+pub(in crate::store) struct RecentKeys {
     window: Span,
     keys: BTreeMap<IdempotencyKey, Known>,
     by_time: VecDeque<(Time, IdempotencyKey)>,
@@ -23,7 +23,7 @@ pub(in crate::store) struct Known {
     pub(in crate::store) at: Time,
 }
 
-impl Recognised {
+impl RecentKeys {
     pub(in crate::store) const fn new(window: Span) -> Self {
         Self { window, keys: BTreeMap::new(), by_time: VecDeque::new() }
     }

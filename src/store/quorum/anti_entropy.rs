@@ -9,9 +9,9 @@
 use crate::host::{Context, Key, NodeId};
 use crate::kernel::Draw;
 
-use super::merkle::{LEAVES, Leaf, Tree, TreeNode};
+use super::merkle::{LEAVES, Leaf, MerkleTree, TreeNode};
 use super::message::QuorumMessage as Message;
-use super::record::Change;
+use super::record::ReplicaChange;
 use super::replica::StoredObject;
 use super::version::Versions;
 use super::{QuorumNode, QuorumTimer as Timer};
@@ -62,7 +62,7 @@ impl QuorumNode {
         for (key, versions) in objects {
             if !self.replica.held(*key).covers_all(versions) {
                 cx.reached("anti-entropy brought a version");
-                self.replica.change(Change::Merge { key: *key, versions: versions.clone() }, cx);
+                self.replica.change(ReplicaChange::Merge { key: *key, versions: versions.clone() }, cx);
             }
         }
         if !missing.is_empty() {
@@ -71,8 +71,8 @@ impl QuorumNode {
     }
 
     /// The tree of what this node holds of the objects that both are to hold.
-    fn tree(&self, partner: NodeId) -> Tree {
-        Tree::of(self.shared(partner).map(|(key, object)| (key, object.hash)))
+    fn tree(&self, partner: NodeId) -> MerkleTree {
+        MerkleTree::of(self.shared(partner).map(|(key, object)| (key, object.hash)))
     }
 
     fn shared_in(&self, partner: NodeId, leaves: &[Leaf]) -> Vec<(Key, Versions)> {

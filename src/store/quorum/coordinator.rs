@@ -15,7 +15,7 @@ use crate::host::{Context, Key, NodeId, NodeSet, NotDone, Reply, Request, Reques
 use super::message::{Errand, QuorumMessage as Message};
 use super::past::{Dot, Past};
 use super::points;
-use super::version::{Clock, Version, Versions};
+use super::version::{Version, VersionClock, Versions};
 use super::{QuorumNode, QuorumSafeguard as Safeguard, QuorumTimer as Timer, TooFew, Versioning};
 
 /// An operation under way. A crash of the coordinator forgets it.
@@ -24,7 +24,7 @@ pub(super) struct QuorumOperation {
     /// Whose answer is due; `None` once it was given.
     client: Option<RequestId>,
     key: Key,
-    goal: Goal,
+    goal: QuorumGoal,
     /// How many have to answer.
     needed: usize,
     /// The key's preference list.
@@ -38,7 +38,7 @@ pub(super) struct QuorumOperation {
 }
 
 #[derive(Clone, Debug)]
-enum Goal {
+enum QuorumGoal {
     /// To learn the newest versions; these were found so far.
     Read { found: Vec<(NodeId, Versions)> },
     Write {
@@ -82,7 +82,7 @@ impl QuorumNode {
         }
         let goal = match request {
             Request::Write { value, .. } => self.write(key, value.clone(), cx),
-            _ => Goal::Read { found: Vec::new() },
+            _ => QuorumGoal::Read { found: Vec::new() },
         };
         let (answered, standing_in) = (NodeSet::default(), Vec::new());
         let mut operation =
@@ -103,7 +103,7 @@ impl QuorumNode {
     /// Lets another node stand in for one of the preference list at once, at the point for that.
     fn stand_in_early(&self, operation: &mut QuorumOperation, cx: &mut Cx<'_>) {
         let may_be_kept =
-            matches!(operation.goal, Goal::Write { .. }) && !self.settings.is_without(Safeguard::HintedHandoff);
+            matches!(operation.goal, QuorumGoal::Write { .. }) && !self.settings.is_without(Safeguard::HintedHandoff);
         if (may_be_kept || !operation.spare.is_empty())
             && cx.maybe(points::STAND_IN_EARLY.name)
             && let Some(owner) = operation.preferred.iter().copied().find(|&owner| owner != self.me)
@@ -113,7 +113,7 @@ impl QuorumNode {
     }
 
     /// The version that a client's write makes: of its own dot, and newer than what the client has seen (section 4.4).
-    fn write(&mut self, key: Key, value: Value, cx: &mut Cx<'_>) -> Goal {
+    fn write(&mut self, key: Key, value: Value, cx: &mut Cx<'_>) -> QuorumGoal {
         let counter = self.counters.entry(key).or_default();
         *counter += 1;
         let dot = Dot { actor: self.actor, counter: *counter };
@@ -121,19 +121,19 @@ impl QuorumNode {
             Versioning::LastWriterWins => {
                 let now = cx.wall_now().nanos;
                 cx.stamped(key, value.clone(), now);
-                (Clock::Wall(now), None)
+                (VersionClock::Wall(now), None)
             }
             Versioning::VersionVectors => {
                 let past = cx.terms().seen.as_ref().map(Past::from_context).unwrap_or_default();
                 let mut seen = past.clone();
                 seen.insert(dot);
-                (Clock::Past(past), Some(seen))
+                (VersionClock::Past(past), Some(seen))
             }
         };
         let kept_for = self.settings.tombstones_for.filter(|_| value == Value::Nil);
         let forgotten_at = kept_for.map(|span| cx.wall_now().nanos.saturating_add(span.as_nanos()));
         let written = [Version { dot, clock, value, forgotten_at }].into_iter().collect();
-        Goal::Write { written, seen, provided: NodeSet::default() }
+        QuorumGoal::Write { written, seen, provided: NodeSet::default() }
     }
 
     fn suspects(&self, node: NodeId, cx: &mut Cx<'_>) -> bool {
@@ -156,15 +156,15 @@ impl QuorumNode {
         let Some(operation) = self.operations.get_mut(&number) else { return };
         let is_answered = operation.client.is_none();
         match &operation.goal {
-            Goal::Read { .. } if is_answered => return self.repair(number, cx),
-            Goal::Write { .. } if is_answered && self.settings.is_without(Safeguard::HintedHandoff) => {
+            QuorumGoal::Read { .. } if is_answered => return self.repair(number, cx),
+            QuorumGoal::Write { .. } if is_answered && self.settings.is_without(Safeguard::HintedHandoff) => {
                 return self.forget(number, cx);
             }
-            Goal::Write { .. } if !self.settings.is_without(Safeguard::HintedHandoff) => {
+            QuorumGoal::Write { .. } if !self.settings.is_without(Safeguard::HintedHandoff) => {
                 let me = self.me;
                 operation.unprovided().into_iter().for_each(|owner| operation.find_keeper(owner, me));
             }
-            Goal::Read { .. } | Goal::Write { .. } => {
+            QuorumGoal::Read { .. } | QuorumGoal::Write { .. } => {
                 let silent = |node: &NodeId| !operation.answered.contains(*node);
                 let owners: Vec<_> = operation.preferred.iter().copied().filter(silent).collect();
                 owners.into_iter().for_each(|owner| operation.find_stand_in(owner));
@@ -176,7 +176,7 @@ impl QuorumNode {
     /// A replica tells what it holds.
     pub(super) fn found(&mut self, from: NodeId, number: u64, versions: &Versions, cx: &mut Cx<'_>) {
         let Some(operation) = self.operations.get_mut(&number) else { return };
-        let Goal::Read { found } = &mut operation.goal else { return };
+        let QuorumGoal::Read { found } = &mut operation.goal else { return };
         if operation.answered.insert(from) {
             found.push((from, versions.clone()));
         }
@@ -186,7 +186,7 @@ impl QuorumNode {
     /// A replica says that it holds what the operation lets it hold, or keeps it for its owner.
     pub(super) fn stored(&mut self, from: NodeId, number: u64, owner: NodeId, cx: &mut Cx<'_>) {
         let Some(operation) = self.operations.get_mut(&number) else { return };
-        let Goal::Write { provided, .. } = &mut operation.goal else { return };
+        let QuorumGoal::Write { provided, .. } = &mut operation.goal else { return };
         provided.insert(owner);
         if from != owner {
             cx.reached("a hint was kept");
@@ -205,11 +205,11 @@ impl QuorumNode {
             && let Some(client) = operation.client.take()
         {
             let (value, seen) = match &operation.goal {
-                Goal::Read { .. } => {
+                QuorumGoal::Read { .. } => {
                     let newest = operation.newest();
                     (newest.value(), newest.seen())
                 }
-                Goal::Write { seen, .. } => (Value::Nil, seen.clone()),
+                QuorumGoal::Write { seen, .. } => (Value::Nil, seen.clone()),
             };
             if matches!(value, Value::Siblings(_)) {
                 cx.reached("a read found siblings");
@@ -228,7 +228,7 @@ impl QuorumNode {
     /// 5).
     fn repair(&mut self, number: u64, cx: &mut Cx<'_>) {
         let Some(operation) = self.operations.get(&number) else { return };
-        if let Goal::Read { found } = &operation.goal
+        if let QuorumGoal::Read { found } = &operation.goal
             && !self.settings.is_without(Safeguard::ReadRepair)
         {
             let newest = operation.newest();
@@ -259,8 +259,8 @@ impl QuorumNode {
         };
         if let Some(client) = *client {
             let reply = match goal {
-                Goal::Read { .. } => Reply::NotDone(NotDone::Unavailable),
-                Goal::Write { .. } => {
+                QuorumGoal::Read { .. } => Reply::NotDone(NotDone::Unavailable),
+                QuorumGoal::Write { .. } => {
                     Reply::Unknown(format!("{} of {needed} replicas stored it in time", answered.len()))
                 }
             };
@@ -276,7 +276,7 @@ impl QuorumNode {
     }
 }
 
-impl Goal {
+impl QuorumGoal {
     fn message(&self, operation: u64, key: Key, owner: NodeId) -> Message {
         match self {
             Self::Read { .. } => Message::Query { operation, key },
@@ -293,12 +293,12 @@ impl QuorumOperation {
         let owners = self.preferred.iter().map(|owner| (*owner, *owner));
         let asked = owners.chain(self.standing_in.iter().copied());
         let is_silent = |(node, owner): &(NodeId, NodeId)| match &self.goal {
-            Goal::Write { provided, .. } if provided.contains(*owner) => {
+            QuorumGoal::Write { provided, .. } if provided.contains(*owner) => {
                 // It is kept for this node, which may yet be needed.
                 node == owner && self.client.is_some() && !self.answered.contains(*node)
             }
-            Goal::Write { .. } => true,
-            Goal::Read { .. } => !self.answered.contains(*node),
+            QuorumGoal::Write { .. } => true,
+            QuorumGoal::Read { .. } => !self.answered.contains(*node),
         };
         asked.filter(is_silent).collect()
     }
@@ -312,7 +312,7 @@ impl QuorumOperation {
 
     /// The owners of copies that are not safe yet.
     fn unprovided(&self) -> Vec<NodeId> {
-        let Goal::Write { provided, .. } = &self.goal else { return Vec::new() };
+        let QuorumGoal::Write { provided, .. } = &self.goal else { return Vec::new() };
         self.preferred.iter().copied().filter(|owner| !provided.contains(*owner)).collect()
     }
 
@@ -331,7 +331,7 @@ impl QuorumOperation {
     /// What was found, merged.
     fn newest(&self) -> Versions {
         let mut newest = Versions::NONE;
-        if let Goal::Read { found } = &self.goal {
+        if let QuorumGoal::Read { found } = &self.goal {
             found.iter().for_each(|(_, versions)| newest.merge(versions));
         }
         newest
@@ -346,8 +346,8 @@ impl QuorumOperation {
         let silent: Vec<_> = silent.iter().map(u32::to_string).collect();
         let missing = self.needed.saturating_sub(self.answered.len());
         let (goal, what) = match self.goal {
-            Goal::Read { .. } => ("read", "say what they hold"),
-            Goal::Write { .. } => ("write", "store it"),
+            QuorumGoal::Read { .. } => ("read", "say what they hold"),
+            QuorumGoal::Write { .. } => ("write", "store it"),
         };
         Some(format!("{goal} {} waits for {missing} of replicas {} to {what}", self.key, silent.join(", ")))
     }

@@ -10,7 +10,7 @@ use crate::host::{Context, Key, NodeId, NodeSet};
 
 use super::message::{Errand, QuorumMessage as Message};
 use super::points;
-use super::record::Change;
+use super::record::ReplicaChange;
 use super::version::Versions;
 use super::{QuorumNode, QuorumTimer as Timer};
 
@@ -76,7 +76,7 @@ impl QuorumNode {
             if cx.maybe(points::HAND_OFF_AGAIN.name) {
                 return;
             }
-            self.replica.change(Change::Release { key, owner, versions }, cx);
+            self.replica.change(ReplicaChange::Release { key, owner, versions }, cx);
         }
     }
 }

@@ -36,12 +36,12 @@ impl Leaf {
 
 /// See the module.
 #[derive(Clone, Debug)]
-pub(super) struct Tree {
+pub(super) struct MerkleTree {
     /// From the root to the leaves.
     levels: Vec<Vec<u64>>,
 }
 
-impl Tree {
+impl MerkleTree {
     /// Of these objects, given with a hash of what is held of them, in the order of their keys.
     pub(super) fn of(objects: impl Iterator<Item = (Key, u64)>) -> Self {
         let mut leaves = vec![0; FAN_OUT.pow(LEAVES)];
@@ -87,7 +87,7 @@ mod tests {
     use std::collections::{BTreeMap, BTreeSet};
 
     /// The leaves that two replicas find to differ, going down from the roots.
-    fn differing_leaves(mine: &Tree, theirs: &Tree) -> BTreeSet<Leaf> {
+    fn differing_leaves(mine: &MerkleTree, theirs: &MerkleTree) -> BTreeSet<Leaf> {
         let mut asked = vec![theirs.root()];
         for level in 0..LEAVES {
             let differing: Vec<_> = mine.differing(level, &asked).collect();
@@ -114,14 +114,14 @@ mod tests {
             let keys: BTreeSet<u64> = mine.keys().chain(theirs.keys()).copied().collect();
             let expected: BTreeSet<Leaf> =
                 keys.into_iter().filter(|key| mine.get(key) != theirs.get(key)).map(|key| Leaf::of(Key(key))).collect();
-            let tree = |objects: &BTreeMap<u64, u64>| Tree::of(objects.iter().map(|(&key, &hash)| (Key(key), hash)));
+            let tree = |objects: &BTreeMap<u64, u64>| MerkleTree::of(objects.iter().map(|(&key, &hash)| (Key(key), hash)));
             prop_assert_eq!(differing_leaves(&tree(&mine), &tree(&theirs)), expected);
         }
     }
 
     #[test]
     fn what_is_beyond_the_tree_differs_in_nothing() {
-        let tree = Tree::of([(Key(1), 1)].into_iter());
+        let tree = MerkleTree::of([(Key(1), 1)].into_iter());
         let stranger = TreeNode { place: 4_000, hash: 1 };
         assert_eq!(tree.differing(LEAVES, &[stranger]).count() + tree.differing(7, &[stranger]).count(), 0);
         assert_eq!(tree.children(LEAVES, 0).count() + tree.children(0, 9).count(), 0);

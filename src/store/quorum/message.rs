@@ -3,7 +3,7 @@
 use crate::host::{Key, Message, NodeId};
 
 use super::merkle::{Leaf, TreeNode};
-use super::version::{Clock, Versions};
+use super::version::{VersionClock, Versions};
 
 /// A message of the protocol.
 #[derive(Clone, Hash, Debug)]
@@ -104,8 +104,8 @@ impl Message for QuorumMessage {
 fn size_of_versions(versions: &Versions) -> u32 {
     versions.iter().fold(4, |sum: u32, version| {
         let clock = match &version.clock {
-            Clock::Wall(_) => 8,
-            Clock::Past(past) => u32::try_from(past.pairs().len()).unwrap_or(u32::MAX).saturating_mul(16),
+            VersionClock::Wall(_) => 8,
+            VersionClock::Past(past) => u32::try_from(past.pairs().len()).unwrap_or(u32::MAX).saturating_mul(16),
         };
         sum.saturating_add(25).saturating_add(clock).saturating_add(version.value.size_bytes())
     })

@@ -33,7 +33,7 @@ use super::{Crashes, Promise, Protocol, RarePoint, Tolerance};
 use coordinator::QuorumOperation;
 use failure_detector::FailureDetector;
 use message::{Errand, QuorumMessage as Message};
-use replica::Replica;
+use replica::QuorumStorage;
 use ring::Ring;
 use version::Versions;
 
@@ -160,7 +160,7 @@ impl Protocol for Quorum {
         let first = NodeId(birth.id.0 - birth.replica);
         QuorumNode {
             ring: Ring::new(first, birth.replicas, self.virtual_nodes),
-            replica: Replica::new(birth.id),
+            replica: QuorumStorage::new(birth.id),
             settings: self.clone(),
             me: birth.id,
             first,
@@ -277,7 +277,7 @@ pub struct QuorumNode {
     /// The first replica of the service.
     first: NodeId,
     ring: Ring,
-    replica: Replica,
+    replica: QuorumStorage,
     failures: FailureDetector,
     /// What this node coordinates.
     operations: BTreeMap<u64, QuorumOperation>,

@@ -1,14 +1,14 @@
 //! What a replica's log records.
 
 use crate::host::{CausalContext, Key, NodeId};
-use crate::store::log::{Fields, Record, put_number, put_value};
+use crate::store::log::{LogRecord, RecordReader, put_number, put_value};
 
 use super::past::{Dot, Past};
-use super::version::{Clock, Version, Versions};
+use super::version::{Version, VersionClock, Versions};
 
 /// One change of what a replica holds.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) enum Change {
+pub(super) enum ReplicaChange {
     /// These versions are held as well, or instead of what they supersede.
     Merge { key: Key, versions: Versions },
     /// The tombstones of this object are forgotten.
@@ -24,7 +24,7 @@ const BURY: u64 = 1;
 const KEEP: u64 = 2;
 const RELEASE: u64 = 3;
 
-impl Record for Change {
+impl LogRecord for ReplicaChange {
     fn encode(&self, bytes: &mut Vec<u8>) {
         let (kind, key, owner, versions) = match self {
             Self::Merge { key, versions } => (MERGE, key, None, Some(versions)),
@@ -39,7 +39,7 @@ impl Record for Change {
         }
     }
 
-    fn decode(fields: &mut Fields<'_>) -> Option<Self> {
+    fn decode(fields: &mut RecordReader<'_>) -> Option<Self> {
         let kind = fields.number()?;
         let key = Key(fields.number()?);
         match kind {
@@ -52,7 +52,7 @@ impl Record for Change {
     }
 }
 
-fn node(fields: &mut Fields<'_>) -> Option<NodeId> {
+fn node(fields: &mut RecordReader<'_>) -> Option<NodeId> {
     u32::try_from(fields.number()?).ok().map(NodeId)
 }
 
@@ -67,11 +67,11 @@ fn put_versions(versions: &Versions, bytes: &mut Vec<u8>) {
         put_number(dot.actor, bytes);
         put_number(dot.counter, bytes);
         match clock {
-            Clock::Wall(wall) => {
+            VersionClock::Wall(wall) => {
                 put_number(WALL, bytes);
                 put_number(*wall, bytes);
             }
-            Clock::Past(past) => {
+            VersionClock::Past(past) => {
                 let pairs = past.pairs();
                 put_number(PAST, bytes);
                 put_number(pairs.len() as u64, bytes);
@@ -86,19 +86,19 @@ fn put_versions(versions: &Versions, bytes: &mut Vec<u8>) {
     }
 }
 
-fn versions(fields: &mut Fields<'_>) -> Option<Versions> {
+fn versions(fields: &mut RecordReader<'_>) -> Option<Versions> {
     let count = fields.number()?;
     (0..count).map(|_| version(fields)).collect()
 }
 
-fn version(fields: &mut Fields<'_>) -> Option<Version> {
+fn version(fields: &mut RecordReader<'_>) -> Option<Version> {
     let dot = Dot { actor: fields.number()?, counter: fields.number()? };
     let clock = match fields.number()? {
-        WALL => Clock::Wall(fields.number()?),
+        WALL => VersionClock::Wall(fields.number()?),
         PAST => {
             let count = fields.number()?;
             let pairs = (0..count).map(|_| Some((fields.number()?, fields.number()?)));
-            Clock::Past(Past::from_context(&CausalContext(pairs.collect::<Option<_>>()?)))
+            VersionClock::Past(Past::from_context(&CausalContext(pairs.collect::<Option<_>>()?)))
         }
         _ => return None,
     };

@@ -5,11 +5,11 @@ use std::sync::OnceLock;
 
 use crate::host::{Context, DiskId, DiskResult, Key, NodeId, NodeSet, View};
 use crate::kernel::stable_hash;
-use crate::store::log::{Acceptance, Failure, Log, LogEvent};
+use crate::store::log::{Acceptance, Log, LogEvent, LogFailure};
 
 use super::hints::Hints;
 use super::message::{Errand, QuorumMessage as Message};
-use super::record::Change;
+use super::record::ReplicaChange;
 use super::version::Versions;
 use super::{QuorumNode, QuorumTimer as Timer};
 
@@ -21,9 +21,9 @@ pub(super) const OBJECT_BYTES: u64 = 256;
 /// A replica answers for what it holds durably and for nothing else: section 6.1 of the Dynamo paper offers to write to memory
 /// first for its speed, and says that a crash then loses writes.
 #[derive(Clone, Debug)]
-pub(super) struct Replica {
+pub(super) struct QuorumStorage {
     me: NodeId,
-    log: Log<Change>,
+    log: Log<ReplicaChange>,
     is_open: bool,
     held: BTreeMap<Key, StoredObject>,
     pub(super) hints: Hints,
@@ -43,7 +43,7 @@ pub(super) struct StoredObject {
 
 type Cx<'a> = Context<'a, QuorumNode>;
 
-impl Replica {
+impl QuorumStorage {
     pub(super) fn new(me: NodeId) -> Self {
         Self {
             me,
@@ -98,8 +98,11 @@ impl Replica {
         let versions = new.clone();
         let is_kept =
             if owner == self.me { self.held(key).covers_all(new) } else { self.hints.covers_all(key, owner, new) };
-        let change =
-            if owner == self.me { Change::Merge { key, versions } } else { Change::Keep { key, owner, versions } };
+        let change = if owner == self.me {
+            ReplicaChange::Merge { key, versions }
+        } else {
+            ReplicaChange::Keep { key, owner, versions }
+        };
         let awaited = if is_kept && self.is_open { Some(self.log.accepted()) } else { self.change(change, cx) };
         if let Some(number) = awaited {
             self.waiting.push((number, from, Message::Stored { errand, owner }));
@@ -109,7 +112,7 @@ impl Replica {
 
     /// Writes a change to the log, unless it is on its way there. Answers the number of the record to wait for; `None` if the
     /// log takes none now.
-    pub(super) fn change(&mut self, change: Change, cx: &mut Cx<'_>) -> Option<u64> {
+    pub(super) fn change(&mut self, change: ReplicaChange, cx: &mut Cx<'_>) -> Option<u64> {
         let pending = self.log.pending().find(|(_, pending)| **pending == change).map(|(number, _)| number);
         pending.or_else(|| self.log.push(change, cx))
     }
@@ -121,7 +124,7 @@ impl Replica {
         let Some(at) = self.held(key).forgotten_at() else { return };
         if at > now {
             cx.set_wall_timer(Timer::Bury(key), at);
-        } else if self.change(Change::Bury { key }, cx).is_some() {
+        } else if self.change(ReplicaChange::Bury { key }, cx).is_some() {
             cx.reached("a tombstone was dropped");
         }
     }
@@ -137,16 +140,16 @@ impl Replica {
                 changes.into_iter().for_each(|(_, change)| self.apply(change, cx));
                 self.answer(cx);
             }
-            LogEvent::Failed(Failure::NotWritten) => self.waiting.clear(),
+            LogEvent::Failed(LogFailure::NotWritten) => self.waiting.clear(),
             // What it holds may not be what is on its disk, so it has to read that again.
-            LogEvent::Failed(Failure::Unknown) => cx.exit("its disk has failed"),
+            LogEvent::Failed(LogFailure::Unknown) => cx.exit("its disk has failed"),
         }
         cx.holds(self.held.len() as u64 * OBJECT_BYTES);
     }
 
-    fn apply(&mut self, change: Change, cx: &mut Cx<'_>) {
+    fn apply(&mut self, change: ReplicaChange, cx: &mut Cx<'_>) {
         match change {
-            Change::Merge { key, versions } => {
+            ReplicaChange::Merge { key, versions } => {
                 let object = self.held.entry(key).or_default();
                 object.versions.merge(&versions);
                 object.hash = stable_hash(&object.versions);
@@ -154,13 +157,13 @@ impl Replica {
                     cx.set_wall_timer(Timer::Bury(key), at);
                 }
             }
-            Change::Bury { key } => {
+            ReplicaChange::Bury { key } => {
                 if self.held(key).is_deleted() {
                     self.held.remove(&key);
                 }
             }
-            Change::Keep { key, owner, versions } => self.hints.keep(key, owner, &versions),
-            Change::Release { key, owner, versions } => self.hints.release(key, owner, &versions),
+            ReplicaChange::Keep { key, owner, versions } => self.hints.keep(key, owner, &versions),
+            ReplicaChange::Release { key, owner, versions } => self.hints.release(key, owner, &versions),
         }
     }
 

@@ -15,7 +15,7 @@ use super::past::{Dot, Past};
 
 /// What puts a version before or behind others.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum Clock {
+pub enum VersionClock {
     /// The coordinator's wall clock: of two versions the one with the higher reading is the newer one, and the other is
     /// lost ("last write wins": section 6; Thomas, A Majority Consensus Approach, 1979).
     Wall(u64),
@@ -27,7 +27,7 @@ pub enum Clock {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Version {
     pub(super) dot: Dot,
-    pub(super) clock: Clock,
+    pub(super) clock: VersionClock,
     /// [`Value::Nil`] is a tombstone: without it a replica that missed the deletion would bring the old value back.
     pub(super) value: Value,
     /// When a tombstone may be forgotten, by any wall clock (nanoseconds); `None`: never.
@@ -40,9 +40,9 @@ impl Version {
     /// Whether a node with this one need not keep that one.
     fn supersedes(&self, other: &Self) -> bool {
         match (&self.clock, &other.clock) {
-            (Clock::Wall(mine), Clock::Wall(theirs)) => (mine, self.dot) > (theirs, other.dot),
-            (Clock::Past(past), _) => past.contains(other.dot),
-            (Clock::Wall(_), Clock::Past(_)) => false,
+            (VersionClock::Wall(mine), VersionClock::Wall(theirs)) => (mine, self.dot) > (theirs, other.dot),
+            (VersionClock::Past(past), _) => past.contains(other.dot),
+            (VersionClock::Wall(_), VersionClock::Past(_)) => false,
         }
     }
 }
@@ -108,7 +108,7 @@ impl Versions {
     pub(super) fn seen(&self) -> Option<Past> {
         let mut seen = Past::default();
         for version in &self.newest {
-            let Clock::Past(past) = &version.clock else { return None };
+            let VersionClock::Past(past) = &version.clock else { return None };
             seen.extend(past);
             seen.insert(version.dot);
         }
@@ -117,7 +117,7 @@ impl Versions {
 
     /// A number that grows with every newer version, to show.
     pub(super) fn age(&self) -> u64 {
-        let wall = |version: &Version| if let Clock::Wall(wall) = version.clock { Some(wall) } else { None };
+        let wall = |version: &Version| if let VersionClock::Wall(wall) = version.clock { Some(wall) } else { None };
         match self.newest.iter().find_map(wall) {
             Some(wall) => wall,
             None => self.seen().map_or(0, |seen| seen.len()),
@@ -178,7 +178,7 @@ mod tests {
                 }
                 truth.extend(theirs.iter().copied().chain([version.dot]));
             }
-            let clock = if wall { Clock::Wall(number as u64 / 3) } else { Clock::Past(past) };
+            let clock = if wall { VersionClock::Wall(number as u64 / 3) } else { VersionClock::Past(past) };
             made.push((
                 Version { dot: dot(*actor, counter), clock, value: Value::Int(number as i64), forgotten_at: None },
                 truth,
@@ -254,7 +254,7 @@ mod tests {
     fn two_writes_through_one_coordinator_are_siblings() {
         let write = |counter, value, past: &Past| Version {
             dot: dot(1, counter),
-            clock: Clock::Past(past.clone()),
+            clock: VersionClock::Past(past.clone()),
             value: Value::Int(value),
             forgotten_at: None,
         };
@@ -273,7 +273,7 @@ mod tests {
     fn an_object_is_forgotten_with_its_last_tombstone() {
         let check = |tombstones: &[Option<u64>], expected| {
             let write = |(counter, &forgotten_at): (u64, &Option<u64>)| {
-                let clock = Clock::Past(Past::default());
+                let clock = VersionClock::Past(Past::default());
                 Version { dot: dot(1, counter), clock, value: Value::Nil, forgotten_at }
             };
             let versions: Versions = (1..).zip(tombstones).map(write).collect();
@@ -288,8 +288,12 @@ mod tests {
 
     #[test]
     fn a_tombstone_is_a_version() {
-        let write =
-            |counter, value| Version { dot: dot(1, counter), clock: Clock::Wall(counter), value, forgotten_at: None };
+        let write = |counter, value| Version {
+            dot: dot(1, counter),
+            clock: VersionClock::Wall(counter),
+            value,
+            forgotten_at: None,
+        };
         let mut versions = Versions::NONE;
         assert!(!versions.is_deleted());
         versions.add(write(1, Value::Int(5)));

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::host::{IdempotencyKey, Key, Request, Value};
-use crate::store::log::{Fields, put_number, put_value};
+use crate::store::log::{RecordReader, put_number, put_value};
 
 use super::membership::Members;
 use super::queue::QueueStep;
@@ -23,12 +23,12 @@ pub struct Position {
 pub struct Entry {
     /// The leader's term.
     pub(super) term: u64,
-    pub(super) command: Command,
+    pub(super) command: RaftCommand,
 }
 
 /// What an entry lets happen.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum Command {
+pub enum RaftCommand {
     /// Nothing: a new leader's first entry (section 6.4).
     NoOp,
     /// A client's operation, and which one it is.
@@ -61,7 +61,7 @@ pub enum RaftOperation {
     Insert(Key, i64),
 }
 
-impl Command {
+impl RaftCommand {
     /// What a client had asked for, if one had.
     pub(super) fn request(&self) -> Option<Request> {
         match self {
@@ -142,7 +142,7 @@ impl RaftOperation {
         }
     }
 
-    fn decode(kind: u64, fields: &mut Fields<'_>) -> Option<Self> {
+    fn decode(kind: u64, fields: &mut RecordReader<'_>) -> Option<Self> {
         let key = Key(fields.number()?);
         Some(match kind {
             READ => Self::Read(key),
@@ -170,27 +170,29 @@ impl Entry {
         const TERM_AND_KIND: u32 = 9;
         const IDEMPOTENCY_KEY: u32 = 16;
         match &self.command {
-            Command::NoOp => TERM_AND_KIND,
-            Command::Configure(members) => TERM_AND_KIND + 8 * (members.len() as u32 + 1),
-            Command::Queue(_, step) => step.size_bytes().saturating_add(TERM_AND_KIND),
-            Command::Apply(operation, _) => operation.size_bytes().saturating_add(TERM_AND_KIND + IDEMPOTENCY_KEY),
+            RaftCommand::NoOp => TERM_AND_KIND,
+            RaftCommand::Configure(members) => TERM_AND_KIND + 8 * (members.len() as u32 + 1),
+            RaftCommand::Queue(_, step) => step.size_bytes().saturating_add(TERM_AND_KIND),
+            RaftCommand::Apply(operation, _) => {
+                operation.size_bytes().saturating_add(TERM_AND_KIND + IDEMPOTENCY_KEY)
+            }
         }
     }
 
     pub(super) fn encode(&self, bytes: &mut Vec<u8>) {
         put_number(self.term, bytes);
         match &self.command {
-            Command::NoOp => put_number(NO_OP, bytes),
-            Command::Configure(members) => {
+            RaftCommand::NoOp => put_number(NO_OP, bytes),
+            RaftCommand::Configure(members) => {
                 put_number(CONFIGURE, bytes);
                 put_members(members, bytes);
             }
-            Command::Queue(at, step) => {
+            RaftCommand::Queue(at, step) => {
                 put_number(QUEUE, bytes);
                 put_number(*at, bytes);
                 step.encode(bytes);
             }
-            Command::Apply(operation, key) => {
+            RaftCommand::Apply(operation, key) => {
                 operation.encode(bytes);
                 let IdempotencyKey { session, number } = key.unwrap_or(IdempotencyKey { session: 0, number: 0 });
                 put_number(session, bytes);
@@ -199,17 +201,17 @@ impl Entry {
         }
     }
 
-    pub(super) fn decode(fields: &mut Fields<'_>) -> Option<Self> {
+    pub(super) fn decode(fields: &mut RecordReader<'_>) -> Option<Self> {
         let term = fields.number()?;
         let command = match fields.number()? {
-            NO_OP => Command::NoOp,
-            CONFIGURE => Command::Configure(members(fields)?),
-            QUEUE => Command::Queue(fields.number()?, QueueStep::decode(fields)?),
+            NO_OP => RaftCommand::NoOp,
+            CONFIGURE => RaftCommand::Configure(members(fields)?),
+            QUEUE => RaftCommand::Queue(fields.number()?, QueueStep::decode(fields)?),
             kind => {
                 let operation = RaftOperation::decode(kind, fields)?;
                 let key = IdempotencyKey { session: fields.number()?, number: fields.number()? };
                 // Sessions number their operations from 1.
-                Command::Apply(operation, (key.number > 0).then_some(key))
+                RaftCommand::Apply(operation, (key.number > 0).then_some(key))
             }
         };
         Some(Self { term, command })

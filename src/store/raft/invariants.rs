@@ -15,7 +15,7 @@ use super::{RaftNode, Role};
 
 /// What was seen of all replicas so far.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Invariants {
+pub(super) struct RaftInvariants {
     /// By the replica's number.
     seen: Vec<SeenReplica>,
     /// Which replica has led which term.
@@ -65,7 +65,7 @@ impl SeenReplica {
     }
 }
 
-impl Watch<RaftNode> for Invariants {
+impl Watch<RaftNode> for RaftInvariants {
     fn look(&mut self, _: NodeId, replica: &RaftNode) -> Vec<Breach> {
         let place = replica.birth.replica as usize;
         if self.seen.len() <= place {
@@ -92,7 +92,7 @@ fn leads(replica: &RaftNode) -> Option<u64> {
     matches!(replica.role, Role::Leader(_)).then_some(replica.term)
 }
 
-impl Invariants {
+impl RaftInvariants {
     fn is_unchanged(&self, replica: &RaftNode) -> bool {
         let seen = &self.seen[replica.birth.replica as usize];
         let (truncations, _) = replica.log.truncations();

@@ -4,16 +4,16 @@
 use std::collections::BTreeMap;
 
 use crate::host::{IdempotencyKey, Key, NotDone, Reply, Value, View};
-use crate::store::log::{Fields, put_number, put_value};
+use crate::store::log::{RecordReader, put_number, put_value};
 
 use super::Cx;
-use super::entry::{Command, Entry, RaftOperation};
+use super::entry::{Entry, RaftCommand, RaftOperation};
 use super::queue::QueueState;
-use super::sessions::{Recognised, Sessions};
+use super::sessions::{SessionLookup, Sessions};
 
 /// What all entries up to an index have led to.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Machine {
+pub(super) struct StateMachine {
     /// The index of the last entry that was applied.
     applied: u64,
     /// What objects hold, with the index of the entry that made it so.
@@ -24,7 +24,7 @@ pub(super) struct Machine {
     queue: Option<QueueState>,
 }
 
-impl Machine {
+impl StateMachine {
     /// The state before the first entry. It recognises repeated operations of up to `sessions` sessions; `None`: of none.
     pub(super) fn new(sessions: Option<u32>) -> Self {
         Self { applied: 0, objects: BTreeMap::new(), sessions: sessions.map(Sessions::new), queue: None }
@@ -57,27 +57,27 @@ impl Machine {
     pub(super) fn apply(&mut self, entry: &Entry, is_asked: bool, cx: &mut Cx<'_>) -> Reply {
         self.applied += 1;
         match &entry.command {
-            Command::NoOp | Command::Configure(_) => Reply::Ok(Value::Nil),
-            Command::Queue(at, step) => match &mut self.queue {
+            RaftCommand::NoOp | RaftCommand::Configure(_) => Reply::Ok(Value::Nil),
+            RaftCommand::Queue(at, step) => match &mut self.queue {
                 Some(queue) => queue.apply(self.applied, (*at, step), is_asked, cx),
                 None => Reply::NotDone(NotDone::Unsupported),
             },
-            Command::Apply(RaftOperation::Read(key), _) if is_asked => Reply::Ok(self.read(*key)),
-            Command::Apply(RaftOperation::Read(_), _) => Reply::Ok(Value::Nil),
-            Command::Apply(operation, Some(key)) => self.operate_once(operation, *key, cx),
-            Command::Apply(operation, None) => self.operate(operation),
+            RaftCommand::Apply(RaftOperation::Read(key), _) if is_asked => Reply::Ok(self.read(*key)),
+            RaftCommand::Apply(RaftOperation::Read(_), _) => Reply::Ok(Value::Nil),
+            RaftCommand::Apply(operation, Some(key)) => self.operate_once(operation, *key, cx),
+            RaftCommand::Apply(operation, None) => self.operate(operation),
         }
     }
 
     fn operate_once(&mut self, operation: &RaftOperation, key: IdempotencyKey, cx: &mut Cx<'_>) -> Reply {
         let Some(sessions) = &self.sessions else { return self.operate(operation) };
         match sessions.recognise(key) {
-            Recognised::Applied(reply) => {
+            SessionLookup::Applied(reply) => {
                 cx.reached("an operation that came again was not applied again");
                 return reply;
             }
-            Recognised::Over => return Reply::Unknown("the session went on to a later operation".to_owned()),
-            Recognised::New => {}
+            SessionLookup::Over => return Reply::Unknown("the session went on to a later operation".to_owned()),
+            SessionLookup::New => {}
         }
         let reply = self.operate(operation);
         if let Some(sessions) = &mut self.sessions
@@ -146,7 +146,7 @@ impl Machine {
     }
 
     /// As another replica with the same settings has encoded it.
-    pub(super) fn decode(&self, sessions: Option<u32>, fields: &mut Fields<'_>) -> Option<Self> {
+    pub(super) fn decode(&self, sessions: Option<u32>, fields: &mut RecordReader<'_>) -> Option<Self> {
         let mut machine = Self::new(sessions);
         machine.applied = fields.number()?;
         for _ in 0..fields.number()? {

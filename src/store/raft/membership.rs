@@ -10,7 +10,7 @@ use std::sync::Arc;
 use crate::host::{NodeId, NotDone, Reply, RequestId, Value};
 use crate::kernel::Span;
 
-use super::entry::Command;
+use super::entry::RaftCommand;
 use super::settings::RaftSafeguard;
 use super::{Cx, RaftNode, Role};
 
@@ -153,7 +153,7 @@ impl RaftNode {
 
     fn configure(&mut self, id: RequestId, members: Members, cx: &mut Cx<'_>) {
         self.asked.insert((self.log.last_index() + 1, self.term), id);
-        self.append(Command::Configure(members), cx);
+        self.append(RaftCommand::Configure(members), cx);
     }
 
     /// Begins to replicate to the nodes that are to have the log, and stops with others.

@@ -36,9 +36,9 @@ use super::log::TORN_TAIL;
 use super::{Crashes, Promise, Protocol, RarePoint, Tolerance};
 use election::Patience;
 use entries::Entries;
-use entry::{Command, Position, RaftOperation};
-use invariants::Invariants;
-use machine::Machine;
+use entry::{Position, RaftCommand, RaftOperation};
+use invariants::RaftInvariants;
+use machine::StateMachine;
 use membership::Membership;
 use message::{Election, RaftMessage as Message};
 use order::LogOrder;
@@ -48,7 +48,7 @@ use reads::WaitingRead;
 use replication::Leadership;
 pub use settings::{Raft, RaftReads, RaftSafeguard};
 use snapshot::{Arriving, Snapshot};
-use storage::{Postponed, Record, Storage, StorageEvent};
+use storage::{Postponed, RaftRecord, Storage, StorageEvent};
 
 impl Protocol for Raft {
     type Node = RaftNode;
@@ -67,7 +67,7 @@ impl Protocol for Raft {
             patience: Patience::default(),
             log: Entries::default(),
             commit: 0,
-            machine: Machine::new(self.sessions()),
+            machine: StateMachine::new(self.sessions()),
             members: Membership::new(members.map(NodeId).collect()),
             snapshot: None,
             arriving: None,
@@ -152,7 +152,7 @@ impl Protocol for Raft {
     }
 
     fn invariants(&self) -> Option<Box<dyn Watch<RaftNode>>> {
-        Some(Box::new(Invariants::default()))
+        Some(Box::new(RaftInvariants::default()))
     }
 
     fn order(&self) -> Option<Box<dyn Watch<RaftNode>>> {
@@ -197,7 +197,7 @@ pub struct RaftNode {
     log: Entries,
     /// Up to where it knows the log to be committed.
     commit: u64,
-    machine: Machine,
+    machine: StateMachine,
     members: Membership,
     /// What stands for the beginning of the log.
     snapshot: Option<Snapshot>,
@@ -366,13 +366,13 @@ impl Node for RaftNode {
 
 impl RaftNode {
     /// Takes note of what was on the disk.
-    fn recover(&mut self, record: Record) {
+    fn recover(&mut self, record: RaftRecord) {
         match record {
-            Record::Ballot { term, vote } => {
+            RaftRecord::Ballot { term, vote } => {
                 self.term = term;
                 self.vote = vote;
             }
-            Record::Entry { index, entry } => {
+            RaftRecord::Entry { index, entry } => {
                 // With a ballot that was not kept, the log is all that tells of a term.
                 if entry.term > self.term {
                     self.term = entry.term;
@@ -380,12 +380,12 @@ impl RaftNode {
                 }
                 self.log.truncate(index);
                 self.members.truncate(index);
-                if let Command::Configure(members) = &entry.command {
+                if let RaftCommand::Configure(members) = &entry.command {
                     self.members.change(index, members.clone());
                 }
                 self.log.push(entry);
             }
-            Record::Snapshot(snapshot) => {
+            RaftRecord::Snapshot(snapshot) => {
                 self.restore(snapshot);
             }
         }
@@ -433,7 +433,7 @@ impl RaftNode {
             return cx.reply(id, Reply::NotDone(NotDone::Unsupported));
         };
         self.asked.insert((self.log.last_index() + 1, self.term), id);
-        self.append(Command::Apply(operation, cx.terms().idempotency), cx);
+        self.append(RaftCommand::Apply(operation, cx.terms().idempotency), cx);
     }
 
     /// Does what an operator asks for, about a replica.

@@ -8,15 +8,15 @@ use crate::host::{
     Birth, IdempotencyKey, MESSAGES, NodeId, NodeSet, NotDone, Reply, Request, RequestId, Value, View, WAITED, Watch,
 };
 use crate::kernel::{Span, Time};
-use crate::store::log::{Fields, Record, put_number};
-use crate::store::queue::message::{Message, QueueRecord};
-use crate::store::queue::messages::{Messages, Next};
+use crate::store::log::{LogRecord, RecordReader, put_number};
+use crate::store::queue::message::{QueueItem, QueueRecord};
+use crate::store::queue::messages::{Messages, NextDelivery};
 use crate::store::queue::node::{BACK, DEAD, DEAD_LETTERS, GIVEN_UP, NOT_YET, TWICE};
-use crate::store::queue::recognised::{Known, Recognised};
+use crate::store::queue::recognised::{Known, RecentKeys};
 use crate::store::queue::{Queue, QueueReplies};
 use crate::store::{Crashes, Protocol, RarePoint, Tolerance};
 
-use super::entry::{Command, Position};
+use super::entry::{Position, RaftCommand};
 use super::{Cx, Raft, RaftNode, RaftTimer, Role};
 
 /// A [`Queue`] whose messages are on the replicas of a log.
@@ -32,7 +32,7 @@ pub struct ReplicatedQueue {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum QueueStep {
     /// It is captured.
-    Capture(Message),
+    Capture(QueueItem),
     /// The next one goes to the worker that has asked.
     Take,
     /// The message with this receipt is done.
@@ -46,7 +46,7 @@ pub enum QueueStep {
 pub(super) struct QueueState {
     settings: Queue,
     messages: Messages,
-    recognised: Recognised,
+    recognised: RecentKeys,
     /// The latest time that an entry has told. Leaders go by clocks of their own.
     now: Time,
 }
@@ -55,7 +55,7 @@ impl QueueState {
     fn new(settings: &Queue) -> Self {
         Self {
             messages: Messages::new(settings),
-            recognised: Recognised::new(settings.deduplicate_for),
+            recognised: RecentKeys::new(settings.deduplicate_for),
             settings: settings.clone(),
             now: Time::ZERO,
         }
@@ -121,14 +121,14 @@ impl QueueState {
         loop {
             match self.messages.next(self.now) {
                 None => return Reply::No(Value::Nil),
-                Some(Next::Dead(number)) => {
+                Some(NextDelivery::Dead(number)) => {
                     cx.reached(DEAD);
                     if reports {
                         cx.count(DEAD_LETTERS);
                     }
                     self.messages.forget(number);
                 }
-                Some(Next::Given(delivery, waited)) => {
+                Some(NextDelivery::Given(delivery, waited)) => {
                     if reports {
                         cx.measure(WAITED, waited);
                     }
@@ -153,7 +153,7 @@ impl QueueState {
     }
 
     /// What another replica with the same settings has encoded.
-    pub(super) fn decode(&self, fields: &mut Fields<'_>) -> Option<Self> {
+    pub(super) fn decode(&self, fields: &mut RecordReader<'_>) -> Option<Self> {
         let mut state = self.emptied();
         state.now = Time::from_nanos(fields.number()?);
         state.messages = Messages::decode(&self.settings, fields)?;
@@ -198,7 +198,7 @@ impl QueueStep {
         }
     }
 
-    pub(super) fn decode(fields: &mut Fields<'_>) -> Option<Self> {
+    pub(super) fn decode(fields: &mut RecordReader<'_>) -> Option<Self> {
         Some(match fields.number()? {
             CAPTURE => match QueueRecord::decode(fields)? {
                 QueueRecord::Captured(_, message) => Self::Capture(message),
@@ -237,7 +237,7 @@ impl RaftNode {
             _ => {
                 let notifies = |state: &QueueState| state.settings.replies == QueueReplies::Notified;
                 let notify = cx.trail(id).reply_to.filter(|_| self.machine.queue().is_some_and(notifies));
-                match Message::of(request, cx.terms(), cx.version(id), notify) {
+                match QueueItem::of(request, cx.terms(), cx.version(id), notify) {
                     Some(message) => QueueStep::Capture(message),
                     None => return cx.reply(id, Reply::NotDone(NotDone::Unsupported)),
                 }
@@ -250,7 +250,7 @@ impl RaftNode {
     fn take_step(&mut self, id: Option<RequestId>, step: QueueStep, cx: &mut Cx<'_>) {
         self.asked.extend(id.map(|id| ((self.log.last_index() + 1, self.term), id)));
         let at = cx.monotonic_now();
-        self.append(Command::Queue(at, step), cx);
+        self.append(RaftCommand::Queue(at, step), cx);
     }
 
     /// Gives messages to the workers that wait, as far as there are some.

@@ -5,7 +5,7 @@
 
 use crate::host::NodeId;
 
-use super::entry::{Command, Entry, Position, Shared};
+use super::entry::{Entry, Position, RaftCommand, Shared};
 use super::membership::Joining;
 use super::message::RaftMessage as Message;
 use super::points;
@@ -87,13 +87,13 @@ impl Leadership {
 
 impl RaftNode {
     pub(super) fn append_no_op(&mut self, cx: &mut Cx<'_>) {
-        self.append(Command::NoOp, cx);
+        self.append(RaftCommand::NoOp, cx);
     }
 
     /// Puts an entry of its own at the end of the log and begins to spread it.
     /// It travels while the disk writes it. The leader's own copy counts once it is durable (section 10.2.1).
-    pub(super) fn append(&mut self, command: Command, cx: &mut Cx<'_>) {
-        let is_change = matches!(command, Command::Configure(_));
+    pub(super) fn append(&mut self, command: RaftCommand, cx: &mut Cx<'_>) {
+        let is_change = matches!(command, RaftCommand::Configure(_));
         self.extend_log(Shared::new(Entry { term: self.term, command }), cx);
         if is_change {
             self.update_peers(cx);
@@ -105,7 +105,7 @@ impl RaftNode {
     /// Puts an entry at the end of the log; what it says of members counts at once (section 4.1).
     fn extend_log(&mut self, entry: Shared, cx: &mut Cx<'_>) {
         let index = self.log.push(Shared::clone(&entry));
-        if let Command::Configure(members) = &entry.command {
+        if let RaftCommand::Configure(members) = &entry.command {
             self.members.change(index, members.clone());
         }
         self.storage.keep_entry(index, entry, cx);
@@ -411,7 +411,7 @@ impl RaftNode {
             let is_asked = !self.asked.is_empty();
             let reply = self.machine.apply(entry, is_asked, cx);
             let term = entry.term;
-            if let Command::Queue(_, step) = &entry.command {
+            if let RaftCommand::Queue(_, step) = &entry.command {
                 let step = step.clone();
                 self.stepped(Position { term, index }, &step, &reply, cx);
             }

@@ -9,7 +9,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use crate::host::{IdempotencyKey, NotDone, Reply, Value};
-use crate::store::log::{Fields, put_number, put_value};
+use crate::store::log::{RecordReader, put_number, put_value};
 
 /// The sessions that are known.
 #[derive(Clone, Debug)]
@@ -44,7 +44,7 @@ struct Last {
 
 /// What is known of an operation that is to be applied.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) enum Recognised {
+pub(super) enum SessionLookup {
     /// Nothing: it is new.
     New,
     /// It was applied, and this was the answer.
@@ -58,11 +58,11 @@ impl Sessions {
         Self { limit, by_id: BTreeMap::new(), uses: VecDeque::new() }
     }
 
-    pub(super) fn recognise(&self, key: IdempotencyKey) -> Recognised {
+    pub(super) fn recognise(&self, key: IdempotencyKey) -> SessionLookup {
         match self.by_id.get(&key.session) {
-            Some(last) if last.number == key.number => Recognised::Applied(last.reply.clone()),
-            Some(last) if last.number > key.number => Recognised::Over,
-            _ => Recognised::New,
+            Some(last) if last.number == key.number => SessionLookup::Applied(last.reply.clone()),
+            Some(last) if last.number > key.number => SessionLookup::Over,
+            _ => SessionLookup::New,
         }
     }
 
@@ -101,7 +101,7 @@ impl Sessions {
         }
     }
 
-    pub(super) fn decode(limit: u32, fields: &mut Fields<'_>) -> Option<Self> {
+    pub(super) fn decode(limit: u32, fields: &mut RecordReader<'_>) -> Option<Self> {
         let mut sessions = Self::new(limit);
         for _ in 0..fields.number()? {
             let (session, number, index) = (fields.number()?, fields.number()?, fields.number()?);

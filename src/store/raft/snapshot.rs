@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use crate::host::NodeId;
-use crate::store::log::{Fields, put_bytes, put_number};
+use crate::store::log::{RecordReader, put_bytes, put_number};
 
 use super::entry::Position;
-use super::machine::Machine;
+use super::machine::StateMachine;
 use super::membership::{Members, Membership};
 use super::message::RaftMessage as Message;
 use super::points;
@@ -27,20 +27,20 @@ impl Snapshot {
         put_bytes(&self.image, bytes);
     }
 
-    pub(super) fn decode(fields: &mut Fields<'_>) -> Option<Self> {
+    pub(super) fn decode(fields: &mut RecordReader<'_>) -> Option<Self> {
         let last = Position { term: fields.number()?, index: fields.number()? };
         Some(Self { last, image: fields.bytes()?.into() })
     }
 
-    fn image_of(members: &Members, machine: &Machine) -> Arc<[u8]> {
+    fn image_of(members: &Members, machine: &StateMachine) -> Arc<[u8]> {
         let mut bytes = Vec::new();
         put_members(members, &mut bytes);
         machine.encode(&mut bytes);
         bytes.into()
     }
 
-    fn open(&self, sessions: Option<u32>, machine: &Machine) -> Option<(Members, Machine)> {
-        let mut fields = Fields::new(&self.image);
+    fn open(&self, sessions: Option<u32>, machine: &StateMachine) -> Option<(Members, StateMachine)> {
+        let mut fields = RecordReader::new(&self.image);
         let members = members(&mut fields)?;
         Some((members, machine.decode(sessions, &mut fields)?))
     }
@@ -51,7 +51,7 @@ pub(super) fn put_members(members: &Members, bytes: &mut Vec<u8>) {
     members.iter().for_each(|node| put_number(node.0.into(), bytes));
 }
 
-pub(super) fn members(fields: &mut Fields<'_>) -> Option<Members> {
+pub(super) fn members(fields: &mut RecordReader<'_>) -> Option<Members> {
     (0..fields.number()?).map(|_| u32::try_from(fields.number()?).ok().map(NodeId)).collect()
 }
 

@@ -7,7 +7,7 @@
 use std::collections::VecDeque;
 
 use crate::host::{Context, DiskId, DiskResult, NodeId};
-use crate::store::log::{Acceptance, Fields, Log, LogEvent, Record as LogRecord, put_number};
+use crate::store::log::{Acceptance, Log, LogEvent, LogRecord, RecordReader, put_number};
 
 use super::entries::Entries;
 use super::entry::{Entry, Position, Shared};
@@ -18,7 +18,7 @@ use super::{Cx, RaftNode};
 
 /// What is written at once.
 #[derive(Clone, Debug)]
-pub(super) enum Record {
+pub(super) enum RaftRecord {
     /// The term, and the vote of this replica in it.
     Ballot { term: u64, vote: Option<NodeId> },
     /// The log continues with this entry at this index; whatever stood there and behind is gone.
@@ -31,7 +31,7 @@ const BALLOT: u64 = 1;
 const ENTRY: u64 = 2;
 const SNAPSHOT: u64 = 3;
 
-impl LogRecord for Record {
+impl LogRecord for RaftRecord {
     fn encode(&self, bytes: &mut Vec<u8>) {
         match self {
             Self::Ballot { term, vote } => {
@@ -51,7 +51,7 @@ impl LogRecord for Record {
         }
     }
 
-    fn decode(fields: &mut Fields<'_>) -> Option<Self> {
+    fn decode(fields: &mut RecordReader<'_>) -> Option<Self> {
         Some(match fields.number()? {
             BALLOT => {
                 let term = fields.number()?;
@@ -78,7 +78,7 @@ pub(super) enum Postponed {
 pub(super) enum StorageEvent {
     Nothing,
     /// These records were found, in this order.
-    Recovered(Vec<Record>),
+    Recovered(Vec<RaftRecord>),
     Opened,
     /// Something more is durable.
     Durable,
@@ -89,7 +89,7 @@ pub(super) enum StorageEvent {
 /// See the module.
 #[derive(Clone, Debug)]
 pub(super) struct Storage {
-    wal: Log<Record>,
+    wal: Log<RaftRecord>,
     keeps_ballots: bool,
     keeps_entries: bool,
     /// The last record, and the last one of a ballot.
@@ -132,7 +132,7 @@ impl Storage {
     /// Begins to make a term and the vote in it durable.
     pub(super) fn keep_ballot(&mut self, term: u64, vote: Option<NodeId>, cx: &mut Cx<'_>) {
         if self.keeps_ballots {
-            self.push(Record::Ballot { term, vote }, cx);
+            self.push(RaftRecord::Ballot { term, vote }, cx);
             self.ballot = self.pushed;
         }
     }
@@ -140,13 +140,13 @@ impl Storage {
     /// Begins to make an entry durable, the last of the log by now.
     pub(super) fn keep_entry(&mut self, index: u64, entry: Shared, cx: &mut Cx<'_>) {
         if self.keeps_entries {
-            self.push(Record::Entry { index, entry }, cx);
+            self.push(RaftRecord::Entry { index, entry }, cx);
         } else {
             self.durable = index;
         }
     }
 
-    fn push(&mut self, record: Record, cx: &mut Cx<'_>) {
+    fn push(&mut self, record: RaftRecord, cx: &mut Cx<'_>) {
         if let Some(number) = self.wal.push(record, cx) {
             self.pushed = number;
         }
@@ -165,9 +165,9 @@ impl Storage {
             return;
         }
         let behind = log.from(snapshot.last.index + 1);
-        let entries = behind.map(|(index, entry)| Record::Entry { index, entry: Shared::clone(entry) });
-        let ballot = self.keeps_ballots.then_some(Record::Ballot { term, vote });
-        let records = [Record::Snapshot(snapshot.clone())].into_iter().chain(ballot).chain(entries).collect();
+        let entries = behind.map(|(index, entry)| RaftRecord::Entry { index, entry: Shared::clone(entry) });
+        let ballot = self.keeps_ballots.then_some(RaftRecord::Ballot { term, vote });
+        let records = [RaftRecord::Snapshot(snapshot.clone())].into_iter().chain(ballot).chain(entries).collect();
         if let Some(number) = self.wal.replace(records, cx) {
             self.pushed = number;
         }
@@ -230,9 +230,9 @@ impl Storage {
             LogEvent::Accepted(records) => {
                 for (_, record) in records {
                     let position = match record {
-                        Record::Ballot { .. } => continue,
-                        Record::Entry { index, entry } => Position { term: entry.term, index },
-                        Record::Snapshot(snapshot) => snapshot.last,
+                        RaftRecord::Ballot { .. } => continue,
+                        RaftRecord::Entry { index, entry } => Position { term: entry.term, index },
+                        RaftRecord::Snapshot(snapshot) => snapshot.last,
                     };
                     // What was overwritten meanwhile says nothing of what took its place.
                     if position.index <= log.before().index || log.has(position) {

@@ -19,7 +19,7 @@ use crate::host::{
 };
 use crate::kernel::Span;
 
-use super::log::{Acceptance, Failure, Fields, Log, LogEvent, Record, TORN_TAIL, put_number, put_value};
+use super::log::{Acceptance, Log, LogEvent, LogFailure, LogRecord, RecordReader, TORN_TAIL, put_number, put_value};
 use super::{Crashes, Promise, Protocol, RarePoint, Tolerance};
 use order::WriteOrder;
 
@@ -147,20 +147,20 @@ const REGISTER_BYTES: u64 = 64;
 
 /// What a register was set to.
 #[derive(Clone, Debug)]
-struct Setting {
+struct RegisterWrite {
     key: Key,
     value: Value,
     /// What it had to be, if that was asked for. The disk need not know it.
     expected: Option<Value>,
 }
 
-impl Record for Setting {
+impl LogRecord for RegisterWrite {
     fn encode(&self, bytes: &mut Vec<u8>) {
         put_number(self.key.0, bytes);
         put_value(&self.value, bytes);
     }
 
-    fn decode(fields: &mut Fields<'_>) -> Option<Self> {
+    fn decode(fields: &mut RecordReader<'_>) -> Option<Self> {
         Some(Self { key: Key(fields.number()?), value: fields.value()?, expected: None })
     }
 }
@@ -168,7 +168,7 @@ impl Record for Setting {
 /// The one replica of [`Single`].
 #[derive(Clone, Debug)]
 pub struct SingleNode {
-    log: Log<Setting>,
+    log: Log<RegisterWrite>,
     /// How long acknowledged records may stay unsynced, if the node has to sync them on its own.
     interval: Option<Span>,
     /// Whether the timer for that is set.
@@ -203,13 +203,13 @@ impl Node for SingleNode {
                 cx.reply(id, Reply::Ok(value));
             }
             Request::Write { key, value } => {
-                self.set(id, Setting { key: *key, value: value.clone(), expected: None }, cx);
+                self.set(id, RegisterWrite { key: *key, value: value.clone(), expected: None }, cx);
             }
             Request::CompareAndSet { key, expected, new } => {
                 let (seen, found) = self.newest(*key);
                 if found == expected {
                     let expected = Some(expected.clone());
-                    self.set(id, Setting { key: *key, value: new.clone(), expected }, cx);
+                    self.set(id, RegisterWrite { key: *key, value: new.clone(), expected }, cx);
                 } else {
                     let reply = Reply::No(found.clone());
                     self.waiting.push((seen, id, reply));
@@ -234,13 +234,13 @@ impl Node for SingleNode {
                 }
                 self.plan_sync(cx);
             }
-            LogEvent::Failed(Failure::NotWritten) => {
+            LogEvent::Failed(LogFailure::NotWritten) => {
                 // What was held back is accepted.
                 self.answer_accepted(cx);
                 self.give_up_waiting(cx);
             }
             // What it holds may not be what is on its disk, so it has to read that again.
-            LogEvent::Failed(Failure::Unknown) => cx.exit("its disk has failed"),
+            LogEvent::Failed(LogFailure::Unknown) => cx.exit("its disk has failed"),
         }
         cx.holds(self.registers.len() as u64 * REGISTER_BYTES);
     }
@@ -278,11 +278,11 @@ impl SingleNode {
         }
     }
 
-    fn apply(&mut self, records: Vec<(u64, Setting)>) {
+    fn apply(&mut self, records: Vec<(u64, RegisterWrite)>) {
         self.registers.extend(records.into_iter().map(|(number, setting)| (setting.key, (number, setting.value))));
     }
 
-    fn set(&mut self, id: RequestId, setting: Setting, cx: &mut Context<'_, Self>) {
+    fn set(&mut self, id: RequestId, setting: RegisterWrite, cx: &mut Context<'_, Self>) {
         let is_refused = cx.maybe(points::REFUSE_WRITE.name);
         match if is_refused { None } else { self.log.push(setting, cx) } {
             Some(number) => self.waiting.push((number, id, Reply::Ok(Value::Nil))),

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use crate::host::{Breach, NodeId, Request, Watch};
 
-use super::{Setting, SingleNode};
+use super::{RegisterWrite, SingleNode};
 
 /// What the log holds. What a crash or a failed disk took out of it had never taken effect, or is lost: then what clients were
 /// told has no order, and this one explains nothing.
@@ -16,7 +16,7 @@ pub(super) struct WriteOrder {
     accepted: usize,
 }
 
-impl Setting {
+impl RegisterWrite {
     fn request(&self) -> Request {
         let Self { key, value, expected } = self.clone();
         match expected {

@@ -9,12 +9,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::host::{Key, NodeId, NotDone, Reply, Request, RequestId, Value, View};
 use crate::kernel::Span;
 
-use super::message::{Purpose, Record, Share, TransactionalMessage as Message, Version, Write};
+use super::message::{ReadVersion, Share, TimestampUse, TransactionalMessage as Message, TransactionalRecord, Write};
 use super::points;
 use super::shard_of;
 use super::versions::{Put, Timestamp};
 use super::{
-    Cx, Deed, Isolation, TransactionalNode, TransactionalSafeguard as Safeguard, TransactionalTimer as Timer,
+    AfterSync, Cx, Isolation, TransactionalNode, TransactionalSafeguard as Safeguard, TransactionalTimer as Timer,
 };
 
 /// See the module. A crash forgets everything but what is decided.
@@ -24,7 +24,7 @@ pub(super) struct Coordinator {
     pub(super) next: u64,
     /// What waits for its snapshot, by the number of the question.
     beginning: BTreeMap<u64, ClientRequest>,
-    open: BTreeMap<Timestamp, Transaction>,
+    open: BTreeMap<Timestamp, OpenTransaction>,
     /// What is committed, and the shards that have not said yet that they have it.
     decided: BTreeMap<Timestamp, (Timestamp, BTreeSet<NodeId>)>,
 }
@@ -40,15 +40,15 @@ struct ClientRequest {
 
 /// A transaction that is not decided, or whose decision is not known yet.
 #[derive(Clone, Debug)]
-struct Transaction {
+struct OpenTransaction {
     asked: ClientRequest,
-    progress: Progress,
-    phase: Phase,
+    progress: TransactionProgress,
+    phase: CommitPhase,
 }
 
 /// What a transaction has come to know, and wants to do.
 #[derive(Clone, Debug, Default)]
-struct Progress {
+struct TransactionProgress {
     /// What its reads found, in their order.
     answers: Vec<Value>,
     /// What it has seen of an object and goes on to see, without its own writes, and since when that was so.
@@ -58,7 +58,7 @@ struct Progress {
 }
 
 #[derive(Clone, Debug)]
-enum Phase {
+enum CommitPhase {
     /// It asks for what the operation at this place reads.
     Reading { place: u32, key: Key },
     /// It asks shards to prepare: those that have not said yes, and all of them.
@@ -83,7 +83,7 @@ enum NextStep {
     Commit,
 }
 
-impl Progress {
+impl TransactionProgress {
     /// Carries out what needs no other node, from the operation at `place` on.
     fn go_on(&mut self, request: &Request, place: u32, isolation: Isolation) -> NextStep {
         let Self { answers, seen, writes } = self;
@@ -133,16 +133,16 @@ impl Progress {
     }
 }
 
-impl Transaction {
+impl OpenTransaction {
     fn waits_for(&self, id: Timestamp, first: u32) -> String {
         let number = |node: &NodeId| (node.0 - first).to_string();
         let what = match &self.phase {
-            Phase::Reading { key, .. } => format!("the shard of {key} to answer"),
-            Phase::Preparing { missing, .. } => {
+            CommitPhase::Reading { key, .. } => format!("the shard of {key} to answer"),
+            CommitPhase::Preparing { missing, .. } => {
                 format!("shards {} to prepare", missing.keys().map(number).collect::<Vec<_>>().join(", "))
             }
-            Phase::Stamping { .. } => "shard 0 to give a commit timestamp".to_owned(),
-            Phase::Deciding { .. } => "its disk to keep the decision".to_owned(),
+            CommitPhase::Stamping { .. } => "shard 0 to give a commit timestamp".to_owned(),
+            CommitPhase::Deciding { .. } => "its disk to keep the decision".to_owned(),
         };
         format!("in transaction {}, {what}", id.0)
     }
@@ -150,12 +150,12 @@ impl Transaction {
 
 impl Coordinator {
     /// Takes note of what the disk holds.
-    pub(super) fn recover(&mut self, record: &Record) {
+    pub(super) fn recover(&mut self, record: &TransactionalRecord) {
         match record {
-            Record::Decided { id, at, shards } => {
+            TransactionalRecord::Decided { id, at, shards } => {
                 self.decided.insert(*id, (*at, shards.iter().copied().collect()));
             }
-            Record::Delivered(id) => {
+            TransactionalRecord::Delivered(id) => {
                 self.decided.remove(id);
             }
             _ => {}
@@ -201,12 +201,12 @@ impl TransactionalNode {
 
     pub(super) fn ask_to_begin(&mut self, number: u64, cx: &mut Cx<'_>) {
         if self.coordinator.beginning.contains_key(&number) {
-            self.ask_oracle(number, Purpose::Begin, cx);
+            self.ask_oracle(number, TimestampUse::Begin, cx);
             cx.set_timer(Timer::Begin(number), self.settings.resend_after);
         }
     }
 
-    fn ask_oracle(&self, number: u64, purpose: Purpose, cx: &mut Cx<'_>) {
+    fn ask_oracle(&self, number: u64, purpose: TimestampUse, cx: &mut Cx<'_>) {
         if let Some(oracle) = cx.replicas().next() {
             cx.send(oracle, Message::Ask { number, purpose });
         }
@@ -219,25 +219,32 @@ impl TransactionalNode {
         }
     }
 
-    pub(super) fn stamped(&mut self, number: u64, purpose: Purpose, at: Timestamp, cx: &mut Cx<'_>) {
+    pub(super) fn stamped(&mut self, number: u64, purpose: TimestampUse, at: Timestamp, cx: &mut Cx<'_>) {
         match purpose {
-            Purpose::Begin => {
+            TimestampUse::Begin => {
                 let Some(asked) = self.coordinator.beginning.remove(&number) else { return };
                 cx.cancel_timer(Timer::Begin(number));
                 cx.cancel_timer(Timer::GiveUpBegin(number));
                 let left = asked.deadline.saturating_sub(cx.monotonic_now());
                 cx.set_timer(Timer::GiveUp(at), Span::from_nanos(left));
-                self.go_on(at, asked, Progress::default(), 0, cx);
+                self.go_on(at, asked, TransactionProgress::default(), 0, cx);
             }
             // A transaction is named by the timestamp that it began with, and asks under that.
-            Purpose::Commit => self.decide(Timestamp(number), at, cx),
+            TimestampUse::Commit => self.decide(Timestamp(number), at, cx),
         }
     }
 
     /// Carries a transaction on from the operation at `place`.
-    fn go_on(&mut self, id: Timestamp, asked: ClientRequest, mut progress: Progress, place: u32, cx: &mut Cx<'_>) {
+    fn go_on(
+        &mut self,
+        id: Timestamp,
+        asked: ClientRequest,
+        mut progress: TransactionProgress,
+        place: u32,
+        cx: &mut Cx<'_>,
+    ) {
         let phase = match progress.go_on(&asked.request, place, self.settings.isolation) {
-            NextStep::Read { place, key } => Phase::Reading { place, key },
+            NextStep::Read { place, key } => CommitPhase::Reading { place, key },
             // What only reads has seen what it may see, and needs no more.
             NextStep::Commit if progress.writes.is_empty() => {
                 cx.cancel_timer(Timer::GiveUp(id));
@@ -247,10 +254,10 @@ impl TransactionalNode {
                 let nodes: Vec<_> = cx.replicas().collect();
                 let missing = progress.shares(id, &self.settings, &nodes);
                 let shards = missing.keys().copied().collect();
-                Phase::Preparing { missing, shards }
+                CommitPhase::Preparing { missing, shards }
             }
         };
-        self.coordinator.open.insert(id, Transaction { asked, progress, phase });
+        self.coordinator.open.insert(id, OpenTransaction { asked, progress, phase });
         self.press(id, cx);
     }
 
@@ -258,12 +265,12 @@ impl TransactionalNode {
     pub(super) fn press(&mut self, id: Timestamp, cx: &mut Cx<'_>) {
         let Some(transaction) = self.coordinator.open.get(&id) else { return };
         match &transaction.phase {
-            Phase::Reading { place, key } => {
+            CommitPhase::Reading { place, key } => {
                 let version = match self.settings.isolation {
-                    Isolation::Serializable | Isolation::Snapshot => Version::At(id),
+                    Isolation::Serializable | Isolation::Snapshot => ReadVersion::At(id),
                     // What it is going to write is put behind what is committed.
-                    Isolation::ReadUncommitted if !transaction.progress.writes.contains_key(key) => Version::Any,
-                    Isolation::ReadCommitted | Isolation::ReadUncommitted => Version::Committed,
+                    Isolation::ReadUncommitted if !transaction.progress.writes.contains_key(key) => ReadVersion::Any,
+                    Isolation::ReadCommitted | Isolation::ReadUncommitted => ReadVersion::Committed,
                 };
                 let message = Message::Read { id, place: *place, key: *key, version };
                 let count = cx.replicas().len();
@@ -271,20 +278,21 @@ impl TransactionalNode {
                     cx.send(shard, message);
                 }
             }
-            Phase::Preparing { missing, .. } => {
+            CommitPhase::Preparing { missing, .. } => {
                 for (&shard, share) in missing {
                     cx.send(shard, Message::Prepare { id, share: share.clone() });
                 }
             }
-            Phase::Stamping { .. } => self.ask_oracle(id.0, Purpose::Commit, cx),
-            Phase::Deciding { .. } => return,
+            CommitPhase::Stamping { .. } => self.ask_oracle(id.0, TimestampUse::Commit, cx),
+            CommitPhase::Deciding { .. } => return,
         }
         cx.set_timer(Timer::Press(id), self.settings.resend_after);
     }
 
     /// A shard tells what an object held.
     pub(super) fn found(&mut self, id: Timestamp, place: u32, value: &Value, since: Timestamp, cx: &mut Cx<'_>) {
-        let Some(Transaction { phase: Phase::Reading { place: awaited, key }, .. }) = self.coordinator.open.get(&id)
+        let Some(OpenTransaction { phase: CommitPhase::Reading { place: awaited, key }, .. }) =
+            self.coordinator.open.get(&id)
         else {
             return;
         };
@@ -292,7 +300,7 @@ impl TransactionalNode {
         if place != *awaited {
             return;
         }
-        let Some(Transaction { asked, mut progress, .. }) = self.close(id, cx) else { return };
+        let Some(OpenTransaction { asked, mut progress, .. }) = self.close(id, cx) else { return };
         let own = progress.writes.get(&key);
         let held = own.into_iter().flatten().fold(value.clone(), |held, put| put.apply(held));
         progress.answers.push(held);
@@ -305,13 +313,13 @@ impl TransactionalNode {
     /// A shard says whether it can commit.
     pub(super) fn voted(&mut self, from: NodeId, id: Timestamp, can_commit: bool, cx: &mut Cx<'_>) {
         let Some(transaction) = self.coordinator.open.get_mut(&id) else { return };
-        let Phase::Preparing { missing, shards } = &mut transaction.phase else { return };
+        let CommitPhase::Preparing { missing, shards } = &mut transaction.phase else { return };
         if !can_commit {
             return self.abort(id, Reply::No(Value::Nil), cx);
         }
         missing.remove(&from);
         if missing.is_empty() {
-            transaction.phase = Phase::Stamping { shards: std::mem::take(shards) };
+            transaction.phase = CommitPhase::Stamping { shards: std::mem::take(shards) };
             self.press(id, cx);
         }
     }
@@ -319,21 +327,25 @@ impl TransactionalNode {
     /// Commits what every shard has prepared.
     fn decide(&mut self, id: Timestamp, at: Timestamp, cx: &mut Cx<'_>) {
         let Some(transaction) = self.coordinator.open.get_mut(&id) else { return };
-        let Phase::Stamping { shards } = &mut transaction.phase else { return };
+        let CommitPhase::Stamping { shards } = &mut transaction.phase else { return };
         let shards = std::mem::take(shards);
-        let Some(record) = self.log.push(Record::Decided { id, at, shards: shards.clone() }, cx) else { return };
-        transaction.phase = Phase::Deciding { at, shards };
+        let Some(record) = self.log.push(TransactionalRecord::Decided { id, at, shards: shards.clone() }, cx) else {
+            return;
+        };
+        transaction.phase = CommitPhase::Deciding { at, shards };
         let is_durable_first = self.settings.has(Safeguard::DurableDecision);
-        self.after(if is_durable_first { record } else { 0 }, Deed::Announce(id), cx);
+        self.after(if is_durable_first { record } else { 0 }, AfterSync::Announce(id), cx);
     }
 
     /// Tells client and shards that a transaction is committed.
     pub(super) fn announce(&mut self, id: Timestamp, cx: &mut Cx<'_>) {
-        let Some(Transaction { phase: Phase::Deciding { at, shards }, .. }) = self.coordinator.open.get(&id) else {
+        let Some(OpenTransaction { phase: CommitPhase::Deciding { at, shards }, .. }) =
+            self.coordinator.open.get(&id)
+        else {
             return;
         };
         self.coordinator.decided.insert(id, (*at, shards.iter().copied().collect()));
-        if let Some(Transaction { asked, progress, .. }) = self.close(id, cx) {
+        if let Some(OpenTransaction { asked, progress, .. }) = self.close(id, cx) {
             cx.cancel_timer(Timer::GiveUp(id));
             answer(asked, progress, cx);
         }
@@ -359,7 +371,7 @@ impl TransactionalNode {
         if missing.is_empty() {
             self.coordinator.decided.remove(&id);
             cx.cancel_timer(Timer::Deliver(id));
-            self.log.push(Record::Delivered(id), cx);
+            self.log.push(TransactionalRecord::Delivered(id), cx);
         }
     }
 
@@ -376,14 +388,14 @@ impl TransactionalNode {
     /// Gives up what is not decided in time.
     pub(super) fn give_up(&mut self, id: Timestamp, cx: &mut Cx<'_>) {
         match self.coordinator.open.get(&id) {
-            Some(Transaction { phase: Phase::Deciding { .. }, .. }) => {}
+            Some(OpenTransaction { phase: CommitPhase::Deciding { .. }, .. }) => {}
             _ => self.abort(id, Reply::NotDone(NotDone::Unavailable), cx),
         }
     }
 
     fn abort(&mut self, id: Timestamp, reply: Reply, cx: &mut Cx<'_>) {
         let Some(transaction) = self.coordinator.open.get(&id) else { return };
-        if let Phase::Preparing { shards, .. } | Phase::Stamping { shards } = &transaction.phase {
+        if let CommitPhase::Preparing { shards, .. } | CommitPhase::Stamping { shards } = &transaction.phase {
             shards.iter().for_each(|&shard| cx.send(shard, Message::Abort { id }));
         }
         let by = transaction.asked.by;
@@ -392,14 +404,14 @@ impl TransactionalNode {
         cx.reply(by, reply);
     }
 
-    fn close(&mut self, id: Timestamp, cx: &mut Cx<'_>) -> Option<Transaction> {
+    fn close(&mut self, id: Timestamp, cx: &mut Cx<'_>) -> Option<OpenTransaction> {
         cx.cancel_timer(Timer::Press(id));
         self.coordinator.open.remove(&id)
     }
 }
 
 /// Answers that a transaction is committed, and what it read.
-fn answer(ClientRequest { by, request, .. }: ClientRequest, mut progress: Progress, cx: &mut Cx<'_>) {
+fn answer(ClientRequest { by, request, .. }: ClientRequest, mut progress: TransactionProgress, cx: &mut Cx<'_>) {
     let found = match request {
         Request::Transaction(_) => Value::Answers(progress.answers),
         _ => progress.answers.pop().unwrap_or_default(),

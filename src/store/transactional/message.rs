@@ -1,13 +1,13 @@
 //! What the nodes of a transactional store say to each other, and what they write on their disks.
 
 use crate::host::{Key, Message, NodeId, Value};
-use crate::store::log::{Fields, Record as LogRecord, put_number};
+use crate::store::log::{LogRecord, RecordReader, put_number};
 
 use super::versions::{Put, Timestamp};
 
 /// What a timestamp is asked for.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Purpose {
+pub enum TimestampUse {
     /// To begin a transaction: its snapshot, and its name from then on.
     Begin,
     /// To commit one.
@@ -16,7 +16,7 @@ pub enum Purpose {
 
 /// Which version of an object a read is to find.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Version {
+pub enum ReadVersion {
     /// That of this time.
     At(Timestamp),
     /// The last that is committed.
@@ -53,14 +53,14 @@ pub enum TransactionalMessage {
         /// The asker's number.
         number: u64,
         /// What for.
-        purpose: Purpose,
+        purpose: TimestampUse,
     },
     /// The oracle's answer.
     Stamp {
         /// The asker's number.
         number: u64,
         /// What for.
-        purpose: Purpose,
+        purpose: TimestampUse,
         /// Greater than all that were handed out before.
         at: Timestamp,
     },
@@ -73,7 +73,7 @@ pub enum TransactionalMessage {
         /// The object.
         key: Key,
         /// Which version.
-        version: Version,
+        version: ReadVersion,
     },
     /// The answer to a read.
     Found {
@@ -165,7 +165,7 @@ impl Share {
 
 /// What is written at once.
 #[derive(Clone, Debug)]
-pub(super) enum Record {
+pub(super) enum TransactionalRecord {
     /// The oracle may hand out all timestamps below this one.
     Reserved(Timestamp),
     /// The shard will commit this if its coordinator says so.
@@ -187,7 +187,7 @@ const ABORTED: u64 = 4;
 const DECIDED: u64 = 5;
 const DELIVERED: u64 = 6;
 
-impl LogRecord for Record {
+impl LogRecord for TransactionalRecord {
     fn encode(&self, bytes: &mut Vec<u8>) {
         let mut put = |numbers: &[u64]| numbers.iter().for_each(|&number| put_number(number, bytes));
         match self {
@@ -212,7 +212,7 @@ impl LogRecord for Record {
         }
     }
 
-    fn decode(fields: &mut Fields<'_>) -> Option<Self> {
+    fn decode(fields: &mut RecordReader<'_>) -> Option<Self> {
         let kind = fields.number()?;
         let id = Timestamp(fields.number()?);
         Some(match kind {
@@ -238,12 +238,12 @@ impl LogRecord for Record {
     }
 }
 
-fn node(fields: &mut Fields<'_>) -> Option<NodeId> {
+fn node(fields: &mut RecordReader<'_>) -> Option<NodeId> {
     u32::try_from(fields.number()?).ok().map(NodeId)
 }
 
 /// What was prepared has been checked, so that what it was checked against is not kept.
-fn write(fields: &mut Fields<'_>) -> Option<Write> {
+fn write(fields: &mut RecordReader<'_>) -> Option<Write> {
     let key = Key(fields.number()?);
     let count = fields.number()?;
     let puts = (0..count).map(|_| Put::decode(fields)).collect::<Option<_>>()?;

@@ -35,10 +35,10 @@ use crate::kernel::{Draw, Span};
 use super::log::{Acceptance, Log, LogEvent, TORN_TAIL};
 use super::{Crashes, Promise, Protocol, RarePoint, Tolerance};
 use coordinator::Coordinator;
-use message::{Record, TransactionalMessage as Message};
+use message::{TransactionalMessage as Message, TransactionalRecord};
 use oracle::Oracle;
 use order::CommitOrder;
-use shard::{Read, Shard};
+use shard::{ShardRead, ShardState};
 use versions::Timestamp;
 
 /// What the transactions of a store may see of each other.
@@ -142,7 +142,7 @@ impl Protocol for Transactional {
             is_open: false,
             deeds: Vec::new(),
             oracle: Oracle::default(),
-            shard: Shard::default(),
+            shard: ShardState::default(),
             coordinator: Coordinator::default(),
         }
     }
@@ -214,18 +214,18 @@ impl Protocol for Transactional {
 pub struct TransactionalNode {
     settings: Transactional,
     birth: Birth,
-    log: Log<Record>,
+    log: Log<TransactionalRecord>,
     is_open: bool,
     /// What is done once a record of this number is durable.
-    deeds: Vec<(u64, Deed)>,
+    deeds: Vec<(u64, AfterSync)>,
     oracle: Oracle,
-    shard: Shard,
+    shard: ShardState,
     coordinator: Coordinator,
 }
 
 /// What waits for the disk.
 #[derive(Clone, Debug)]
-enum Deed {
+enum AfterSync {
     Send(NodeId, Message),
     /// The oracle hands out timestamps up to this one.
     Reserved(Timestamp),
@@ -281,7 +281,7 @@ impl Node for TransactionalNode {
             Message::Ask { number, purpose } => self.ask((from, *number, *purpose), cx),
             Message::Stamp { number, purpose, at } => self.stamped(*number, *purpose, *at, cx),
             Message::Read { id, place, key, version } => {
-                self.read(from, Read { id: *id, place: *place, key: *key, version: *version }, cx);
+                self.read(from, ShardRead { id: *id, place: *place, key: *key, version: *version }, cx);
             }
             Message::Found { id, place, value, since } => self.found(*id, *place, value, *since, cx),
             Message::Prepare { id, share } => self.prepare(from, *id, share, cx),
@@ -298,7 +298,7 @@ impl Node for TransactionalNode {
             LogEvent::Nothing => {}
             LogEvent::Recovered(records) => {
                 for (number, record) in records {
-                    if let Record::Reserved(limit) = record {
+                    if let TransactionalRecord::Reserved(limit) = record {
                         self.oracle.recover(limit);
                     }
                     self.coordinator.recover(&record);
@@ -339,7 +339,7 @@ impl Node for TransactionalNode {
 
 impl TransactionalNode {
     /// Does something once the record of this number is durable.
-    fn after(&mut self, record: u64, deed: Deed, cx: &mut Cx<'_>) {
+    fn after(&mut self, record: u64, deed: AfterSync, cx: &mut Cx<'_>) {
         if record > self.log.accepted() {
             self.deeds.push((record, deed));
         } else {
@@ -353,11 +353,11 @@ impl TransactionalNode {
         due.into_iter().for_each(|(_, deed)| self.perform(deed, cx));
     }
 
-    fn perform(&mut self, deed: Deed, cx: &mut Cx<'_>) {
+    fn perform(&mut self, deed: AfterSync, cx: &mut Cx<'_>) {
         match deed {
-            Deed::Send(to, message) => cx.send(to, message),
-            Deed::Reserved(limit) => self.reserved(limit, cx),
-            Deed::Announce(id) => self.announce(id, cx),
+            AfterSync::Send(to, message) => cx.send(to, message),
+            AfterSync::Reserved(limit) => self.reserved(limit, cx),
+            AfterSync::Announce(id) => self.announce(id, cx),
         }
     }
 }

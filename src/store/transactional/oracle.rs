@@ -4,16 +4,16 @@
 
 use crate::host::NodeId;
 
-use super::message::{Purpose, Record, TransactionalMessage as Message};
+use super::message::{TimestampUse, TransactionalMessage as Message, TransactionalRecord};
 use super::points;
 use super::versions::Timestamp;
-use super::{Cx, Deed, TransactionalNode};
+use super::{AfterSync, Cx, TransactionalNode};
 
 /// How many timestamps are reserved at a time.
 const BATCH: u64 = 1_000;
 
 /// Who asked, under which number, and what for.
-type Question = (NodeId, u64, Purpose);
+type Question = (NodeId, u64, TimestampUse);
 
 /// See the module.
 #[derive(Clone, Debug)]
@@ -67,10 +67,10 @@ impl TransactionalNode {
         let limit = Timestamp(reserved.0 + BATCH);
         if reserved.0 - next.0 < BATCH / 2
             && !self.oracle.is_reserving
-            && let Some(record) = self.log.push(Record::Reserved(limit), cx)
+            && let Some(record) = self.log.push(TransactionalRecord::Reserved(limit), cx)
         {
             self.oracle.is_reserving = true;
-            self.after(record, Deed::Reserved(limit), cx);
+            self.after(record, AfterSync::Reserved(limit), cx);
         }
     }
 }

@@ -5,10 +5,10 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use crate::host::{Breach, NodeId, Request, Watch};
-use crate::store::log::Seen;
+use crate::store::log::SeenRecords;
 
 use super::TransactionalNode;
-use super::message::Record;
+use super::message::TransactionalRecord;
 use super::versions::Timestamp;
 
 /// What was committed so far, and what is about to be.
@@ -22,7 +22,7 @@ pub(super) struct CommitOrder {
 /// What was seen of a coordinator.
 #[derive(Clone, Debug, Default)]
 struct Coordinated {
-    records: Seen,
+    records: SeenRecords,
     /// What it has decided, while its disk may not hold the decision yet.
     decided: Vec<Decided>,
 }
@@ -48,7 +48,7 @@ impl Watch<TransactionalNode> for CommitOrder {
             return Vec::new();
         }
         for (record, what) in records.look(&node.log) {
-            if let Record::Decided { id, at, .. } = what
+            if let TransactionalRecord::Decided { id, at, .. } = what
                 && let Some(request) = node.coordinator.asked(*id)
             {
                 decided.push(Decided { incarnation, record, id: *id, at: *at, request: request.clone() });

@@ -8,24 +8,24 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::host::{Key, NodeId, Value, View};
 
-use super::message::{Record, Share, TransactionalMessage as Message, Version, Write};
+use super::message::{ReadVersion, Share, TransactionalMessage as Message, TransactionalRecord, Write};
 use super::points;
 use super::versions::{Put, Timestamp, VersionedObject};
-use super::{Cx, Deed, TransactionalNode, TransactionalSafeguard as Safeguard, TransactionalTimer as Timer};
+use super::{AfterSync, Cx, TransactionalNode, TransactionalSafeguard as Safeguard, TransactionalTimer as Timer};
 
 /// What a version takes in memory, about.
 pub(super) const VERSION_BYTES: u64 = 48;
 
 /// See the module.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Shard {
+pub(super) struct ShardState {
     objects: BTreeMap<Key, VersionedObject>,
     prepared: BTreeMap<Timestamp, Prepared>,
     /// Transactions whose fate is known here: what comes late of them is not looked at again.
     /// None is ever forgotten (8 bytes each), since a message may be repeated at any later time.
     finished: BTreeSet<Timestamp>,
     /// Reads that wait for the fate of what is prepared, with those who asked.
-    waiting: Vec<(NodeId, Read)>,
+    waiting: Vec<(NodeId, ShardRead)>,
     versions: u64,
 }
 
@@ -40,11 +40,11 @@ struct Prepared {
 
 /// A question for what an object holds.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Read {
+pub(super) struct ShardRead {
     pub(super) id: Timestamp,
     pub(super) place: u32,
     pub(super) key: Key,
-    pub(super) version: Version,
+    pub(super) version: ReadVersion,
 }
 
 impl Prepared {
@@ -53,16 +53,18 @@ impl Prepared {
     }
 }
 
-impl Shard {
+impl ShardState {
     /// Takes note of what the disk holds.
-    pub(super) fn recover(&mut self, record: u64, what: Record) {
+    pub(super) fn recover(&mut self, record: u64, what: TransactionalRecord) {
         match what {
-            Record::Prepared { id, coordinator, share } => {
+            TransactionalRecord::Prepared { id, coordinator, share } => {
                 self.prepared.insert(id, Prepared { coordinator, share, record });
             }
-            Record::Committed { id, at } => self.finish(id, Some(at)),
-            Record::Aborted(id) => self.finish(id, None),
-            Record::Reserved(_) | Record::Decided { .. } | Record::Delivered(_) => {}
+            TransactionalRecord::Committed { id, at } => self.finish(id, Some(at)),
+            TransactionalRecord::Aborted(id) => self.finish(id, None),
+            TransactionalRecord::Reserved(_)
+            | TransactionalRecord::Decided { .. }
+            | TransactionalRecord::Delivered(_) => {}
         }
     }
 
@@ -97,18 +99,18 @@ impl Shard {
     }
 
     /// What a read finds; `None` if it has to wait.
-    fn find(&self, read: &Read, waits: bool) -> Option<(Value, Timestamp)> {
+    fn find(&self, read: &ShardRead, waits: bool) -> Option<(Value, Timestamp)> {
         let committed = |at| self.objects.get(&read.key).map_or_else(Default::default, |object| object.at(at));
         let last = Timestamp(u64::MAX);
         match read.version {
             // What began later commits later. What began earlier may have been given a commit timestamp that is
             // earlier than this snapshot, while this shard has not heard of it.
-            Version::At(at) => {
+            ReadVersion::At(at) => {
                 let is_open = waits && self.writer(read.key).is_some_and(|(id, _)| id < at);
                 (!is_open).then(|| committed(at))
             }
-            Version::Committed => Some(committed(last)),
-            Version::Any => {
+            ReadVersion::Committed => Some(committed(last)),
+            ReadVersion::Any => {
                 let (value, since) = committed(last);
                 let puts = self.writer(read.key).map_or(&[][..], |(_, write)| &write.puts);
                 Some((puts.iter().fold(value, |held, put: &Put| put.apply(held)), since))
@@ -141,10 +143,10 @@ impl Shard {
 }
 
 impl TransactionalNode {
-    pub(super) fn read(&mut self, from: NodeId, read: Read, cx: &mut Cx<'_>) {
+    pub(super) fn read(&mut self, from: NodeId, read: ShardRead, cx: &mut Cx<'_>) {
         match self.shard.find(&read, self.settings.has(Safeguard::WaitForPrepared)) {
             Some((value, since)) => {
-                let Read { id, place, .. } = read;
+                let ShardRead { id, place, .. } = read;
                 cx.send(from, Message::Found { id, place, value, since });
             }
             None if self.shard.waiting.contains(&(from, read)) => {}
@@ -160,7 +162,7 @@ impl TransactionalNode {
         if self.shard.finished.contains(&id) {
             return;
         }
-        let yes = Deed::Send(coordinator, Message::Vote { id, can_commit: true });
+        let yes = AfterSync::Send(coordinator, Message::Vote { id, can_commit: true });
         let is_durable_first = self.settings.has(Safeguard::DurablePrepare);
         if let Some(prepared) = self.shard.prepared.get(&id) {
             let record = if is_durable_first { prepared.record } else { 0 };
@@ -170,7 +172,9 @@ impl TransactionalNode {
         } else if self.shard.conflict(share, &self.settings) {
             cx.reached("a transaction met a conflict");
             cx.send(coordinator, Message::Vote { id, can_commit: false });
-        } else if let Some(record) = self.log.push(Record::Prepared { id, coordinator, share: share.clone() }, cx) {
+        } else if let Some(record) =
+            self.log.push(TransactionalRecord::Prepared { id, coordinator, share: share.clone() }, cx)
+        {
             self.shard.prepared.insert(id, Prepared { coordinator, share: share.clone(), record });
             cx.set_timer(Timer::Inquire(id), self.settings.resend_after);
             self.after(if is_durable_first { record } else { 0 }, yes, cx);
@@ -182,7 +186,7 @@ impl TransactionalNode {
 
     /// A coordinator tells what has become of a transaction. What is not prepared here was finished before.
     pub(super) fn finish(&mut self, from: NodeId, id: Timestamp, commit: Option<Timestamp>, cx: &mut Cx<'_>) {
-        let done = commit.map(|_| Deed::Send(from, Message::Done { id }));
+        let done = commit.map(|_| AfterSync::Send(from, Message::Done { id }));
         if !self.shard.prepared.contains_key(&id) {
             self.shard.finished.insert(id);
             if let Some(done) = done {
@@ -193,8 +197,8 @@ impl TransactionalNode {
             return;
         }
         let record = match commit {
-            Some(at) => Record::Committed { id, at },
-            None => Record::Aborted(id),
+            Some(at) => TransactionalRecord::Committed { id, at },
+            None => TransactionalRecord::Aborted(id),
         };
         let Some(number) = self.log.push(record, cx) else { return };
         self.shard.finish(id, commit);

@@ -1,7 +1,7 @@
 //! The versions of objects: what each held at which time.
 
 use crate::host::Value;
-use crate::store::log::{Fields, put_number, put_value};
+use crate::store::log::{RecordReader, put_number, put_value};
 
 /// A point in the order of all transactions, as the oracle hands them out: no two are equal, and one that is handed out
 /// later is greater. The first is 1; 0 is before all.
@@ -50,7 +50,7 @@ impl Put {
         }
     }
 
-    pub(super) fn decode(fields: &mut Fields<'_>) -> Option<Self> {
+    pub(super) fn decode(fields: &mut RecordReader<'_>) -> Option<Self> {
         match fields.number()? {
             0 => Some(Self::Value(fields.value()?)),
             1 => Some(Self::Element(fields.number()?.cast_signed())),

@@ -15,7 +15,7 @@ use std::hint::black_box;
 use std::ops::ControlFlow;
 use std::sync::atomic::AtomicBool;
 
-use partita::explore::{Detail, Point, Shard, Sweep};
+use partita::explore::{Detail, GridPoint, Shard, Sweep};
 use partita::scenario::{Document, Registry, RunOptions, Scenario};
 use simulacra::{Simulation, Time};
 
@@ -122,7 +122,7 @@ fn scenario(text: &str) -> Scenario {
 
 /// Rows of a sweep with one thread, `seeds` in a turn, each of `units` units.
 fn sweep(text: &str, seeds: u64, units: u64) -> impl FnMut() -> f64 + use<> {
-    let points = vec![Point { values: Vec::new(), scenario: scenario(text) }];
+    let points = vec![GridPoint { values: Vec::new(), scenario: scenario(text) }];
     let mut sweep =
         Sweep { points, seeds: 0..0, shard: Shard::WHOLE, recheck_one_in: None, detail: Detail::default() };
     move || {

@@ -98,7 +98,7 @@ impl Model for Bag {
     }
 
     fn supports(&self, request: &Request) -> bool {
-        Queue.supports(request)
+        QueueModel.supports(request)
     }
 
     fn step(&self, state: &Value, request: &Request, answer: Option<&Outcome>) -> Option<Value> {
@@ -117,10 +117,10 @@ impl Model for Bag {
         Some(Value::List(elements))
     }
 
-    fn effect(&self, request: &Request, answer: Option<&Outcome>) -> Effect<Value> {
+    fn effect(&self, request: &Request, answer: Option<&Outcome>) -> StateEffect<Value> {
         match (request, answer) {
-            (Request::Dequeue { .. }, Some(Outcome::Ok(Value::Nil))) => Effect::Observe(self.initial()),
-            _ => Effect::Other,
+            (Request::Dequeue { .. }, Some(Outcome::Ok(Value::Nil))) => StateEffect::Observe(self.initial()),
+            _ => StateEffect::Other,
         }
     }
 }
@@ -287,7 +287,7 @@ proptest! {
         agrees_with_every_order(&AppendLog, &draws, (on_log, lists));
         agrees_with_every_order(&Counter::default(), &draws, (on_counter, sums));
         agrees_with_every_order(&Counter::default(), &draws, (on_counter, told_sums));
-        agrees_with_every_order(&Queue, &draws, (on_queue, taken));
+        agrees_with_every_order(&QueueModel, &draws, (on_queue, taken));
         agrees_with_every_order(&Bag, &draws, (on_queue, taken));
         agrees_with_every_order(&FencedLock, &draws, (on_lock, tokens));
         agrees_with_every_order(&Mutex, &draws, (on_lock, tokens));
@@ -350,7 +350,7 @@ proptest! {
         let release = |kind: u8, place| on_lock(kind, place % 8);
         long_histories_have_an_order(&Register::default(), &draws, (write, many));
         long_histories_have_an_order(&Counter::default(), &draws, (on_counter, many_sums));
-        long_histories_have_an_order(&Queue, &draws, (on_queue, many));
+        long_histories_have_an_order(&QueueModel, &draws, (on_queue, many));
         // The token of an unanswered acquisition is unknown, as is the element of an unanswered take from a bag.
         let answered: Vec<Draw> = draws.iter().map(|&(s, k, p, g, l, at, _, lie)| (s, k, p, g, l, at, 1, lie)).collect();
         long_histories_have_an_order(&FencedLock, &answered, (release, many_tokens));

@@ -105,11 +105,11 @@ fn an_object_that_was_taken_for_two_kinds_is_not_judged() {
     assert_ne!(judge(&history("1 a5 ok 0 1\n1 e5 ok 2 3")), Linearizability::Linearizable);
 }
 
-fn by_brute_force(kind: Kind, history: &History) -> bool {
+fn by_brute_force(kind: InferredKind, history: &History) -> bool {
     match kind {
-        Kind::Register => brute_force(&Register::default(), history),
-        Kind::Log => brute_force(&AppendLog, history),
-        Kind::Set => brute_force(&GrowOnlySet, history),
+        InferredKind::Register => brute_force(&Register::default(), history),
+        InferredKind::Log => brute_force(&AppendLog, history),
+        InferredKind::Set => brute_force(&GrowOnlySet, history),
         other => panic!("{other:?} is not drawn"),
     }
 }
@@ -172,15 +172,15 @@ proptest! {
         }
         // Reads alone are of a register.
         let wrote = history.operations.iter().any(|operation| written(operation).is_some());
-        let expected = by_brute_force(if wrote { kind } else { Kind::Register }, &history);
+        let expected = by_brute_force(if wrote { kind } else { InferredKind::Register }, &history);
         let answer = judge(&history);
         prop_assert_eq!(answer == Linearizability::Linearizable, expected);
         match kind {
-            Kind::Log => is_judged_as_by_brute_force(&AppendLog, &history)?,
-            Kind::Set => is_judged_as_by_brute_force(&GrowOnlySet, &history)?,
+            InferredKind::Log => is_judged_as_by_brute_force(&AppendLog, &history)?,
+            InferredKind::Set => is_judged_as_by_brute_force(&GrowOnlySet, &history)?,
             _ => is_judged_as_by_brute_force(&Register::default(), &history)?,
         }
-        if let (Linearizability::Refuted { refutation, .. }, Kind::Log | Kind::Set) = (answer, kind) {
+        if let (Linearizability::Refuted { refutation, .. }, InferredKind::Log | InferredKind::Set) = (answer, kind) {
             let core = core_with_writers(&history, &refutation.core);
             prop_assert!(!by_brute_force(kind, &core), "{:?}", core);
         }
@@ -188,7 +188,7 @@ proptest! {
 
     #[test]
     fn the_prefix_of_a_refutation_is_a_linearization(draws in draws(4..12, 1, 3), is_log: bool) {
-        let kind = if is_log { Kind::Log } else { Kind::Set };
+        let kind = if is_log { InferredKind::Log } else { InferredKind::Set };
         let history = perform_on(&draws, true, kind);
         let wrote = history.operations.iter().any(|operation| written(operation).is_some());
         if let (true, Linearizability::Refuted { refutation, .. }) = (wrote, judge(&history)) {

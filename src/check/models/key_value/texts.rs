@@ -43,7 +43,7 @@ pub(super) struct Appended {
 
 /// The texts of one key. The history has a number for each text.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Texts {
+pub(super) struct KeyTexts {
     /// By node: a text that was read, and how much of it the node is.
     nodes: Vec<(Arc<str>, usize)>,
     pub(super) read: BTreeMap<i64, FoundText>,
@@ -52,7 +52,7 @@ pub(super) struct Texts {
     pub(super) appended: BTreeMap<i64, Appended>,
 }
 
-impl Texts {
+impl KeyTexts {
     pub(super) fn new(operations: &[&Operation], text: &impl Fn(i64) -> String) -> Self {
         let happened: Vec<&Operation> =
             operations.iter().copied().filter(|operation| !matches!(operation.outcome, Outcome::Fail(_))).collect();
@@ -221,7 +221,7 @@ impl TextGraph {
         leads
     }
 
-    fn texts(mut self) -> Texts {
+    fn texts(mut self) -> KeyTexts {
         let leads = self.lead_on();
         self.edges.retain(|edge| leads[edge.to as usize]);
         let is_made_in_one_way = self.edges.windows(2).all(|pair| pair[0].to != pair[1].to);
@@ -250,7 +250,7 @@ impl TextGraph {
             .chain([("", EMPTY)])
             .gather();
         let found = |text: &Arc<str>| self.made.get(text).map_or(FoundText::Garbage, |&node| FoundText::Node(node));
-        Texts {
+        KeyTexts {
             read: self.read.iter().map(|(&number, text)| (number, found(text))).gather(),
             written: self.written.iter().filter_map(|(&number, text)| Some((number, *starts.get(&**text)?))).gather(),
             appended: self.appended.iter().map(|(&number, text)| (number, appended(text))).gather(),

@@ -12,8 +12,8 @@ use petgraph::Direction::{Incoming, Outgoing};
 use petgraph::graph::{DiGraph, NodeIndex};
 
 use super::columns::Columns;
-use super::views::{Source, Views};
-use super::{Followed, Sight};
+use super::views::{ExternalSource, Views};
+use super::{Followed, VisibilityEdge};
 use crate::check::Budget;
 use crate::check::transactions::level::Order;
 
@@ -94,14 +94,14 @@ impl Clocks<'_> {
                 let Some(&(number, writer)) = count.checked_sub(1).map(|last| &writers[last]) else { continue };
                 // The writer of the value read may have seen the other write itself.
                 let is_known = match read.source {
-                    Source::One(Some(source)) => {
+                    ExternalSource::One(Some(source)) => {
                         let source = self.at[source].checked_sub(start).map(|source| &seen[source]);
                         source.is_some_and(|source| source[column - first] >= number)
                     }
                     _ => false,
                 };
                 if !is_known {
-                    followed.note(self.views, Sight { reader, writer, object, by: None });
+                    followed.note(self.views, VisibilityEdge { reader, writer, object, by: None });
                 }
             }
         }

@@ -14,17 +14,17 @@ mod witness;
 use std::collections::BTreeMap;
 
 use super::anomaly::Anomaly;
-use super::graph::Graph;
+use super::graph::DependencyGraph;
 use super::history::TransactionHistory;
 use super::level::Order;
-use super::objects::Object;
+use super::objects::ObjectVersions;
 use crate::check::Budget;
 use views::Views;
 use witness::Witness;
 
 /// A transaction sees another one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-struct Sight {
+struct VisibilityEdge {
     reader: usize,
     /// It writes an object that the other one reads.
     writer: usize,
@@ -37,16 +37,16 @@ struct Sight {
 #[derive(Default)]
 struct Followed {
     /// Reads of an object as it was before a visible transaction wrote it.
-    missed: Vec<Sight>,
+    missed: Vec<VisibilityEdge>,
     /// Of two transactions that write one register which comes first, with a reader who sees both and reads the second.
-    replaced: BTreeMap<(usize, usize), Sight>,
+    replaced: BTreeMap<(usize, usize), VisibilityEdge>,
 }
 
 /// How many of those who miss a write are looked at for a short explanation.
 const TRIES: usize = 100;
 
 impl Followed {
-    fn note(&mut self, views: &Views<'_>, sight: Sight) {
+    fn note(&mut self, views: &Views<'_>, sight: VisibilityEdge) {
         match views.read_instead(sight) {
             views::Instead::Same => (),
             views::Instead::Older if self.missed.len() < TRIES => self.missed.push(sight),
@@ -64,15 +64,15 @@ impl Followed {
 /// A history of which nothing but visibility rules read atomicity out, and whose reads tell their writers.
 pub(super) struct Visibility<'h> {
     views: Views<'h>,
-    graph: &'h Graph,
+    graph: &'h DependencyGraph,
 }
 
 impl<'h> Visibility<'h> {
     pub(super) fn new(
         history: &'h TransactionHistory,
-        objects: &'h [Object<'h>],
+        objects: &'h [ObjectVersions<'h>],
         took_effect: &[bool],
-        graph: &'h Graph,
+        graph: &'h DependencyGraph,
     ) -> Self {
         Self { views: Views::new(history, objects, took_effect), graph }
     }

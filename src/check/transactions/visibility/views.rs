@@ -2,17 +2,17 @@
 
 use std::collections::BTreeMap;
 
-use super::{Followed, Sight};
+use super::{Followed, VisibilityEdge};
 use crate::check::transactions::history::{Fate, MicroOperation, TransactionHistory};
 use crate::check::transactions::level::Order;
-use crate::check::transactions::objects::Object;
+use crate::check::transactions::objects::ObjectVersions;
 use crate::check::transactions::precedence::session_pairs;
 use crate::host::Key;
 use crate::kernel::Gather;
 
 /// The source of what a transaction read of an object before it wrote it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Source {
+pub(super) enum ExternalSource {
     /// A register: this transaction, or none.
     One(Option<usize>),
     /// A list: from this many of its first appenders, in list order.
@@ -20,13 +20,13 @@ pub(super) enum Source {
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Read {
+pub(super) struct ExternalRead {
     pub(super) object: usize,
-    pub(super) source: Source,
+    pub(super) source: ExternalSource,
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Write {
+pub(super) struct ExternalWrite {
     pub(super) object: usize,
     /// A list: the transaction's place among those that appended to it; the last, if that was not read.
     place: usize,
@@ -44,10 +44,10 @@ pub(super) enum Instead {
 
 pub(super) struct Views<'h> {
     pub(super) history: &'h TransactionHistory,
-    pub(super) objects: &'h [Object<'h>],
+    pub(super) objects: &'h [ObjectVersions<'h>],
     /// Of each transaction, by object.
-    pub(super) reads: Vec<Vec<Read>>,
-    pub(super) writes: Vec<Vec<Write>>,
+    pub(super) reads: Vec<Vec<ExternalRead>>,
+    pub(super) writes: Vec<Vec<ExternalWrite>>,
     /// Of each list the transactions of whose appends some were read, in the order of the list.
     pub(super) shown: Vec<Vec<usize>>,
     /// Of each transaction the one before it in its session.
@@ -55,7 +55,11 @@ pub(super) struct Views<'h> {
 }
 
 impl<'h> Views<'h> {
-    pub(super) fn new(history: &'h TransactionHistory, objects: &'h [Object<'h>], took_effect: &[bool]) -> Self {
+    pub(super) fn new(
+        history: &'h TransactionHistory,
+        objects: &'h [ObjectVersions<'h>],
+        took_effect: &[bool],
+    ) -> Self {
         let count = took_effect.len();
         let mut prior = vec![None; count];
         let participants: Vec<usize> = (0..count).filter(|&index| took_effect[index]).collect();
@@ -68,7 +72,7 @@ impl<'h> Views<'h> {
             let places: BTreeMap<usize, usize> = (0..).zip(&writers).map(|(place, &writer)| (writer, place)).gather();
             for &writer in it.last_writes.keys().filter(|&&writer| took_effect[writer]) {
                 let place = places.get(&writer).copied().unwrap_or(writers.len());
-                writes[writer].push(Write { object, place });
+                writes[writer].push(ExternalWrite { object, place });
             }
             shown.push(writers);
         }
@@ -78,10 +82,10 @@ impl<'h> Views<'h> {
         views
     }
 
-    fn reads_of(&self, index: usize, object_of: &BTreeMap<Key, usize>) -> Vec<Read> {
+    fn reads_of(&self, index: usize, object_of: &BTreeMap<Key, usize>) -> Vec<ExternalRead> {
         let transaction = &self.history.transactions()[index];
         // How often it has written each object so far, and what it read of it.
-        let mut known: BTreeMap<usize, (usize, Option<Source>)> = BTreeMap::new();
+        let mut known: BTreeMap<usize, (usize, Option<ExternalSource>)> = BTreeMap::new();
         if transaction.fate != Fate::Committed {
             return Vec::new();
         }
@@ -95,15 +99,15 @@ impl<'h> Views<'h> {
                     let of_others = &found[..found.len().saturating_sub(*own)];
                     let last = writer(of_others.last().copied());
                     let seen = last.map_or(0, |last| self.place(last, object).map_or(0, |place| place + 1));
-                    source.get_or_insert(Source::First(seen));
+                    source.get_or_insert(ExternalSource::First(seen));
                 }
                 MicroOperation::ReadRegister { found, .. } if *own == 0 => {
-                    source.get_or_insert(Source::One(writer(*found)));
+                    source.get_or_insert(ExternalSource::One(writer(*found)));
                 }
                 MicroOperation::ReadRegister { .. } => (),
             }
         }
-        known.into_iter().filter_map(|(object, (_, source))| Some(Read { object, source: source? })).collect()
+        known.into_iter().filter_map(|(object, (_, source))| Some(ExternalRead { object, source: source? })).collect()
     }
 
     /// The place of a transaction among those who wrote an object.
@@ -120,29 +124,29 @@ impl<'h> Views<'h> {
     }
 
     /// What a transaction reads of an object.
-    pub(super) fn source(&self, reader: usize, object: usize) -> Option<Source> {
+    pub(super) fn source(&self, reader: usize, object: usize) -> Option<ExternalSource> {
         let reads = &self.reads[reader];
         Some(reads[reads.binary_search_by_key(&object, |read| read.object).ok()?].source)
     }
 
     /// The sources of what a transaction read.
-    pub(super) fn sources(&self, read: Read) -> &[usize] {
+    pub(super) fn sources(&self, read: ExternalRead) -> &[usize] {
         match &read.source {
-            Source::One(_) => &[],
-            Source::First(seen) => &self.shown[read.object][..*seen],
+            ExternalSource::One(_) => &[],
+            ExternalSource::First(seen) => &self.shown[read.object][..*seen],
         }
     }
 
-    pub(super) fn read_instead(&self, sight: Sight) -> Instead {
+    pub(super) fn read_instead(&self, sight: VisibilityEdge) -> Instead {
         match self.source(sight.reader, sight.object) {
             None => Instead::Same,
-            Some(Source::First(seen)) => match self.place(sight.writer, sight.object) {
+            Some(ExternalSource::First(seen)) => match self.place(sight.writer, sight.object) {
                 Some(place) if place >= seen => Instead::Older,
                 _ => Instead::Same,
             },
-            Some(Source::One(None)) => Instead::Older,
-            Some(Source::One(Some(source))) if source == sight.writer => Instead::Same,
-            Some(Source::One(Some(source))) => Instead::Of(source),
+            Some(ExternalSource::One(None)) => Instead::Older,
+            Some(ExternalSource::One(Some(source))) if source == sight.writer => Instead::Same,
+            Some(ExternalSource::One(Some(source))) => Instead::Of(source),
         }
     }
 
@@ -156,11 +160,11 @@ impl<'h> Views<'h> {
                 let object = read.object;
                 // What its session wrote earlier comes before that.
                 if let Some(&writer) = last_of_session.get(&(session, object)) {
-                    followed.note(self, Sight { reader, writer, object, by: Some(Order::Session) });
+                    followed.note(self, VisibilityEdge { reader, writer, object, by: Some(Order::Session) });
                 }
                 let of_register = match read.source {
-                    Source::One(source) => source,
-                    Source::First(_) => None,
+                    ExternalSource::One(source) => source,
+                    ExternalSource::First(_) => None,
                 };
                 for &writer in self.sources(*read).iter().chain(&of_register) {
                     self.common(reader, writer, &mut followed);
@@ -178,7 +182,8 @@ impl<'h> Views<'h> {
     /// What follows for the objects that one transaction reads and another one, which it reads from, writes.
     fn common(&self, reader: usize, writer: usize, followed: &mut Followed) {
         let (reads, writes) = (&self.reads[reader], &self.writes[writer]);
-        let mut note = |object: usize| followed.note(self, Sight { reader, writer, object, by: Some(Order::Any) });
+        let mut note =
+            |object: usize| followed.note(self, VisibilityEdge { reader, writer, object, by: Some(Order::Any) });
         if reads.len() < 2 || writes.len() < 2 || reader == writer {
             // What is written is what is read.
         } else if writes.len() < reads.len() {

@@ -6,13 +6,13 @@ use petgraph::Direction::Outgoing;
 use petgraph::graph::{DiGraph, NodeIndex};
 use petgraph::visit::EdgeRef;
 
-use super::views::{Read, Source, Views};
-use super::{Followed, Sight};
+use super::views::{ExternalRead, ExternalSource, Views};
+use super::{Followed, VisibilityEdge};
 use crate::check::Budget;
 use crate::check::sentence::list;
 use crate::check::transactions::anomaly::{Anomaly, AnomalyKind};
 use crate::check::transactions::cycles::{Cycle, CycleStep, cycles};
-use crate::check::transactions::graph::{Dependency, Fact, Graph, Link};
+use crate::check::transactions::graph::{DependencyGraph, DependencyKind, EdgeEvidence, EdgeKind};
 use crate::check::transactions::level::Order;
 use crate::check::transactions::story;
 use crate::check::verdict::Edge;
@@ -22,7 +22,7 @@ const NAMED: usize = 4;
 
 pub(super) struct Witness<'w> {
     views: &'w Views<'w>,
-    graph: &'w Graph,
+    graph: &'w DependencyGraph,
     /// Which transactions see which, directly, and by what order. The first nodes are the transactions; then come, for each list, those who appended
     /// to it: who sees one sees all before it.
     pub(super) sight: DiGraph<(), Order>,
@@ -31,7 +31,7 @@ pub(super) struct Witness<'w> {
 }
 
 impl<'w> Witness<'w> {
-    pub(super) fn new(views: &'w Views<'w>, graph: &'w Graph) -> Self {
+    pub(super) fn new(views: &'w Views<'w>, graph: &'w DependencyGraph) -> Self {
         let mut sight = DiGraph::default();
         for _ in &views.reads {
             sight.add_node(());
@@ -51,8 +51,8 @@ impl<'w> Witness<'w> {
         for (reader, reads) in views.reads.iter().enumerate() {
             for read in reads {
                 let from = match read.source {
-                    Source::One(source) => source,
-                    Source::First(seen) => seen.checked_sub(1).map(|last| first[read.object] + last),
+                    ExternalSource::One(source) => source,
+                    ExternalSource::First(seen) => seen.checked_sub(1).map(|last| first[read.object] + last),
                 };
                 if let Some(from) = from {
                     sight.add_edge(NodeIndex::new(from), NodeIndex::new(reader), Order::Any);
@@ -70,24 +70,24 @@ impl<'w> Witness<'w> {
         let missed = followed.missed.iter().map(|&sight| self.missed(sight));
         let missed = missed.min_by_key(|cycle| (cycle.order, cycle.steps.len()));
         match missed {
-            Some(cycle) => Some(story::tell(self.views.history, cycle)),
+            Some(cycle) => Some(story::explain(self.views.history, cycle)),
             None if followed.replaced.is_empty() => None,
             None => self.replaced(followed),
         }
     }
 
     /// A transaction reads an object without what another one wrote that it sees.
-    fn missed(&self, sight: Sight) -> Cycle {
-        let Sight { reader, writer, object, .. } = sight;
+    fn missed(&self, sight: VisibilityEdge) -> Cycle {
+        let VisibilityEdge { reader, writer, object, .. } = sight;
         let source = match self.views.source(reader, object) {
-            Some(Source::First(seen)) => seen.checked_sub(1).map(|last| self.views.shown[object][last]),
-            Some(Source::One(source)) => source,
+            Some(ExternalSource::First(seen)) => seen.checked_sub(1).map(|last| self.views.shown[object][last]),
+            Some(ExternalSource::One(source)) => source,
             None => None,
         };
         let object = &self.views.objects[object];
         let [from, to] = [source, Some(writer)].map(|writer| object.last_writes.get(&writer?).copied());
-        let fact = Fact { key: object.key, is_list: object.is_list, from, to };
-        let mut steps = vec![depends(reader, writer, Dependency::AntiRead, fact)];
+        let fact = EdgeEvidence { key: object.key, is_list: object.is_list, from, to };
+        let mut steps = vec![depends(reader, writer, DependencyKind::AntiRead, fact)];
         steps.extend(self.way(sight));
         let order = steps.iter().map(|step| step.link.order()).max().unwrap_or(Order::Any);
         Cycle { kind: AnomalyKind::GSingle, order, steps }
@@ -102,7 +102,9 @@ impl<'w> Witness<'w> {
         let mut transactions: Vec<usize> = cycle.steps.iter().map(|step| step.from).collect();
         for step in &cycle.steps {
             let sight = match step.link {
-                Link::Depends { fact, .. } if fact as usize >= known => followed.replaced.get(&(step.from, step.to)),
+                EdgeKind::Depends { fact, .. } if fact as usize >= known => {
+                    followed.replaced.get(&(step.from, step.to))
+                }
                 _ => None,
             };
             let Some(&sight) = sight else {
@@ -123,35 +125,37 @@ impl<'w> Witness<'w> {
 
     /// Which transactions must come before which, by what is known of every history at read committed and by visibility; and how
     /// many of the facts are of the former.
-    fn ordered(&self, followed: &Followed) -> (Graph, usize) {
+    fn ordered(&self, followed: &Followed) -> (DependencyGraph, usize) {
         let mut facts = Vec::new();
-        let mut add = |fact: Fact, dependency: Dependency, by: Order| {
+        let mut add = |fact: EdgeEvidence, dependency: DependencyKind, by: Order| {
             facts.push(fact);
-            Link::Depends { dependency, by, fact: u32::try_from(facts.len() - 1).expect("less than 2^32 edges") }
+            EdgeKind::Depends { dependency, by, fact: u32::try_from(facts.len() - 1).expect("less than 2^32 edges") }
         };
         let mut edges = self.graph.edges.filter_map(
             |_, ()| Some(()),
             |_, &link| match link {
                 _ if link.order() > Order::Session => None,
-                Link::Depends { dependency: dependency @ (Dependency::Write | Dependency::Read), by, fact } => {
-                    Some(add(self.graph.facts[fact as usize], dependency, by))
-                }
-                Link::Depends { .. } => None,
-                Link::Precedes(_) => Some(link),
+                EdgeKind::Depends {
+                    dependency: dependency @ (DependencyKind::Write | DependencyKind::Read),
+                    by,
+                    fact,
+                } => Some(add(self.graph.facts[fact as usize], dependency, by)),
+                EdgeKind::Depends { .. } => None,
+                EdgeKind::Precedes(_) => Some(link),
             },
         );
-        let known = edges.edge_weights().filter(|link| matches!(link, Link::Depends { .. })).count();
+        let known = edges.edge_weights().filter(|link| matches!(link, EdgeKind::Depends { .. })).count();
         for (&(first, second), sight) in &followed.replaced {
             let object = &self.views.objects[sight.object];
             let [from, to] = [first, second].map(|writer| object.last_writes.get(&writer).copied());
             let link = add(
-                Fact { key: object.key, is_list: false, from, to },
-                Dependency::Write,
+                EdgeEvidence { key: object.key, is_list: false, from, to },
+                DependencyKind::Write,
                 sight.by.unwrap_or(Order::Session),
             );
             edges.add_edge(NodeIndex::new(first), NodeIndex::new(second), link);
         }
-        (Graph { transactions: self.graph.transactions, edges, facts }, known)
+        (DependencyGraph { transactions: self.graph.transactions, edges, facts }, known)
     }
 
     /// Why one write of a register comes before another: a reader sees the first, and reads the second.
@@ -178,12 +182,12 @@ impl<'w> Witness<'w> {
     }
 
     /// How a writer is seen by a reader: directly, if it is; else by the shortest way, without the order of sessions if there is one.
-    fn way(&self, sight: Sight) -> Vec<CycleStep> {
-        let Sight { reader, writer, by, .. } = sight;
+    fn way(&self, sight: VisibilityEdge) -> Vec<CycleStep> {
+        let VisibilityEdge { reader, writer, by, .. } = sight;
         if let Some(by) = by {
-            let is_source = |read: &&Read| match read.source {
-                Source::One(source) => source == Some(writer),
-                Source::First(_) => self.views.sources(**read).contains(&writer),
+            let is_source = |read: &&ExternalRead| match read.source {
+                ExternalSource::One(source) => source == Some(writer),
+                ExternalSource::First(_) => self.views.sources(**read).contains(&writer),
             };
             let object = self.views.reads[reader].iter().find(is_source).map(|read| read.object);
             return vec![self.step(writer, reader, object.filter(|_| by == Order::Any))];
@@ -214,7 +218,7 @@ impl<'w> Witness<'w> {
         let mut node = *came.get(&to)?;
         loop {
             if node < count {
-                let is_source = |read: &&Read| read.source == Source::One(Some(node));
+                let is_source = |read: &&ExternalRead| read.source == ExternalSource::One(Some(node));
                 let register = || self.views.reads[target].iter().find(is_source).map(|read| read.object);
                 steps.push(self.step(node, target, through.or_else(register)));
                 (target, through) = (node, None);
@@ -232,15 +236,15 @@ impl<'w> Witness<'w> {
     /// How one transaction sees another directly: by an object that it reads, or by their session.
     fn step(&self, from: usize, to: usize, object: Option<usize>) -> CycleStep {
         let Some(object) = object else {
-            return CycleStep { from, to, link: Link::Precedes(Order::Session), fact: None };
+            return CycleStep { from, to, link: EdgeKind::Precedes(Order::Session), fact: None };
         };
         let object = &self.views.objects[object];
         let version = object.last_writes.get(&from).copied();
-        let fact = Fact { key: object.key, is_list: object.is_list, from: version, to: version };
-        depends(from, to, Dependency::Read, fact)
+        let fact = EdgeEvidence { key: object.key, is_list: object.is_list, from: version, to: version };
+        depends(from, to, DependencyKind::Read, fact)
     }
 }
 
-fn depends(from: usize, to: usize, dependency: Dependency, fact: Fact) -> CycleStep {
-    CycleStep { from, to, link: Link::Depends { dependency, by: Order::Any, fact: 0 }, fact: Some(fact) }
+fn depends(from: usize, to: usize, dependency: DependencyKind, fact: EdgeEvidence) -> CycleStep {
+    CycleStep { from, to, link: EdgeKind::Depends { dependency, by: Order::Any, fact: 0 }, fact: Some(fact) }
 }

@@ -192,7 +192,7 @@ fn check_dot(file: &TraceFile, (from, until): Part) {
         {
             known.insert((*node).to_owned());
             let number: u32 = node[1..].parse().expect("a number");
-            let is_there = |span| Window { from, until }.meets(span);
+            let is_there = |span| Window { from, until }.overlaps(span);
             let mut hits = file.header.faults.iter().filter(|fault| fault.targets.contains(&number));
             let is_hit = hits.any(|fault| file.span_of(fault).is_some_and(is_there));
             assert_eq!(outside.contains("penwidth=2"), is_hit, "{line}");

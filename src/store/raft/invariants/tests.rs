@@ -2,12 +2,12 @@ use super::*;
 use crate::host::{Birth, Key, Value};
 use crate::store::Protocol;
 use crate::store::raft::Raft;
-use crate::store::raft::entry::{Command, Entry, Position, RaftOperation, Shared};
+use crate::store::raft::entry::{Entry, Position, RaftCommand, RaftOperation, Shared};
 use crate::store::raft::replication::Leadership;
 
 /// An entry of a term; the value tells two of one term apart.
 fn entry(term: u64, value: i64) -> Shared {
-    Shared::new(Entry { term, command: Command::Apply(RaftOperation::Write(Key(1), Value::Int(value)), None) })
+    Shared::new(Entry { term, command: RaftCommand::Apply(RaftOperation::Write(Key(1), Value::Int(value)), None) })
 }
 
 fn replica(number: u32) -> RaftNode {
@@ -29,7 +29,7 @@ fn push(replica: &mut RaftNode, entries: &[(u64, i64)]) {
 }
 
 /// The names of what is wrong with a replica now.
-fn look(watch: &mut Invariants, replica: &RaftNode) -> Vec<&'static str> {
+fn look(watch: &mut RaftInvariants, replica: &RaftNode) -> Vec<&'static str> {
     watch.look(replica.birth.id, replica).into_iter().map(|breach| breach.invariant).collect()
 }
 
@@ -37,7 +37,7 @@ const NOTHING: [&str; 0] = [];
 
 #[test]
 fn a_usual_life_breaks_nothing() {
-    let (mut watch, mut a, mut b) = (Invariants::default(), replica(0), replica(1));
+    let (mut watch, mut a, mut b) = (RaftInvariants::default(), replica(0), replica(1));
     lead(&mut a, 1);
     push(&mut a, &[(1, 1), (1, 2)]);
     push(&mut b, &[(1, 1)]);
@@ -66,7 +66,7 @@ fn a_usual_life_breaks_nothing() {
 
 #[test]
 fn two_leaders_of_a_term() {
-    let (mut watch, mut a, mut b) = (Invariants::default(), replica(0), replica(1));
+    let (mut watch, mut a, mut b) = (RaftInvariants::default(), replica(0), replica(1));
     lead(&mut a, 3);
     lead(&mut b, 3);
     assert_eq!(look(&mut watch, &a), NOTHING);
@@ -76,7 +76,7 @@ fn two_leaders_of_a_term() {
 
 #[test]
 fn a_leader_that_removes_entries() {
-    let (mut watch, mut a) = (Invariants::default(), replica(0));
+    let (mut watch, mut a) = (RaftInvariants::default(), replica(0));
     lead(&mut a, 1);
     push(&mut a, &[(1, 1), (1, 2)]);
     assert_eq!(look(&mut watch, &a), NOTHING);
@@ -87,7 +87,7 @@ fn a_leader_that_removes_entries() {
 
 #[test]
 fn logs_that_meet_again() {
-    let (mut watch, mut a, mut b) = (Invariants::default(), replica(0), replica(1));
+    let (mut watch, mut a, mut b) = (RaftInvariants::default(), replica(0), replica(1));
     push(&mut a, &[(1, 1), (2, 2)]);
     push(&mut b, &[(1, 9), (2, 2)]);
     assert_eq!(look(&mut watch, &a), NOTHING);
@@ -96,7 +96,7 @@ fn logs_that_meet_again() {
 
 #[test]
 fn a_leader_that_lacks_what_is_committed() {
-    let (mut watch, mut a, mut b) = (Invariants::default(), replica(0), replica(1));
+    let (mut watch, mut a, mut b) = (RaftInvariants::default(), replica(0), replica(1));
     lead(&mut a, 1);
     push(&mut a, &[(1, 1)]);
     a.commit = 1;
@@ -108,7 +108,7 @@ fn a_leader_that_lacks_what_is_committed() {
 /// The old leader commits when the new one is already elected.
 #[test]
 fn a_leader_that_lacks_what_is_committed_late() {
-    let (mut watch, mut a, mut b) = (Invariants::default(), replica(0), replica(1));
+    let (mut watch, mut a, mut b) = (RaftInvariants::default(), replica(0), replica(1));
     lead(&mut a, 1);
     lead(&mut b, 2);
     push(&mut a, &[(1, 1)]);
@@ -119,7 +119,7 @@ fn a_leader_that_lacks_what_is_committed_late() {
 
 #[test]
 fn replicas_that_apply_different_entries() {
-    let (mut watch, mut a, mut b) = (Invariants::default(), replica(0), replica(1));
+    let (mut watch, mut a, mut b) = (RaftInvariants::default(), replica(0), replica(1));
     push(&mut a, &[(1, 1)]);
     push(&mut b, &[(2, 2)]);
     (a.commit, b.commit) = (1, 1);
