@@ -52,6 +52,7 @@ pub(super) fn kinds(timing: Timing, services: &Services) -> Vec<Kind<Timed>> {
 }
 
 pub(super) fn faults(services: Services) -> Shape<Vec<Option<WrittenFault>>> {
+    let families = kinds(Timing::Own, &services);
     let fault = object(move |fields| {
         let id = fields.maybe(
             "id",
@@ -70,7 +71,7 @@ pub(super) fn faults(services: Services) -> Shape<Vec<Option<WrittenFault>>> {
             name(),
         );
         let keep = keep(fields);
-        let read = fields.kind("fault", kinds(Timing::Own, &services));
+        let read = fields.kind_among("fault", &families);
         let mut place = None;
         fields.check(|here, _| place = Some(here.clone()));
         let (what, (begins, lasts)) = read?;
@@ -86,7 +87,7 @@ pub(crate) fn is_fault(fault: &serde_json::Value) -> bool {
     let document = super::Document::from_value("fault", &serde_json::json!([fault]));
     document.is_ok_and(|document| {
         let mut problems = document.problems();
-        faults(Services::new()).read(&document, &mut problems).is_some() && problems.is_empty()
+        faults(Services::default()).read(&document, &mut problems).is_some() && problems.is_empty()
     })
 }
 

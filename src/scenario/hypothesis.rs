@@ -71,7 +71,7 @@ fn expectations() -> Shape<Vec<WrittenExpectation>> {
                  default all clients, and the services that they call.",
                 name().spanned(),
             );
-            let expectation = fields.kind("expectation", kinds.clone());
+            let expectation = fields.kind_among("expectation", &kinds);
             Some((expectation?, subject?))
         });
         either(name_alone, in_full)

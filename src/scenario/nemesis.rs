@@ -6,8 +6,8 @@ use crate::fault::{Effect, Fault, FaultEnd, Keep, Nemesis, PlanError, Stages};
 use crate::kernel::{Sampler, Span, Streams, Time};
 
 use super::distribution::distribution;
-use super::faults::{self, Names, Services, Timing, Unresolved, budget, entries, keep, kinds};
-use super::input::{Fields, Shape, Spanned, duration, map, object};
+use super::faults::{self, Names, Services, Timed, Timing, Unresolved, budget, entries, keep, kinds};
+use super::input::{Fields, Kind, Shape, Spanned, duration, map, object};
 use super::layout::Layout;
 use super::problem::{Place, Problem, Problems};
 
@@ -36,10 +36,11 @@ pub(super) struct Generator {
 }
 
 pub(super) fn nemeses(services: Services) -> Shape<Vec<(Spanned<String>, Option<WrittenNemesis>)>> {
-    map(object(move |fields| nemesis(fields, &services)).lenient())
+    let families = kinds(Timing::Nemesis, &services);
+    map(object(move |fields| nemesis(fields, &families)).lenient())
 }
 
-fn nemesis(fields: &mut Fields<'_>, services: &Services) -> Option<WrittenNemesis> {
+fn nemesis(fields: &mut Fields<'_>, families: &[Kind<Timed>]) -> Option<WrittenNemesis> {
     let every = fields.required(
         "every",
         "The time from the start of one fault to the start of the next; also from `start` to the first.",
@@ -60,7 +61,7 @@ fn nemesis(fields: &mut Fields<'_>, services: &Services) -> Option<WrittenNemesi
         fields.maybe("start", "The earliest start of a fault; by default the end of the warm-up.", duration());
     let stop = fields.maybe("stop", "No fault starts from this time on; by default `duration`.", duration());
     let keep = keep(fields);
-    let read = fields.kind("fault", kinds(Timing::Nemesis, services));
+    let read = fields.kind_among("fault", families);
     let mut place = None;
     fields.check(|here, _| place = Some(here.clone()));
     let (what, _) = read?;

@@ -365,7 +365,7 @@ impl Registry {
     }
 
     /// The kinds in the order of their names.
-    pub(super) fn kinds(&self) -> Vec<Kind<Arc<dyn Deployable>>> {
+    pub(super) fn kinds(&self) -> Arc<[Kind<Arc<dyn Deployable>>]> {
         self.kinds.values().cloned().collect()
     }
 

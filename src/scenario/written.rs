@@ -75,7 +75,7 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
     let kinds = registry.kinds();
     let of_services = kinds.clone();
     let service = object(move |fields| {
-        let what = fields.kind("service", of_services.clone());
+        let what = fields.kind_among("service", &of_services);
         let host = fields.optional("host", "The machines of its replicas, all alike.", machine(), empty());
         let team =
             fields.maybe("team", "The team that runs it; `partita topology` lists the calls between teams.", text());

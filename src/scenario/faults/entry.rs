@@ -15,7 +15,7 @@ use crate::scenario::trigger::{Begins, begins};
 use super::names::{Names, Timetable, Turn, Unresolved, Where, links, selector};
 
 /// The kinds of service, for faults that bring other settings.
-pub(in crate::scenario) type Services = Vec<Kind<Arc<dyn Deployable>>>;
+pub(in crate::scenario) type Services = Arc<[Kind<Arc<dyn Deployable>>]>;
 
 /// A family of faults.
 pub(in crate::scenario) struct FamilyEntry {

@@ -47,7 +47,7 @@ pub(super) fn other_settings(fault: &mut FaultFields<'_, '_>) -> Option<Spanned<
     let services = fault.services.clone();
     let other = named("settings", move || {
         let services = services.clone();
-        object(move |fields| fields.kind("service", services.clone()))
+        object(move |fields| fields.kind_among("service", &services))
     });
     fault.required("to", other.spanned())
 }

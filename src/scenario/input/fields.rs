@@ -157,12 +157,17 @@ impl Fields<'_> {
     /// `{ "id": "fifth", "crash": { … } }`. `noun` names in messages what there are kinds of. An object has at
     /// most one such key.
     pub fn kind<T: 'static>(&mut self, noun: &str, kinds: Vec<Kind<T>>) -> Option<T> {
+        self.kind_among(noun, &kinds)
+    }
+
+    /// As [`Self::kind`], for kinds that many objects share.
+    pub(in crate::scenario) fn kind_among<T: 'static>(&mut self, noun: &str, kinds: &[Kind<T>]) -> Option<T> {
         match &mut self.0 {
-            Mode::Reading(members) => members.ask_kind(noun, &kinds),
+            Mode::Reading(members) => members.ask_kind(noun, kinds),
             Mode::Describing(describing) => {
                 for kind in kinds {
                     describing.property(&kind.name, &kind.doc, &Field::of(&kind.settings), Absence::Allowed);
-                    describing.kinds.push(kind.name);
+                    describing.kinds.push(kind.name.clone());
                 }
                 None
             }

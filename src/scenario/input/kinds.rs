@@ -66,7 +66,7 @@ struct TaggedForm<T> {
 impl<T: 'static> TaggedForm<T> {
     fn full(&self) -> Shape<T> {
         let (noun, kinds) = (self.noun.clone(), self.kinds.clone());
-        object(move |fields| fields.kind(&noun, kinds.clone()))
+        object(move |fields| fields.kind_among(&noun, &kinds))
     }
 
     /// The names that stand for their kinds alone.
