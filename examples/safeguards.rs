@@ -28,6 +28,10 @@ use partita::store::{
 };
 use serde_json::Value;
 
+/// The allocator of the program: with the system's, runs spend a third of their time on memory.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 /// How many seeds are tried unless the command line says so, and how many runs shrinking may take.
 const SEEDS: u64 = 2_000;
 const BUDGET: u64 = 2_000;

@@ -1,5 +1,5 @@
-//! Integration tests with many runs. Optimised code tries more cases, and runs the tests that `cargo test` ignores for their time:
-//! `cargo test --profile ci --test heavy`.
+//! Integration tests with many runs: `cargo test --profile ci --test heavy`. Without optimisation they try fewer cases, and the slowest
+//! are ignored.
 
 #![recursion_limit = "256"]
 
@@ -18,3 +18,7 @@ mod services;
 mod shrink;
 mod touched;
 mod witness;
+
+/// The allocator of the program: with the system's, runs spend a third of their time on memory.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

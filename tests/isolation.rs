@@ -1,6 +1,5 @@
 //! Snapshot isolation without times: what an ideal store answers is explained, and a single mistake is found.
 
-#[path = "../benches/checkers/snapshots.rs"]
 mod snapshots;
 
 use partita::check::Budget;

@@ -1,4 +1,5 @@
-//! Integration tests that are the same in every profile, as one program: each further one would be linked with the whole library.
+//! The integration tests of `cargo test`, as one program: each further one would be linked with the whole library. `scenarios` and
+//! `services` are also in `heavy.rs`, with more cases; so the golden digests hold with and without optimisation.
 
 mod architecture;
 mod cli;
@@ -14,7 +15,9 @@ mod promises;
 mod raft;
 mod replicas;
 mod roles;
+mod scenarios;
 mod schema;
+mod services;
 
 #[test]
 fn every_file_of_tests_is_compiled() {

@@ -1,6 +1,6 @@
 //! What verdicts cost: the processor time of a thread, which other work on the machine disturbs less than the wall clock.
 //!
-//! `cargo bench --no-default-features --bench checkers` measures everything; `-- register` only the groups of that name.
+//! In `benches/`, `cargo bench --bench checkers` measures everything; `-- register` only the groups of that name.
 //!
 //! | group | history | aim |
 //! |---|---|---|
@@ -14,6 +14,7 @@
 #![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "a bench measures the wall clock")]
 
 mod histories;
+#[path = "../../tests/isolation/snapshots.rs"]
 mod snapshots;
 
 use std::time::{Duration, Instant};

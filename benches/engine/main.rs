@@ -1,7 +1,7 @@
 //! What an event costs, as ratios measured within one process: the two sides of a ratio take turns, slice by slice,
 //! so that a machine that is shared and changes its speed does not decide the result.
 //!
-//! `cargo bench` prints every ratio with its interval; `cargo bench -- phold` only those of one group.
+//! In `benches/`, `cargo bench --bench engine` prints every ratio with its interval; `-- phold` only those of one group.
 //!
 //! | group | ratio | aim |
 //! |---|---|---|
@@ -237,7 +237,7 @@ fn raft(criterion: &mut Criterion<Ratio>) {
 fn sweep(criterion: &mut Criterion<Ratio>) {
     const RUNS: u64 = 64;
     let scenario = Scenario::parse("raft-200", RAFT_200.as_bytes(), &Registry::standard()).expect("a scenario");
-    let points = vec![Point { values: Vec::new(), scenario }];
+    let points = vec![GridPoint { values: Vec::new(), scenario }];
     let (shard, detail) = (Shard::WHOLE, Detail::default());
     let sweep = Sweep { points, seeds: 0..RUNS, shard, recheck_one_in: None, detail };
     let jobs = |jobs| {

@@ -4,7 +4,7 @@
 //! unbounded emulator), for many writers as in Lynch and Shvartsman, Robust Emulation of Shared Memory Using Dynamic
 //! Quorum-Acknowledged Broadcasts, FTCS 1997; a textbook account is the (N, N) atomic register of Cachin, Guerraoui and
 //! Rodrigues, Reliable and Secure Distributed Programming, 2011. Every replica [holds](replica) each register with a
-//! [tag](message::Tag) and [coordinates](coordinator) what it is asked.
+//! [tag](message::RegisterTag) and [coordinates](coordinator) what it is asked.
 //!
 //! There is no compare-and-set: registers of this kind cannot solve consensus (Herlihy, Wait-Free Synchronization, 1991),
 //! which compare-and-set does.

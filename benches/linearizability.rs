@@ -4,7 +4,7 @@
 
 #![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "a bench measures the wall clock")]
 
-#[path = "../../checkers/histories.rs"]
+#[path = "checkers/histories.rs"]
 #[expect(dead_code, reason = "transactions are not compared")]
 mod histories;
 

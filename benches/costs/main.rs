@@ -1,12 +1,12 @@
 //! The table of `docs/validation.md`: what events, messages, requests and runs cost on one core of this machine, beside what can be compared
 //! with them.
 //!
-//! `cargo bench` prints it. All take turns, so that a machine that is shared and changes its speed treats them alike: the ratios say more
-//! than the times. `cargo bench -- pending` repeats the rows with that word. Pin the process to one core: each sweep starts a thread.
+//! In `benches/`, `cargo bench --bench costs` prints it. All take turns, so that a machine that is shared and changes its speed treats them alike: the ratios say more
+//! than the times. `-- pending` repeats the rows with that word. Pin the process to one core: each sweep starts a thread.
 
 #![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "a bench measures the wall clock")]
 
-#[path = "../../../engine/loops.rs"]
+#[path = "../engine/loops.rs"]
 mod loops;
 mod messages;
 
@@ -31,7 +31,7 @@ const TURNS: usize = 31;
 /// Events or messages in a turn: enough to outweigh the caches that the turn before has left cold.
 const SLICE: u64 = 50_000;
 
-const LONG: &str = include_str!("../../../long.json");
+const LONG: &str = include_str!("../long.json");
 
 /// Does some work, and answers how long one unit of it took, in seconds.
 type Turn = Box<dyn FnMut() -> f64>;
@@ -177,7 +177,7 @@ fn rows() -> Vec<Row> {
     // Nodes have ten neighbours each, as those of a large cluster have few.
     let few = phold(10, 10, 10);
     rows.push(Row::new("event, 10^5 nodes", phold(100_000, 100_000, 10)).beside("10 nodes", few));
-    let (direct, guarded) = (include_str!("../../../calls/direct.json"), include_str!("../../../calls/guarded.json"));
+    let (direct, guarded) = (include_str!("../calls/direct.json"), include_str!("../../../calls/guarded.json"));
     let row = Row::new("request through an api with five guards", sweep(guarded, 1, REQUESTS));
     rows.push(row.beside("request alone", sweep(direct, 1, REQUESTS)));
     let row = Row::new("request to a `quorum` of 50 replicas", quorum(50));
