@@ -177,7 +177,7 @@ fn rows() -> Vec<Row> {
     // Nodes have ten neighbours each, as those of a large cluster have few.
     let few = phold(10, 10, 10);
     rows.push(Row::new("event, 10^5 nodes", phold(100_000, 100_000, 10)).beside("10 nodes", few));
-    let (direct, guarded) = (include_str!("../calls/direct.json"), include_str!("../../../calls/guarded.json"));
+    let (direct, guarded) = (include_str!("../calls/direct.json"), include_str!("../calls/guarded.json"));
     let row = Row::new("request through an api with five guards", sweep(guarded, 1, REQUESTS));
     rows.push(row.beside("request alone", sweep(direct, 1, REQUESTS)));
     let row = Row::new("request to a `quorum` of 50 replicas", quorum(50));
