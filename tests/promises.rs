@@ -41,3 +41,11 @@ fn copy(test: &str, of: &str) -> Folder {
     }
     folder
 }
+
+/// Uses of earlier names that a type alias would break.
+#[allow(dead_code, unused_imports, reason = "it has to compile")]
+fn variants_and_values_are_found_under_earlier_names() {
+    use partita::{check::Effect::Never, explore::Outcome::*, fault::Shape::Groups, scenario::Node::Text};
+
+    let _: partita::check::QueueModel = partita::check::Queue;
+}

@@ -143,7 +143,7 @@ impl LinkFaults {
         self.log.as_mut()
     }
 
-    /// Whether messages that set out have to be shown to [`Self::meet`].
+    /// Whether messages that set out have to be shown to [`Self::count_message`].
     #[inline]
     pub(crate) const fn watch_sending(&self) -> bool {
         self.watches_sending

@@ -163,11 +163,11 @@ fn hit(run: &Run, fault: &FaultReport) -> String {
         Some(names) => names.iter().filter_map(Value::as_str).collect::<Vec<_>>().join(", "),
         None => side.as_str().unwrap_or_default().to_owned(),
     };
-    let whom = match settings["groups"].as_array() {
+    let targets = match settings["groups"].as_array() {
         Some(groups) => groups.iter().map(side).collect::<Vec<_>>().join(" | "),
         None => fault.targets.iter().map(|&node| run.name(node)).collect::<Vec<_>>().join(", "),
     };
-    format!("{} \"{}\" hits {whom}", fault.kind, fault.id)
+    format!("{} \"{}\" hits {targets}", fault.kind, fault.id)
 }
 
 /// Who becomes leader, where the trace was kept.

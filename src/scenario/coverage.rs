@@ -142,9 +142,9 @@ impl Scenario {
 
     /// The possible states of the nodes that a fault might hit. One that is there from the first instant finds them all starting.
     fn hits(&self, what: &Effect, is_first: bool, simulation: &Simulation, homes: &[Home]) -> BTreeSet<String> {
-        let whom: BTreeSet<_> = what.may_hit(simulation).iter().map(|node| service(homes, node)).gather();
+        let hit_services: BTreeSet<_> = what.may_hit(simulation).iter().map(|node| service(homes, node)).gather();
         let mut hits = BTreeSet::new();
-        for of in whom {
+        for of in hit_services {
             let Some(kind) = of.and_then(|of| self.services().find(|(name, _)| *name == of)).map(|(_, kind)| kind)
             else {
                 hits.insert(hit(what.kind(), of, CLIENT));

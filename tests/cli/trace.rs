@@ -34,6 +34,24 @@ fn two_runs_of_a_scenario_share_no_trace_of_an_operation() {
 }
 
 #[test]
+fn messages_keep_their_text_when_types_are_renamed() {
+    let folder = Folder::new("trace-texts");
+    for (scenario, text) in [
+        (
+            "first/read-write-back",
+            "Tagged { tag: Tag { counter: 0, coordinator: NodeId(0), operation: 0 }, value: Nil }",
+        ),
+        (
+            "patterns/queue-on-three-nodes",
+            "Capture(Message { request: Append { key: Key(2), element: 10 }, idempotency: Some(",
+        ),
+    ] {
+        folder.command(&format!("run {scenario} --trace jsonl=t --until 1s")).output().expect("a run");
+        assert!(folder.read("t").contains(text), "{scenario}");
+    }
+}
+
+#[test]
 fn events_are_narrowed_down_and_explained() {
     let folder = Folder::new("trace-select");
     folder.write("lost.json", REFUTED).run("run lost.json --trace binary=t", 1);

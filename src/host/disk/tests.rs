@@ -511,7 +511,7 @@ fn a_crash_says_what_it_took() {
     // The second write carries the first, which shares its sector.
     check(&[append("a", b""), sync("a"), append("a", b"1"), append("a", b"23")], 0, 0, 0, &[0, 0, 1]);
     check(&[append("a", b"123"), sync("a"), truncate("a", 1)], 1, 0, 0, &[0, 0]);
-    // Nobody misses the content of a file that was removed.
+    // The content of a removed file is no loss.
     check(&[append("a", b""), sync("a"), append("a", b"1"), remove("a")], 1, 0, 0, &[0, 0]);
 }
 

@@ -1,4 +1,4 @@
-//! Messages that go to the wrong place or say what nobody said, calls that are cut short, and what the trace tells of
+//! Messages that go to the wrong place or have forged content, calls that are cut short, and what the trace tells of
 //! a message's death.
 
 use super::*;
@@ -69,7 +69,7 @@ fn who_goes_by_an_old_name_reaches_what_is_there_now() {
     // Node 2 answers for node 1, and its answers find their way.
     let taken = [&["2ms deliver Word(7)"][..], &["1ms deliver Word(8)"]];
     check(OldPlace::Taken(NodeId(2)), "7ms #0 Ok(Int(2))", taken, &[], 2);
-    // A service that does not speak the protocol takes calls, and no messages; nobody takes a message from himself.
+    // A service that does not speak the protocol takes calls, and no messages; no node takes its own message.
     check(OldPlace::Taken(NodeId(3)), "7ms #0 Ok(Int(3))", [&[], &[]], &[("stale_name", 1)], 2);
     check(OldPlace::Taken(NodeId(0)), "7ms #0 Ok(Int(0))", [&[], &[]], &[("stale_name", 1)], 2);
 }

@@ -26,7 +26,7 @@ const GOSSIP: Play = |_, heard, cx| match heard {
     _ => {}
 };
 
-/// Who hears whom while a cut is at work over all five rounds, in pairs (from, to).
+/// The links that deliver while a cut is at work over all five rounds, in pairs (from, to).
 fn heard_under(cut: &Cut) -> Vec<(u32, u32)> {
     let mut simulation = stage(3, GOSSIP);
     run(&mut simulation, &[(0, &|s| s.cut(FIRST, cut.clone(), CutAt::SendAndArrival))]);

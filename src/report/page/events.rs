@@ -19,7 +19,7 @@ use super::texts::TextPool;
 const MOST_EVENTS: usize = 400_000;
 
 /// What stands for "no node".
-const NOBODY: i64 = -1;
+const NO_NODE: i64 = -1;
 
 /// The columns of the events, one number per event and column:
 ///
@@ -46,7 +46,7 @@ pub(super) fn events(trace: &Trace, faults: &[u64], evidence: &BTreeSet<CallId>,
         let record = &records[number];
         let Fact { time, tag, a, b, .. } = record.fact;
         let is_about_nodes = Tag::from_number(tag).is_some_and(Tag::is_about_nodes);
-        let (node, peer) = if is_about_nodes { (i64::from(a), i64::from(b)) } else { (NOBODY, NOBODY) };
+        let (node, peer) = if is_about_nodes { (i64::from(a), i64::from(b)) } else { (NO_NODE, NO_NODE) };
         let back = cause(records, number, place).map_or(0, |cause| index - cause);
         let label = match tag == Tag::Clock as u8 {
             true => texts.id(clock_change(&record.fact).1),

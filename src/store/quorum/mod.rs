@@ -1,7 +1,7 @@
 //! `quorum`: an always writeable store on R and W of N replicas, without a leader.
 //!
 //! `DeCandia` et al., Dynamo: Amazon's Highly Available Key-value Store, SOSP 2007. Every replica
-//! [coordinates](coordinator) what it is asked, with the replicas that the key's place on a [ring](ring) names; these
+//! [coordinates](coordinator) what it is asked, with the replicas that the key's place on a [ring] names; these
 //! [hold](replica) [versions](version) of it. What one of them misses, it gets by a read that finds it behind, from those who
 //! [kept it meanwhile](hints), or when replicas [compare what they hold](anti_entropy).
 //!
