@@ -58,6 +58,26 @@ const OPERATIONS: Purpose = Purpose::new("client operations");
 const TRANSACTIONS: Purpose = Purpose::new("client transactions");
 
 impl RequestGenerator {
+    /// Its operations are numbered from `first`.
+    fn new(
+        client: u32,
+        first: u64,
+        generated: &Generated,
+        mut open: impl FnMut(Purpose) -> Result<Stream, StreamClash>,
+    ) -> Result<Self, StreamClash> {
+        let Generated { operations, transactions, keys, .. } = generated.clone();
+        Ok(Self {
+            client,
+            made: first,
+            keys,
+            key_draws: open(KEYS)?,
+            operations,
+            operation_draws: open(OPERATIONS)?,
+            transactions,
+            transaction_draws: open(TRANSACTIONS)?,
+        })
+    }
+
     fn next(&mut self, at: Time, session: Option<u32>) -> Planned {
         let number = self.made;
         self.made += 1;
@@ -73,8 +93,8 @@ impl RequestGenerator {
 impl OperationSource {
     /// The plan of a client, which is number `client` of the load.
     pub(super) fn new(client: u32, settings: &ClientSettings, streams: &mut Streams) -> Result<Self, StreamClash> {
-        let Generated { arrivals, operations, transactions, keys, start } = match &settings.workload {
-            Workload::Generated(generated) => generated.clone(),
+        let generated = match &settings.workload {
+            Workload::Generated(generated) => generated,
             Workload::Scripted(operations) => {
                 let mut operations = operations.clone();
                 operations.arrange_by_key(|operation| (operation.at, operation.number));
@@ -82,20 +102,10 @@ impl OperationSource {
             }
         };
         let mut open = |purpose| streams.open(purpose, &settings.name);
-        let (mut draws, key_draws, operation_draws) = (open(ARRIVALS)?, open(KEYS)?, open(OPERATIONS)?);
-        let transaction_draws = open(TRANSACTIONS)?;
-        let made = 0;
-        let choices = RequestGenerator {
-            client,
-            made,
-            keys,
-            key_draws,
-            operations,
-            operation_draws,
-            transactions,
-            transaction_draws,
-        };
-        Ok(match arrivals {
+        let mut draws = open(ARRIVALS)?;
+        let choices = RequestGenerator::new(client, 0, generated, open)?;
+        let start = generated.start;
+        Ok(match generated.arrivals.clone() {
             Arrivals::Open { rate, spacing, .. } => {
                 let instants = Instants::new(rate, spacing, start, &mut draws);
                 Self::Open { instants, draws, choices }
@@ -117,21 +127,9 @@ impl OperationSource {
     ) -> Option<Self> {
         let Arrivals::Open { rate, spacing, .. } = &generated.arrivals else { return None };
         let mut streams = Streams::new(seed);
-        let mut open = |purpose| streams.open_numbered(purpose, name, surge).ok();
-        let (mut draws, key_draws) = (open(ARRIVALS)?, open(KEYS)?);
-        let (operation_draws, transaction_draws) = (open(OPERATIONS)?, open(TRANSACTIONS)?);
-        let Generated { operations, transactions, keys, .. } = generated.clone();
-        let made = surge * SURGE;
-        let choices = RequestGenerator {
-            client,
-            made,
-            keys,
-            key_draws,
-            operations,
-            operation_draws,
-            transactions,
-            transaction_draws,
-        };
+        let mut open = |purpose| streams.open_numbered(purpose, name, surge);
+        let mut draws = open(ARRIVALS).ok()?;
+        let choices = RequestGenerator::new(client, surge * SURGE, generated, open).ok()?;
         let instants = Instants::new(rate.added_by(load_ppb)?, *spacing, now, &mut draws);
         Some(Self::Open { instants, draws, choices })
     }

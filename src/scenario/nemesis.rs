@@ -154,8 +154,8 @@ fn check_made(nemesis: &Nemesis, seed: Option<u64>, place: &Place, layout: &Layo
 fn takes(what: &Effect, layout: &Layout) -> Option<Span> {
     match (what.profile().ends, what) {
         (FaultEnd::After(span), _) => Some(span),
-        (FaultEnd::Turns(turn), Effect::Staged { stages: Stages::Drawn(whom), .. }) => {
-            Some(turn.times(layout.meant_by(whom).len() as u64))
+        (FaultEnd::Turns(turn), Effect::Staged { stages: Stages::Drawn(targets), .. }) => {
+            Some(turn.times(layout.meant_by(targets).len() as u64))
         }
         _ => None,
     }

@@ -1,6 +1,6 @@
 //! Shapes made of shapes: lists, maps, alternatives, definitions, and changed values.
 
-use std::sync::OnceLock;
+use std::sync::LazyLock;
 
 use serde_json::{Map, Value, json};
 
@@ -269,37 +269,36 @@ impl<T> Form<T> for EitherForm<T> {
 /// needed, so a function may call itself inside `named`.
 #[must_use]
 pub fn named<T: 'static>(name: impl Into<String>, build: impl Fn() -> Shape<T> + Send + Sync + 'static) -> Shape<T> {
-    Shape::new(Definition { name: name.into(), build, shape: OnceLock::new() })
+    Shape::new(Definition { name: name.into(), shape: LazyLock::new(build) })
 }
 
 struct Definition<T, B> {
     name: String,
-    build: B,
     /// Built at its first use: a shape may contain itself.
-    shape: OnceLock<Shape<T>>,
+    shape: LazyLock<Shape<T>, B>,
 }
 
 impl<T: 'static, B: Fn() -> Shape<T> + Send + Sync> Form<T> for Definition<T, B> {
     fn read(&self, input: Input<'_>) -> Option<Reading<T>> {
-        self.shape.get_or_init(&self.build).0.read(input)
+        self.shape.0.read(input)
     }
 
     fn describe(&self, definitions: &mut Definitions) -> Value {
         if !definitions.0.contains_key(&self.name) {
             // Known from now on, so that a reference inside its own description finds it.
             definitions.0.insert(self.name.clone(), Value::Null);
-            let schema = self.shape.get_or_init(&self.build).0.describe(definitions);
+            let schema = self.shape.0.describe(definitions);
             definitions.0.insert(self.name.clone(), schema);
         }
         json!({ "$ref": format!("#/$defs/{}", self.name) })
     }
 
     fn types(&self) -> Types {
-        self.shape.get_or_init(&self.build).0.types()
+        self.shape.0.types()
     }
 
     fn expects(&self) -> String {
-        self.shape.get_or_init(&self.build).0.expects()
+        self.shape.0.expects()
     }
 }
 

@@ -1,5 +1,7 @@
 //! Kinds: a value whose key says what it is, from a list that is put together when the program runs.
 
+use std::sync::Arc;
+
 use serde_json::{Map, Value, json};
 
 use super::fields::object;
@@ -23,13 +25,13 @@ pub fn bare<T: Clone + Send + Sync + 'static>(name: impl Into<String>, doc: impl
 /// the name alone will do: `"linearizable"`. `noun` names in messages what there are kinds of.
 #[must_use]
 pub fn tagged<T: 'static>(noun: impl Into<String>, kinds: Vec<Kind<T>>) -> Shape<T> {
-    Shape::new(TaggedForm { noun: noun.into(), kinds })
+    Shape::new(TaggedForm { noun: noun.into(), kinds: kinds.into() })
 }
 
 /// The name of a kind whose settings all have defaults. It is the part of [`tagged`] that is text, for objects that have other fields
 /// beside the kind.
 pub(in crate::scenario) fn untagged<T: 'static>(noun: impl Into<String>, kinds: Vec<Kind<T>>) -> Shape<T> {
-    Shape::new(Untagged(TaggedForm { noun: noun.into(), kinds }))
+    Shape::new(Untagged(TaggedForm { noun: noun.into(), kinds: kinds.into() }))
 }
 
 struct Untagged<T>(TaggedForm<T>);
@@ -60,7 +62,7 @@ impl<T: 'static> Form<T> for Untagged<T> {
 
 struct TaggedForm<T> {
     noun: String,
-    kinds: Vec<Kind<T>>,
+    kinds: Arc<[Kind<T>]>,
 }
 
 impl<T: 'static> TaggedForm<T> {
