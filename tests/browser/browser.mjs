@@ -93,6 +93,8 @@ export class Browser {
         await page.goto(pathToFileURL(file).href + hash);
         await page.waitForFunction(() => 'partita' in window);
         if (reveal) await page.evaluate(() => window.partita.reveal());
+        // Drawings that were hidden get their width in the next frame.
+        await drawn(page);
         return { page, complaints };
     }
 
