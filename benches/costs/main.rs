@@ -1,8 +1,9 @@
 //! The table of `docs/validation.md`: what events, messages, requests and runs cost on one core of this machine, beside what can be compared
 //! with them.
 //!
-//! In `benches/`, `cargo bench --bench costs` prints it. All take turns, so that a machine that is shared and changes its speed treats them alike: the ratios say more
-//! than the times. `-- pending` repeats the rows with that word. Pin the process to one core: each sweep starts a thread.
+//! In `benches/`, `cargo bench --bench costs` prints it. All take turns, so that a machine that is shared and changes its speed
+//! treats them alike: the ratios say more than the times. `-- pending` repeats the rows with that word.
+//! Pin the process to one core: each sweep starts a thread.
 
 #![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "a bench measures the wall clock")]
 
