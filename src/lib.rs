@@ -67,24 +67,20 @@
 #[cfg(feature = "cli")]
 pub mod cli;
 
-pub mod call;
-pub mod check;
 #[cfg(any(feature = "cli", feature = "playground"))]
 mod course;
-pub mod explore;
-pub mod fault;
-pub mod host;
-pub mod import;
-pub mod kernel;
-pub mod load;
 #[cfg(feature = "playground")]
 pub mod playground;
 pub mod prelude;
 pub mod property;
 pub mod report;
-pub mod scenario;
-pub mod service;
-pub mod store;
+
+#[doc(inline)]
+pub use {
+    partita_call as call, partita_check as check, partita_explore as explore, partita_fault as fault,
+    partita_host as host, partita_import as import, partita_kernel as kernel, partita_load as load,
+    partita_scenario as scenario, partita_service as service, partita_store as store,
+};
 
 pub use property::check_file;
 #[cfg(feature = "proptest")]

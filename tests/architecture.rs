@@ -126,19 +126,26 @@ fn sources() -> Vec<Source> {
     for file in files {
         let relative = file.strip_prefix(&root).expect("a file of src").with_extension("");
         let mut place: Vec<_> = relative.iter().map(|part| part.to_string_lossy().into_owned()).collect();
-        if place.last().is_some_and(|last| last == "mod") {
+        if place.last().is_some_and(|last| last == "mod" || last == "lib") {
             place.pop();
         }
-        if place == ["lib"] || place == ["main"] {
+        if place.is_empty() || place == ["main"] {
             continue;
         }
         let text = std::fs::read_to_string(&file).expect("a readable source");
         let (code, test_modules) = source::without_tests(&source::code(&text));
         tests.extend(test_modules.into_iter().map(|name| [place.clone(), vec![name]].concat()));
+        let is_package = root.join(&place[0]).join("Cargo.toml").exists();
+        let code = if is_package { in_one_crate(&place[0], &code) } else { code };
         sources.push(Source { file, place, code });
     }
     sources.retain(|source| !(1..=source.place.len()).any(|depth| tests.contains(&source.place[..depth])));
     sources
+}
+
+/// The code of a package with the paths that it would have as a module of `partita`.
+fn in_one_crate(module: &str, code: &str) -> String {
+    code.replace("crate::", &format!("crate::{module}::")).replace("partita_", "crate::")
 }
 
 fn gather(folder: &Path, files: &mut Vec<PathBuf>) {
@@ -241,37 +248,27 @@ fn forbidden_dependencies_are_found() {
     check("kernel", "#[cfg(test)]\nmod tests { use crate::host::Node; }", &[]);
 }
 
-/// The names that a module's `mod.rs` exports to users of the library.
-fn exports(code: &str) -> BTreeSet<String> {
-    let mut names = BTreeSet::new();
-    for item in code.split("pub use ").skip(1) {
-        let item = format!("use {}", &item[..=item.find(';').expect("the import's end")]);
-        names.extend(source::paths(&item).into_iter().filter_map(|mut path| path.pop()));
-    }
-    let words: Vec<_> = code.split_whitespace().collect();
-    let defined = words.windows(3).filter(|words| words[0] == "pub" && words[1] != "use").map(|words| {
-        let name = words[2].split(|c: char| !c.is_alphanumeric() && c != '_').next();
-        name.unwrap_or_default().to_owned()
-    });
-    names.extend(defined);
-    names
+/// The names of the functions and exports that are public for the other packages only.
+fn hidden_names(code: &str) -> Vec<String> {
+    let items = code.split("#[doc(hidden)]").skip(1).filter_map(|rest| rest.split_inclusive([';', '(']).next());
+    let names = |item: &str| match item.split_once("fn ") {
+        Some((_, name)) => name.split(['(', '<']).take(1).map(str::to_owned).collect::<Vec<_>>(),
+        None => source::imports(item).into_iter().map(|import| import.name).collect(),
+    };
+    items.flat_map(names).collect()
 }
 
 #[test]
-fn stores_and_callers_import_only_what_a_user_can() {
+fn stores_and_callers_use_only_what_a_user_can() {
     let sources = sources();
-    for public in ["host", "kernel"] {
-        let front = sources.iter().find(|source| source.place == [public]).expect("the module's mod.rs");
-        let exports = exports(&front.code);
-        assert!(exports.len() > 10, "{exports:?}");
-        for source in sources.iter().filter(|source| ["store", "service", "call"].contains(&&*source.place[0])) {
-            for path in
-                source::paths(&source.code).iter().filter(|path| path.starts_with(&["crate".into(), public.into()]))
-            {
-                let name = path.get(2).expect("a name");
-                assert!(exports.contains(name), "{}: {} is not public", source.file.display(), path.join("::"));
-            }
-        }
+    let of = |modules: &'static [&str]| sources.iter().filter(|source| modules.contains(&&*source.place[0]));
+    // Nodes have no access to the agenda and the trace, whose methods have common names.
+    let offered = of(&["host", "kernel"]).filter(|source| source.place[0] == "host" || source.place.len() == 1);
+    let hidden: BTreeSet<_> = offered.flat_map(|source| hidden_names(&source.code)).collect();
+    assert!(hidden.contains("Arrange") && hidden.contains("of_dropped"), "{hidden:?}");
+    for source in of(&["store", "service", "call"]) {
+        let used = source::paths(&source.code).into_iter().flatten().find(|name| hidden.contains(name));
+        assert_eq!(used, None, "{} uses a hidden item", source.file.display());
     }
 }
 
@@ -294,12 +291,4 @@ fn messages_have_the_same_size_on_every_platform() {
     for source in &sources {
         assert_eq!(unsized_messages(&source.code), [""; 0], "{}: state size_bytes", source.file.display());
     }
-}
-
-#[test]
-fn exports_are_what_is_public() {
-    let code = "mod a; pub mod b; pub(crate) mod c; pub use a::{D, e::F}; pub use g::H as I; pub(crate) use j::K;
-                pub struct L(pub(crate) u64); pub fn m() {}";
-    let expected = ["D", "F", "H", "L", "b", "m"].map(str::to_owned);
-    assert_eq!(exports(code).into_iter().collect::<Vec<_>>(), expected);
 }

@@ -1,6 +1,6 @@
 //! How long to wait before another attempt.
 
-use crate::kernel::{Draw, Span};
+use partita_kernel::{Draw, Span};
 
 /// Waits that grow from attempt to attempt.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

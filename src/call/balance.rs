@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::host::{Key, NodeId};
-use crate::kernel::{Draw, Span, Time, stable_hash};
+use partita_host::{Key, NodeId};
+use partita_kernel::{Draw, Span, Time, stable_hash};
 
 /// How a caller spreads its requests over the replicas of a service. If a replica names another that serves (a leader), that one is asked
 /// first as long as it answers.

@@ -2,17 +2,17 @@
 
 use std::sync::Arc;
 
-use crate::host::{CallError, NodeId, NotDone, Reply, Request, Value};
-use crate::kernel::Span;
+use partita_host::{CallError, NodeId, NotDone, Reply, Request, Value};
+use partita_kernel::Span;
 
 /// Why a request was refused that a service did not take because of its load.
 pub(super) const OVERLOADED: &str = "the service is overloaded";
 
 /// The beginning of the reason if a guard of the caller refused it.
-pub(crate) const REFUSED_BY: &str = "refused by the guard";
+pub const REFUSED_BY: &str = "refused by the guard";
 
 /// Whether this reason says that a request was refused, and not that something failed.
-pub(crate) fn is_refusal(why: &str) -> bool {
+pub fn is_refusal(why: &str) -> bool {
     why.starts_with(OVERLOADED) || why.starts_with(REFUSED_BY)
 }
 
@@ -26,7 +26,7 @@ pub struct Policy {
     /// The wait before a target is asked again by one operation.
     pub backoff: Span,
     /// Whether a request whose fate is unknown is sent again even if it changes something: safe where the service
-    /// applies an operation once however often it arrives ([`IdempotencyKey`](crate::host::IdempotencyKey)).
+    /// applies an operation once however often it arrives ([`IdempotencyKey`](partita_host::IdempotencyKey)).
     pub resends_writes: bool,
 }
 
@@ -162,6 +162,8 @@ impl Driver {
             Ok(Reply::NotDone(why)) => Setback::not_done(&why),
             Ok(Reply::Unknown(reason)) => Setback::unknown(reason),
             Err(error) => Setback::failed(error, elapsed),
+            #[cfg(not(clippy))]
+            _ => unreachable!("clippy checks that each variant has an arm"),
         };
         self.operation.is_uncertain |= !setback.is_certain;
         let mut may_retry = setback.is_local && (setback.is_certain || self.operation.may_resend);
@@ -215,6 +217,8 @@ impl Setback {
             NotDone::Overloaded => (OVERLOADED, None),
             NotDone::Unsupported => ("the service has no such operation", None),
             NotDone::Failed => ("a service behind it has failed", None),
+            #[cfg(not(clippy))]
+            _ => unreachable!("clippy checks that each variant has an arm"),
         };
         let is_local = *why != NotDone::Unsupported;
         Self { reason: reason.to_owned(), is_certain: true, is_local, redirect }

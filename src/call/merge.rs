@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::host::Value;
+use partita_host::Value;
 
 /// The set that unites all siblings that were found, with one more element. A number counts as the set of it alone.
 #[must_use]

@@ -24,7 +24,7 @@ pub(super) const CONTRADICTORY_ANSWER: &str = "contradictory answer";
 
 /// Whether two kinds of violation may be of one bug. That there is no order is all that some operations show; with others among them, or with
 /// fewer, a model may have a name for it, and transactions have one for each shape of a cycle. What a single answer shows is always of its own kind.
-pub(crate) fn may_be_one(one: &str, other: &str) -> bool {
+pub fn may_be_one(one: &str, other: &str) -> bool {
     const OF_ONE_ANSWER: [&str; 5] =
         [GARBAGE_READ, ABORTED_READ, FUTURE_READ, DUPLICATE_ELEMENT, CONTRADICTORY_ANSWER];
     let is_unnamed = |one: &str, other: &str| one == NO_ORDER && !OF_ONE_ANSWER.contains(&other);

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use super::linearizable::{Budget, Linearizability, linearizable, linearizes_as};
 use super::model::Model;
 use super::vacuity::could_meet_another;
-use crate::host::{Key, Request};
-use crate::load::History;
+use partita_host::{Key, Request};
+use partita_load::History;
 
 /// Any [`Model`].
 #[derive(Clone)]

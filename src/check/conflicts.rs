@@ -1,7 +1,7 @@
 //! Conflicting reads: reads that find several values at once.
 
-use crate::host::Value;
-use crate::load::{History, Outcome};
+use partita_host::Value;
+use partita_load::{History, Outcome};
 
 /// The answered reads of a history that found siblings, by index: values that the store could not put in order.
 #[must_use]

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::growing::elements;
 use super::precedence::objects;
 use super::writes::{InferredKind, Kinds};
-use crate::host::{Key, Value};
-use crate::load::History;
+use partita_host::{Key, Value};
+use partita_load::History;
 
 /// What one live replica holds at the end, as it says itself.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -57,7 +57,7 @@ pub fn diverged(replicas: &[Replica]) -> Vec<Divergence> {
 }
 
 /// The same by what clients asked of the objects: a counter of 0 is one that a replica does not know.
-pub(crate) fn diverged_as_asked(history: &History, replicas: &[Replica]) -> Vec<Divergence> {
+pub fn diverged_as_asked(history: &History, replicas: &[Replica]) -> Vec<Divergence> {
     let mut diverged = diverged(replicas);
     if diverged.iter().any(is_without_sum) {
         let (kinds, objects) = (Kinds::of(history), objects(history));

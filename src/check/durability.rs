@@ -10,9 +10,9 @@ use super::precedence::{objects, precedes};
 use super::sentence::{clause, list};
 use super::verdict::Edge;
 use super::writes::{Kinds, Writers, Written, is_acknowledged_write, siblings, written};
-use crate::host::{Key, Value};
-use crate::kernel::{Arrange, Gather, Time};
-use crate::load::{History, Operation, Outcome};
+use partita_host::{Key, Value};
+use partita_kernel::{Arrange, Gather, Time};
+use partita_load::{History, Operation, Outcome};
 
 /// What the live replicas of a service hold when the run is over.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

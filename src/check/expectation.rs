@@ -27,10 +27,10 @@ use super::vacuity::{busiest_session, could_see_a_conflict, could_see_a_foreign_
 use super::verdict::{Check, Class, Edge, Verdict};
 use super::window::{Phase, Windows};
 use super::writes::can_be_lost;
-use crate::host::{Request, Value};
-use crate::kernel::{Arrange, Span};
-use crate::load::{History, Outcome};
 use finding::Finding;
+use partita_host::{Request, Value};
+use partita_kernel::{Arrange, Span};
+use partita_load::{History, Outcome};
 use versions::limit;
 
 pub use load::Strain;
@@ -128,9 +128,9 @@ pub enum Expectation {
     MutualExclusion,
     /// No id is given out twice ([`GENERATE`](super::GENERATE)).
     UniqueIds,
-    /// In no epoch two replicas declare themselves leader ([`Context::role`](crate::host::Context::role)).
+    /// In no epoch two replicas declare themselves leader ([`Context::role`](partita_host::Context::role)).
     OneLeaderPerEpoch,
-    /// Limits the number of replicas in a role at once, as they declare ([`Context::role`](crate::host::Context::role)).
+    /// Limits the number of replicas in a role at once, as they declare ([`Context::role`](partita_host::Context::role)).
     InRole(RoleLimit),
     /// Transactions are isolated from each other at this level or above. Always judged on the whole history.
     Isolation {
@@ -332,7 +332,8 @@ impl Expectation {
     }
 
     /// Whether it speaks of replicas, whatever clients ask of them.
-    pub(crate) const fn is_of_replicas(&self) -> bool {
+    #[doc(hidden)]
+    pub const fn is_of_replicas(&self) -> bool {
         matches!(self, Self::Convergence | Self::Invariants | Self::OneLeaderPerEpoch | Self::InRole(_))
     }
 
@@ -645,7 +646,7 @@ impl Evidence<'_> {
     fn convergence(&self) -> Finding {
         let diverged = diverged_as_asked(self.history, self.replicas);
         if let Some(Divergence { key, held }) = diverged.first() {
-            let says = |(node, version, value): &(String, u64, crate::host::Value)| {
+            let says = |(node, version, value): &(String, u64, partita_host::Value)| {
                 format!("{node} holds {value} (version {version})")
             };
             let held: Vec<String> = held.iter().map(says).collect();

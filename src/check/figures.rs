@@ -6,8 +6,8 @@ use super::durability::{FinalState, lost_writes};
 use super::metrics::{BILLION, Metrics, Quantiles};
 use super::staleness::{Freshness, freshness};
 use super::window::{Phase, Windows};
-use crate::kernel::Span;
-use crate::load::History;
+use partita_kernel::Span;
+use partita_load::History;
 
 /// One thing that was measured.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -236,8 +236,8 @@ mod tests {
     use super::super::testing::{draws, history, kinds, perform_on};
     use super::super::window::Interval;
     use super::*;
-    use crate::host::{Key, Value};
-    use crate::kernel::{Draw, Sampler, SplitMix64, Time};
+    use partita_host::{Key, Value};
+    use partita_kernel::{Draw, Sampler, SplitMix64, Time};
 
     fn second(second: u64) -> Time {
         Time::ZERO + Span::from_secs(second)

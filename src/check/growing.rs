@@ -3,8 +3,8 @@
 use super::linearizable::grown;
 use super::model::{Decision, Model, StateEffect};
 use super::writes::InferredKind;
-use crate::host::{Request, Value};
-use crate::load::{History, Outcome};
+use partita_host::{Request, Value};
+use partita_load::{History, Outcome};
 
 /// A log: an append puts an element at its end, a read answers all elements in order. Nil is the empty log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -162,7 +162,7 @@ pub(super) fn holds(value: &Value, element: i64) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::host::Key;
+    use partita_host::Key;
 
     fn list(elements: &[i64]) -> Value {
         Value::List(elements.to_vec())

@@ -21,9 +21,9 @@ use super::model::{Decision, Model, Register};
 use super::models::{Counter, FencedLock, QueueModel};
 use super::precedence::{objects, objects_by};
 use super::writes::{InferredKind, Kinds};
-use crate::host::{Key, Request};
-use crate::load::{History, Outcome};
 use object::Object;
+use partita_host::{Key, Request};
+use partita_load::{History, Outcome};
 use search::{SearchResult, search};
 use zones::ZoneConflict;
 
@@ -109,6 +109,7 @@ pub struct Refutation {
 /// spend as much again, and no more than some times what the answer took.
 ///
 /// ```
+/// # mod partita { pub use partita_check as check; pub use partita_load as load; }
 /// use partita::check::{Budget, Linearizability, Register, linearizable};
 /// use partita::load::History;
 ///

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::host::Request;
-use crate::kernel::{Gather, Span, Time};
-use crate::load::{History, Operation};
+use partita_host::Request;
+use partita_kernel::{Gather, Span, Time};
+use partita_load::{History, Operation};
 
 use super::sentence::{count, list};
 

@@ -1,8 +1,8 @@
 //! Availability and latency, exact: integers only, order statistics instead of buckets.
 
 use super::window::{Phase, Windows};
-use crate::kernel::Span;
-use crate::load::{History, Operation, Outcome};
+use partita_kernel::Span;
+use partita_load::{History, Operation, Outcome};
 
 /// Ratios are in parts of this: 99.9% is 999,000,000.
 pub const BILLION: u64 = 1_000_000_000;

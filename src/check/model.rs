@@ -3,8 +3,8 @@
 use std::fmt;
 
 use super::writes::siblings;
-use crate::host::{Key, Request, Value};
-use crate::load::{History, Outcome};
+use partita_host::{Key, Request, Value};
+use partita_load::{History, Outcome};
 
 /// The sequential specification of one object.
 ///

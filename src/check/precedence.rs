@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::host::{Key, Request};
-use crate::kernel::{Arrange, Time};
-use crate::load::{History, Operation, Outcome};
+use partita_host::{Key, Request};
+use partita_kernel::{Arrange, Time};
+use partita_load::{History, Operation, Outcome};
 
 /// Whether `a` was over before `b` began. Strict: operations of two sessions that touch at one instant are
 /// concurrent, because the history does not say which event of that instant came first.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use super::sentence::list;
-use crate::kernel::Time;
+use partita_kernel::Time;
 
 /// A replica that took on a role, as it said itself.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -129,7 +129,7 @@ pub(super) fn in_role<'a>(declared: &'a [Declared], limit: &RoleLimit) -> Vec<In
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kernel::Span;
+    use partita_kernel::Span;
 
     #[test]
     fn who_was_in_a_role_together() {

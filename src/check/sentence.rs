@@ -2,8 +2,8 @@
 
 use std::fmt::Display;
 
-use crate::host::{Request, Value};
-use crate::load::{History, Outcome};
+use partita_host::{Request, Value};
+use partita_load::{History, Outcome};
 
 /// What one operation did, with its id, values and times: `shoppers-17 reads 4 (12s to 12.1s)`.
 pub(super) fn clause(history: &History, index: usize) -> String {
@@ -75,7 +75,7 @@ pub(super) fn count(number: usize, noun: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::host::Key;
+    use partita_host::Key;
 
     #[test]
     fn transactions_are_told_with_what_they_found() {

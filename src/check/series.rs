@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use super::metrics::Metrics;
 use super::staleness::freshness;
-use crate::host::{DropCause, Tag};
-use crate::kernel::{Arrange, Fact, Record, Span, Time, Trace};
-use crate::load::{History, Operation};
+use partita_host::{DropCause, Tag};
+use partita_kernel::{Arrange, Fact, Record, Span, Time, Trace};
+use partita_load::{History, Operation};
 
 /// One slice of a run's time.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -136,8 +136,8 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::check::testing::{draws, perform};
-    use crate::check::{Phase, Windows, stale_reads};
+    use crate::testing::{draws, perform};
+    use crate::{Phase, Windows, stale_reads};
 
     proptest! {
         #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]

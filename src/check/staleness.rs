@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::growing::{difference, elements};
 use super::precedence::{objects, precedes};
 use super::writes::{InferredKind, Kinds, Writers, Written, is_acknowledged_write, siblings, written};
-use crate::host::Value;
-use crate::kernel::{Span, Time};
-use crate::load::{History, Operation, Outcome};
+use partita_host::Value;
+use partita_kernel::{Span, Time};
+use partita_load::{History, Operation, Outcome};
 
 /// A read of a value although a newer write had been acknowledged before the read was invoked.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

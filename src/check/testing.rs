@@ -10,9 +10,9 @@ use super::writes::InferredKind;
 use super::{
     AppendLog, Budget, GENERATE, GrowOnlySet, Linearizability, Model, Register, Sequential, linearizable, sequential,
 };
-use crate::host::{Key, Request, Value};
-use crate::kernel::Time;
-use crate::load::{History, Operation, Outcome};
+use partita_host::{Key, Request, Value};
+use partita_kernel::Time;
+use partita_load::{History, Operation, Outcome};
 
 /// How many cases a property is tried with: many more in optimised code, where a hundred thousand take seconds.
 pub(super) const fn cases(in_debug_code: u32) -> u32 {

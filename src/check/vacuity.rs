@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use super::writes::is_acknowledged_change;
-use crate::host::{Key, Request};
-use crate::kernel::Time;
-use crate::load::{History, Operation, Outcome};
+use partita_host::{Key, Request};
+use partita_kernel::Time;
+use partita_load::{History, Operation, Outcome};
 
 /// Whether some answered operation could have seen another session's write: on one object, session A's
 /// acknowledged change, and an answered operation of session B that finds something and was not over when the change
@@ -225,7 +225,7 @@ mod tests {
             let history = perform(&draws, false);
             let writes = || history.operations.iter().filter(|operation| is_acknowledged_change(operation));
             let expected = history.operations.iter().any(|read| {
-                let seen = |o: &&crate::load::Operation| o.request.key() == read.request.key() && read.completed >= o.invoked;
+                let seen = |o: &&partita_load::Operation| o.request.key() == read.request.key() && read.completed >= o.invoked;
                 let sessions: std::collections::BTreeSet<u64> = writes().filter(seen).map(|o| o.session).collect();
                 read.outcome.is_answered() && read.request.kind() != "write" && sessions.len() > 1
             });
@@ -236,9 +236,9 @@ mod tests {
         fn the_pair_is_found_if_there_is_one(draws in draws(0..12, 2, 3)) {
             let history = perform(&draws, false);
             let answered = || history.operations.iter().filter(|operation| operation.outcome.is_answered());
-            let reads = |o: &&crate::load::Operation| o.request.kind() != "write";
+            let reads = |o: &&partita_load::Operation| o.request.kind() != "write";
             let expected = answered().filter(|o| is_acknowledged_change(o)).any(|write| {
-                let foreign = |r: &crate::load::Operation| r.session != write.session && r.request.key() == write.request.key();
+                let foreign = |r: &partita_load::Operation| r.session != write.session && r.request.key() == write.request.key();
                 answered().filter(reads).any(|read| foreign(read) && read.completed >= write.invoked)
             });
             prop_assert_eq!(could_see_a_foreign_write(&history), expected);

@@ -4,8 +4,8 @@ use std::fmt;
 
 use super::sentence::clause;
 use super::window::Phase;
-use crate::host::Key;
-use crate::load::History;
+use partita_host::Key;
+use partita_load::History;
 
 /// What kind of promise was broken. The order decides which class a run with several refutations is of, the
 /// gravest first.
@@ -207,7 +207,8 @@ pub struct Edge {
 impl Check {
     /// The same, where it speaks of operations of another history: `places` says where they stand in this one. Those that it does
     /// not have are left out.
-    pub(crate) fn moved_to(&mut self, places: &[Option<usize>]) {
+    #[doc(hidden)]
+    pub fn moved_to(&mut self, places: &[Option<usize>]) {
         let moved = |operations: &mut Vec<usize>| {
             *operations = operations.iter().filter_map(|&operation| places[operation]).collect();
         };
@@ -238,7 +239,7 @@ mod tests {
     use Verdict::{Holds, Inconclusive, Nondeterministic, Refuted};
 
     use super::*;
-    use crate::check::testing::history;
+    use crate::testing::history;
 
     #[test]
     fn the_gravest_verdict_decides() {

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::kernel::{Arrange, Span, Time};
+use partita_kernel::{Arrange, Span, Time};
 
 /// A part of a run that expectations speak of.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use super::model::{StateEffect, register_effect};
-use crate::host::{Request, Value};
-use crate::load::{History, Operation, Outcome};
+use partita_host::{Request, Value};
+use partita_load::{History, Operation, Outcome};
 
 /// What an operation puts into its object.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -159,8 +159,8 @@ pub(super) fn siblings(found: &Value) -> &[Value] {
 mod tests {
     use super::super::testing::history;
     use super::*;
-    use crate::check::precedence::objects;
-    use crate::host::Key;
+    use crate::precedence::objects;
+    use partita_host::Key;
 
     /// What object 1 is, of which a read finds what is written as 99: the number 0.
     fn untouched(text: &str) -> Option<InferredKind> {

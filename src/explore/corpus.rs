@@ -10,8 +10,8 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 
-use crate::kernel::{Arrange, stable_hash_str};
-use crate::scenario::{Document, Problems, Registry, Run, RunError, RunOptions, Scenario};
+use partita_kernel::{Arrange, stable_hash_str};
+use partita_scenario::{Document, Problems, Registry, Run, RunError, RunOptions, Scenario};
 
 use super::row::{Failure, Row};
 

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::kernel::Gather;
-use crate::scenario::{Aspect, Covered};
+use partita_kernel::Gather;
+use partita_scenario::{Aspect, Covered};
 
 use super::row::Row;
 

@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value as Json, json};
 
-use crate::check::{Check, Verdict};
-use crate::host::{Exchange, IdempotencyKey, NodeId, Tag, Terms};
-use crate::kernel::{Gather, Span, Time};
-use crate::load::{History, Operation, Outcome};
-use crate::scenario::{Document, Registry, Run, RunError, RunOptions, Scenario};
+use partita_check::{Check, Verdict};
+use partita_host::{Exchange, IdempotencyKey, NodeId, Tag, Terms};
+use partita_kernel::{Gather, Span, Time};
+use partita_load::{History, Operation, Outcome};
+use partita_scenario::{Document, Registry, Run, RunError, RunOptions, Scenario};
 
 use super::quiet::quietly;
 

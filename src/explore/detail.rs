@@ -2,10 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::check::Phase;
-use crate::kernel::{Arrange, Span, Time};
-use crate::load::Outcome;
-use crate::scenario::Run;
+use partita_check::Phase;
+use partita_kernel::{Arrange, Span, Time};
+use partita_load::Outcome;
+use partita_scenario::Run;
 
 use super::latencies::{Counts, counted};
 use super::statistics::batch_means;
@@ -85,7 +85,7 @@ pub struct Asked {
 /// The operations of a run, in the order in which they started.
 pub(super) fn requests(run: &Run) -> Vec<Asked> {
     let nanos = |time: Time| time.since(Time::ZERO).as_nanos();
-    let asked = |operation: &crate::load::Operation| Asked {
+    let asked = |operation: &partita_load::Operation| Asked {
         id: run.history().id(operation),
         session: operation.session,
         operation: operation.request.kind().to_owned(),
@@ -116,7 +116,7 @@ pub struct WithinRun {
 /// The mean latency of the answered operations, in nanoseconds, and the availability, in parts per billion; each without the
 /// warm-up, and `None` where there are too few operations for batches.
 pub(super) fn within_run(run: &Run) -> [Option<WithinRun>; 2] {
-    let measured = |operation: &&crate::load::Operation| run.windows.contains(Phase::Always, operation.intended);
+    let measured = |operation: &&partita_load::Operation| run.windows.contains(Phase::Always, operation.intended);
     let mut operations: Vec<_> = run.load_operations().iter().filter(measured).collect();
     operations.arrange_by_key(|operation| operation.intended);
     let answered = operations.iter().filter(|operation| operation.outcome.is_answered());

@@ -1,7 +1,7 @@
 //! Whether the same scenario and seed give the same run: it is run twice, and the two are compared in full.
 
-use crate::kernel::Trace;
-use crate::scenario::{Run, RunError, RunOptions, Scenario};
+use partita_kernel::Trace;
+use partita_scenario::{Run, RunError, RunOptions, Scenario};
 
 use super::quiet::quietly;
 

@@ -12,8 +12,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use crate::kernel::{Gather, Span, stable_hash_str};
-use crate::scenario::{Choice, Run, RunError, RunInProgress, Scenario};
+use partita_kernel::{Gather, Span, stable_hash_str};
+use partita_scenario::{Choice, Run, RunError, RunInProgress, Scenario};
 
 use super::quiet::quietly;
 use super::row::Failure;

@@ -6,7 +6,7 @@ use hdrhistogram::Histogram;
 use hdrhistogram::serialization::V2DeflateSerializer;
 use hdrhistogram::serialization::interval_log::{IntervalLogWriterBuilder, Tag};
 
-use crate::kernel::Span;
+use partita_kernel::Span;
 
 /// Answered operations by latency: each value, in nanoseconds to three digits, and how often it came.
 pub type Counts = Vec<(u64, u64)>;

@@ -1,6 +1,6 @@
 //! How many runs went over time.
 
-use crate::kernel::Span;
+use partita_kernel::Span;
 
 use super::detail::Bucket;
 use super::latencies::Latencies;

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::kernel::Gather;
+use partita_kernel::Gather;
 
 use super::row::{Row, Unit, figure_columns};
 use super::statistics::{Estimate, PairedCounts, mean};
@@ -191,7 +191,7 @@ mod tests {
     /// Twenty figures of pure chance: one alone often seems to differ, all together seldom.
     #[test]
     fn chance_is_not_taken_for_a_difference() {
-        use crate::kernel::{Draw, SplitMix64};
+        use partita_kernel::{Draw, SplitMix64};
         let mut draws = SplitMix64::new(3);
         let (mut alone, mut together) = (0, 0);
         let names: Vec<_> = (0..20).map(|number| format!("figure{number}")).collect();

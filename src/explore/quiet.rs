@@ -14,7 +14,7 @@ thread_local! {
 
 /// Does something in which nodes may panic, and prints nothing of panics that end within it. One that leaves it is no
 /// node's: it is printed, and goes on. Threads that `act` starts are as loud as ever.
-pub(crate) fn quietly<T>(act: impl FnOnce() -> T) -> T {
+pub fn quietly<T>(act: impl FnOnce() -> T) -> T {
     static HOOK: Once = Once::new();
     HOOK.call_once(|| {
         let usual = take_hook();

@@ -5,9 +5,9 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::check::{Check, Figure, Quantity, Subject, Verdict, may_be_one};
-use crate::kernel::Span;
-use crate::scenario::{Covered, Run};
+use partita_check::{Check, Figure, Quantity, Subject, Verdict, may_be_one};
+use partita_kernel::Span;
+use partita_scenario::{Covered, Run};
 
 use super::detail::{Asked, Bucket, Detail, WithinRun, requests, series, warm_up, within_run};
 use super::latencies::{Counts, counted};
@@ -312,7 +312,7 @@ pub(super) mod testing {
             warm_up_ns: None,
             series: Vec::new(),
             requests: Vec::new(),
-            covered: crate::scenario::Covered::default(),
+            covered: partita_scenario::Covered::default(),
         }
     }
 }

@@ -1,6 +1,6 @@
 //! How sure many runs make us: intervals for rates and means.
 
-use crate::kernel::normal_quantile;
+use partita_kernel::normal_quantile;
 
 /// An estimate with an interval that contains the true value with the confidence that was asked for.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -248,7 +248,7 @@ fn student_quantile(tails: f64, degrees: f64) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kernel::{Draw, SplitMix64};
+    use partita_kernel::{Draw, SplitMix64};
 
     fn close(a: f64, b: f64, tolerance: f64) {
         assert!((a - b).abs() <= tolerance, "{a} is not {b}");

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::check::Verdict;
-use crate::kernel::Arrange;
+use partita_check::Verdict;
+use partita_kernel::Arrange;
 
 use super::figures::{FigureMean, figure_means};
 use super::latencies::Latencies;

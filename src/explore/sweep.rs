@@ -11,9 +11,9 @@ use std::ops::{ControlFlow, Range};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::mpsc;
 
-use crate::check::Verdict;
-use crate::kernel::{Draw, SplitMix64};
-use crate::scenario::{Run, RunError, Scenario};
+use partita_check::Verdict;
+use partita_kernel::{Draw, SplitMix64};
+use partita_scenario::{Run, RunError, Scenario};
 
 use super::detail::Detail;
 use super::determinism::{Difference, check_determinism};
@@ -225,7 +225,7 @@ mod tests {
     use std::collections::BTreeMap;
 
     use super::*;
-    use crate::scenario::Registry;
+    use partita_scenario::Registry;
 
     fn sweep(points: usize, seeds: Range<u64>, shard: Shard) -> Sweep {
         let text = br#"{

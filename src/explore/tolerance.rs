@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::check::Verdict;
+use partita_check::Verdict;
 
 use super::row::Row;
 use super::statistics::Estimate;

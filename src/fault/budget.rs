@@ -12,8 +12,8 @@
 //! A rolling fault counts as one replica. If all its turns counted, it could restart only two of five. If only the present
 //! turn counted, another fault could take the place that the next turn needs.
 
-use crate::host::{Cut, Links, NodeId, NodeSet, Simulation};
-use crate::kernel::Draw;
+use partita_host::{Cut, Links, NodeId, NodeSet, Simulation};
+use partita_kernel::Draw;
 
 /// How many replicas of every service are never out at once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -137,9 +137,9 @@ pub(super) fn without_majority(cut: &Links, simulation: &Simulation) -> NodeSet 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::host::tests::{Play, actors};
-    use crate::host::{Builder, HostSettings, ZoneId};
-    use crate::kernel::SplitMix64;
+    use crate::actors::{Play, actors};
+    use partita_host::{Builder, HostSettings, ZoneId};
+    use partita_kernel::SplitMix64;
 
     const IDLE: Play = |_, _, _| {};
 

@@ -26,7 +26,7 @@ const ALL: [Family; COUNT] = {
 pub const FAMILIES: &[Family] = &ALL;
 
 /// The family of this name. Constants use it, so a family without a description does not compile.
-pub(crate) const fn family(name: &str) -> &'static Family {
+pub const fn family(name: &str) -> &'static Family {
     let mut families = FAMILIES;
     while let [family, others @ ..] = families {
         if is_same(family.name.as_bytes(), name.as_bytes()) {

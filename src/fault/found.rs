@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::host::{Cut, Links, NodeId, NodeSet, Simulation};
+use partita_host::{Cut, Links, NodeId, NodeSet, Simulation};
 
 use super::budget::cut_off;
 use super::ground::Ground;

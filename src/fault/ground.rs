@@ -1,6 +1,6 @@
 //! What a plan is held against: the nodes, zones and services that its selectors name.
 
-use crate::host::{NodeId, Simulation};
+use partita_host::{NodeId, Simulation};
 
 /// The nodes and services that a fault is checked against: those of a simulation, or of one that is still to be built.
 pub trait Ground {

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::host::{Cut, NodeId, NodeSet, Simulation, Tally, class};
-use crate::kernel::{EventClass, Gather, Purpose, Stream, Streams, Time};
+use partita_host::{Cut, NodeId, NodeSet, Simulation, Tally, class};
+use partita_kernel::{EventClass, Gather, Purpose, Stream, Streams, Time};
 
 use super::budget::{Out, cut_off, granted, within};
 use super::found::{Found, hit_by_cut, note_states};

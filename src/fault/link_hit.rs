@@ -1,7 +1,7 @@
 //! A fault of links while it lasts.
 
-use crate::host::{Cut, FaultId, LinkFault, Links, MessageFault, NodeId, NodeSet, Simulation};
-use crate::kernel::{Arrange, Draw, Span, Time};
+use partita_host::{Cut, FaultId, LinkFault, Links, MessageFault, NodeId, NodeSet, Simulation};
+use partita_kernel::{Arrange, Draw, Span, Time};
 
 use super::budget::{Out, links_within, within, without_majority};
 use super::found::{Found, hit_by_links, note_states};
@@ -124,7 +124,7 @@ impl LinkHit {
                     simulation.heal(fault);
                 } else {
                     note_states(&hit_by_links(links, simulation), simulation, found);
-                    simulation.cut(fault, Cut::Links(links.clone()), crate::host::CutAt::SendAndArrival);
+                    simulation.cut(fault, Cut::Links(links.clone()), partita_host::CutAt::SendAndArrival);
                 }
                 *is_down = !*is_down;
                 *next = now + if *is_down { *down } else { *up };

@@ -1,7 +1,7 @@
 //! Faults of links: their links, their effects, and their steps.
 
-use crate::host::{LinkFault, Links, MessageFault, NodeSet, OldPlace, Simulation};
-use crate::kernel::{Draw, Span};
+use partita_host::{LinkFault, Links, MessageFault, NodeSet, OldPlace, Simulation};
+use partita_kernel::{Draw, Span};
 
 use super::family::{Family, Parameter, parameter};
 use super::profile::{Demand, FaultEnd, Profile, Targets};

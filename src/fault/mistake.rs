@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use crate::host::NodeId;
-use crate::kernel::StreamClash;
+use partita_host::NodeId;
+use partita_kernel::StreamClash;
 
 /// Why a plan cannot be carried out.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -4,7 +4,7 @@
 //! each fault, from the stream of its id, as for every fault. So the explicit plan needs no generator, and the removal of one fault
 //! shifts no other.
 
-use crate::kernel::{Purpose, Sampler, Span, StreamClash, Streams, Time};
+use partita_kernel::{Purpose, Sampler, Span, StreamClash, Streams, Time};
 
 use super::budget::Keep;
 use super::mistake::{PlanError, PlanMistake};
@@ -76,7 +76,7 @@ impl Nemesis {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::fault::{NodeEffect, Selector};
+    use crate::{NodeEffect, Selector};
 
     fn seconds(seconds: u64) -> Time {
         Time::ZERO + Span::from_secs(seconds)

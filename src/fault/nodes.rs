@@ -1,10 +1,10 @@
 //! Faults of nodes: of their processes, their disks and their clocks.
 
-use crate::host::{
+use partita_host::{
     CrashKeeps, CrashSettings, DiskFault, Drift, FaultId, LinkFault, MemoryLimit, NodeId, NodeSet, PlantedPanic,
     Simulation, SwitchId,
 };
-use crate::kernel::{Sampler, Span, Time};
+use partita_kernel::{Sampler, Span, Time};
 
 use super::family::{DISK_KEEPS, Family, Parameter, SILENT, TO, WHERE, parameter};
 use super::ground::Ground;
@@ -61,14 +61,14 @@ pub enum NodeEffect {
     MemoryLimit(MemoryLimit),
     /// The process is restarted at once with other settings of its service, and with its own again when the fault ends.
     Settings {
-        /// Which ([`crate::host::Birth::settings`]).
+        /// Which ([`partita_host::Birth::settings`]).
         settings: u32,
     },
     /// The process is down while the fault lasts, and has other settings of its service from then on, for good.
     Upgrade {
         /// How it dies.
         how: CrashSettings,
-        /// Which ([`crate::host::Birth::settings`]).
+        /// Which ([`partita_host::Birth::settings`]).
         settings: u32,
     },
     /// A client asks for more while the fault lasts.
@@ -295,7 +295,8 @@ const fn death(how: CrashSettings) -> Demand {
 
 impl NodeEffect {
     /// A row for each effect: its family, the kind of its targets, whether it takes them out, its end, and the tolerance that it needs.
-    pub(crate) const fn profile(&self) -> Profile {
+    #[doc(hidden)]
+    pub const fn profile(&self) -> Profile {
         use Demand::{Crashes, Damage, Drift, LostClocks, Pauses, TooMuch, WallClocks};
         use FaultEnd::{After, Given};
         use Targets::{Clocks, Nodes, Processes, Replicas};

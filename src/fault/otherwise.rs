@@ -2,8 +2,8 @@
 //!
 //! [`Injector::resolved`] has the changed plan, which replays to the same run.
 
-use crate::host::{Delivery, MessageDeed, MessageFault, NodeId, Simulation};
-use crate::kernel::{Span, Streams, Time};
+use partita_host::{Delivery, MessageDeed, MessageFault, NodeId, Simulation};
+use partita_kernel::{Span, Streams, Time};
 
 use super::found::Found;
 use super::injector::{CHOICES, Hit, Injector, Tracked};

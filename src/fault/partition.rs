@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::host::{Cut, Links, NodeId, NodeSet, Simulation};
-use crate::kernel::{Draw, Stream};
+use partita_host::{Cut, Links, NodeId, NodeSet, Simulation};
+use partita_kernel::{Draw, Stream};
 
 use super::family::{Family, parameter};
 use super::found::hit_by_links;

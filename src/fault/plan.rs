@@ -1,7 +1,7 @@
 //! The fault plan: the explicit form of every source of faults.
 
-use crate::host::{CutAt, FaultId, NodeSet, Simulation};
-use crate::kernel::{Span, Time, stable_hash_str};
+use partita_host::{CutAt, FaultId, NodeSet, Simulation};
+use partita_kernel::{Span, Time, stable_hash_str};
 
 use super::found::hit_by_links;
 use super::links::Swizzle;
@@ -93,7 +93,8 @@ impl Fault {
 
 impl Effect {
     /// Its properties, besides the functions that start and end it.
-    pub(crate) const fn profile(&self) -> Profile {
+    #[doc(hidden)]
+    pub const fn profile(&self) -> Profile {
         match self {
             Self::Partition { .. } => Profile {
                 family: "partition",
@@ -179,7 +180,7 @@ impl Effect {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::host::{CrashKeeps, CrashSettings};
+    use partita_host::{CrashKeeps, CrashSettings};
 
     fn seconds(at: u64) -> Time {
         Time::ZERO + Span::from_secs(at)

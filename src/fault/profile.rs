@@ -1,25 +1,25 @@
 //! The profile of an effect: what budgets, nemeses, verdicts and the scenario format have to know of it.
 
-use crate::kernel::Span;
+use partita_kernel::Span;
 
 /// The properties of an effect, besides the functions that start and end it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Profile {
+pub struct Profile {
     /// The name of its family in scenario files and reports.
-    pub(crate) family: &'static str,
+    pub family: &'static str,
     /// The kind of its targets.
-    pub(crate) targets: Targets,
+    pub targets: Targets,
     /// Whether it takes its targets out: they are down, paused, cut off or may crash, or their disks store nothing.
-    pub(crate) takes_out: bool,
+    pub takes_out: bool,
     /// Its end.
-    pub(crate) ends: FaultEnd,
+    pub ends: FaultEnd,
     /// The tolerance that it needs.
-    pub(crate) demand: Demand,
+    pub demand: Demand,
 }
 
 /// The kind of targets that an effect has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Targets {
+pub enum Targets {
     /// Links between nodes.
     Links,
     /// Nodes.
@@ -36,7 +36,7 @@ pub(crate) enum Targets {
 
 /// The end of a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum FaultEnd {
+pub enum FaultEnd {
     /// After its given length, or with the run.
     Given,
     /// After its given length, over which it spreads its steps.
@@ -49,7 +49,7 @@ pub(crate) enum FaultEnd {
 
 /// What a service has to tolerate to keep its promises under an effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Demand {
+pub enum Demand {
     /// Nothing: load and switches are part of normal operation.
     Nothing,
     /// Crashes, also because of failing disks.

@@ -1,7 +1,7 @@
 //! The nodes that a fault hits.
 
-use crate::host::{Links, NodeId, NodeSet, Simulation};
-use crate::kernel::Draw;
+use partita_host::{Links, NodeId, NodeSet, Simulation};
+use partita_kernel::Draw;
 
 /// The targets of a fault, resolved to nodes when it starts.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -117,7 +117,7 @@ pub(super) fn links_of(nodes: NodeSet, simulation: &Simulation) -> Links {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kernel::SplitMix64;
+    use partita_kernel::SplitMix64;
 
     fn choose(which: Which, replicas: u32, leader: Option<u32>, seed: u64) -> Vec<u32> {
         let nodes = (0..replicas).map(NodeId).collect();

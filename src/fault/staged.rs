@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::host::{CrashSettings, FaultId, NodeId, NodeSet, Simulation};
-use crate::kernel::{Draw, Gather, Sampler, Span, Time};
+use partita_host::{CrashSettings, FaultId, NodeId, NodeSet, Simulation};
+use partita_kernel::{Draw, Gather, Sampler, Span, Time};
 
 use super::budget::{Out, within, within_by_turns};
 use super::family::{DISK_KEEPS, Family, Parameter, SILENT, TO, WHERE, parameter};
@@ -170,7 +170,8 @@ pub(super) const FAMILIES: &[Family] = &[
 
 impl Stages {
     /// The nodes that they are for.
-    pub(crate) fn targets(&self) -> Selector {
+    #[doc(hidden)]
+    pub fn targets(&self) -> Selector {
         match self {
             Self::Drawn(selector) => selector.clone(),
             Self::Explicit(stages) => Selector::Nodes(stages.iter().map(|stage| stage.node).collect()),

@@ -1,6 +1,6 @@
 //! Selectors that name what there is not.
 
-use crate::host::NodeId;
+use partita_host::NodeId;
 
 use super::ground::Ground;
 use super::links::LinkSelector;

@@ -7,12 +7,12 @@ mod triggers;
 use proptest::prelude::*;
 
 use super::*;
-use crate::host::tests::{Heard, Play, Word, actors, ms};
-use crate::host::{
+use crate::actors::{Heard, Play, Word, actors, ms};
+use partita_host::{
     Builder, CrashKeeps, CrashSettings, CutAt, DiskOperation, Drift, End, HostSettings, Key, Link, NodeId, Reply,
     Request, Simulation, Step, Value, WALL_EPOCH_NANOS, ZoneId, class,
 };
-use crate::kernel::{Draw, Sampler, Span, Time};
+use partita_kernel::{Draw, Sampler, Span, Time};
 
 /// Node 0 leads. Every 10 ms each node works, sends to the others, reads its clocks, writes; forty times.
 const BUSY: Play = |rounds, heard, cx| match heard {
@@ -154,8 +154,8 @@ fn families() -> Vec<Fault> {
 }
 
 /// The trace without the faults: every record of a delivery, a timer or an end of work.
-fn outcome(simulation: &Simulation) -> Vec<crate::kernel::Fact> {
-    use crate::host::Tag;
+fn outcome(simulation: &Simulation) -> Vec<partita_kernel::Fact> {
+    use partita_host::Tag;
     let tells =
         |tag: u8| [Tag::Deliver, Tag::Timer, Tag::WorkDone, Tag::Answer].iter().any(|&told| told as u8 == tag);
     simulation.trace().records().iter().map(|record| record.fact).filter(|fact| tells(fact.tag)).collect()
@@ -216,7 +216,7 @@ fn selectors_are_resolved_and_reported() {
     check(nodes(&[3, 1, 3]), &[1, 3]);
     // Clients can crash, and have no disk that could be full.
     check(nodes(&[6, 7]), &[6, 7]);
-    assert_eq!(hit(on(nodes(&[6, 7]), NodeEffect::Disk(crate::host::DiskFault::Full)), 1).0, [6]);
+    assert_eq!(hit(on(nodes(&[6, 7]), NodeEffect::Disk(partita_host::DiskFault::Full)), 1).0, [6]);
     let chosen: std::collections::BTreeSet<_> =
         (0..40).map(|seed| hit(on(replicas(Which::One), NodeEffect::Pause), seed).0).collect();
     assert_eq!(chosen.len(), 5, "every replica is chosen under some seed");
@@ -244,7 +244,7 @@ fn the_rest_is_the_rest_of_the_services_that_are_named() {
 
 #[test]
 fn at_one_instant_faults_end_before_others_start_and_go_by_id() {
-    use crate::host::Tag;
+    use partita_host::Tag;
     for shuffled in [false, true] {
         let pause = |node| on(nodes(&[node]), NodeEffect::Pause);
         let crash = |node| on(nodes(&[node]), NodeEffect::Crash(DIES));
@@ -311,7 +311,7 @@ fn what_cannot_be_carried_out_is_refused() {
     let stoer = Selector::Replicas { of: "stoer".into(), which: Which::All };
     check(pause(stoer), None, "no service is named \"stoer\"");
     check(pause(nodes(&[8])), None, "there is no node number 8");
-    let full = on(nodes(&[7]), NodeEffect::Disk(crate::host::DiskFault::Full));
+    let full = on(nodes(&[7]), NodeEffect::Disk(partita_host::DiskFault::Full));
     check(full, None, "it acts on processes, and clients have none");
     check(pause(replicas(Which::Count(6))), None, "6 replicas are wanted and there are 5");
     check(

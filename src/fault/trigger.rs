@@ -4,8 +4,8 @@
 //! which needs no trigger.
 //! The host schedules the same token as for a fault at that instant, so a run and its replay have one trace.
 
-use crate::host::{Lookout, NodeSet, Sign, Simulation};
-use crate::kernel::{EventClass, Time};
+use partita_host::{Lookout, NodeSet, Sign, Simulation};
+use partita_kernel::{EventClass, Time};
 
 /// When a fault starts.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::host::{LinkFault, MessageFault, OldPlace, Simulation};
-use crate::kernel::Time;
+use partita_host::{LinkFault, MessageFault, OldPlace, Simulation};
+use partita_kernel::Time;
 
 use super::ground::Ground;
 use super::links::{LinkEffect, Swizzle};

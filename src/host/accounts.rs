@@ -1,6 +1,6 @@
 //! The work of guards, process by process. It is no part of the trace.
 
-use crate::kernel::{Span, Time};
+use partita_kernel::{Span, Time};
 
 use super::{NodeId, Simulation};
 

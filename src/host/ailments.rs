@@ -4,7 +4,7 @@
 //! handler sent does not leave. Its host lives, so the page cache keeps what was not synced, and a supervisor starts it
 //! again after a while.
 
-use crate::kernel::Span;
+use partita_kernel::Span;
 
 use super::core::{CLIENT, Core, scale};
 use super::event::{Event, class};

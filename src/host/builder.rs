@@ -7,7 +7,7 @@ use petgraph::data::{Element, FromElements};
 use petgraph::graph::{DiGraph, NodeIndex};
 use petgraph::visit::EdgeRef;
 
-use crate::kernel::{Agenda, Span, Streams, Table, Time, Trace, stable_hash_str};
+use partita_kernel::{Agenda, Span, Streams, Table, Time, Trace, stable_hash_str};
 
 use super::call::OpenCalls;
 use super::core::{CLIENT, Core, CoreDraws, CurrentEvent, NO_RECORD};

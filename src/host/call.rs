@@ -1,11 +1,11 @@
 //! Calls between services: one request to one node, one answer or none.
 //!
-//! Choosing a replica, trying another and retrying are the caller's business (`crate::call`).
+//! Choosing a replica, trying another and retrying are the caller's business (`partita::call`).
 
 use std::fmt;
 use std::sync::Arc;
 
-use crate::kernel::{EventId, Table, Time};
+use partita_kernel::{EventId, Table, Time};
 
 use super::{Clock, IdempotencyKey, NodeId, Reply, Request, Terms};
 
@@ -14,6 +14,13 @@ use super::{Clock, IdempotencyKey, NodeId, Reply, Request, Terms};
 pub struct CallId(pub(crate) u64);
 
 impl CallId {
+    /// The call with this number in the trace.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn from_number(number: u64) -> Self {
+        Self(number)
+    }
+
     /// Its number in the run, as records of the trace have it.
     #[must_use]
     pub const fn number(self) -> u64 {
@@ -21,7 +28,8 @@ impl CallId {
     }
 
     /// The call that a message was part of which died, by its label in the trace.
-    pub(crate) fn of_dropped(label: &str) -> Option<Self> {
+    #[doc(hidden)]
+    pub fn of_dropped(label: &str) -> Option<Self> {
         let (_, said) = label.split_once('\t')?;
         let (number, _) = said.strip_prefix("call ")?.split_once(':')?;
         number.parse().ok().map(Self)

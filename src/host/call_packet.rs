@@ -3,7 +3,7 @@
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-use crate::kernel::Span;
+use partita_kernel::Span;
 
 use super::{CallError, CallId, CausalContext, IdempotencyKey, Reply, Request, Terms, Value};
 
@@ -134,7 +134,7 @@ fn weight(request: &Request) -> u32 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::host::Key;
+    use crate::Key;
 
     fn request(request: Request) -> CallPacket {
         CallPacket::Request { call: CallId(1), request: Arc::new((request, Terms::NONE)), expires: Expiry::At(0) }

@@ -4,7 +4,7 @@
 //! and lets the clone take another way ([`Simulation::hold_back`]), which is the way that the run would have taken with a
 //! fault of a single message from the start.
 
-use crate::kernel::{EventClass, Span, Time};
+use partita_kernel::{EventClass, Span, Time};
 
 use super::event::{Event, Packet};
 use super::tally::Touch;

@@ -8,7 +8,7 @@
 //! Absent here: the timers that run on these clocks. Their owner asks [`Clock::when_monotonic`] again after a
 //! rate change and [`Clock::when_wall`] also after a step.
 
-use crate::kernel::{Span, Time};
+use partita_kernel::{Span, Time};
 
 /// What a wall clock without offset shows at [`Time::ZERO`]: 2025-01-01T00:00:00Z, in nanoseconds since
 /// 1970-01-01T00:00:00Z.

@@ -11,7 +11,7 @@
 //! `systemd-timesyncd`; `ntpd` takes it for a spike until nothing else has been measured for 300 s, its stepout threshold.
 //! Meanwhile the clock stays as wrong as it is, and knows nothing of it.
 
-use crate::kernel::{Draw, EventId, Span, Time};
+use partita_kernel::{Draw, EventId, Span, Time};
 
 use super::clock_faults::ClockInfluence;
 use super::core::Core;

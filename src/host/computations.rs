@@ -10,7 +10,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use crate::kernel::{EventId, Span, Time};
+use partita_kernel::{EventId, Span, Time};
 
 use super::core::{Core, scale};
 use super::event::{Event, Task, class};

@@ -1,6 +1,6 @@
 //! A node's world.
 
-use crate::kernel::{Draw, Purpose, Span, Stream};
+use partita_kernel::{Draw, Purpose, Span, Stream};
 
 use super::call_packet::CallPacket;
 use super::clock_faults::ClockInfluence;

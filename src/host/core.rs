@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::kernel::{
+use partita_kernel::{
     Agenda, EventClass, EventId, Fact, FateKey, Full, Purpose, Span, SplitMix64, Stream, Streams, Table, Time, Trace,
     stable_hash, stable_hash_str,
 };

@@ -1,6 +1,6 @@
 //! What nodes and clients count of themselves. It is no part of the trace, so counting costs little and changes no run.
 
-use crate::kernel::Span;
+use partita_kernel::Span;
 
 use super::core::Core;
 use super::readings::ReadingKind;

@@ -1,6 +1,6 @@
 //! What operators and the outside world change while services run: the load of clients, and switches in the code of nodes.
 
-use crate::kernel::{Span, Time, stable_hash_str};
+use partita_kernel::{Span, Time, stable_hash_str};
 
 use super::core::scale;
 use super::readings::ReadingKind;

@@ -3,7 +3,7 @@
 //! Each fault draws by a key of its own, for each operation anew, so that faults are independent of each other and of how
 //! long operations take.
 
-use crate::kernel::Draw;
+use partita_kernel::Draw;
 
 use super::core::Core;
 use super::drive::DriveOperation;

@@ -1,6 +1,6 @@
 //! What can be done to links from outside, and the fate of messages that do not simply arrive.
 
-use crate::kernel::{Span, Table, Time, stable_hash};
+use partita_kernel::{Span, Table, Time, stable_hash};
 
 use super::call_packet::CallPacket;
 use super::core::{Bodies, CLIENT, Core, NO_RECORD, kind, size};

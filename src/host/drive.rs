@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use crate::kernel::{Draw, EventId, Sampler, Span, Time};
+use partita_kernel::{Draw, EventId, Sampler, Span, Time};
 
 use super::core::scale;
 use super::disk_faults::DiskFault;

@@ -1,12 +1,12 @@
 //! What is pending in a simulation, and the classes that order what happens at one instant.
 
-use crate::kernel::{EventClass, Span};
+use partita_kernel::{EventClass, Span};
 
 use super::{CallError, CallId, CausalContext, ComputationId, DiskId, DiskResult, FaultId, NodeId, Reply};
 
 /// The classes of events: at one instant, lower classes happen first. This order is a documented guarantee.
 pub mod class {
-    use crate::kernel::EventClass;
+    use partita_kernel::EventClass;
 
     /// A fault ends.
     pub const FAULT_END: EventClass = EventClass::new(0);

@@ -4,7 +4,7 @@
 //! Every change belongs to a fault and ends with it: overlapping faults are independent, and ending one
 //! removes only its own. A node is up when no fault keeps it down, and runs when no fault pauses it.
 
-use crate::kernel::{Draw, Purpose, Span};
+use partita_kernel::{Draw, Purpose, Span};
 
 use super::clock_faults::ClockInfluence;
 use super::core::{CLIENT, CurrentEvent, NO_RECORD, open_stream};

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::kernel::{Arrange, Draw, FateKey, Purpose, Span, Table, Time};
+use partita_kernel::{Arrange, Draw, FateKey, Purpose, Span, Table, Time};
 
 use super::event::Packet;
 use super::links::{BurstLoss, ConnectionFault, Cut, CutAt, LinkFault, Links, MessageDeed, MessageFault, OldPlace};
@@ -446,7 +446,7 @@ impl Toll {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kernel::SplitMix64;
+    use partita_kernel::SplitMix64;
 
     #[test]
     fn bursts_are_as_long_and_as_frequent_as_told() {

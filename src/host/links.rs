@@ -1,6 +1,6 @@
 //! What a fault can do to links: the words in which the layers above ask for it.
 
-use crate::kernel::{Sampler, Span};
+use partita_kernel::{Sampler, Span};
 
 use super::{NodeId, NodeSet};
 

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::kernel::{Span, Time};
+use partita_kernel::{Span, Time};
 
 use super::NodeId;
 

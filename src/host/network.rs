@@ -5,7 +5,7 @@
 //! counter-based function of (seed, purpose, sender's name, receiver's name, ordinal on that link), so that
 //! removing one message, node or fault never shifts another message's draws.
 
-use crate::kernel::{Draw, FateKey, Purpose, Sampler, Span, Table, Time};
+use partita_kernel::{Draw, FateKey, Purpose, Sampler, Span, Table, Time};
 
 use super::core::scale;
 use super::link_faults::LinkFaults;

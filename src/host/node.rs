@@ -4,7 +4,7 @@ use std::convert::Infallible;
 use std::fmt::Debug;
 use std::hash::Hash;
 
-use crate::kernel::Time;
+use partita_kernel::Time;
 
 use super::{
     CallError, CallId, ComputationId, Context, DiskId, DiskResult, GuardAccount, Key, Reply, Request, RequestId,
@@ -21,7 +21,7 @@ pub struct NodeId(pub u32);
 /// (no `Rc`, no statics); what one handler computes must depend only on the node's state, its arguments and the
 /// context. A crash drops the value; a factory builds the next incarnation, which has only its disk.
 ///
-/// Callbacks run one at a time, in the order of section "Order" of [the kernel](crate::kernel). A callback that
+/// Callbacks run one at a time, in the order of section "Order" of [the kernel](partita_kernel). A callback that
 /// has nothing to say has an empty default.
 pub trait Node: Clone + 'static {
     /// What replicas of this service say to each other. It never leaves the service; [`Infallible`] if they

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::kernel::{Span, Stream, stable_hash_str};
+use partita_kernel::{Span, Stream, stable_hash_str};
 
 use super::ailments::Ailments;
 use super::clock_faults::ClockFaults;

@@ -5,7 +5,7 @@
 //!
 //! A point has a name, and is not known by its place in the code, so a resolved scenario means the same in another version.
 
-use crate::kernel::{Draw, Time, stable_hash_str};
+use partita_kernel::{Draw, Time, stable_hash_str};
 
 use super::core::Core;
 use super::record::Tag;

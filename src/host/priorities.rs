@@ -23,7 +23,7 @@
 //! number: removing a node, a fault or a client draws nothing anew. Holds differ almost always, so ties of messages
 //! go by them as well.
 
-use crate::kernel::{Draw, FateKey, Purpose, Span, stable_hash_str};
+use partita_kernel::{Draw, FateKey, Purpose, Span, stable_hash_str};
 
 use super::network::Journey;
 
@@ -92,8 +92,8 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-    use crate::host::NodeId;
-    use crate::kernel::Time;
+    use crate::NodeId;
+    use partita_kernel::Time;
 
     const SETTINGS: PrioritySettings = PrioritySettings { depth: 1, messages: 100, spread: Span::from_millis(50) };
 

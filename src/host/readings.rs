@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::kernel::{Gather, Time};
+use partita_kernel::{Gather, Time};
 
 use super::{NodeId, Simulation};
 

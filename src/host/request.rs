@@ -28,7 +28,7 @@ pub enum Value {
 
 /// What a client or another service asks for.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-#[non_exhaustive]
+#[cfg_attr(not(clippy), non_exhaustive)]
 pub enum Request {
     /// Answer with the register's value.
     Read {
@@ -132,7 +132,7 @@ pub enum Request {
 
 /// The answer to a [`Request`]. It says whether the request took effect, certainly did not, or may have.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-#[non_exhaustive]
+#[cfg_attr(not(clippy), non_exhaustive)]
 pub enum Reply {
     /// It took effect. Carries what a read found; [`Value::Nil`] for a write.
     Ok(Value),
@@ -167,7 +167,7 @@ pub struct QueuedRequest {
 
 /// Why a request certainly had no effect.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-#[non_exhaustive]
+#[cfg_attr(not(clippy), non_exhaustive)]
 pub enum NotDone {
     /// Ask another replica: this one, if it is known.
     Redirect(Option<super::NodeId>),

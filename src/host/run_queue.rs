@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::kernel::{EventId, Span, Time};
+use partita_kernel::{EventId, Span, Time};
 
 use super::event::{Outgoing, Task};
 use super::record::Tag;

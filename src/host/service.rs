@@ -8,7 +8,7 @@ use std::borrow::Cow;
 use std::hint::black_box;
 use std::sync::Arc;
 
-use crate::kernel::{Time, stable_hash, stable_hash_str};
+use partita_kernel::{Time, stable_hash, stable_hash_str};
 
 use super::core::{Bodies, Core};
 use super::event::{Packet, TimerHandle};

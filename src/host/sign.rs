@@ -1,6 +1,6 @@
 //! Waiting for signs of what nodes and clients do: what a triggered fault waits for.
 
-use crate::kernel::{EventClass, Span, Time};
+use partita_kernel::{EventClass, Span, Time};
 
 use super::core::Core;
 use super::{NodeId, NodeSet, Simulation};

@@ -6,7 +6,7 @@ mod running;
 use std::hint::black_box;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use crate::kernel::{EventClass, Span, Time, stable_hash};
+use partita_kernel::{EventClass, Span, Time, stable_hash};
 
 use super::call_packet::{CallPacket, Expiry, said};
 use super::core::{Bodies, CLIENT, Core, CoreDraws, CurrentEvent, End, NO_RECORD};

@@ -1,7 +1,7 @@
 //! Readings of wall clocks by which a store orders its writes. They are no part of the trace, and change no run.
 
 use super::{Context, Key, Node, NodeId, Simulation, Value};
-use crate::kernel::Time;
+use partita_kernel::Time;
 
 /// A written value, with the clock reading that puts it before or behind others.
 #[derive(Clone, PartialEq, Eq, Debug)]

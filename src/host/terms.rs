@@ -8,7 +8,7 @@
 //! drop lower numbers of a session and calls of different requests overtake each other. The price: a store has to
 //! remember as many sessions as there are calls within the time in which they are repeated (`session_limit` of `raft`).
 
-use crate::kernel::stable_hash;
+use partita_kernel::stable_hash;
 
 /// On which terms a client asks. Everything is optional: a store that knows nothing of it may ignore it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::kernel::{EventId, Time};
+use partita_kernel::{EventId, Time};
 
 use super::Clock;
 use super::event::TimerHandle;

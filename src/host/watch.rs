@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-use crate::kernel::Time;
+use partita_kernel::Time;
 
 use super::{NodeId, Request};
 
@@ -29,7 +29,8 @@ pub trait Watch<N>: Send {
 /// Invariants as closures.
 ///
 /// ```
-/// use partita::prelude::*;
+/// # mod partita { pub use partita_host as host; }
+/// use partita::host::{Invariants, Watch};
 ///
 /// struct Replica {
 ///     committed: u64,
@@ -48,7 +49,8 @@ pub struct Invariants<N> {
 
 impl<N> Invariants<N> {
     /// What several watches look at; `None` if there is none.
-    pub(crate) fn together(mut watches: Vec<Box<dyn Watch<N>>>) -> Option<Box<dyn Watch<N>>>
+    #[doc(hidden)]
+    pub fn together(mut watches: Vec<Box<dyn Watch<N>>>) -> Option<Box<dyn Watch<N>>>
     where
         N: 'static,
     {

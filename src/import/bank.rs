@@ -11,8 +11,8 @@ use super::flaw::Flaw;
 use super::imported::ObjectKind;
 use super::keys::{Keying, integer, unanswered};
 use super::teller::{Teller, still_open};
-use crate::host::{Request, Value};
-use crate::load::Outcome;
+use partita_host::{Request, Value};
+use partita_load::Outcome;
 
 /// What an event says of accounts.
 enum BankDeed {

@@ -15,7 +15,7 @@ use super::edn::{Edn, EdnForm};
 use super::event::{EventStage, ImportedEvent, Process};
 use super::flaw::Flaw;
 use super::meaning::{DEQUEUE, DRAIN};
-use crate::kernel::{Arrange, Time};
+use partita_kernel::{Arrange, Time};
 
 /// An invocation, and its end as far as it is known. Places are those of events in the file.
 pub(super) struct ImportedCall {

@@ -4,7 +4,7 @@ use super::edn::{Edn, EdnForm};
 use super::event::events;
 use super::forms::{Forms, Syntax};
 use super::imported::Format;
-use crate::kernel::packed;
+use partita_kernel::packed;
 
 /// What to do with bytes that are no text, if they are of a known kind.
 pub(super) fn binary(bytes: &[u8]) -> Option<&'static str> {

@@ -9,9 +9,9 @@
 use std::collections::BTreeMap;
 
 use super::flaw::Flaw;
-use crate::host::{Key, Request, Value};
-use crate::kernel::Gather;
-use crate::load::{Operation, Outcome};
+use partita_host::{Key, Request, Value};
+use partita_kernel::Gather;
+use partita_load::{Operation, Outcome};
 
 /// The largest number of takes reported for drains of unknown outcome.
 const MOST: usize = 1_000_000;

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::kernel::Arrange;
+use partita_kernel::Arrange;
 
 /// A value, and the byte at which it begins.
 #[derive(Clone, Debug)]

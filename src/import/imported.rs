@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use crate::host::Key;
-use crate::load::History;
+use partita_host::Key;
+use partita_load::History;
 
 use super::words::Words;
 

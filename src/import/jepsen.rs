@@ -14,9 +14,9 @@ use super::meaning::{DRAIN, Meaning};
 use super::teller::{Clients, Teller, name, still_open};
 use super::transactions::MicroModel;
 use super::words::Words;
-use crate::host::{Request, Value};
-use crate::kernel::Arrange;
-use crate::load::{History, Operation, Outcome};
+use partita_host::{Request, Value};
+use partita_kernel::Arrange;
+use partita_load::{History, Operation, Outcome};
 
 /// The operations of these events, which are in the order in which they happened.
 pub(super) fn history(

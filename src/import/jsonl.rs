@@ -10,10 +10,10 @@ use super::flaw::Flaw;
 use super::imported::{Format, Imported, Nil, ObjectKind};
 use super::transactions::MicroModel;
 use super::words::Words;
-use crate::check::GENERATE;
-use crate::host::{Key, Request, Value};
-use crate::kernel::{Arrange, Time};
-use crate::load::{History, Operation, Outcome};
+use partita_check::GENERATE;
+use partita_host::{Key, Request, Value};
+use partita_kernel::{Arrange, Time};
+use partita_load::{History, Operation, Outcome};
 
 /// One operation. What follows the outcome depends on the operation; what is absent is null.
 #[derive(Deserialize)]

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use super::edn::{Edn, EdnForm};
 use super::event::{EventStage, ImportedEvent};
 use super::flaw::Flaw;
-use crate::host::Key;
-use crate::kernel::Gather;
-use crate::load::Outcome;
+use partita_host::Key;
+use partita_kernel::Gather;
+use partita_load::Outcome;
 
 /// Which objects the operations are about. A history is keyed, as Jepsen's `independent` makes them, if every
 /// operation's value is a pair, and that of a compare-and-set a pair with a pair; else it is about one object.

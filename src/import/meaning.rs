@@ -8,9 +8,9 @@ use super::imported::{Nil, ObjectKind};
 use super::keys::{Keying, integer, is_compare_and_set, unanswered};
 use super::transactions::MicroModel;
 use super::words::Words;
-use crate::check::GENERATE;
-use crate::host::{Request, Value};
-use crate::load::Outcome;
+use partita_check::GENERATE;
+use partita_host::{Request, Value};
+use partita_load::Outcome;
 
 /// The function that takes an element from a queue.
 pub(super) const DEQUEUE: &str = "dequeue";

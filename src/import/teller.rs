@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use super::calls::{EventTimes, ImportedCall};
-use crate::host::Request;
-use crate::load::{Operation, Outcome};
+use partita_host::Request;
+use partita_load::{Operation, Outcome};
 
 /// Tells the operations that calls are.
 pub(super) struct Teller<'c> {

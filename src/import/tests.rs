@@ -7,12 +7,12 @@ use std::collections::BTreeMap;
 use proptest::prelude::*;
 
 use super::*;
-use crate::host::Key;
-use crate::load::Outcome;
+use partita_host::Key;
+use partita_load::Outcome;
 
 /// The operations of a history, a line each.
 fn told(imported: &Imported) -> Vec<String> {
-    let line = |operation: &crate::load::Operation| {
+    let line = |operation: &partita_load::Operation| {
         let outcome = match &operation.outcome {
             Outcome::Ok(found) => format!("ok {found}"),
             Outcome::No(found) => format!("no {found}"),
@@ -206,9 +206,9 @@ fn equal_values_are_one_and_no_others() {
     let text: String = values.iter().map(|(_, value)| events("write", &format!("{value}\n"), "nil")).collect();
     let numbers = |text: &str, kind: ObjectKind| -> (Vec<i64>, Words) {
         let imported = import(text, kind).unwrap_or_else(|error| panic!("{error}: {text}"));
-        let number = |operation: &crate::load::Operation| match &operation.request {
-            crate::host::Request::Write { value: crate::host::Value::Int(number), .. }
-            | crate::host::Request::Insert { element: number, .. } => *number,
+        let number = |operation: &partita_load::Operation| match &operation.request {
+            partita_host::Request::Write { value: partita_host::Value::Int(number), .. }
+            | partita_host::Request::Insert { element: number, .. } => *number,
             other => panic!("{other}"),
         };
         (imported.history.operations.iter().map(number).collect(), imported.words)

@@ -6,8 +6,8 @@ use super::flaw::Flaw;
 use super::imported::{Imported, ObjectKind};
 use super::keys::{Keying, unanswered};
 use super::words::Words;
-use crate::host::{Request, Value};
-use crate::load::Outcome;
+use partita_host::{Request, Value};
+use partita_load::Outcome;
 
 /// What the objects of transactions are.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -161,7 +161,7 @@ fn parts(form: &EdnForm) -> Result<&[EdnForm], Flaw> {
 const NOTHING: &EdnForm = &EdnForm { at: 0, value: Edn::Nil };
 
 /// The function, the object and the value of a micro-operation. A read may leave the value out.
-fn split<'f>(keys: &Keying, part: &'f EdnForm) -> Result<(&'f str, crate::host::Key, &'f EdnForm), Flaw> {
+fn split<'f>(keys: &Keying, part: &'f EdnForm) -> Result<(&'f str, partita_host::Key, &'f EdnForm), Flaw> {
     let (function, name, value) = match part.elements() {
         Some([function, name, value]) => (function, name, value),
         Some([function, name]) if is_read(function) => (function, name, NOTHING),

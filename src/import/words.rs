@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::kernel::Gather;
+use partita_kernel::Gather;
 
 use super::edn::{Edn, EdnForm};
 use super::forms::Forms;

@@ -84,7 +84,7 @@ pub trait Draw {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kernel::SplitMix64;
+    use crate::SplitMix64;
 
     #[test]
     fn log_uniform_numbers_have_uniform_logarithms() {

@@ -7,7 +7,7 @@
 use std::cmp::Ordering;
 
 /// Stable sorts of a slice.
-pub(crate) trait Arrange<T> {
+pub trait Arrange<T> {
     /// As `sort_by`.
     fn arrange_by(&mut self, compare: impl FnMut(&T, &T) -> Ordering);
 
@@ -45,7 +45,7 @@ fn sorted_places(count: usize, compare: &mut dyn FnMut(usize, usize) -> Ordering
 
 /// Swaps items until each place holds the item that was at `order[place]`.
 #[inline(never)]
-pub(crate) fn permute(mut order: Vec<usize>, swap: &mut dyn FnMut(usize, usize)) {
+pub fn permute(mut order: Vec<usize>, swap: &mut dyn FnMut(usize, usize)) {
     for start in 0..order.len() {
         let mut place = start;
         loop {
@@ -60,7 +60,7 @@ pub(crate) fn permute(mut order: Vec<usize>, swap: &mut dyn FnMut(usize, usize))
 }
 
 /// Collects by insertion.
-pub(crate) trait Gather: Iterator + Sized {
+pub trait Gather: Iterator + Sized {
     /// As `collect`, for B-trees.
     fn gather<C: Default + Extend<Self::Item> + IntoIterator<Item = Self::Item>>(self) -> C {
         let mut all = C::default();

@@ -19,6 +19,7 @@ pub struct NotText {
 /// The first byte that belongs to no character.
 ///
 /// ```
+/// # mod partita { pub use partita_kernel as kernel; }
 /// use partita::kernel::decode;
 ///
 /// assert_eq!(decode(b"\xff\xfe{\0}\0").unwrap(), "{}");
@@ -44,7 +45,7 @@ const PACKED: [(&[u8], &str); 5] = [
 ];
 
 /// What to do with the bytes of a packed file.
-pub(crate) fn packed(bytes: &[u8]) -> Option<&'static str> {
+pub fn packed(bytes: &[u8]) -> Option<&'static str> {
     PACKED.iter().find(|(start, _)| bytes.starts_with(start)).map(|&(_, says)| says)
 }
 

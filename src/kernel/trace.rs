@@ -86,7 +86,8 @@ impl Trace {
 
     /// The first half of [`Self::enter`], which needs no label.
     #[inline(always)]
-    pub(crate) fn count(&mut self, fact: Fact) -> u64 {
+    #[doc(hidden)]
+    pub fn count(&mut self, fact: Fact) -> u64 {
         let sequence = self.digest.count();
         self.digest.record(fact.words());
         sequence
@@ -94,7 +95,8 @@ impl Trace {
 
     /// The second half: keeps the fact that was counted last, if records are kept.
     #[inline]
-    pub(crate) fn keep(&mut self, fact: Fact, cause: Option<u64>, label: &str) {
+    #[doc(hidden)]
+    pub fn keep(&mut self, fact: Fact, cause: Option<u64>, label: &str) {
         if let Some(kept) = &mut self.kept {
             kept.keep(fact, cause.filter(|cause| *cause < self.digest.count() - 1), label);
         }

@@ -88,7 +88,7 @@ fn expm1_over(x: f64) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kernel::SplitMix64;
+    use crate::SplitMix64;
     use proptest::prelude::*;
 
     /// Pearson's chi-squared against the exact probabilities; 27.88 is its 99.9% point for nine degrees of freedom.

@@ -2,7 +2,7 @@
 
 use std::num::{NonZeroU32, NonZeroU64};
 
-use crate::kernel::{Draw, Sampler, Span, Time};
+use partita_kernel::{Draw, Sampler, Span, Time};
 
 /// How many operations in how much time, exactly: 200 a second, 1 in three seconds.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -104,7 +104,7 @@ impl Instants {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kernel::SplitMix64;
+    use partita_kernel::SplitMix64;
     use proptest::prelude::*;
 
     fn rate(operations: u64, per: Span) -> Rate {

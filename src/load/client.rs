@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-use crate::call::{Attempt, Balance, Directive, Done, Driver, Guard, Next, Policy, Ticket, with_element};
-use crate::host::{
+use partita_call::{Attempt, Balance, Directive, Done, Driver, Guard, Next, Policy, Ticket, with_element};
+use partita_host::{
     CallError, CallId, CausalContext, GuardAccount, IdempotencyKey, Key, NodeId, Reply, Request, Terms, Value,
 };
-use crate::kernel::{Span, StreamClash, Streams, Time};
+use partita_kernel::{Span, StreamClash, Streams, Time};
 
 use super::guarded::GuardedCalls;
 use super::operations::seen;

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::call::{Attempt, Balance, Directive, Guard, Ticket};
-use crate::host::{CallError, CausalContext, GuardAccount, NodeId, Reply, Request, Simulation, class};
-use crate::kernel::{Gather, Streams, Time};
+use partita_call::{Attempt, Balance, Directive, Guard, Ticket};
+use partita_host::{CallError, CausalContext, GuardAccount, NodeId, Reply, Request, Simulation, class};
+use partita_kernel::{Gather, Streams, Time};
 
 use super::client::{Client, EndedOperation, Reaction};
 use super::operations::MOST_CLIENTS;
@@ -15,8 +15,8 @@ use super::{ClientSettings, LoadError, Recording, Workload};
 /// The clients of a run.
 ///
 /// The driver of the simulation calls [`Self::schedule`] once before the first step, [`Self::wake`] for each
-/// [`Step::Token`](crate::host::Step::Token) of [`class::CLIENT`], [`Self::answer`] for each
-/// [`Step::Answer`](crate::host::Step::Answer), [`Self::turn`] where clients can crash, and [`Self::finish`] at the end.
+/// [`Step::Token`](partita_host::Step::Token) of [`class::CLIENT`], [`Self::answer`] for each
+/// [`Step::Answer`](partita_host::Step::Answer), [`Self::turn`] where clients can crash, and [`Self::finish`] at the end.
 ///
 /// What several clients do at one instant goes by (client, number of the operation), however it came to be planned for
 /// that instant: so a run and its script agree.
@@ -80,7 +80,7 @@ impl Load {
         })
     }
 
-    /// Lets all calls of a client go through guards, which its sessions share, instead of by its [`Policy`](crate::call::Policy).
+    /// Lets all calls of a client go through guards, which its sessions share, instead of by its [`Policy`](partita_call::Policy).
     pub fn guard(&mut self, client: NodeId, guards: Arc<[Guard]>, balance: Balance) {
         let seed = self.seed;
         if let Some(&client) = self.by_node.get(&client) {
@@ -244,7 +244,8 @@ impl Load {
     }
 
     /// The requests of all operations that have started, each with the number of its client.
-    pub(crate) fn requests(&self) -> impl Iterator<Item = (u32, &Request)> {
+    #[doc(hidden)]
+    pub fn requests(&self) -> impl Iterator<Item = (u32, &Request)> {
         let ended = self.recording.history.operations.iter().map(|operation| (operation.client, &operation.request));
         let clients = (0..).zip(&self.clients);
         ended.chain(clients.flat_map(|(index, client)| client.open_requests().map(move |request| (index, request))))
@@ -326,6 +327,8 @@ impl Load {
                         self.end(simulation, client, session, *ended);
                     }
                 }
+                #[cfg(not(clippy))]
+                _ => unreachable!("clippy checks that each variant has an arm"),
             }
         }
         if simulation.trace().is_keeping() {

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use crate::call::{Balance, CallSite, Directive, Guard, Ticket};
-use crate::host::{CallError, GuardAccount, NodeId, Reply, Request};
-use crate::kernel::{FateKey, LinkKey, Purpose, Span, SplitMix64, Table, Time, stable_hash_str};
+use partita_call::{Balance, CallSite, Directive, Guard, Ticket};
+use partita_host::{CallError, GuardAccount, NodeId, Reply, Request};
+use partita_kernel::{FateKey, LinkKey, Purpose, Span, SplitMix64, Table, Time, stable_hash_str};
 
 /// The chances of a client's guards: jitter, and the choice of replicas.
 const GUARDS: Purpose = Purpose::new("client guards");

@@ -1,8 +1,8 @@
 //! The history: every operation that clients asked for, in true simulated time, as checkers read it.
 
-use crate::call::is_refusal;
-use crate::host::{Request, Value};
-use crate::kernel::Time;
+use partita_call::is_refusal;
+use partita_host::{Request, Value};
+use partita_kernel::Time;
 
 /// How an operation ended (Jepsen's outcomes: ok, fail, info).
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -60,7 +60,8 @@ impl History {
 
     /// Adds the operations of other clients at the end; these clients and their sessions are numbered after its own. Answers the
     /// number of the first of them.
-    pub(crate) fn append(&mut self, other: Self) -> u32 {
+    #[doc(hidden)]
+    pub fn append(&mut self, other: Self) -> u32 {
         let first_client = u32::try_from(self.clients.len()).unwrap_or(u32::MAX);
         let first_session = self.operations.iter().map(|operation| operation.session + 1).max().unwrap_or(0);
         self.clients.extend(other.clients);
@@ -73,7 +74,8 @@ impl History {
     }
 
     /// The places of its operations in the order that [`Self::operations`] is to have. Equal ones keep their order.
-    pub(crate) fn invocation_order(&self) -> Vec<usize> {
+    #[doc(hidden)]
+    pub fn invocation_order(&self) -> Vec<usize> {
         let mut order: Vec<_> = (0..self.operations.len()).collect();
         order.sort_unstable_by_key(|&place| {
             let Operation { invoked, client, number, .. } = self.operations[place];

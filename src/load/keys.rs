@@ -2,8 +2,8 @@
 
 use std::num::NonZeroU64;
 
-use crate::host::Key;
-use crate::kernel::{Draw, Zipf};
+use partita_host::Key;
+use partita_kernel::{Draw, Zipf};
 
 /// How a client chooses keys. All clients that choose from n keys share the keys 0 to n - 1.
 #[derive(Clone, PartialEq, Debug)]
@@ -49,7 +49,7 @@ impl Keys {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kernel::SplitMix64;
+    use partita_kernel::SplitMix64;
 
     #[test]
     fn each_choice_keeps_to_its_keys() {

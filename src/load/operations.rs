@@ -1,7 +1,7 @@
 //! What clients ask for.
 
-use crate::host::{Key, Request, Value};
-use crate::kernel::Draw;
+use partita_host::{Key, Request, Value};
+use partita_kernel::Draw;
 
 /// A kind of operation that a load can be made of.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -147,7 +147,7 @@ pub(super) fn seen<'a>(request: &'a Request, took_effect: bool, found: &'a Value
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kernel::SplitMix64;
+    use partita_kernel::SplitMix64;
     use std::collections::BTreeSet;
 
     use OperationKind::{CompareAndSet, Read, Write};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::host::{NodeId, Request};
-use crate::kernel::{Arrange, Purpose, Sampler, Stream, StreamClash, Streams, Time};
+use partita_host::{NodeId, Request};
+use partita_kernel::{Arrange, Purpose, Sampler, Stream, StreamClash, Streams, Time};
 
 use super::arrivals::Instants;
 use super::operations::unique_value;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::host::{CallId, NodeId};
-use crate::kernel::{Arrange, Time, permute};
+use partita_host::{CallId, NodeId};
+use partita_kernel::{Arrange, Time, permute};
 
 use super::client::EndedOperation;
 use super::plan::Planned;

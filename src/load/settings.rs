@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use crate::call::Policy;
-use crate::host::{NodeId, Request};
-use crate::kernel::{Gather, Span, StreamClash, Time};
+use partita_call::Policy;
+use partita_host::{NodeId, Request};
+use partita_kernel::{Gather, Span, StreamClash, Time};
 
 use super::{Arrivals, Keys, Mix, Transactions};
 
@@ -47,7 +47,7 @@ pub enum Inserts {
     /// The service does it.
     #[default]
     ByService,
-    /// The client reads the set, adds the element to all that it finds ([`with_element`](crate::call::with_element)), and
+    /// The client reads the set, adds the element to all that it finds ([`with_element`](partita_call::with_element)), and
     /// writes it back: for a store that keeps writes that have not seen each other as siblings.
     ByClient,
 }

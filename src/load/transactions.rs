@@ -1,7 +1,7 @@
 //! Transactions that a client makes up.
 
-use crate::host::{Key, Request, Value};
-use crate::kernel::Draw;
+use partita_host::{Key, Request, Value};
+use partita_kernel::Draw;
 
 use super::Keys;
 use super::operations::unique_value;
@@ -86,7 +86,7 @@ mod tests {
     use std::num::NonZeroU64;
 
     use super::*;
-    use crate::kernel::SplitMix64;
+    use partita_kernel::SplitMix64;
 
     #[test]
     fn transactions_are_as_they_are_to_be_and_write_unique_values() {

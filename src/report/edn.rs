@@ -143,6 +143,8 @@ fn deed(request: &Request, found: Option<&Value>) -> (&'static str, String) {
         | Request::Fill { .. }
         | Request::Forget { .. }
         | Request::Custom { .. } => ("custom", format!("{:?}", request.to_string())),
+        #[cfg(not(clippy))]
+        _ => unreachable!("clippy checks that each variant has an arm"),
     }
 }
 

@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
-use crate::check::Expectation;
-use crate::host::{Link, NodeId, ZoneId};
-use crate::kernel::Gather;
-use crate::load::Workload;
+use partita_check::Expectation;
+use partita_host::{Link, NodeId, ZoneId};
+use partita_kernel::Gather;
+use partita_load::Workload;
 
 use super::clients::WrittenClient;
 use super::controls::WrittenControls;

@@ -1,6 +1,6 @@
 //! The choice of replicas, as scenario files have it.
 
-use crate::call::{Balance, BalanceBy, OutlierDetection, SuccessRate};
+use partita_call::{Balance, BalanceBy, OutlierDetection, SuccessRate};
 
 use super::distribution::weight_ppb;
 use super::input::{Fields, Shape, count, either, named, number, object, one_of, positive_duration, ratio};

@@ -13,9 +13,9 @@ use std::sync::Arc;
 
 use serde_json::{Value, json};
 
-use crate::host::ZoneId;
-use crate::kernel::{Arrange, Draw, Purpose, Span, Stream, Streams, Time};
-use crate::store::Crashes;
+use partita_host::ZoneId;
+use partita_kernel::{Arrange, Draw, Purpose, Span, Stream, Streams, Time};
+use partita_store::Crashes;
 
 use super::document::Document;
 use super::dose::{ChaosTarget, Dose, Keeps, Knob};

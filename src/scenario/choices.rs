@@ -5,8 +5,8 @@
 
 use std::collections::VecDeque;
 
-use crate::host::{Delivery, End, NodeId};
-use crate::kernel::{Span, Time};
+use partita_host::{Delivery, End, NodeId};
+use partita_kernel::{Span, Time};
 
 use super::deploy::RunOptions;
 use super::model::Scenario;

@@ -3,10 +3,10 @@
 use std::num::{NonZeroU32, NonZeroU64};
 use std::sync::Arc;
 
-use crate::call::{Balance, Guard, Policy};
-use crate::host::{Key, Request};
-use crate::kernel::{Sampler, Span, Time};
-use crate::load::{
+use partita_call::{Balance, Guard, Policy};
+use partita_host::{Key, Request};
+use partita_kernel::{Sampler, Span, Time};
+use partita_load::{
     Answers, Arrivals, Generated, Inserts, Keys, Mix, OperationKind, Rate, ScriptedOperation, Spacing, Transactions,
     Workload,
 };
@@ -303,7 +303,7 @@ fn keys() -> Vec<Kind<Keys>> {
             object(move |fields| {
                 let count = zipf(fields);
                 let exponent = fields.optional("exponent", "The skew; 0 is uniform.", number(0.0..=10.0), 1.0);
-                let zipf = crate::kernel::Zipf::new(count?, exponent?);
+                let zipf = partita_kernel::Zipf::new(count?, exponent?);
                 zipf.map_err(|error| fields.refuse("exponent", error.to_string())).ok().map(Keys::Zipf)
             }),
         ),

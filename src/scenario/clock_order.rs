@@ -1,8 +1,8 @@
 //! Writes that lost against older ones, because the clocks that order them disagree: the two readings that decided.
 
-use crate::check::{Check, Class, Verdict};
-use crate::host::{Request, Simulation, Stamp, WALL_EPOCH_NANOS};
-use crate::load::History;
+use partita_check::{Check, Class, Verdict};
+use partita_host::{Request, Simulation, Stamp, WALL_EPOCH_NANOS};
+use partita_load::History;
 
 /// The largest number of writes whose clock readings are looked up.
 const MOST: usize = 8;

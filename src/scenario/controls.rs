@@ -257,7 +257,7 @@ fn said(value: &Value) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::{Document, Registry, Scenario};
+    use crate::{Document, Registry, Scenario};
 
     const TEXT: &str = r#"{
   "version": 1, "title": "Small", "duration": "2s",

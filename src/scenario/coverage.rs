@@ -5,9 +5,9 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::fault::{CLIENT, Effect, Fault, FaultReport, RECOVERING, SERVING};
-use crate::host::{NodeId, Simulation};
-use crate::kernel::{Gather, Time};
+use partita_fault::{CLIENT, Effect, Fault, FaultReport, RECOVERING, SERVING};
+use partita_host::{NodeId, Simulation};
+use partita_kernel::{Gather, Time};
 
 use super::chaos::Chaos;
 use super::deploy::RunOptions;
@@ -17,9 +17,9 @@ use super::model::Scenario;
 /// What can be covered.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Aspect {
-    /// A rare path in the code of nodes ([`Context::reached`](crate::host::Context::reached)).
+    /// A rare path in the code of nodes ([`Context::reached`](partita_host::Context::reached)).
     Path,
-    /// A role that a replica of a service took on ([`Context::role`](crate::host::Context::role)): `store leader`.
+    /// A role that a replica of a service took on ([`Context::role`](partita_host::Context::role)): `store leader`.
     Role,
     /// A family of faults, and the state of a node that one of them hit: `crash of store leader`.
     Hit,

@@ -1,7 +1,7 @@
 //! The simulation of a scenario at its start.
 
-use crate::check::Expectation;
-use crate::host::{BuildError, Builder, NodeSet, Simulation};
+use partita_check::Expectation;
+use partita_host::{BuildError, Builder, NodeSet, Simulation};
 
 use super::chaos::Unleashed;
 use super::model::{Scenario, ServiceSpec};

@@ -1,7 +1,7 @@
 //! Distributions of durations: `"2ms"`, or a kind such as `{ "lognormal": { "median": "2ms", "p99": "15ms" } }`.
 
-use crate::check::BILLION;
-use crate::kernel::{Sampler, SamplerError, Span};
+use partita_check::BILLION;
+use partita_kernel::{Sampler, SamplerError, Span};
 
 use super::input::{
     Fields, Kind, Shape, duration, either, kind, named, non_empty_list, number, object, positive_duration, ratio,

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
-use crate::kernel::{Arrange, NotText, decode, packed};
+use partita_kernel::{Arrange, NotText, decode, packed};
 
 use super::parse::{SyntaxError, parse};
 use super::problem::{Place, Problem, Problems, Source, closest, quoted};
@@ -52,7 +52,8 @@ impl Document {
     }
 
     /// A document of which no message is to be shown, since it has no text: reading it takes half of the time.
-    pub(crate) fn without_text(value: &Value) -> Self {
+    #[doc(hidden)]
+    pub fn without_text(value: &Value) -> Self {
         let source = Arc::new(Source { name: String::new(), text: String::new() });
         Self { source, tree: Tree::of_value(value, &(0..0)), is_changed: false }
     }

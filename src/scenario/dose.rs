@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
-use crate::kernel::Span;
-use crate::store::{Crashes, Tolerance};
+use partita_kernel::Span;
+use partita_store::{Crashes, Tolerance};
 
 use super::units::duration;
 

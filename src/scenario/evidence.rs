@@ -5,13 +5,13 @@ use std::borrow::Cow;
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
-use crate::check::{
+use partita_check::{
     AnyModel, Budget, Check, Class, Declared, Evidence, Expectation, Figure, JudgedIsolation, Phase, Quantity,
     Replica, Verdict, Windows, diverged_as_asked, service_figures,
 };
-use crate::host::{Request, RoleTaken, Simulation, Violation};
-use crate::kernel::{Gather, stable_hash};
-use crate::load::{History, Outcome};
+use partita_host::{Request, RoleTaken, Simulation, Violation};
+use partita_kernel::{Gather, stable_hash};
+use partita_load::{History, Outcome};
 
 use super::clock_order;
 use super::hops;

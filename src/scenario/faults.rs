@@ -10,8 +10,8 @@ mod replicas;
 mod settings;
 mod staged;
 
-use crate::fault::{Effect, Fault, Keep, MOST_TURNS, Plan, Program, Stages};
-use crate::kernel::{Span, Time};
+use partita_fault::{Effect, Fault, Keep, MOST_TURNS, Plan, Program, Stages};
+use partita_kernel::{Span, Time};
 
 use super::input::{Fields, Kind, Shape, Spanned, boolean, count, either, list, name, object, one_of};
 use super::layout::Layout;
@@ -82,8 +82,7 @@ pub(super) fn faults(services: Services) -> Shape<Vec<Option<WrittenFault>>> {
 }
 
 /// Whether a scenario file can have this fault. Its targets are not checked, since they depend on the rest of the file.
-#[cfg(feature = "proptest")]
-pub(crate) fn is_fault(fault: &serde_json::Value) -> bool {
+pub fn is_fault(fault: &serde_json::Value) -> bool {
     let document = super::Document::from_value("fault", &serde_json::json!([fault]));
     document.is_ok_and(|document| {
         let mut problems = document.problems();
@@ -157,7 +156,7 @@ pub(super) fn plan(written: &[WrittenFault], nemeses: &[&str], layout: &mut Layo
 
 /// Reports problems between the fields of a fault.
 pub(super) fn check(fault: &Fault, place: &Place, layout: &Layout, problems: &mut Problems) {
-    if let (true, Err(mistake)) = (layout.is_whole(), crate::fault::check(fault, layout)) {
+    if let (true, Err(mistake)) = (layout.is_whole(), partita_fault::check(fault, layout)) {
         problems.add(Problem::new(place, mistake.to_string()));
     }
     let Effect::Staged { program: Program::ClockStrobe { period, .. }, stages: Stages::Drawn(_) } = &fault.what

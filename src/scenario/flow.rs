@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
-use crate::host::{Key, Request, Value as Held};
-use crate::kernel::Gather;
-use crate::load::OperationKind;
+use partita_host::{Key, Request, Value as Held};
+use partita_kernel::Gather;
+use partita_load::OperationKind;
 
 use super::input::Spanned;
 use super::problem::{Problem, Problems, quoted};
@@ -199,7 +199,7 @@ mod tests {
     use serde_json::{Value, json};
 
     use super::super::warnings::sentences;
-    use crate::scenario::{Document, Registry, Scenario};
+    use crate::{Document, Registry, Scenario};
 
     fn check(services: &Value, operations: &Value, expected: &[&str]) {
         let clients = json!({ "c": { "calls": "a", "arrivals": { "constant": "9/s" }, "operations": operations } });

@@ -1,7 +1,7 @@
 //! What services and clients have shown of themselves over time, for the charts of a run.
 
-use crate::host::{FOR_CORE, MESSAGES, NodeId, REQUESTS, Simulation, WAITING};
-use crate::kernel::{Arrange, Time};
+use partita_host::{FOR_CORE, MESSAGES, NodeId, REQUESTS, Simulation, WAITING};
+use partita_kernel::{Arrange, Time};
 
 use super::model::Scenario;
 

@@ -1,7 +1,7 @@
 //! What the replicas of a run show of themselves at chosen instants.
 
-use crate::host::{Key, NodeId, Simulation, View};
-use crate::kernel::Time;
+use partita_host::{Key, NodeId, Simulation, View};
+use partita_kernel::Time;
 
 use super::deploy::RunOptions;
 use super::model::Scenario;
@@ -9,16 +9,18 @@ use super::outcome::RunError;
 
 /// What a replica shows at an instant.
 #[derive(Clone, Debug)]
-pub(crate) struct Glance {
-    pub(crate) node: NodeId,
-    pub(crate) is_up: bool,
-    pub(crate) role: Option<(&'static str, u64)>,
-    pub(crate) view: View,
+#[doc(hidden)]
+pub struct Glance {
+    pub node: NodeId,
+    pub is_up: bool,
+    pub role: Option<(&'static str, u64)>,
+    pub view: View,
 }
 
 impl Scenario {
     /// The replicas at instants in ascending order, each after all events of that instant. Makes the run again, one event at a time.
-    pub(crate) fn glances(&self, seed: u64, instants: &[Time]) -> Result<Vec<Vec<Glance>>, RunError> {
+    #[doc(hidden)]
+    pub fn glances(&self, seed: u64, instants: &[Time]) -> Result<Vec<Vec<Glance>>, RunError> {
         match self.draw(seed)? {
             None => self.glances_as_it_stands(seed, instants),
             Some((scenario, _)) => scenario.glances_as_it_stands(seed, instants),
@@ -52,7 +54,7 @@ impl Scenario {
 }
 
 /// The replicas that have the newest version of an object; none if all have it.
-pub(crate) fn newest(glances: &[Glance], key: Key) -> Vec<NodeId> {
+pub fn newest(glances: &[Glance], key: Key) -> Vec<NodeId> {
     let version =
         |glance: &Glance| glance.view.entries.iter().find(|(held, ..)| *held == key).map(|(_, version, _)| *version);
     let greatest = glances.iter().filter_map(version).max();

@@ -75,7 +75,7 @@ impl From<WrittenGrid> for Grid {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::{Registry, Scenario};
+    use crate::{Registry, Scenario};
 
     const TEXT: &str = r#"{
   "version": 1, "title": "Small", "duration": "2s",

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::host::{GuardAccount, NodeId, Simulation};
+use partita_host::{GuardAccount, NodeId, Simulation};
 
 use super::model::Home;
 

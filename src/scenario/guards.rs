@@ -3,12 +3,12 @@
 use std::num::NonZeroU64;
 use std::sync::Arc;
 
-use crate::call::{
+use partita_call::{
     AdaptiveLimit, Algorithm, Backoff, BreakerWindow, Bulkhead, CircuitBreaker, CoDel, FailureKind, Failures,
     Fallback, Guard, Hedge, HedgeAfter, Jitter, RateLimit, Retry, RetryBudget, Throttle,
 };
-use crate::host::Value;
-use crate::kernel::Span;
+use partita_host::Value;
+use partita_kernel::Span;
 
 use super::distribution::weight_ppb;
 use super::input::{

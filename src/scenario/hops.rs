@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::host::{CallError, Exchange, NodeId, NodeSet, Reply, Request, Simulation, Value};
-use crate::kernel::{Time, permute};
-use crate::load::{History, Operation, Outcome};
+use partita_host::{CallError, Exchange, NodeId, NodeSet, Reply, Request, Simulation, Value};
+use partita_kernel::{Time, permute};
+use partita_load::{History, Operation, Outcome};
 
 use super::model::Scenario;
 
@@ -122,6 +122,8 @@ fn outcome(exchange: &Exchange, now: Time) -> (Time, Outcome) {
         Ok(Reply::Degraded(value)) if exchange.asked.0.is_read() => Outcome::No(value.clone()),
         Ok(Reply::Degraded(_)) => Outcome::Info("a degraded answer does not tell its effect".to_owned()),
         Err(error) => Outcome::Info(error.to_string()),
+        #[cfg(not(clippy))]
+        _ => unreachable!("clippy checks that each variant has an arm"),
     };
     (*at, outcome)
 }

@@ -1,8 +1,8 @@
 //! The `hypothesis` part of a scenario: what is expected to hold, and when.
 
-use crate::check::transactions::{Criterion, IsolationLevel, Level, Order};
-use crate::check::{Consistency, Expectation, Guarantees, Phase, QueueAnomaly, QueueLimits, RoleLimit, Together};
-use crate::kernel::Span;
+use partita_check::transactions::{Criterion, IsolationLevel, Level, Order};
+use partita_check::{Consistency, Expectation, Guarantees, Phase, QueueAnomaly, QueueLimits, RoleLimit, Together};
+use partita_kernel::Span;
 
 use super::distribution::weight_ppb;
 use super::input::{
@@ -432,6 +432,8 @@ fn isolation_levels() -> impl Iterator<Item = (String, Expectation)> {
             Criterion::Level(at_least) => Expectation::Isolation { at_least },
             Criterion::ReadAtomic => Expectation::Consistent(Consistency::ReadAtomic),
             Criterion::Causal => Expectation::Consistent(Consistency::Causal),
+            #[cfg(not(clippy))]
+            _ => unreachable!("clippy checks that each variant has an arm"),
         };
         (criterion.to_string().replace(' ', "_"), expectation)
     })

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::check::{Check, Class, Evidence, Expectation, Phase, Recovery, Verdict, Windows};
-use crate::fault::{Demand, Effect, FaultReport, Targets};
-use crate::host::{End, NodeId, NodeSet, Point, Simulation};
-use crate::kernel::Gather;
-use crate::load::{History, Operation, Recording};
-use crate::store::{Crashes, Tolerance};
+use partita_check::{Check, Class, Evidence, Expectation, Phase, Recovery, Verdict, Windows};
+use partita_fault::{Demand, Effect, FaultReport, Targets};
+use partita_host::{End, NodeId, NodeSet, Point, Simulation};
+use partita_kernel::Gather;
+use partita_load::{History, Operation, Recording};
+use partita_store::{Crashes, Tolerance};
 
 use super::cause::Causes;
 use super::chaos::{CHAOS, Chaos};
@@ -240,7 +240,7 @@ fn concerned<'s, 'a>(expectation: &Expectation, services: &'s [ServiceEvidence<'
 
 /// A run that did not come to its end.
 fn ended(end: &End, simulation: &Simulation) -> Check {
-    let name = |node: &crate::host::NodeId| simulation.name(*node).to_owned();
+    let name = |node: &partita_host::NodeId| simulation.name(*node).to_owned();
     let (name, verdict, observed, explanation) = match end {
         End::Panic { node, record, message } => (
             "no_panic",

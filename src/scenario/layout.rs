@@ -5,9 +5,9 @@ use std::ops::Range;
 
 use std::sync::Arc;
 
-use crate::fault::{Ground, Selector};
-use crate::host::{NodeId, ZoneId};
-use crate::kernel::Span;
+use partita_fault::{Ground, Selector};
+use partita_host::{NodeId, ZoneId};
+use partita_kernel::Span;
 
 use super::input::Spanned;
 use super::problem::{Problem, Problems};

@@ -6,11 +6,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use serde_json::Value;
 
-use crate::check::Budget;
-use crate::fault::Plan;
-use crate::host::{Limits, Link, NodeId, PrioritySettings, Request, ZoneId};
-use crate::kernel::{Gather, Span, Time};
-use crate::load::ClientSettings;
+use partita_check::Budget;
+use partita_fault::Plan;
+use partita_host::{Limits, Link, NodeId, PrioritySettings, Request, ZoneId};
+use partita_kernel::{Gather, Span, Time};
+use partita_load::ClientSettings;
 
 use super::chaos::Chaos;
 use super::clients::WrittenClient;
@@ -135,12 +135,14 @@ impl Scenario {
     }
 
     /// The flag that ends its runs, if there is one.
-    pub(crate) const fn cancelled(&self) -> Option<&'static AtomicBool> {
+    #[doc(hidden)]
+    pub const fn cancelled(&self) -> Option<&'static AtomicBool> {
         self.cancelled
     }
 
     /// Whether its runs are given up.
-    pub(crate) fn is_cancelled(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_cancelled(&self) -> bool {
         self.cancelled.is_some_and(|flag| flag.load(Ordering::Relaxed))
     }
 

@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
-use crate::fault::{Effect, Fault, FaultEnd, Keep, Nemesis, PlanError, Stages};
-use crate::kernel::{Sampler, Span, Streams, Time};
+use partita_fault::{Effect, Fault, FaultEnd, Keep, Nemesis, PlanError, Stages};
+use partita_kernel::{Sampler, Span, Streams, Time};
 
 use super::distribution::distribution;
 use super::faults::{self, Names, Services, Timed, Timing, Unresolved, budget, entries, keep, kinds};

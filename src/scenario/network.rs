@@ -1,8 +1,8 @@
 //! The `hosts` and `network` parts of a scenario: zones, placement, and how links behave.
 
-use crate::check::BILLION;
-use crate::host::{ClockSync, DiskTiming, Drift, HostSettings, Link, MOST_ZONES};
-use crate::kernel::{Sampler, Span};
+use partita_check::BILLION;
+use partita_host::{ClockSync, DiskTiming, Drift, HostSettings, Link, MOST_ZONES};
+use partita_kernel::{Sampler, Span};
 
 use super::distribution::distribution;
 use super::input::{

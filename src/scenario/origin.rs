@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::check::{Check, Verdict};
-use crate::kernel::Gather;
+use partita_check::{Check, Verdict};
+use partita_kernel::Gather;
 
 use super::evidence::ServiceEvidence;
 use super::model::Scenario;

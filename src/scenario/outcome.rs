@@ -2,11 +2,11 @@
 
 use std::fmt;
 
-use crate::check::{Check, Figure, Metrics, Phase, Verdict, Windows};
-use crate::fault::{FaultReport, PlanError};
-use crate::host::{BuildError, Census, End, Exchange, NodeId, Point, SentMessage};
-use crate::kernel::{Digest, Time, Trace};
-use crate::load::{History, LoadError, Operation, Recording};
+use partita_check::{Check, Figure, Metrics, Phase, Verdict, Windows};
+use partita_fault::{FaultReport, PlanError};
+use partita_host::{BuildError, Census, End, Exchange, NodeId, Point, SentMessage};
+use partita_kernel::{Digest, Time, Trace};
+use partita_load::{History, LoadError, Operation, Recording};
 
 use super::coverage::Covered;
 use super::gauges::Gauge;

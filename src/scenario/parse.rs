@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use crate::kernel::Arrange;
+use partita_kernel::Arrange;
 
 use super::problem::quoted;
 use super::tree::{Member, Tree, TreeValue};

@@ -5,9 +5,9 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::host::{Builder, Simulation};
-use crate::kernel::{Gather, Span, Time};
-use crate::store::RarePoint;
+use partita_host::{Builder, Simulation};
+use partita_kernel::{Gather, Span, Time};
+use partita_store::RarePoint;
 
 use super::input::{Shape, Spanned, boolean, duration, either, named, object, point_names, ratio};
 use super::problem::{Problem, Problems};

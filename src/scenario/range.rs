@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
-use crate::kernel::Gather;
+use partita_kernel::Gather;
 
 /// The numbers from `low` to `high`, counted in `10^-decimals` of the unit.
 #[derive(Clone, PartialEq, Eq, Debug)]

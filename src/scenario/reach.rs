@@ -4,9 +4,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::host::{NodeId, NodeSet, Request, Simulation};
-use crate::kernel::Time;
-use crate::load::History;
+use partita_host::{NodeId, NodeSet, Request, Simulation};
+use partita_kernel::Time;
+use partita_load::History;
 
 use super::model::Scenario;
 
@@ -93,14 +93,14 @@ impl Reach {
     /// By operation: whether it was not answered, and at some instant while it was open no replica that its client
     /// could reach could have served it.
     pub(super) fn unavailable_by_design(&self, scenario: &Scenario, history: &History, end: Time) -> Vec<bool> {
-        let servable = |operation: &crate::load::Operation, epoch: &[NodeSet]| {
+        let servable = |operation: &partita_load::Operation, epoch: &[NodeSet]| {
             let Some(client) = scenario.clients.get(operation.client as usize) else { return true };
             let reachable = |node| self.reachable(epoch, node);
             let seen = Connections { scenario, replicas: &self.replicas, reachable: &reachable, at_first: false };
             seen.serves((client.node, client.service), &operation.request, &mut BTreeMap::new())
         };
         let until = |index: usize| self.epochs.get(index + 1).map_or(end, |&(at, _)| at);
-        let judge = |operation: &crate::load::Operation| {
+        let judge = |operation: &partita_load::Operation| {
             let overlaps = |(index, (from, _)): &(usize, &(Time, Vec<NodeSet>))| {
                 *from <= operation.completed && operation.invoked <= until(*index)
             };

@@ -1,10 +1,10 @@
 //! After the load: what heals, and whether clients get on then.
 
-use crate::call::Policy;
-use crate::check::{Expectation, Recovery, probes};
-use crate::host::{CrashKeeps, CrashSettings, FaultId, NodeId, Simulation};
-use crate::kernel::{Draw, Purpose, Span, Streams, Time, stable_hash_str};
-use crate::load::{ClientSettings, Load, ScriptedOperation, Workload};
+use partita_call::Policy;
+use partita_check::{Expectation, Recovery, probes};
+use partita_host::{CrashKeeps, CrashSettings, FaultId, NodeId, Simulation};
+use partita_kernel::{Draw, Purpose, Span, Streams, Time, stable_hash_str};
+use partita_load::{ClientSettings, Load, ScriptedOperation, Workload};
 
 use super::model::{Scenario, client_settings};
 use super::reach::Reach;

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Map, Value};
 
-use crate::kernel::{Arrange, Gather};
+use partita_kernel::{Arrange, Gather};
 
 use super::model::Scenario;
 use super::registry::Registry;

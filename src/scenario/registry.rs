@@ -8,9 +8,9 @@ use std::collections::BTreeMap;
 use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 
-use crate::check::{AnyModel, Model};
-use crate::host::{Builder, HostSettings, Invariants, Key, NodeId, NodeSet, Request, ZoneId};
-use crate::store::{Dependency, Promise, Protocol, RarePoint, Tolerance};
+use partita_check::{AnyModel, Model};
+use partita_host::{Builder, HostSettings, Invariants, Key, NodeId, NodeSet, Request, ZoneId};
+use partita_store::{Dependency, Promise, Protocol, RarePoint, Tolerance};
 
 use super::input::{Fields, Kind, count, kind, object};
 

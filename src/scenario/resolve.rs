@@ -3,9 +3,9 @@
 
 use serde_json::{Value, json};
 
-use crate::fault::{Effect, Fault, LinkEffect, Plan, Start};
-use crate::host::{MessageDeed, MessageFault, NodeId, Request};
-use crate::load::ScriptedOperation;
+use partita_fault::{Effect, Fault, LinkEffect, Plan, Start};
+use partita_host::{MessageDeed, MessageFault, NodeId, Request};
+use partita_load::ScriptedOperation;
 
 use super::faults::explicit;
 use super::model::Scenario;
@@ -138,12 +138,12 @@ fn settings(request: &Request) -> Value {
 }
 
 /// A register's value as scripts write it.
-fn plain(value: &crate::host::Value) -> Value {
+fn plain(value: &partita_host::Value) -> Value {
     match value {
-        crate::host::Value::Nil => json!("nil"),
-        crate::host::Value::Int(number) => json!(number),
-        crate::host::Value::List(elements) => json!(elements),
-        crate::host::Value::Siblings(values) | crate::host::Value::Answers(values) => {
+        partita_host::Value::Nil => json!("nil"),
+        partita_host::Value::Int(number) => json!(number),
+        partita_host::Value::List(elements) => json!(elements),
+        partita_host::Value::Siblings(values) | partita_host::Value::Answers(values) => {
             values.iter().map(plain).collect()
         }
     }

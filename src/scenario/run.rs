@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use crate::check::{Check, Interval, Metrics, Phase, Quantity, Recovery, Windows, load_figures};
-use crate::fault::{FaultReport, Injector};
-use crate::host::{End, NodeId, Simulation, Step, class};
-use crate::kernel::{Streams, Time};
-use crate::load::Load;
+use partita_check::{Check, Interval, Metrics, Phase, Quantity, Recovery, Windows, load_figures};
+use partita_fault::{FaultReport, Injector};
+use partita_host::{End, NodeId, Simulation, Step, class};
+use partita_kernel::{Streams, Time};
+use partita_load::Load;
 
 use super::chaos::Unleashed;
 use super::coverage::Covered;
@@ -44,7 +44,8 @@ impl Scenario {
     }
 
     /// [`Self::run`] for a row of a sweep: without notes, the resolved scenario and the hash of the final state.
-    pub(crate) fn measure(&self, seed: u64) -> Result<Run, RunError> {
+    #[doc(hidden)]
+    pub fn measure(&self, seed: u64) -> Result<Run, RunError> {
         self.play(RunOptions { seed, keep_trace: false }, false)
     }
 

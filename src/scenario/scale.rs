@@ -1,6 +1,6 @@
 //! The settings of `scale`: how the number of a service's replicas follows its load.
 
-use crate::kernel::Span;
+use partita_kernel::Span;
 
 use super::input::{Fields, count, duration, kind, positive_duration, ratio, tagged};
 use super::problem::{Place, Problem, Problems};

@@ -5,9 +5,9 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::check::{Figure, Quantity, Subject};
-use crate::host::{MESSAGES, NodeId, REQUESTS, Simulation, class};
-use crate::kernel::{Span, Time};
+use partita_check::{Figure, Quantity, Subject};
+use partita_host::{MESSAGES, NodeId, REQUESTS, Simulation, class};
+use partita_kernel::{Span, Time};
 
 use super::model::Scenario;
 use super::scale::{ScaleSpec, Target};

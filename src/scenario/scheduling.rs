@@ -1,6 +1,6 @@
 //! The `scheduling` part of a scenario: who goes first, besides the order of time.
 
-use crate::host::PrioritySettings;
+use partita_host::PrioritySettings;
 
 use super::input::{Shape, count, kind, object, positive_duration, tagged};
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use crate::check::{Quantity, Replica, diverged};
-use crate::host::{Key, Request, Simulation, Value};
-use crate::kernel::{Span, Time};
-use crate::load::{ClientSettings, Load, Recording, ScriptedOperation, Workload};
+use partita_check::{Quantity, Replica, diverged};
+use partita_host::{Key, Request, Simulation, Value};
+use partita_kernel::{Span, Time};
+use partita_load::{ClientSettings, Load, Recording, ScriptedOperation, Workload};
 
 use super::evidence::live_replicas;
 use super::model::{Scenario, client_settings};
@@ -158,7 +158,7 @@ fn reader(
     service: usize,
     load: &Load,
     (simulation, at): (&Simulation, Time),
-) -> Option<(crate::host::NodeId, ClientSettings)> {
+) -> Option<(partita_host::NodeId, ClientSettings)> {
     let client = scenario.clients.iter().find(|client| client.service == service && simulation.is_up(client.node))?;
     let calls_it = |client: u32| scenario.service_of(client) == Some(service);
     let mut keys = BTreeSet::new();

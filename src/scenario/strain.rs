@@ -4,13 +4,13 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use crate::check::{BILLION, Expectation, Figure, Interval, Quantity, Strain, Subject};
-use crate::host::{
+use partita_check::{BILLION, Expectation, Figure, Interval, Quantity, Strain, Subject};
+use partita_host::{
     COMPUTED, EXPIRED_AT_WORK, Exchange, FOR_CORE, IdempotencyKey, MESSAGES, NodeId, Reply, ReplyTo, Request,
     Simulation, WAITED, WAITING,
 };
-use crate::kernel::{Arrange, Span, Table, Time, stable_hash};
-use crate::load::{History, Recording};
+use partita_kernel::{Arrange, Span, Table, Time, stable_hash};
+use partita_load::{History, Recording};
 
 use super::hops;
 use super::model::Scenario;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::host::{Exchange, IdempotencyKey, Simulation, Terms};
-use crate::kernel::{Arrange, Span, Time};
+use partita_host::{Exchange, IdempotencyKey, Simulation, Terms};
+use partita_kernel::{Arrange, Span, Time};
 
 use super::model::Scenario;
 

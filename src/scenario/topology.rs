@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use petgraph::algo::tarjan_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 
-use crate::call::Guard;
-use crate::host::{Key, NodeId, NodeSet, Request, Value};
-use crate::kernel::{Arrange, Span};
+use partita_call::Guard;
+use partita_host::{Key, NodeId, NodeSet, Request, Value};
+use partita_kernel::{Arrange, Span};
 
 use super::model::{Scenario, ServiceSpec};
 use super::reach::Connections;

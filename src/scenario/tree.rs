@@ -118,12 +118,12 @@ pub(super) fn pointer_tokens(pointer: &str) -> Option<Vec<String>> {
 }
 
 /// A name as a token of a JSON Pointer (RFC 6901, section 3).
-pub(crate) fn escaped(name: &str) -> String {
+pub fn escaped(name: &str) -> String {
     name.replace('~', "~0").replace('/', "~1")
 }
 
 /// The name that a token of a JSON Pointer stands for.
-pub(crate) fn unescaped(token: &str) -> String {
+pub fn unescaped(token: &str) -> String {
     token.replace("~1", "/").replace("~0", "~")
 }
 
@@ -136,7 +136,7 @@ pub(super) fn list_index(token: &str) -> Option<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::Document;
+    use crate::Document;
 
     #[test]
     fn pointers_lead_to_parts() {

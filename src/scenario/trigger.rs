@@ -1,8 +1,8 @@
 //! When a fault starts, as written: an instant, or what triggers it.
 
-use crate::fault::{Start, Trigger};
-use crate::host::Sign;
-use crate::kernel::Time;
+use partita_fault::{Start, Trigger};
+use partita_host::Sign;
+use partita_kernel::Time;
 
 use super::input::{Fields, Kind, Shape, Spanned, count, duration, either, kind, name, named, object, text};
 use super::layout::Layout;

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::check::Phase;
-use crate::host::{Exchange, FOR_CORE, Key, MESSAGES, NodeId, Tag, WAITING};
-use crate::kernel::{Gather, Record, Span, Time};
-use crate::load::Operation;
+use partita_check::Phase;
+use partita_host::{Exchange, FOR_CORE, Key, MESSAGES, NodeId, Tag, WAITING};
+use partita_kernel::{Gather, Record, Span, Time};
+use partita_load::Operation;
 
 use super::outcome::Run;
 
@@ -32,15 +32,17 @@ type Asked<'a> = (&'a str, &'a str, Key);
 
 /// A turning point, and the stretch of the run that shows it.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct Turn {
-    pub(crate) from: Time,
-    pub(crate) to: Time,
-    pub(crate) change: TurnEvent,
+#[doc(hidden)]
+pub struct Turn {
+    pub from: Time,
+    pub to: Time,
+    pub change: TurnEvent,
 }
 
 /// What happens at a turning point. Operations are places in the history.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) enum TurnEvent {
+#[doc(hidden)]
+pub enum TurnEvent {
     /// The steady state: how many of the first requests are answered, and how long that usually takes.
     Beginning { answered: u64, of: u64, usually: Span },
     /// One of a few operations, each of which is worth telling.
@@ -95,7 +97,8 @@ impl RequestSlice {
 
 impl Run {
     /// The turning points of a run that has kept its trace, the most telling first.
-    pub(crate) fn turns(&self) -> Vec<Turn> {
+    #[doc(hidden)]
+    pub fn turns(&self) -> Vec<Turn> {
         let slices = slices(&self.judged().map(|(_, operation)| operation).collect::<Vec<_>>());
         let mut turns = self.singles();
         if !self.faults.iter().any(|fault| fault.kind == "surge") {
@@ -118,7 +121,8 @@ impl Run {
     }
 
     /// How the load is served before anything happens.
-    pub(crate) fn beginning(&self) -> Option<Turn> {
+    #[doc(hidden)]
+    pub fn beginning(&self) -> Option<Turn> {
         let operations: Vec<&Operation> = self.judged().map(|(_, operation)| operation).collect();
         if operations.len() <= FEW {
             return None;
@@ -358,7 +362,7 @@ fn load(slices: &[RequestSlice]) -> Vec<Turn> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::{Document, Registry, RunOptions, Scenario};
+    use crate::{Document, Registry, RunOptions, Scenario};
 
     /// The turning points of a bundled scenario with the given duration.
     fn turns(text: &[u8], duration: &str) -> Vec<TurnEvent> {

@@ -3,8 +3,8 @@
 //! No float takes part, so what a file says is what a run uses, to the nanosecond and to the part per billion.
 //! Each reader answers an exact integer or says why there is none.
 
-use crate::host::Drift;
-use crate::kernel::Span;
+use partita_host::Drift;
+use partita_kernel::Span;
 
 /// How often something happens on average: `events` in every `per`, in lowest terms, so `"0.5/s"` is 1 in 2 s.
 /// At most one event a nanosecond, at least one in the longest span.

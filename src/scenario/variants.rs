@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
-use crate::kernel::{Purpose, Streams};
+use partita_kernel::{Purpose, Streams};
 
 use super::controls::{Control, WrittenControl};
 use super::document::Document;

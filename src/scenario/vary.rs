@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
-use crate::kernel::{Draw, Stream};
+use partita_kernel::{Draw, Stream};
 
 use super::document::Document;
 use super::input::{Fields, Shape, Spanned, anything, by_pointer, either, non_empty_list, object};
@@ -87,7 +87,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::scenario::{RunOptions, Scenario};
+    use crate::{RunOptions, Scenario};
 
     fn text(vary: &str) -> String {
         format!(

@@ -3,7 +3,7 @@
 
 use serde_json::{Value, json};
 
-use crate::store::Tolerance;
+use partita_store::Tolerance;
 
 use super::input::Spanned;
 use super::problem::{Problem, Problems, quoted};
@@ -56,7 +56,7 @@ pub(super) fn sentences(warnings: &Problems) -> impl Iterator<Item = String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::{Document, Registry, RunOptions, Scenario};
+    use crate::{Document, Registry, RunOptions, Scenario};
 
     fn read(value: &Value) -> Scenario {
         let document = Document::from_value("test", value).expect("not too deep");

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use serde_json::json;
 
-use crate::host::{Limits, PrioritySettings};
-use crate::kernel::Span;
-use crate::store::RarePoint;
+use partita_host::{Limits, PrioritySettings};
+use partita_kernel::Span;
+use partita_store::RarePoint;
 
 use super::chaos::{WrittenChaos, chaos};
 use super::clients::{WrittenClient, client};

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::call::{CallSite, Guard};
-use crate::host::{Context, Node};
-use crate::kernel::Time;
+use partita_call::{CallSite, Guard};
+use partita_host::{Context, Node};
+use partita_kernel::Time;
 
 /// The roles of a replica whose calls have circuit breakers, by the one that refuses most.
 pub(super) const ROLES: [&str; 3] = [CLOSED, HALF_OPEN, OPEN];

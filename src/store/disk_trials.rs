@@ -3,8 +3,8 @@
 
 use super::harness::{Call, Harness, is_linearizable, read, slow_disks, write};
 use super::{MajorityRegister, Protocol, Quorum, Raft, Single, Transactional};
-use crate::host::{CrashKeeps, DiskAccess, DiskFault, FaultId, HostSettings, NodeId};
-use crate::kernel::{Draw, Span, SplitMix64};
+use partita_host::{CrashKeeps, DiskAccess, DiskFault, FaultId, HostSettings, NodeId};
+use partita_kernel::{Draw, Span, SplitMix64};
 
 const HALF: u64 = 500_000_000;
 const FAULT: FaultId = FaultId(77);

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use crate::host::{
+use partita_host::{
     Builder, CallError, CausalContext, CrashKeeps, CrashSettings, Cut, CutAt, DiskTiming, FaultId, HostSettings, Key,
     Link, NodeId, NodeSet, Reply, Request, Simulation, Step, Terms, Value, View, ZoneId, class,
 };
-use crate::kernel::{Draw, Sampler, Span, SplitMix64, Time};
+use partita_kernel::{Draw, Sampler, Span, SplitMix64, Time};
 
 use super::Protocol;
 

@@ -1,8 +1,8 @@
 //! What a kind of service says of itself besides how it works: what it promises, what it tolerates, and when
 //! it could serve at all.
 
-use crate::host::{Birth, Key, Node, NodeId, NodeSet, Request, Watch};
-use crate::kernel::Span;
+use partita_host::{Birth, Key, Node, NodeId, NodeSet, Request, Watch};
+use partita_kernel::Span;
 
 /// A kind of service with its settings: builds replicas, and declares what may be expected of them.
 ///
@@ -26,13 +26,13 @@ pub trait Protocol: Send + Sync + 'static {
         Tolerance::NOTHING
     }
 
-    /// Whether its replicas ask what time it is ([`Context::wall_now`](crate::host::Context::wall_now)): if not, faults of wall
+    /// Whether its replicas ask what time it is ([`Context::wall_now`](partita_host::Context::wall_now)): if not, faults of wall
     /// clocks have nothing to act on, and `chaos` leaves them out. By default they may.
     fn reads_wall_clock(&self) -> bool {
         true
     }
 
-    /// About how much a replica holds in memory, by its own word ([`Context::holds`](crate::host::Context::holds)), in bytes, when
+    /// About how much a replica holds in memory, by its own word ([`Context::holds`](partita_host::Context::holds)), in bytes, when
     /// clients use this many objects: what `chaos` sets limits by. By default it says nothing of it, and `chaos` sets none.
     /// A much lower limit would only be a crash loop, which is a family of its own: `chaos` goes down to half.
     fn memory_bytes(&self, objects: u64) -> Option<u64> {
@@ -59,19 +59,19 @@ pub trait Protocol: Send + Sync + 'static {
         None
     }
 
-    /// The rare paths that its replicas may reach ([`Context::reached`](crate::host::Context::reached)), with whatever settings, so that a
+    /// The rare paths that its replicas may reach ([`Context::reached`](partita_host::Context::reached)), with whatever settings, so that a
     /// sweep can say which were never reached; by default none is known.
     fn rare_paths(&self) -> &'static [&'static str] {
         &[]
     }
 
-    /// The roles that its replicas may take on ([`Context::role`](crate::host::Context::role)), so that a sweep can list those
+    /// The roles that its replicas may take on ([`Context::role`](partita_host::Context::role)), so that a sweep can list those
     /// that no replica had, and those that no fault hit; by default none.
     fn roles(&self) -> &'static [&'static str] {
         &[]
     }
 
-    /// The points in the code of its replicas where a rare thing may happen ([`Context::maybe`](crate::host::Context::maybe)), with
+    /// The points in the code of its replicas where a rare thing may happen ([`Context::maybe`](partita_host::Context::maybe)), with
     /// whatever settings: scenario files may name these and no others, and `chaos` and a `swarm` switch them on. By default none
     /// is known, and then scenario files may name what they like.
     /// There is no `self`, because the list of kinds and the schema ask before there is a service.
@@ -83,7 +83,7 @@ pub trait Protocol: Send + Sync + 'static {
         &[]
     }
 
-    /// Whether a replica that has started is not ready at once ([`Context::ready`](crate::host::Context::ready)), so that a sweep can say
+    /// Whether a replica that has started is not ready at once ([`Context::ready`](partita_host::Context::ready)), so that a sweep can say
     /// whether a fault ever hit one that still recovers; by default it is ready.
     fn recovers(&self) -> bool {
         false
@@ -155,7 +155,7 @@ pub trait Protocol: Send + Sync + 'static {
     }
 
     /// Whether it applies an operation once however often it arrives with the same
-    /// [`IdempotencyKey`](crate::host::IdempotencyKey); by default each arrival may have an effect.
+    /// [`IdempotencyKey`](partita_host::IdempotencyKey); by default each arrival may have an effect.
     fn applies_once(&self) -> bool {
         false
     }
@@ -181,7 +181,7 @@ pub struct Dependency {
     pub attempt: Option<Span>,
 }
 
-/// A point in the code of a kind's replicas where a rare thing may happen: [`Context::maybe`](crate::host::Context::maybe).
+/// A point in the code of a kind's replicas where a rare thing may happen: [`Context::maybe`](partita_host::Context::maybe).
 ///
 /// The thing has to be legal: whatever a kind promises it keeps with any of its points switched on. Otherwise no run that switches
 /// them on says anything.

@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
 use super::*;
-use crate::kernel::{Sampler, SplitMix64, Time};
+use partita_kernel::{Sampler, SplitMix64, Time};
 
 const fn ms(milliseconds: u64) -> Span {
     Span::from_millis(milliseconds)

@@ -1,5 +1,5 @@
 use super::*;
-use crate::kernel::SplitMix64;
+use partita_kernel::SplitMix64;
 
 const fn at(seconds: u64) -> Time {
     Time::from_nanos(seconds * 1_000_000_000)

@@ -1,5 +1,5 @@
 use super::*;
-use crate::host::Key;
+use partita_host::Key;
 use proptest::prelude::*;
 
 const READ: Request = Request::Read { key: Key(0) };

@@ -1,6 +1,6 @@
 //! Limits on what is under way at once that follow the latency.
 
-use crate::kernel::{Draw, Span, Time};
+use partita_kernel::{Draw, Span, Time};
 
 use super::{Admission, Candidate, FailureKind, Feedback, Gate, Permit};
 

@@ -1,6 +1,6 @@
 //! Retry budgets.
 
-use crate::kernel::{Span, Time};
+use partita_kernel::{Span, Time};
 
 /// Limits retries to a share of the requests of the last while, and some more for callers with little traffic (the rule of
 /// Finagle and tower).

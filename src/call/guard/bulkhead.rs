@@ -1,6 +1,6 @@
 //! Bulkheads: limits on what is under way at once, and rules for those who wait.
 
-use crate::kernel::{Draw, Span, Time};
+use partita_kernel::{Draw, Span, Time};
 
 use super::{Admission, Candidate, Feedback, Gate, Permit};
 

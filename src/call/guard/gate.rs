@@ -3,8 +3,8 @@
 use std::collections::VecDeque;
 use std::fmt::Debug;
 
-use crate::host::{GuardAccount, NodeId};
-use crate::kernel::{Draw, Span, Time};
+use partita_host::{GuardAccount, NodeId};
+use partita_kernel::{Draw, Span, Time};
 
 use super::{Feedback, Guard, GuardTally};
 
@@ -93,7 +93,8 @@ impl Candidate {
 
 /// A gate, and those who wait at it.
 #[derive(Debug)]
-pub(crate) struct GateLine<T> {
+#[doc(hidden)]
+pub struct GateLine<T> {
     gate: Box<dyn Gate>,
     waiting: VecDeque<(T, Time)>,
     /// When the next is asked about again, even if no request ends.
@@ -104,7 +105,8 @@ pub(crate) struct GateLine<T> {
 
 /// A gate's decision on an arrival.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Came<T> {
+#[doc(hidden)]
+pub enum Came<T> {
     Passes(T, Permit),
     Waits,
     Refused(T),
@@ -124,13 +126,13 @@ impl<T: Clone> Clone for GateLine<T> {
 
 impl<T> GateLine<T> {
     /// At the gate that a guard is; `None` if it is none.
-    pub(crate) fn of(guard: &Guard) -> Option<Self> {
+    pub fn of(guard: &Guard) -> Option<Self> {
         let gate = guard.gate()?;
         let tally = GuardTally::new(gate.state());
         Some(Self { gate, waiting: VecDeque::new(), again: None, name: guard.name(), tally })
     }
 
-    pub(crate) fn come(&mut self, who: T, now: Time, draws: &mut dyn Draw) -> Came<T> {
+    pub fn come(&mut self, who: T, now: Time, draws: &mut dyn Draw) -> Came<T> {
         let next = Candidate { now, since: now, has_waited: false, waiting: self.waiting.len() };
         let admission = self.gate.admit(next, draws);
         self.tally.requests += 1;
@@ -151,7 +153,7 @@ impl<T> GateLine<T> {
         }
     }
 
-    pub(crate) fn settle(&mut self, permit: Permit, feedback: Feedback, now: Time) {
+    pub fn settle(&mut self, permit: Permit, feedback: Feedback, now: Time) {
         self.gate.settle(permit, feedback, now);
         self.tally.failed += u64::from(feedback.has_failed());
         self.note(now);
@@ -162,12 +164,12 @@ impl<T> GateLine<T> {
     }
 
     /// What the gate has done, at this place of a list of guards before a service, or at the entry of a process.
-    pub(crate) fn account(&self, to: Option<NodeId>, place: usize, now: Time) -> GuardAccount {
+    pub fn account(&self, to: Option<NodeId>, place: usize, now: Time) -> GuardAccount {
         self.tally.account((self.name, "refused"), to, place, now)
     }
 
     /// The next that waits no longer, if there is one: with leave to pass, or refused.
-    pub(crate) fn next(&mut self, now: Time, draws: &mut dyn Draw) -> Option<(T, Option<Permit>)> {
+    pub fn next(&mut self, now: Time, draws: &mut dyn Draw) -> Option<(T, Option<Permit>)> {
         self.again = None;
         let last = self.waiting.len().checked_sub(1)?;
         let place = if self.gate.takes_newest(now) { last } else { 0 };
@@ -189,12 +191,12 @@ impl<T> GateLine<T> {
     }
 
     /// When [`Self::next`] is to be asked even if no request ends.
-    pub(crate) const fn again(&self) -> Option<Time> {
+    pub const fn again(&self) -> Option<Time> {
         self.again
     }
 
     /// Refuses a request that has waited for too long.
-    pub(crate) fn turn_away(&mut self, who: &T)
+    pub fn turn_away(&mut self, who: &T)
     where
         T: PartialEq,
     {
@@ -215,7 +217,7 @@ impl<T> GateLine<T> {
         }
     }
 
-    pub(crate) fn len(&self) -> usize {
+    pub fn waiting(&self) -> usize {
         self.waiting.len()
     }
 
@@ -228,7 +230,7 @@ impl<T> GateLine<T> {
     }
 
     /// When a request that comes now has waited long enough to be refused.
-    pub(crate) fn end_of_wait(&self, now: Time) -> Time {
+    pub fn end_of_wait(&self, now: Time) -> Time {
         self.gate.max_wait().map_or(Time::MAX, |span| now + span)
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use crate::kernel::{Draw, Span, Time};
+use partita_kernel::{Draw, Span, Time};
 
 use super::{Attempts, Failures, Repeater, RetryBudget};
 
@@ -18,7 +18,7 @@ pub struct Hedge {
     /// Limits the further attempts of all requests together.
     pub budget: Option<RetryBudget>,
     /// Whether requests that change something are hedged too: safe where the service applies an operation once, however often it
-    /// arrives ([`IdempotencyKey`](crate::host::IdempotencyKey)).
+    /// arrives ([`IdempotencyKey`](partita_host::IdempotencyKey)).
     pub resends_writes: bool,
 }
 

@@ -15,8 +15,8 @@ mod throttle;
 
 use std::sync::Arc;
 
-use crate::host::Value;
-use crate::kernel::Span;
+use partita_host::Value;
+use partita_kernel::Span;
 
 pub use adaptive::{AdaptiveLimit, Algorithm};
 pub use breaker::{BreakerWindow, CircuitBreaker};
@@ -24,7 +24,7 @@ pub use budget::RetryBudget;
 pub use bulkhead::{Bulkhead, CoDel};
 pub use failure::{FailureKind, Failures, Feedback};
 pub use gate::{Admission, Candidate, Gate, Permit};
-pub(crate) use gate::{Came, GateLine};
+pub use gate::{Came, GateLine};
 pub use hedge::{Hedge, HedgeAfter};
 pub use rate::RateLimit;
 pub use repeater::{Attempts, Repeater};

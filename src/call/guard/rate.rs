@@ -2,7 +2,7 @@
 
 use std::num::NonZeroU64;
 
-use crate::kernel::{Draw, Span, Time};
+use partita_kernel::{Draw, Span, Time};
 
 use super::{Admission, Candidate, Feedback, Gate, Permit};
 

@@ -2,7 +2,7 @@
 
 use std::fmt::Debug;
 
-use crate::kernel::{Draw, Span, Time};
+use partita_kernel::{Draw, Span, Time};
 
 use super::FailureKind;
 
@@ -13,6 +13,7 @@ use super::FailureKind;
 /// This one repeats a call once, at once, whatever has failed:
 ///
 /// ```
+/// # mod partita { pub use partita_call as call; pub use partita_kernel as kernel; }
 /// use partita::call::{Attempts, Guard, Repeater};
 /// use partita::kernel::{Draw, Span};
 ///
@@ -49,7 +50,7 @@ pub trait Repeater: Debug + Send + Sync {
     fn answered(&mut self, _after: Span) {}
 
     /// Whether a request that changes something is sent again although it may have taken effect, or still may: safe where the service
-    /// applies an operation once, however often it arrives ([`IdempotencyKey`](crate::host::IdempotencyKey)).
+    /// applies an operation once, however often it arrives ([`IdempotencyKey`](partita_host::IdempotencyKey)).
     fn resends_writes(&self) -> bool {
         false
     }

@@ -1,6 +1,6 @@
 //! Retries.
 
-use crate::kernel::{Draw, Span, Time};
+use partita_kernel::{Draw, Span, Time};
 
 use super::super::Backoff;
 use super::{Attempts, Failures, Repeater, RetryBudget};
@@ -17,7 +17,7 @@ pub struct Retry {
     /// Limits the retries of all requests together.
     pub budget: Option<RetryBudget>,
     /// Whether a request that changes something is sent again although it may have taken effect: safe where the service
-    /// applies an operation once, however often it arrives ([`IdempotencyKey`](crate::host::IdempotencyKey)).
+    /// applies an operation once, however often it arrives ([`IdempotencyKey`](partita_host::IdempotencyKey)).
     pub resends_writes: bool,
 }
 

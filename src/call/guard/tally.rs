@@ -1,7 +1,7 @@
 //! The work of a guard, counted while it works.
 
-use crate::host::{GuardAccount, NodeId, StateTime};
-use crate::kernel::{Span, Time};
+use partita_host::{GuardAccount, NodeId, StateTime};
+use partita_kernel::{Span, Time};
 
 /// What a guard has done since its process started.
 #[derive(Clone, Debug, Default)]

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use proptest::prelude::*;
 
 use super::*;
-use crate::kernel::{SplitMix64, Time};
+use partita_kernel::{SplitMix64, Time};
 
 const fn at(milliseconds: u64) -> Time {
     Time::from_nanos(milliseconds * 1_000_000)

@@ -1,7 +1,7 @@
 //! What the guards of a call site remember from call to call, and what reports tell of them.
 
-use crate::host::GuardAccount;
-use crate::kernel::Time;
+use partita_host::GuardAccount;
+use partita_kernel::Time;
 
 use super::super::Guard;
 use super::super::guard::{GateLine, GuardTally, Repeater};
@@ -42,7 +42,7 @@ impl CallSite {
     /// The guards with a state: the name of each, the state in a word, and how many requests wait there.
     pub fn states(&self) -> impl Iterator<Item = (&'static str, &'static str, usize)> + '_ {
         self.guards.iter().zip(&self.memories).filter_map(|(guard, kept)| match kept {
-            GuardState::Gate(line) => Some((guard.name(), line.state(), line.len())),
+            GuardState::Gate(line) => Some((guard.name(), line.state(), line.waiting())),
             _ => None,
         })
     }

@@ -12,8 +12,8 @@ mod tests;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use crate::host::{CallError, NodeId, NotDone, Reply, Request, Value};
-use crate::kernel::{Draw, Span, Table, Time};
+use partita_host::{CallError, NodeId, NotDone, Reply, Request, Value};
+use partita_kernel::{Draw, Span, Table, Time};
 
 use super::balance::Balancer;
 use super::driver::OVERLOADED;
@@ -154,6 +154,8 @@ impl CallSite {
                 return self.run((now, draws));
             }
             (None, Err(error)) => Conclusion::Failed(FailureKind::Lost, error.to_string()),
+            #[cfg(not(clippy))]
+            _ => unreachable!("clippy checks that each variant has an arm"),
         };
         if refusal.is_none() {
             let has_failed = match &outcome {

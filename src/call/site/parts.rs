@@ -1,7 +1,7 @@
 //! What a call site directs, and the calls under way.
 
-use crate::host::{Key, NodeId, Value};
-use crate::kernel::{Span, Time};
+use partita_host::{Key, NodeId, Value};
+use partita_kernel::{Span, Time};
 
 use super::super::driver::REFUSED_BY;
 use super::super::guard::{FailureKind, Feedback, Permit};
@@ -9,7 +9,7 @@ use super::super::{Done, Guard};
 
 /// What is to be done for a call site.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
+#[cfg_attr(not(clippy), non_exhaustive)]
 pub enum Directive {
     /// Send the request of this call to a replica, and give the result to [`CallSite::answered`](super::CallSite::answered) with the ticket.
     Send {

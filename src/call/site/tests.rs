@@ -7,12 +7,12 @@ use std::num::NonZeroU64;
 use proptest::prelude::*;
 
 use super::*;
-use crate::call::{
+use crate::{
     Backoff, BreakerWindow, Bulkhead, CircuitBreaker, CoDel, Failures, Fallback, Hedge, HedgeAfter, Jitter,
     RateLimit, Retry, RetryBudget,
 };
-use crate::host::{GuardAccount, Key};
-use crate::kernel::SplitMix64;
+use partita_host::{GuardAccount, Key};
+use partita_kernel::SplitMix64;
 
 const fn ms(milliseconds: u64) -> Span {
     Span::from_millis(milliseconds)

@@ -4,11 +4,11 @@ use std::collections::VecDeque;
 use std::fmt;
 
 use super::Consistent;
-use crate::check::linearizable::{Budget, Linearizability, is_linearizable, linearizable};
-use crate::check::model::{Model, Register, StateEffect};
-use crate::host::{Request, Value};
-use crate::kernel::{Span, Time};
-use crate::load::{History, Outcome};
+use crate::linearizable::{Budget, Linearizability, is_linearizable, linearizable};
+use crate::model::{Model, Register, StateEffect};
+use partita_host::{Request, Value};
+use partita_kernel::{Span, Time};
+use partita_load::{History, Outcome};
 
 /// A register whose reads may return any of its last `versions` values, 1 or more. Compare-and-set acts on the last.
 #[derive(Clone, PartialEq, Eq, Debug)]

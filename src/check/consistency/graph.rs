@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::check::linearizable::Budget;
+use crate::linearizable::Budget;
 
 /// A graph over numbered nodes.
 pub(super) struct Graph {

@@ -16,9 +16,9 @@ use super::anomaly::NO_ORDER;
 use super::linearizable::{Budget, Linearizability, Sequential, linearizable, sequential};
 use super::model::Register;
 use super::sentence::list;
-use crate::host::Value;
-use crate::kernel::Span;
-use crate::load::History;
+use partita_host::Value;
+use partita_kernel::Span;
+use partita_load::History;
 
 pub use bounded::{KAtomic, Recent, least_delay};
 pub use visibility::Guarantees;

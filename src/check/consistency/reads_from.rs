@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use super::Consistent;
-use crate::check::anomaly::{ABORTED_READ, CONTRADICTORY_ANSWER, GARBAGE_READ};
-use crate::check::model::{StateEffect, register_effect};
-use crate::check::sentence::clause;
-use crate::host::{Key, Value};
-use crate::load::{History, Outcome};
+use crate::anomaly::{ABORTED_READ, CONTRADICTORY_ANSWER, GARBAGE_READ};
+use crate::model::{StateEffect, register_effect};
+use crate::sentence::clause;
+use partita_host::{Key, Value};
+use partita_load::{History, Outcome};
 
 /// What an operation read from.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -3,12 +3,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use proptest::prelude::*;
 
 use super::*;
-use crate::check::testing::{
+use crate::testing::{
     brute_force, brute_force_in_sessions, cases, draws, history, of_plain_operations, perform, value,
 };
-use crate::host::{Key, Request};
-use crate::kernel::Time;
-use crate::load::{Operation, Outcome};
+use partita_host::{Key, Request};
+use partita_kernel::Time;
+use partita_load::{Operation, Outcome};
 
 const SECOND: u64 = 1_000_000_000;
 

@@ -13,12 +13,12 @@ use std::fmt;
 use super::Consistent;
 use super::graph::Graph;
 use super::reads_from::{ReadSource, Vertex, nodes};
-use crate::check::anomaly::FUTURE_READ;
-use crate::check::linearizable::Budget;
-use crate::check::sentence::{clause, list};
-use crate::host::{Key, Value};
-use crate::kernel::Arrange;
-use crate::load::History;
+use crate::anomaly::FUTURE_READ;
+use crate::linearizable::Budget;
+use crate::sentence::{clause, list};
+use partita_host::{Key, Value};
+use partita_kernel::Arrange;
+use partita_load::History;
 
 /// Which session guarantees are to hold.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

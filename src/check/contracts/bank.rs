@@ -3,10 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use crate::check::sentence::{clause, count};
-use crate::host::{Key, Request, Value};
-use crate::kernel::Gather;
-use crate::load::{History, Outcome};
+use crate::sentence::{clause, count};
+use partita_host::{Key, Request, Value};
+use partita_kernel::Gather;
+use partita_load::{History, Outcome};
 
 /// How a read of all accounts can be wrong; of several ways the first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -130,8 +130,8 @@ impl BankReport {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kernel::Time;
-    use crate::load::Operation;
+    use partita_kernel::Time;
+    use partita_load::Operation;
 
     /// Reads one after the other, each with accounts and balances; `None` is no balance.
     fn history(reads: &[&[(u64, Option<i64>)]]) -> History {

@@ -1,11 +1,11 @@
 //! The contract of a counter that replicas add up in any order: a sum lies between what was certainly added before it was
 //! asked for, and what may have been added until it was answered (as Jepsen's checker of counters).
 
-use crate::check::precedence::objects;
-use crate::check::sentence::clause;
-use crate::host::{Request, Value};
-use crate::kernel::{Arrange, Time};
-use crate::load::{History, Outcome};
+use crate::precedence::objects;
+use crate::sentence::clause;
+use partita_host::{Request, Value};
+use partita_kernel::{Arrange, Time};
+use partita_load::{History, Outcome};
 
 /// What was found of the counters of a history.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

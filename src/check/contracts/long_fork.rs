@@ -7,10 +7,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::check::sentence::clause;
-use crate::host::{Key, Request, Value};
-use crate::kernel::{Arrange, Gather};
-use crate::load::{History, Operation, Outcome};
+use crate::sentence::clause;
+use partita_host::{Key, Request, Value};
+use partita_kernel::{Arrange, Gather};
+use partita_load::{History, Operation, Outcome};
 
 /// What was found of the reads of a history. Operations are indices into it.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -95,8 +95,8 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::check::testing::cases;
-    use crate::kernel::Time;
+    use crate::testing::cases;
+    use partita_kernel::Time;
 
     /// Transactions one after the other: `r1+2-` reads register 1, which is written, and 2, which is not; `w1` writes.
     fn history(transactions: &[&str]) -> History {

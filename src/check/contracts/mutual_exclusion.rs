@@ -9,11 +9,11 @@
 
 use std::collections::BTreeMap;
 
-use crate::check::precedence::{objects, precedes};
-use crate::check::sentence::clause;
-use crate::host::{Request, Value};
-use crate::kernel::{Arrange, Time};
-use crate::load::{History, Outcome};
+use crate::precedence::{objects, precedes};
+use crate::sentence::clause;
+use partita_host::{Request, Value};
+use partita_kernel::{Arrange, Time};
+use partita_load::{History, Outcome};
 
 /// What was found of the locks of a history. Operations are indices into it.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

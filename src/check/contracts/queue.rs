@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use crate::check::convergence::Replica;
-use crate::check::precedence::{objects, precedes, series};
-use crate::check::sentence::{clause, count, list};
-use crate::host::{Key, Request, Value};
-use crate::kernel::{Arrange, Gather, Time};
-use crate::load::{History, Outcome};
+use crate::convergence::Replica;
+use crate::precedence::{objects, precedes, series};
+use crate::sentence::{clause, count, list};
+use partita_host::{Key, Request, Value};
+use partita_kernel::{Arrange, Gather, Time};
+use partita_load::{History, Outcome};
 
 /// A way in which a queue breaks its contract.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

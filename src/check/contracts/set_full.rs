@@ -7,11 +7,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::check::precedence::objects;
-use crate::check::sentence::{clause, count};
-use crate::host::{Key, Request, Value};
-use crate::kernel::{Arrange, Gather, Span, Time};
-use crate::load::{History, Operation, Outcome};
+use crate::precedence::objects;
+use crate::sentence::{clause, count};
+use partita_host::{Key, Request, Value};
+use partita_kernel::{Arrange, Gather, Span, Time};
+use partita_load::{History, Operation, Outcome};
 
 /// The fate of an element.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -234,9 +234,9 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::check::GrowOnlySet;
-    use crate::check::models::tests::{draws, perform};
-    use crate::check::testing::{cases, history};
+    use crate::GrowOnlySet;
+    use crate::models::tests::{draws, perform};
+    use crate::testing::{cases, history};
 
     /// The fate of each element, and whether it is stale.
     fn fates(text: &str) -> Vec<(i64, ElementFate, bool)> {

@@ -1,13 +1,13 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::check::convergence::Replica;
-use crate::check::models::{Counter, QueueModel};
-use crate::check::precedence::precedes;
-use crate::check::testing::{brute_force, cases, history};
-use crate::host::{Key, Request, Value};
-use crate::kernel::Time;
-use crate::load::{History, Operation, Outcome};
+use crate::convergence::Replica;
+use crate::models::{Counter, QueueModel};
+use crate::precedence::precedes;
+use crate::testing::{brute_force, cases, history};
+use partita_host::{Key, Request, Value};
+use partita_kernel::Time;
+use partita_load::{History, Operation, Outcome};
 
 const ALL: fn(usize) -> bool = |_| true;
 

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::check::sentence::clause;
-use crate::host::{Request, Value};
-use crate::load::{History, Outcome};
+use crate::sentence::clause;
+use partita_host::{Request, Value};
+use partita_load::{History, Outcome};
 
 /// The request for an id: [`Request::Custom`] of this name.
 pub const GENERATE: &str = "generate";

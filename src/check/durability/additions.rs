@@ -1,11 +1,11 @@
 //! Lost additions: a counter shows less than was acknowledged.
 
 use super::{FinalState, LostWrite, LostWrites, ObjectWrites, holdings};
-use crate::check::sentence::clause;
-use crate::check::writes::siblings;
-use crate::host::{Key, Request, Value};
-use crate::kernel::Arrange;
-use crate::load::Outcome;
+use crate::sentence::clause;
+use crate::writes::siblings;
+use partita_host::{Key, Request, Value};
+use partita_kernel::Arrange;
+use partita_load::Outcome;
 
 /// What a counter holds; nothing is 0.
 fn number(value: &Value) -> Option<i64> {
@@ -77,9 +77,9 @@ impl LostWrites {
 #[cfg(test)]
 mod tests {
     use super::super::{FinalState, lost_writes};
-    use crate::check::convergence::Replica;
-    use crate::check::testing::history;
-    use crate::host::{Key, Value};
+    use crate::convergence::Replica;
+    use crate::testing::history;
+    use partita_host::{Key, Value};
 
     #[test]
     fn a_counter_that_shows_too_little_has_lost_additions() {

@@ -1,11 +1,11 @@
 //! What the answers of the checkers of linearizability and of the weaker models mean, held against the service's own order.
 
 use super::{Evidence, Finding, NAMED};
-use crate::check::consistency::{Consistency, Consistent};
-use crate::check::linearizable::{Linearizability, Refutation, linearizes};
-use crate::check::sentence::{count, list};
-use crate::check::verdict::{Class, Prefix, Verdict};
-use crate::host::Key;
+use crate::consistency::{Consistency, Consistent};
+use crate::linearizable::{Linearizability, Refutation, linearizes};
+use crate::sentence::{count, list};
+use crate::verdict::{Class, Prefix, Verdict};
+use partita_host::Key;
 
 impl Evidence<'_> {
     /// A refutation that the service's own order of events belies.

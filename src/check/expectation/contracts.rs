@@ -1,11 +1,11 @@
 //! How the contracts of queues, counters and ids are judged, and who is in which role.
 
 use super::{Evidence, Finding, NAMED};
-use crate::check::contracts::{QueueLimits, counter_bounds, mutual_exclusion, queue_contract, unique_ids};
-use crate::check::roles::{InRole, RoleLimit, in_role};
-use crate::check::sentence::count;
-use crate::check::verdict::Class;
-use crate::check::window::Phase;
+use crate::contracts::{QueueLimits, counter_bounds, mutual_exclusion, queue_contract, unique_ids};
+use crate::roles::{InRole, RoleLimit, in_role};
+use crate::sentence::count;
+use crate::verdict::Class;
+use crate::window::Phase;
 
 /// Limits in words.
 pub(super) fn bounds(at_least: Option<i64>, at_most: Option<i64>) -> String {

@@ -1,7 +1,7 @@
 //! What was found of one expectation.
 
-use crate::check::metrics::Reached;
-use crate::check::verdict::{Class, Prefix, Verdict};
+use crate::metrics::Reached;
+use crate::verdict::{Class, Prefix, Verdict};
 
 /// The part of a check that depends on the kind of expectation.
 pub(super) struct Finding {

@@ -8,7 +8,7 @@ use super::super::transactions::{self, Answer, Criterion, IsolationReport, Level
 use super::super::vacuity::transactions_met;
 use super::super::verdict::{Class, Edge};
 use super::{Evidence, Finding, NAMED};
-use crate::host::Request;
+use partita_host::Request;
 
 impl Evidence<'_> {
     pub(super) fn isolation(&self, criterion: Criterion, edges: &mut Vec<Edge>) -> Finding {
@@ -73,13 +73,13 @@ impl Evidence<'_> {
     }
 
     fn committed(&self) -> usize {
-        self.history.operations.iter().filter(|o| matches!(o.outcome, crate::load::Outcome::Ok(_))).count()
+        self.history.operations.iter().filter(|o| matches!(o.outcome, partita_load::Outcome::Ok(_))).count()
     }
 
     /// A finding that holds only if the transactions could have been seen in each other's way.
     fn unless_isolated_anyway(&self, finding: Finding) -> Finding {
         let has_several = self.history.operations.iter().any(|operation| {
-            let is_committed = matches!(operation.outcome, crate::load::Outcome::Ok(_));
+            let is_committed = matches!(operation.outcome, partita_load::Outcome::Ok(_));
             is_committed && matches!(&operation.request, Request::Transaction(parts) if parts.len() > 1)
         });
         let why = if !has_several {

@@ -8,9 +8,9 @@ use super::finding::Finding;
 use super::{Evidence, Expectation, NAMED, in_phase};
 use std::collections::BTreeSet;
 
-use crate::host::{Key, Request, Value};
-use crate::kernel::{Span, Time};
-use crate::load::Outcome;
+use partita_host::{Key, Request, Value};
+use partita_kernel::{Span, Time};
+use partita_load::Outcome;
 
 /// What a run has measured of the load of a client or service, for one expectation.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -211,7 +211,8 @@ impl Expectation {
     }
 
     /// Judges an expectation of load by what was measured.
-    pub(crate) fn judge_strain(&self, phase: Phase, strain: Option<&Strain>) -> Check {
+    #[doc(hidden)]
+    pub fn judge_strain(&self, phase: Phase, strain: Option<&Strain>) -> Check {
         let (verdict, observed, explanation) = match strain.and_then(|strain| strain.against(self)) {
             Some((true, observed, story)) => (Verdict::Holds, observed, story),
             Some((false, observed, story)) => {
@@ -242,10 +243,10 @@ impl Expectation {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::check::Windows;
-    use crate::check::expectation::Expectation::{Attempts, Busy, Degraded, Hits, Waited, Waiting, Wasted};
-    use crate::check::expectation::tests::evidence;
-    use crate::check::testing::history;
+    use crate::Windows;
+    use crate::expectation::Expectation::{Attempts, Busy, Degraded, Hits, Waited, Waiting, Wasted};
+    use crate::expectation::tests::evidence;
+    use crate::testing::history;
 
     #[test]
     fn degraded_answers_are_a_share_of_the_reads() {

@@ -1,10 +1,10 @@
 use super::*;
-use crate::check::testing::{history, value};
-use crate::check::transactions::{self, TransactionHistory};
-use crate::check::{Consistent, Interval, Linearizability, QueueModel, Refutation, Together};
-use crate::host::Key;
-use crate::kernel::Time;
-use crate::load::{Operation, Outcome};
+use crate::testing::{history, value};
+use crate::transactions::{self, TransactionHistory};
+use crate::{Consistent, Interval, Linearizability, QueueModel, Refutation, Together};
+use partita_host::Key;
+use partita_kernel::Time;
+use partita_load::{Operation, Outcome};
 
 fn second(second: u64) -> Time {
     Time::ZERO + Span::from_secs(second)

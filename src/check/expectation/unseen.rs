@@ -1,22 +1,18 @@
-//! Services whose replicas do not show their objects ([`View::hides_objects`](crate::host::View::hides_objects)): what they hold
+//! Services whose replicas do not show their objects ([`View::hides_objects`](partita_host::View::hides_objects)): what they hold
 //! at the end is known by what clients read.
 
 use super::{Evidence, Expectation};
-use crate::check::durability::{FinalState, lost_writes};
-use crate::check::sentence::count;
-use crate::check::verdict::{Check, Verdict};
-use crate::check::window::Phase;
-use crate::check::writes::can_be_lost;
+use crate::durability::{FinalState, lost_writes};
+use crate::sentence::count;
+use crate::verdict::{Check, Verdict};
+use crate::window::Phase;
+use crate::writes::can_be_lost;
 
 impl Expectation {
     /// Judges the expectation of such a service. `evidence` has no replicas. What speaks of the final state holds only where
     /// reads show all of it. `advice` says how it could be shown, if it is asked.
-    pub(crate) fn judge_unseen(
-        &self,
-        phase: Phase,
-        evidence: &Evidence<'_>,
-        advice: &dyn Fn() -> Option<String>,
-    ) -> Check {
+    #[doc(hidden)]
+    pub fn judge_unseen(&self, phase: Phase, evidence: &Evidence<'_>, advice: &dyn Fn() -> Option<String>) -> Check {
         let check = self.judge(phase, evidence);
         let missing = match self {
             Self::LostWrites { .. } => evidence.unread_writes(),

@@ -3,12 +3,12 @@
 use std::cmp::Reverse;
 
 use super::{Evidence, Finding, NAMED};
-use crate::check::durability::{FinalState, resurrected};
-use crate::check::sentence::{clause, count};
-use crate::check::staleness::freshness;
-use crate::check::verdict::{Class, Verdict};
-use crate::check::window::Phase;
-use crate::kernel::Span;
+use crate::durability::{FinalState, resurrected};
+use crate::sentence::{clause, count};
+use crate::staleness::freshness;
+use crate::verdict::{Class, Verdict};
+use crate::window::Phase;
+use partita_kernel::Span;
 
 /// A number that is counted in a sentence.
 pub(super) fn limit(number: u64) -> usize {

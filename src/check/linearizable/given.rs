@@ -19,9 +19,9 @@ use super::super::model::{Model, Register, StateEffect};
 use super::super::models::{Counter, FencedLock, QueueModel};
 use super::super::precedence::{objects, objects_by, precedes};
 use super::super::writes::{InferredKind, Kinds};
-use crate::host::{Key, Request};
-use crate::kernel::{Arrange, stable_hash};
-use crate::load::{History, Operation, Outcome};
+use partita_host::{Key, Request};
+use partita_kernel::{Arrange, stable_hash};
+use partita_load::{History, Operation, Outcome};
 
 /// How many choices are taken back before an order is given up.
 const SECOND_THOUGHTS: u32 = 1_000;
@@ -56,6 +56,7 @@ pub fn linearizes(history: &History, key: Option<Key>, applied: &[Request]) -> b
 /// The same for objects of this model, as by [`linearizable`](super::linearizable).
 ///
 /// ```
+/// # mod partita { pub use partita_check as check; pub use partita_load as load; }
 /// use partita::check::{QueueModel, linearizes_as};
 /// use partita::load::History;
 ///

@@ -8,20 +8,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::zones::ZoneConflict;
-use crate::check::anomaly::{
-    ABORTED_READ, CONTRADICTORY_ANSWER, DUPLICATE_ELEMENT, FUTURE_READ, GARBAGE_READ, NO_ORDER,
-};
-use crate::check::growing::{difference, elements};
-use crate::check::model::Decision;
-use crate::check::precedence::precedes;
-use crate::check::sentence::clause;
-use crate::check::writes::{InferredKind, Written, written};
-use crate::host::{Request, Value};
-use crate::kernel::{Arrange, Time};
-use crate::load::{History, Outcome};
+use crate::anomaly::{ABORTED_READ, CONTRADICTORY_ANSWER, DUPLICATE_ELEMENT, FUTURE_READ, GARBAGE_READ, NO_ORDER};
+use crate::growing::{difference, elements};
+use crate::model::Decision;
+use crate::precedence::precedes;
+use crate::sentence::clause;
+use crate::writes::{InferredKind, Written, written};
+use partita_host::{Request, Value};
+use partita_kernel::{Arrange, Time};
+use partita_load::{History, Outcome};
 
 /// Decides about the operations of one log or set.
-pub(in crate::check) fn decide(history: &History, kind: InferredKind, operations: &[usize]) -> Decision {
+pub(crate) fn decide(history: &History, kind: InferredKind, operations: &[usize]) -> Decision {
     let Some(grown) = Grown::new(history, kind, operations) else { return Decision::Search };
     match grown.contradiction() {
         None => Decision::Linearizable,
@@ -30,7 +28,7 @@ pub(in crate::check) fn decide(history: &History, kind: InferredKind, operations
 }
 
 /// A linearization of operations on one log or set that have one, and what the object holds then.
-pub(in crate::check) fn linearization(
+pub(crate) fn linearization(
     history: &History,
     kind: InferredKind,
     operations: &[usize],

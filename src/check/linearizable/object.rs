@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use crate::check::model::{Model, StateEffect};
-use crate::kernel::Time;
-use crate::load::{History, Operation, Outcome};
+use crate::model::{Model, StateEffect};
+use partita_kernel::Time;
+use partita_load::{History, Operation, Outcome};
 
 /// What an operation does to the interned state of its object; as [`StateEffect`], without the operations that do
 /// and tell nothing.

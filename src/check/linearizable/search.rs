@@ -29,10 +29,10 @@ use std::collections::BTreeMap;
 use super::Budget;
 use super::memo::{Bits, Memo};
 use super::object::{Action, INITIAL, Object, ObjectEntry, Price};
-use crate::check::model::Model;
-use crate::check::precedence::predecessors;
-use crate::kernel::{Arrange, Time};
-use crate::load::History;
+use crate::model::Model;
+use crate::precedence::predecessors;
+use partita_kernel::{Arrange, Time};
+use partita_load::History;
 
 /// What a search found.
 pub(super) enum SearchResult {

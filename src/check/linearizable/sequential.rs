@@ -14,12 +14,12 @@ use std::fmt::Display;
 use super::Budget;
 use super::object::{Action, INITIAL, Object, ObjectEntry, Price};
 use super::search::Facts;
-use crate::check::model::Model;
-use crate::check::precedence::objects_by;
-use crate::check::sentence::{clause, count, list};
-use crate::host::Request;
-use crate::kernel::{Arrange, Gather};
-use crate::load::{History, Operation, Outcome};
+use crate::model::Model;
+use crate::precedence::objects_by;
+use crate::sentence::{clause, count, list};
+use partita_host::Request;
+use partita_kernel::{Arrange, Gather};
+use partita_load::{History, Operation, Outcome};
 
 /// How many operations of a core a sentence tells.
 const TOLD: usize = 8;

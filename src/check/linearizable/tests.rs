@@ -1,11 +1,11 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::check::testing::{brute_force, cases, draws, history, of_plain_operations, perform};
-use crate::check::{Register, StateEffect};
-use crate::host::{Request, Value};
-use crate::kernel::{Span, Time};
-use crate::load::Operation;
+use crate::testing::{brute_force, cases, draws, history, of_plain_operations, perform};
+use crate::{Register, StateEffect};
+use partita_host::{Request, Value};
+use partita_kernel::{Span, Time};
+use partita_load::Operation;
 
 fn judge(history: &History) -> Linearizability {
     linearizable(&Register::default(), history, Budget::default())

@@ -12,12 +12,12 @@ use super::object::{Action, INITIAL, Object, ObjectEntry};
 use super::search::{SearchResult, search};
 use super::zones::{ZoneConflict, pattern};
 use super::{Budget, Refutation};
-use crate::check::anomaly::NO_ORDER;
-use crate::check::model::{Decision, Model};
-use crate::check::sentence::{clause, count, list};
-use crate::host::Key;
-use crate::kernel::{Arrange, Gather, Time};
-use crate::load::{History, Operation, Outcome};
+use crate::anomaly::NO_ORDER;
+use crate::model::{Decision, Model};
+use crate::sentence::{clause, count, list};
+use partita_host::Key;
+use partita_kernel::{Arrange, Gather, Time};
+use partita_load::{History, Operation, Outcome};
 
 /// How many operations of a core a sentence tells.
 const TOLD: usize = 8;

@@ -10,13 +10,13 @@
 use std::fmt::Display;
 
 use super::object::{Action, INITIAL, Object, ObjectEntry};
-use crate::check::anomaly::{ABORTED_READ, CONTRADICTORY_ANSWER, FUTURE_READ, GARBAGE_READ, NO_ORDER};
-use crate::check::model::{Model, StateEffect};
-use crate::check::precedence::{precedes, predecessors};
-use crate::check::sentence::clause;
-use crate::host::Value;
-use crate::kernel::Time;
-use crate::load::Outcome;
+use crate::anomaly::{ABORTED_READ, CONTRADICTORY_ANSWER, FUTURE_READ, GARBAGE_READ, NO_ORDER};
+use crate::model::{Model, StateEffect};
+use crate::precedence::{precedes, predecessors};
+use crate::sentence::clause;
+use partita_host::Value;
+use partita_kernel::Time;
+use partita_load::Outcome;
 
 /// Operations that contradict each other, and how.
 pub(super) struct ZoneConflict {

@@ -1,9 +1,9 @@
 //! A counter.
 
-use crate::check::contracts::{OutOfBounds, counter_bounds};
-use crate::check::model::{Model, StateEffect};
-use crate::host::{Request, Value};
-use crate::load::{History, Outcome};
+use crate::contracts::{OutOfBounds, counter_bounds};
+use crate::model::{Model, StateEffect};
+use partita_host::{Request, Value};
+use partita_load::{History, Outcome};
 
 /// A counter that can be added to and read. An addition that was answered with a number found that sum. A counter
 /// that was never added to may be read as nil.

@@ -23,13 +23,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::check::anomaly::{DUPLICATE_ELEMENT, FUTURE_READ, GARBAGE_READ, NO_ORDER};
-use crate::check::model::Decision;
-use crate::check::precedence::{precedes, series};
-use crate::check::sentence::{clause, count, list};
-use crate::host::{Request, Value};
-use crate::kernel::Arrange;
-use crate::load::{History, Outcome};
+use crate::anomaly::{DUPLICATE_ELEMENT, FUTURE_READ, GARBAGE_READ, NO_ORDER};
+use crate::model::Decision;
+use crate::precedence::{precedes, series};
+use crate::sentence::{clause, count, list};
+use partita_host::{Request, Value};
+use partita_kernel::Arrange;
+use partita_load::{History, Outcome};
 
 use super::moments::{Moments, NEVER, Slot};
 

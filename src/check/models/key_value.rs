@@ -7,13 +7,13 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
-use crate::check::anomaly::{ABORTED_READ, GARBAGE_READ};
-use crate::check::model::{Decision, Model, StateEffect};
-use crate::check::precedence::objects;
-use crate::check::sentence::clause;
-use crate::host::{Key, Request, Value};
-use crate::kernel::Gather;
-use crate::load::{History, Outcome};
+use crate::anomaly::{ABORTED_READ, GARBAGE_READ};
+use crate::model::{Decision, Model, StateEffect};
+use crate::precedence::objects;
+use crate::sentence::clause;
+use partita_host::{Key, Request, Value};
+use partita_kernel::Gather;
+use partita_load::{History, Outcome};
 use texts::{EMPTY, FoundText, KeyTexts, UNREAD};
 
 /// Texts by their keys, as in Porcupine's model of a key-value store: a read (`get`) answers the text, a write
@@ -36,6 +36,7 @@ impl KeyValue {
     /// The store of this history. Its values and elements are numbers; `text` is the text that a number stands for.
     ///
     /// ```
+    /// # mod partita { pub use partita_check as check; pub use partita_load as load; }
     /// use partita::check::{Budget, KeyValue, Linearizability, linearizable};
     /// use partita::load::History;
     ///

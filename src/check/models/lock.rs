@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use crate::check::contracts::{MutualExclusion, mutual_exclusion};
-use crate::check::model::{Model, StateEffect};
-use crate::host::{Request, Value};
-use crate::kernel::Gather;
-use crate::load::{History, Operation, Outcome};
+use crate::contracts::{MutualExclusion, mutual_exclusion};
+use crate::model::{Model, StateEffect};
+use partita_host::{Request, Value};
+use partita_kernel::Gather;
+use partita_load::{History, Operation, Outcome};
 
 /// A lock whose every holder gets a fencing token above all that were given out before (Kleppmann 2016, "How to do
 /// distributed locking"). Only the holder's token gives it back. A client that takes it without learning the token cannot

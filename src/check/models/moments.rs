@@ -6,9 +6,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::check::precedence::precedes;
-use crate::kernel::Time;
-use crate::load::{History, Outcome};
+use crate::precedence::precedes;
+use partita_kernel::Time;
+use partita_load::{History, Outcome};
 
 /// A time, and a place within that instant.
 pub(super) type Slot = (Time, u32);

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use crate::check::model::Model;
-use crate::host::{Key, Request, Value};
-use crate::load::{History, Outcome};
+use crate::model::Model;
+use partita_host::{Key, Request, Value};
+use partita_load::{History, Outcome};
 
 /// Registers of which a [`Request::Transaction`] reads and writes several at one instant, as Knossos'
 /// `multi-register`. A single read or write is a transaction of one.
@@ -127,10 +127,10 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::check::models::tests::{draws, perform};
-    use crate::check::testing::{brute_force, cases};
-    use crate::check::{Budget, Linearizability, linearizable};
-    use crate::load::Operation;
+    use crate::models::tests::{draws, perform};
+    use crate::testing::{brute_force, cases};
+    use crate::{Budget, Linearizability, linearizable};
+    use partita_load::Operation;
 
     const KEYS: [Key; 4] = [Key(0), Key(1), Key(2), Key(3)];
 
@@ -203,7 +203,7 @@ mod tests {
                 Request::Transaction(keys.iter().map(|&key| Request::Read { key: Key(key) }).collect())
             };
             let outcome = Outcome::Ok(Value::Nil);
-            let time = crate::kernel::Time::ZERO;
+            let time = partita_kernel::Time::ZERO;
             let operation = |request| Operation {
                 client: 0,
                 number: 0,

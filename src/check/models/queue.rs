@@ -3,9 +3,9 @@
 use std::collections::VecDeque;
 use std::fmt;
 
-use crate::check::model::{Decision, Model, StateEffect};
-use crate::host::{Request, Value};
-use crate::load::{History, Outcome};
+use crate::model::{Decision, Model, StateEffect};
+use partita_host::{Request, Value};
+use partita_load::{History, Outcome};
 
 /// A queue that is empty at first. To take from an empty queue is answered with nil, or "no".
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

@@ -3,12 +3,12 @@ use std::collections::BTreeMap;
 use proptest::prelude::*;
 
 use super::*;
-use crate::check::model::{Decision, Model};
-use crate::check::testing::{brute_force, cases, history, is_judged_as_by_brute_force};
-use crate::check::{Budget, Linearizability, Refutation, Register, linearizable, queue_contract};
-use crate::host::{Key, Request, Value};
-use crate::kernel::Time;
-use crate::load::{History, Operation, Outcome};
+use crate::model::{Decision, Model};
+use crate::testing::{brute_force, cases, history, is_judged_as_by_brute_force};
+use crate::{Budget, Linearizability, Refutation, Register, linearizable, queue_contract};
+use partita_host::{Key, Request, Value};
+use partita_kernel::Time;
+use partita_load::{History, Operation, Outcome};
 
 fn is_linearizable<M: Model>(model: &M, history: &History) -> bool {
     match linearizable(model, history, Budget::default()) {
@@ -177,10 +177,10 @@ fn a_refutation_shows_the_longest_prefix_and_what_cannot_follow() {
     let why = "s-2 dequeue from k0 -> 2 (4s, acknowledged at 5s), but what came before leaves [1, 2] (s-1 enqueue 2 into k0 (2s, \
                acknowledged at 3s))";
     assert_eq!(found.stuck, [(2, why.to_owned())]);
-    let history = crate::check::testing::history("1 l ok1 0 1\n2 l ok2 2 3");
+    let history = crate::testing::history("1 l ok1 0 1\n2 l ok2 2 3");
     let found = refutation(linearizable(&Mutex, &history, Budget::default()));
     assert_eq!((found.linearized, found.state_after.as_str(), found.core), (vec![0], "held", vec![0, 1]));
-    let history = crate::check::testing::history("1 a1 ok 0 1\n2 a1 ok 2 3\n1 r ok1 4 5");
+    let history = crate::testing::history("1 a1 ok 0 1\n2 a1 ok 2 3\n1 r ok1 4 5");
     let found = refutation(linearizable(&Counter::default(), &history, Budget::default()));
     assert_eq!((found.linearized, found.state_after.as_str()), (vec![0, 1], "2"));
     assert_eq!(found.stuck.len(), 1);
@@ -262,16 +262,16 @@ fn a_queue_tells_how_it_went_wrong() {
 
 /// One operation: session, kind, number, gap before it, length, when it takes effect in parts of its length, how it
 /// ends, and which answer it lies with.
-pub(in crate::check) type Draw = (u64, u8, i64, u64, u64, u64, u8, usize);
+pub(crate) type Draw = (u64, u8, i64, u64, u64, u64, u8, usize);
 
-pub(in crate::check) fn draws() -> impl Strategy<Value = Vec<Draw>> {
+pub(crate) fn draws() -> impl Strategy<Value = Vec<Draw>> {
     let draw = (0u64..3, 0u8..4, 1i64..4, 0u64..2, 0u64..6, 0u64..100, 0u8..8, 0usize..60);
     proptest::collection::vec(draw, 0..8)
 }
 
 /// Runs the draws on an atomic object: without a lie the history is linearizable. What is asked and which answers there
 /// are is given; the first answer that is legal is given.
-pub(in crate::check) fn perform<M: Model>(
+pub(crate) fn perform<M: Model>(
     model: &M,
     draws: &[Draw],
     request: fn(u8, i64) -> Request,
@@ -283,7 +283,7 @@ pub(in crate::check) fn perform<M: Model>(
 }
 
 /// The same operations in the order in which they took effect.
-pub(in crate::check) fn perform_in_order<M: Model>(
+pub(crate) fn perform_in_order<M: Model>(
     model: &M,
     draws: &[Draw],
     request: fn(u8, i64) -> Request,
@@ -354,9 +354,9 @@ impl Model for AnyElement {
     }
 }
 
-pub(in crate::check) const KEY: Key = Key(0);
+pub(crate) const KEY: Key = Key(0);
 
-pub(in crate::check) fn numbers(range: std::ops::Range<i64>) -> impl Iterator<Item = Outcome> {
+pub(crate) fn numbers(range: std::ops::Range<i64>) -> impl Iterator<Item = Outcome> {
     range.map(|number| Outcome::Ok(Value::Int(number)))
 }
 
@@ -525,7 +525,7 @@ fn drained(
 }
 
 /// What a model's objects are asked, by a draw and its place, and which answers there are.
-pub(in crate::check) type Questions = (fn(u8, i64) -> Request, fn(&Request) -> Vec<Outcome>);
+pub(crate) type Questions = (fn(u8, i64) -> Request, fn(&Request) -> Vec<Outcome>);
 
 /// A long history of an atomic object: it is linearizable, and no longer so if a late operation is told what an early one of
 /// its kind was told.

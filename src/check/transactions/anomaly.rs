@@ -77,7 +77,7 @@ impl AnomalyKind {
 
 impl AnomalyKind {
     /// Whether the kind of this name says that transactions have no order: one bug shows as all of these.
-    pub(in crate::check) fn is_of_order(name: &str) -> bool {
+    pub(crate) fn is_of_order(name: &str) -> bool {
         const OF_ORDER: [AnomalyKind; 9] = [
             AnomalyKind::G0,
             AnomalyKind::IncompatibleOrder,

@@ -5,7 +5,7 @@
 //! says: the order of the graph's nodes is an answer as soon as it agrees with everything, however few choices were made.
 
 use super::acyclic::{Acyclic, NONE, number};
-use crate::check::Budget;
+use crate::Budget;
 
 /// An edge between two nodes, if it begins at one.
 pub(super) type Edge = (u32, u32);

@@ -8,13 +8,14 @@ use super::level::{IsolationLevel, Level, Order};
 /// what transactions see of each other and not what they may overwrite.
 ///
 /// ```
+/// # mod partita { pub use partita_check as check; }
 /// use partita::check::transactions::{Criterion, Level};
 ///
 /// assert!(Criterion::from(Level::STRICT_SERIALIZABLE).implies(Criterion::Causal));
 /// assert!(Criterion::Causal.implies(Criterion::ReadAtomic));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[non_exhaustive]
+#[cfg_attr(not(clippy), non_exhaustive)]
 pub enum Criterion {
     /// An isolation level.
     Level(Level),

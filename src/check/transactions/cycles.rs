@@ -17,7 +17,7 @@ use super::closed::missed;
 use super::criterion::Criterion;
 use super::graph::{DependencyGraph, DependencyKind, EdgeEvidence, EdgeKind};
 use super::level::Order;
-use crate::check::linearizable::Budget;
+use crate::linearizable::Budget;
 
 /// One edge of a cycle, between two transactions.
 #[derive(Clone, Copy, Debug)]

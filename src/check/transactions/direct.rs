@@ -6,10 +6,10 @@ use super::anomaly::{Anomaly, AnomalyKind};
 use super::history::{Fate, MicroOperation, TransactionHistory};
 use super::level::Order;
 use super::objects::{CommittedRead, ObjectVersions, ReadResult, Version, Writer};
-use crate::check::sentence::list;
-use crate::check::verdict::Edge;
-use crate::host::{Key, Value};
-use crate::kernel::Gather;
+use crate::sentence::list;
+use crate::verdict::Edge;
+use partita_host::{Key, Value};
+use partita_kernel::Gather;
 
 /// How many transactions a story names.
 const NAMED: usize = 5;

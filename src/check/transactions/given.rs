@@ -5,8 +5,8 @@ use std::fmt;
 
 use super::super::linearizable::linearizes_as;
 use super::super::model::{Model, StateEffect};
-use crate::host::{Key, Request, Value};
-use crate::load::{History, Outcome};
+use partita_host::{Key, Request, Value};
+use partita_load::{History, Outcome};
 
 /// Whether the transactions `applied`, in that order and each at once, explain what all transactions of the history found, those
 /// that only read somewhere among them, and none against real time: strict serializability (Herlihy and Wing 1990, section
@@ -101,8 +101,8 @@ fn is_nothing(value: &Value) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kernel::Time;
-    use crate::load::Operation;
+    use partita_kernel::Time;
+    use partita_load::Operation;
 
     /// What a transaction asks for, what its reads found, and from when to when it ran.
     type Told<'a> = (&'a [Request], &'a [i64], (u64, u64));

@@ -22,7 +22,7 @@ use super::history::{Fate, TransactionHistory};
 use super::level::Order;
 use super::objects::{ObjectVersions, ReadResult, Version};
 use super::precedence::{Realtime, session_pairs};
-use crate::host::Key;
+use partita_host::Key;
 
 /// How one transaction depends on another.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use crate::host::{Key, Request, Value};
-use crate::kernel::{Arrange, Time};
-use crate::load::{History, Outcome};
+use partita_host::{Key, Request, Value};
+use partita_kernel::{Arrange, Time};
+use partita_load::{History, Outcome};
 
 /// One read or write within a transaction (Elle's micro-operation). An object is either a list, which is read and
 /// appended to, or a register.

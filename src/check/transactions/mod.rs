@@ -31,7 +31,7 @@ mod visibility;
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
-use crate::kernel::{Arrange, Gather};
+use partita_kernel::{Arrange, Gather};
 
 use super::linearizable::Budget;
 use super::sentence::list;
@@ -152,6 +152,7 @@ impl IsolationReport {
 /// cycles takes a part of it besides.
 ///
 /// ```
+/// # mod partita { pub use partita_check as check; }
 /// use partita::check::Budget;
 /// use partita::check::transactions::{TransactionHistory, check};
 ///

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::history::{Fate, MicroOperation, TransactionHistory};
-use crate::host::Key;
+use partita_host::Key;
 
 /// A version of an object, by the value that made it.
 pub(super) type Version = Option<i64>;

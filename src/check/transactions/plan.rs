@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use super::history::{Fate, MicroOperation, TransactionHistory};
 use super::objects::{ObjectVersions, ReadResult, Writer};
-use crate::host::Key;
-use crate::kernel::Gather;
+use partita_host::Key;
+use partita_kernel::Gather;
 
 /// What a transaction did to an object, as others see it.
 #[derive(Clone, Debug)]

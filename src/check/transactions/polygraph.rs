@@ -21,7 +21,7 @@ use super::objects::ReadResult;
 use super::plan::{Access, Left, Plans};
 use super::precedence::session_pairs;
 use super::search::Execution;
-use crate::kernel::{Arrange, Time};
+use partita_kernel::{Arrange, Time};
 
 /// Versions of an object of which each directly follows the one before.
 #[derive(Clone, Copy, Debug)]

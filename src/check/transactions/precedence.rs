@@ -108,7 +108,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::kernel::Time;
+    use partita_kernel::Time;
 
     fn history(spans: &[(u64, u64, bool)]) -> TransactionHistory {
         let transaction = |(index, &(from, length, is_known)): (usize, &(u64, u64, bool))| Transaction {

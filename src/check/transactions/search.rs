@@ -19,8 +19,8 @@ use super::level::Order;
 use super::objects::ReadResult;
 use super::plan::{Access, Left, Plans};
 use super::polygraph::{Chain, EventCheck, Polygraph, Tasks};
-use crate::check::Budget;
-use crate::kernel::Time;
+use crate::Budget;
+use partita_kernel::Time;
 
 /// What is searched for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -1,7 +1,7 @@
-use crate::check::Budget;
-use crate::host::{Key, Request, Value};
-use crate::kernel::Time;
-use crate::load::{History, Operation, Outcome};
+use crate::Budget;
+use partita_host::{Key, Request, Value};
+use partita_kernel::Time;
+use partita_load::{History, Operation, Outcome};
 
 use super::*;
 
@@ -224,7 +224,7 @@ fn sessions_and_real_time_forbid_more() {
 }
 
 /// Whether each edge begins where the one before ends.
-fn goes_round(edges: &[crate::check::Edge]) {
+fn goes_round(edges: &[crate::Edge]) {
     assert!(edges.len() > 1, "{edges:?}");
     for (edge, next) in edges.iter().zip(edges.iter().cycle().skip(1)) {
         assert_eq!(edge.to, Some(next.from), "{edges:?}");

@@ -2,8 +2,8 @@
 
 use serde_json::{Map, Value, json};
 
-use crate::kernel::Span;
-use crate::scenario::{duration as parse_duration, escaped, unescaped};
+use partita_kernel::Span;
+use partita_scenario::{duration as parse_duration, escaped, unescaped};
 
 use super::task::Size;
 

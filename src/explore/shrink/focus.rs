@@ -4,9 +4,9 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow::{self, Continue};
 
-use crate::host::{Key, Request};
-use crate::kernel::Gather;
-use crate::load::Operation;
+use partita_host::{Key, Request};
+use partita_kernel::Gather;
+use partita_load::Operation;
 
 use super::chance::has_chance;
 use super::edit::{Scripted, scripts, with_scripts};

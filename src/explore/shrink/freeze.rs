@@ -11,9 +11,9 @@ use std::ops::ControlFlow::{self, Continue};
 
 use serde_json::{Value, json};
 
-use crate::host::{NodeId, Passage, SentMessage};
-use crate::kernel::{Arrange, Span};
-use crate::scenario::Run;
+use partita_host::{NodeId, Passage, SentMessage};
+use partita_kernel::{Arrange, Span};
+use partita_scenario::Run;
 
 use super::chance::{has_chance, is_by_chance};
 use super::ddmin::ddmin;

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use crate::kernel::Gather;
-use crate::scenario::duration as parse_duration;
+use partita_kernel::Gather;
+use partita_scenario::duration as parse_duration;
 
 use super::edit::{members, size};
 use super::task::Size;

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use crate::host::{CallId, NodeId, SentMessage, Tag};
-use crate::kernel::Gather;
-use crate::load::Operation;
-use crate::scenario::Run;
+use partita_host::{NodeId, SentMessage, Tag};
+use partita_kernel::Gather;
+use partita_load::Operation;
+use partita_scenario::Run;
 
 use super::edit::{Scripted, scripts};
 
@@ -103,15 +103,15 @@ struct Origins {
 
 impl Origins {
     fn of_run(run: &Run) -> Self {
-        let mut calls: BTreeMap<CallId, (Place, NodeId)> = BTreeMap::new();
+        let mut calls: BTreeMap<u64, (Place, NodeId)> = BTreeMap::new();
         let recording = &run.recording;
         for (place, (made, contacts)) in recording.calls.iter().zip(&recording.contacts).enumerate() {
-            calls.extend(made.iter().zip(contacts).map(|(&call, &contact)| (call, (place, contact))));
+            calls.extend(made.iter().zip(contacts).map(|(&call, &contact)| (call.number(), (place, contact))));
         }
         let mut of_records: Vec<Option<Place>> = Vec::with_capacity(run.trace.records().len());
         for record in run.trace.records() {
             let is_request = Tag::from_number(record.fact.tag) == Some(Tag::Request);
-            let asked = calls.get(&CallId(record.fact.c)).filter(|_| is_request).map(|&(place, _)| place);
+            let asked = calls.get(&record.fact.c).filter(|_| is_request).map(|&(place, _)| place);
             let led_to = || *of_records.get(usize::try_from(record.cause?).ok()?)?;
             of_records.push(asked.or_else(led_to));
         }

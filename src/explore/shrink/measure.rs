@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::kernel::Span;
+use partita_kernel::Span;
 
 use super::chance::{MOST_LEFT, has_chance};
 use super::edit::{LENGTHS, faults, members, size, span, span_at};

@@ -4,10 +4,10 @@ use std::ops::ControlFlow::{self, Continue};
 
 use serde_json::{Value, json};
 
-use crate::kernel::{Arrange, Span};
-use crate::scenario::duration as parse_duration;
+use partita_kernel::{Arrange, Span};
+use partita_scenario::duration as parse_duration;
 
-use crate::scenario::escaped;
+use partita_scenario::escaped;
 
 use super::edit::{members, names_at, scripts, span, with, with_scripts, without};
 use super::search::Shrinker;

@@ -21,7 +21,7 @@ mod settings;
 mod task;
 mod times;
 
-use crate::scenario::{Registry, RunOptions, Scenario, scripted};
+use partita_scenario::{Registry, RunOptions, Scenario, scripted};
 
 use super::quiet::quietly;
 use search::Shrinker;

@@ -4,7 +4,7 @@ use std::ops::ControlFlow::{self, Continue};
 
 use serde_json::{Value, json};
 
-use crate::scenario::{escaped, unescaped};
+use partita_scenario::{escaped, unescaped};
 
 use super::ddmin::ddmin;
 use super::edit::{Scripted, kinds, names_at, scripts, with, with_scripts, without};

@@ -7,8 +7,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use serde_json::Value;
 
-use crate::kernel::stable_hash;
-use crate::scenario::{Document, Run, RunError, RunOptions, Scenario};
+use partita_kernel::stable_hash;
+use partita_scenario::{Document, Run, RunError, RunOptions, Scenario};
 
 use super::super::row::Failure;
 use super::edit::{size, with};

@@ -4,7 +4,7 @@ use std::ops::ControlFlow::{self, Continue};
 
 use serde_json::{Value, json};
 
-use crate::scenario::escaped;
+use partita_scenario::escaped;
 
 use super::ddmin::ddmin;
 use super::edit::{kinds, names_at, with, without};

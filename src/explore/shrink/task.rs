@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde_json::Value;
 
-use crate::scenario::{Problems, Registry, Run, RunError};
+use partita_scenario::{Problems, Registry, Run, RunError};
 
 use super::super::row::Failure;
 

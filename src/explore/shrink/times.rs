@@ -4,9 +4,9 @@ use std::ops::ControlFlow::{self, Continue};
 
 use serde_json::{Value, json};
 
-use crate::kernel::{Span, Time};
+use partita_kernel::{Span, Time};
 
-use crate::scenario::escaped;
+use partita_scenario::escaped;
 
 use super::edit::{LENGTHS, faults, members, scripts, span, span_at, with, with_scripts};
 use super::measure::coarse;

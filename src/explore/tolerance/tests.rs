@@ -1,6 +1,6 @@
 use super::super::row::testing::row;
 use super::*;
-use crate::kernel::{Draw, SplitMix64};
+use partita_kernel::{Draw, SplitMix64};
 
 /// The probability of a wrong answer is what was promised, and answers come early.
 #[test]

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::*;
-use crate::host::{BurstLoss, ConnectionFault, Cut, FaultId, LinkFault, MessageDeed, MessageFault, NodeSet};
+use partita_host::{BurstLoss, ConnectionFault, Cut, FaultId, LinkFault, MessageDeed, MessageFault, NodeSet};
 
 const HALF: u64 = 500_000_000;
 
@@ -120,7 +120,7 @@ fn cut(pattern: Pattern, seed: u64) -> Cut {
                 .collect(),
         ),
         PartitionShape::Links(LinkSelector::Pairs(pairs)) => {
-            Cut::Links(crate::host::Links(pairs.iter().map(|(from, to)| (set(from), set(to))).collect()))
+            Cut::Links(partita_host::Links(pairs.iter().map(|(from, to)| (set(from), set(to))).collect()))
         }
         shape => panic!("{shape:?} is not resolved"),
     }
@@ -192,7 +192,7 @@ fn a_swizzle_clogs_one_by_one_and_lets_go_in_another_order() {
             panic!("not resolved")
         };
         assert!(steps.iter().all(|step| step.from <= ms(100) && step.until >= ms(100) && step.until <= ms(200)));
-        assert!(simulation.touched(FaultId(crate::kernel::stable_hash_str("f"))) > 0);
+        assert!(simulation.touched(FaultId(partita_kernel::stable_hash_str("f"))) > 0);
         steps.sort_by_key(|step| step.from);
         shuffled += u32::from(!steps.is_sorted_by_key(|step| step.until));
         sizes.insert(steps.len());
@@ -206,7 +206,7 @@ fn flapping_links_are_cut_and_healed_in_turns() {
     let plan = Plan { faults: vec![fault("f", flap(LinkSelector::Of(nodes(&[1]))), 100, Some(100))] };
     let (simulation, _) = carried_out(cluster(1, false, BUSY), plan, 1);
     let told = simulation.trace().records().iter().filter_map(|record| {
-        let tag = crate::host::Tag::from_number(record.fact.tag)?;
+        let tag = partita_host::Tag::from_number(record.fact.tag)?;
         matches!(tag.name(), "cut" | "heal").then(|| format!("{} {}", record.fact.time, tag.name()))
     });
     let expected = ["100ms cut", "125ms heal", "140ms cut", "165ms heal", "180ms cut", "200ms heal"];
@@ -282,11 +282,11 @@ fn what_cannot_be_done_to_links_is_refused() {
 /// What shrinking stands on: the messages that a fault loses, lost one by one by their numbers, are the same run.
 #[test]
 fn a_loss_is_the_loss_of_its_messages() {
-    use crate::host::Tag;
+    use partita_host::Tag;
     let loss = disturb(LinkSelector::All, LinkFault::Loss { ppb: HALF / 2 });
     let plan = Plan { faults: vec![fault("loss", loss, 100, Some(100))] };
     let (lossy, injector) = carried_out(cluster(1, false, BUSY), plan, 1);
-    let lost = |fact: &crate::kernel::Fact| fact.tag == Tag::Drop as u8 && fact.c.is_multiple_of(16);
+    let lost = |fact: &partita_kernel::Fact| fact.tag == Tag::Drop as u8 && fact.c.is_multiple_of(16);
     let facts = lossy.trace().records().iter().map(|record| record.fact).filter(lost);
     let faults: Vec<_> = facts
         .zip(0..)

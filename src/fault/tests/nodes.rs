@@ -1,7 +1,7 @@
 //! The families that act on nodes' disks, processors and processes, and those with a timetable.
 
 use super::*;
-use crate::host::{DiskAccess, DiskFault, MemoryLimit, PanicOn, PlantedPanic};
+use partita_host::{DiskAccess, DiskFault, MemoryLimit, PanicOn, PlantedPanic};
 
 /// As [`BUSY`], and every node reads what it has written, says what it holds, and starts again with what it reads.
 const BUSIER: Play = |rounds, heard, cx| {
@@ -77,8 +77,8 @@ fn families() -> Vec<Fault> {
 }
 
 /// Everything that nodes did and found, whatever the faults were called.
-fn doings(simulation: &Simulation) -> Vec<crate::kernel::Fact> {
-    use crate::host::Tag;
+fn doings(simulation: &Simulation) -> Vec<partita_kernel::Fact> {
+    use partita_host::Tag;
     let faults = [Tag::Token as u8, Tag::Clock as u8];
     let facts = simulation.trace().records().iter().map(|record| record.fact);
     facts.filter(|fact| !faults.contains(&fact.tag)).collect()
@@ -129,7 +129,7 @@ fn a_rolling_restart_takes_one_after_the_other_and_ends() {
         .trace()
         .records()
         .iter()
-        .filter(|record| record.fact.tag == crate::host::Tag::Crash as u8)
+        .filter(|record| record.fact.tag == partita_host::Tag::Crash as u8)
         .map(|record| (record.fact.time, record.fact.a))
         .collect();
     assert_eq!(crashes, (0..5).map(|n| (at(100 + u64::from(n) * 70), n)).collect::<Vec<_>>());
@@ -179,8 +179,8 @@ fn what_cannot_be_carried_out_is_refused() {
 fn a_backup_cannot_wait_for_a_trigger() {
     let how = CrashSettings { silent: false, keeps: CrashKeeps::Backup { taken: at(10) } };
     let what = on(nodes(&[1]), NodeEffect::Crash(how));
-    let sign = crate::host::Sign::Acknowledgement;
-    let start = Start::When(crate::fault::Trigger { sign, of: None, times: 1, until: at(100) });
+    let sign = partita_host::Sign::Acknowledgement;
+    let start = Start::When(crate::Trigger { sign, of: None, times: 1, until: at(100) });
     let plan = Plan { faults: vec![Fault { start, ..fault("f", what, 0, None) }] };
     let error = Injector::new(plan, 1, &cluster(1, false, IDLE)).expect_err("a bad plan").to_string();
     assert!(error.contains("a trigger may come before it"), "{error}");
@@ -202,13 +202,13 @@ fn a_budget_counts_whom_timetables_and_bugs_take_out() {
     assert_eq!(targets(None, loops(), pause()), [5, 5]);
     for first in [loops(), panics(replicas(Which::All))] {
         // Who is out already may be taken by another fault as well.
-        assert_eq!(targets(Some(crate::fault::Keep::Majority), first, pause()), [2, 2]);
+        assert_eq!(targets(Some(crate::Keep::Majority), first, pause()), [2, 2]);
     }
-    assert_eq!(targets(Some(crate::fault::Keep::Replicas(2)), panics(nodes(&[1])), loops()), [1, 3]);
+    assert_eq!(targets(Some(crate::Keep::Replicas(2)), panics(nodes(&[1])), loops()), [1, 3]);
     let explicit =
         Stages::Explicit((0..5).map(|node| Stage { node: NodeId(node), from: ms(1), until: ms(9) }).collect());
     let listed = Effect::Staged { stages: explicit, program: Program::Pauses { gap: mean(1), length: mean(1) } };
-    assert_eq!(targets(Some(crate::fault::Keep::Majority), listed, pause()), [2, 2]);
+    assert_eq!(targets(Some(crate::Keep::Majority), listed, pause()), [2, 2]);
 }
 
 fn any_keeps() -> impl Strategy<Value = CrashKeeps> + Clone {

@@ -1,8 +1,8 @@
 //! Faults that wait for something to happen.
 
 use super::*;
-use crate::fault::Trigger;
-use crate::host::Sign;
+use crate::Trigger;
+use partita_host::Sign;
 
 /// Every 10 ms each node works, sends to the others, and says what it does; after 100 ms node 2 leads.
 const TALKING: Play = |rounds, heard, cx| match heard {

@@ -109,7 +109,7 @@ mod tests {
 
     use super::super::{Disk, DiskOperation};
     use super::*;
-    use crate::kernel::stable_hash;
+    use partita_kernel::stable_hash;
 
     /// Positions and lengths, half of them at the edge of a block.
     fn sizes() -> impl Strategy<Value = usize> {

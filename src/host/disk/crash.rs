@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::Disk;
 use super::image::{DiskChange, Image};
-use crate::kernel::Time;
+use partita_kernel::Time;
 
 /// What survives on the disk when the machine loses power: of the unsynced changes, unless the disk itself is replaced.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use super::content::FileContent;
 use super::image::{FileId, Image};
 use super::{Disk, DiskOperation, SECTOR_BYTES};
-use crate::kernel::{Gather, Time};
+use partita_kernel::{Gather, Time};
 
 impl Disk {
     /// Flips the bit of a sector that `draw` selects, on the disk and unnoticed. A process reads it

@@ -27,7 +27,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub use crash::{CrashKeeps, CrashLoss};
 use image::{DiskChange, FileId, Image};
 
-use crate::kernel::{Time, stable_hash};
+use partita_kernel::{Time, stable_hash};
 
 /// The unit in which a disk writes, tears and rots, in bytes.
 pub const SECTOR_BYTES: u64 = 512;

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use crate::kernel::{Trace, stable_hash};
+use partita_kernel::{Trace, stable_hash};
 
 use super::super::event::{Event, Task};
 use super::super::message_log::MessageLog;
@@ -47,7 +47,8 @@ impl Simulation {
     }
 
     /// [`Self::observe`] for checks, which read no facts.
-    pub(crate) fn inspect(&self, node: NodeId) -> View {
+    #[doc(hidden)]
+    pub fn inspect(&self, node: NodeId) -> View {
         self.view(node, View { is_for_checks: true, ..View::default() })
     }
 
@@ -107,7 +108,7 @@ impl Simulation {
         self.core.fault_names.insert(fault, name.to_owned());
     }
 
-    /// What was seen to break the invariants of watched services ([`crate::host::Watch`]), in the order of time.
+    /// What was seen to break the invariants of watched services ([`crate::Watch`]), in the order of time.
     #[must_use]
     pub fn violations(&self) -> &[Violation] {
         &self.core.violations
@@ -119,7 +120,7 @@ impl Simulation {
         &self.core.roles
     }
 
-    /// What a watched service let take effect so far, in that order, as its watch says ([`crate::host::Watch::applied`]); nothing
+    /// What a watched service let take effect so far, in that order, as its watch says ([`crate::Watch::applied`]); nothing
     /// of another one.
     #[must_use]
     pub fn applied(&self, service: &str) -> Cow<'_, [Request]> {

@@ -1,7 +1,7 @@
 //! Clock faults: which timers they move, and what counts as touched.
 
 use super::*;
-use crate::host::{CrashKeeps, CrashSettings, Drift, Key, WALL_EPOCH_NANOS};
+use crate::{CrashKeeps, CrashSettings, Drift, Key, WALL_EPOCH_NANOS};
 
 const N0: NodeId = NodeId(0);
 

@@ -3,7 +3,7 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::host::{ClockSync, Drift, WALL_EPOCH_NANOS};
+use crate::{ClockSync, Drift, WALL_EPOCH_NANOS};
 
 fn drift(ppb: i64) -> Drift {
     Drift::from_ppb(ppb).expect("in range")

@@ -1,7 +1,7 @@
 //! Faults of disks at work.
 
 use super::*;
-use crate::host::{DiskAccess, DiskFault, DiskOperation, DiskOutput};
+use crate::{DiskAccess, DiskFault, DiskOperation, DiskOutput};
 
 const N0: NodeId = NodeId(0);
 

@@ -1,7 +1,7 @@
 //! Crash, restart, pause; work, cores and queues.
 
 use super::*;
-use crate::host::{DiskOperation, DiskOutput, Key, Value};
+use crate::{DiskOperation, DiskOutput, Key, Value};
 
 const N0: NodeId = NodeId(0);
 const CLIENT: NodeId = NodeId(1);

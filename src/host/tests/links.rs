@@ -3,10 +3,10 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::host::{
+use crate::{
     BurstLoss, ConnectionFault, Cut, CutAt, Key, LinkFault, Links, MessageDeed, MessageFault, NodeSet, Value,
 };
-use crate::kernel::Sampler;
+use partita_kernel::Sampler;
 
 fn set(nodes: &[u32]) -> NodeSet {
     nodes.iter().copied().map(NodeId).collect()
@@ -143,7 +143,7 @@ fn a_clog_holds_and_releases_in_the_order_of_sending() {
 }
 
 fn flying(simulation: &Simulation) -> usize {
-    simulation.core.agenda.iter().filter(|(_, event)| matches!(event, crate::host::event::Event::Arrive(_))).count()
+    simulation.core.agenda.iter().filter(|(_, event)| matches!(event, crate::event::Event::Arrive(_))).count()
 }
 
 #[test]

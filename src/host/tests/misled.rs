@@ -2,7 +2,7 @@
 //! a message's death.
 
 use super::*;
-use crate::host::{ConnectionFault, Cut, CutAt, Key, LinkFault, Links, NodeSet, OldPlace, Value};
+use crate::{ConnectionFault, Cut, CutAt, Key, LinkFault, Links, NodeSet, OldPlace, Value};
 
 fn set(nodes: &[u32]) -> NodeSet {
     nodes.iter().copied().map(NodeId).collect()

@@ -1,5 +1,6 @@
 //! What hosts do to nodes. Nodes are functions, deeds happen at instants, and the trace tells the story.
 
+mod actors;
 mod clock;
 mod clock_sync;
 mod disk;
@@ -13,90 +14,15 @@ mod run;
 
 use std::collections::BTreeMap;
 
-use crate::kernel::{Span, Time};
+use partita_kernel::{Span, Time};
 
+use self::actors::{Actor, Heard, Play, Word, actors, ms};
 use super::record::Tag;
 use super::tally::Touch;
 use super::{
-    Builder, CallError, Context, CrashKeeps, CrashSettings, DiskId, DiskResult, End, FaultId, HostSettings, Link,
-    Message, Node, NodeId, Reply, Request, RequestId, Simulation, Step, View, ZoneId, class,
+    Builder, CrashKeeps, CrashSettings, End, FaultId, HostSettings, Link, NodeId, Reply, Request, Simulation, Step,
+    ZoneId, class,
 };
-
-/// A message: a number, which is also its size in bytes.
-#[derive(Clone, Debug, Hash)]
-pub(crate) struct Word(pub(crate) u32);
-
-impl Message for Word {
-    fn kind(&self) -> &'static str {
-        "word"
-    }
-
-    fn size_bytes(&self) -> u32 {
-        self.0
-    }
-
-    fn corrupt(&mut self, draw: u64) -> bool {
-        self.0 ^= 1 << (draw % 32);
-        true
-    }
-}
-
-/// What a node hears.
-pub(crate) enum Heard<'a> {
-    Start,
-    Word(NodeId, u32),
-    Request(RequestId),
-    Answer(Result<&'a Reply, CallError>),
-    Disk(&'a DiskResult),
-    Timer(u8),
-}
-
-/// What a node does about it; the list is its memory.
-pub(crate) type Play = fn(&mut Vec<u32>, Heard<'_>, &mut Context<'_, Actor>);
-
-#[derive(Clone)]
-pub(crate) struct Actor {
-    play: Play,
-    memory: Vec<u32>,
-}
-
-impl Node for Actor {
-    type Message = Word;
-    type Timer = u8;
-
-    fn start(&mut self, cx: &mut Context<'_, Self>) {
-        (self.play)(&mut self.memory, Heard::Start, cx);
-    }
-
-    fn receive(&mut self, from: NodeId, message: &Word, cx: &mut Context<'_, Self>) {
-        (self.play)(&mut self.memory, Heard::Word(from, message.0), cx);
-    }
-
-    fn request(&mut self, id: RequestId, _: &Request, cx: &mut Context<'_, Self>) {
-        (self.play)(&mut self.memory, Heard::Request(id), cx);
-    }
-
-    fn answer(&mut self, _: super::CallId, result: Result<&Reply, CallError>, cx: &mut Context<'_, Self>) {
-        (self.play)(&mut self.memory, Heard::Answer(result), cx);
-    }
-
-    fn disk(&mut self, _: DiskId, result: &DiskResult, cx: &mut Context<'_, Self>) {
-        (self.play)(&mut self.memory, Heard::Disk(result), cx);
-    }
-
-    fn timer(&mut self, timer: u8, cx: &mut Context<'_, Self>) {
-        (self.play)(&mut self.memory, Heard::Timer(timer), cx);
-    }
-
-    fn observe(&self, view: &mut View) {
-        view.applied(self.memory.iter().map(|&word| u64::from(word)).sum());
-    }
-}
-
-/// Adds a service of actors in zone 0 to a builder.
-pub(crate) fn actors(builder: &mut Builder, name: &str, count: usize, settings: &HostSettings, play: Play) {
-    builder.service(name, &vec![ZoneId(0); count], settings, move |_| Actor { play, memory: Vec::new() });
-}
 
 /// Nodes 0 .. `count` of the service "n", and then a client.
 fn stage_with(count: usize, settings: &HostSettings, link: Link, play: Play) -> Simulation {
@@ -115,10 +41,6 @@ fn busy(settings: impl FnOnce(&mut HostSettings)) -> HostSettings {
     let mut changed = HostSettings::default();
     settings(&mut changed);
     changed
-}
-
-pub(crate) const fn ms(milliseconds: u64) -> Span {
-    Span::from_millis(milliseconds)
 }
 
 /// What is done from outside, and at which millisecond.
@@ -152,7 +74,7 @@ fn story(simulation: &Simulation, node: u32, tags: &[Tag]) -> Vec<String> {
     let trace = simulation.trace();
     let tells = |tag: u8| tags.iter().any(|&wanted| wanted as u8 == tag);
     let records = trace.records().iter().filter(|record| record.fact.a == node && tells(record.fact.tag));
-    let line = |record: &crate::kernel::Record| {
+    let line = |record: &partita_kernel::Record| {
         let name = Tag::from_number(record.fact.tag).map_or("?", Tag::name);
         let label = trace.label(record.label);
         let text = label.split_once('\t').map_or(label, |(_, text)| text);

@@ -1,8 +1,8 @@
 //! Cuts, and what links do to messages.
 
 use super::*;
-use crate::host::{Cut, CutAt, NodeSet};
-use crate::kernel::Sampler;
+use crate::{Cut, CutAt, NodeSet};
+use partita_kernel::Sampler;
 
 fn set(nodes: &[u32]) -> NodeSet {
     nodes.iter().copied().map(NodeId).collect()
@@ -100,10 +100,10 @@ fn clients_keep_their_links_unless_they_are_listed() {
     let check = |cut: Cut, expected: &[&str]| {
         let mut simulation = stage(2, |_, heard, cx| match heard {
             Heard::Start => cx.ready(),
-            Heard::Request(id) => cx.reply(id, Reply::Ok(crate::host::Value::Nil)),
+            Heard::Request(id) => cx.reply(id, Reply::Ok(crate::Value::Nil)),
             _ => {}
         });
-        let read = Request::Read { key: crate::host::Key(0) };
+        let read = Request::Read { key: crate::Key(0) };
         let ask = |s: &mut Simulation| {
             s.call(NodeId(2), NodeId(0), read.clone(), ms(9), 0);
             s.call(NodeId(2), NodeId(1), read.clone(), ms(9), 1);

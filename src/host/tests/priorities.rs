@@ -5,7 +5,7 @@
 //! with the probability 2/20, and both with 2/400.
 
 use super::*;
-use crate::host::PrioritySettings;
+use crate::PrioritySettings;
 
 /// Node 0 sends words 0 to 19 to node 1, a millisecond apart. Two bugs are planted in node 1: it is surprised to hear word 8
 /// before word 7, and word 16 before word 15.

@@ -1,7 +1,7 @@
 //! Faults of processes and processors: slowness, panics, memory, other settings; and processes that give up.
 
 use super::*;
-use crate::host::{Key, MemoryLimit, PanicOn, PlantedPanic, Value};
+use crate::{Key, MemoryLimit, PanicOn, PlantedPanic, Value};
 
 const N0: NodeId = NodeId(0);
 

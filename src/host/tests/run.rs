@@ -1,7 +1,7 @@
 //! How a run ends, and that it repeats.
 
 use super::*;
-use crate::host::{Breach, Limits, Watch};
+use crate::{Breach, Limits, Watch};
 
 /// Runs with limits to an end that is not a quiet one.
 fn end_of(limits: Limits, play: Play) -> End {

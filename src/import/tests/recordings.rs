@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::*;
-use crate::host::{Key, Value};
+use partita_host::{Key, Value};
 
 fn import(text: &str, kind: ObjectKind) -> Result<Imported, String> {
     read(text.as_bytes(), None, kind, Nil::Value).map_err(|error| error.to_string())
@@ -279,7 +279,7 @@ fn texts_are_got_put_and_appended_to_by_key() {
     ];
     let imported = check(&text, ObjectKind::KeyValue, &expected);
     assert_eq!(imported.names, BTreeMap::from([(Key(0), "\"k\"".to_owned())]));
-    let crate::host::Request::Append { element, .. } = imported.history.operations[1].request else {
+    let partita_host::Request::Append { element, .. } = imported.history.operations[1].request else {
         panic!("an append")
     };
     assert_eq!((imported.words.text(element), imported.words.text(-7)), ("b".to_owned(), "-7".to_owned()));
@@ -319,7 +319,7 @@ fn registers_of_transactions_may_begin_with_a_value() {
     // Checkers take nil for what a register held first, so a nil that was read is a value of its own.
     let mut imported = import(&events("1", "nil"), ObjectKind::TransactionalRegister).expect("a history");
     imported.begin_with(&Value::Int(9)).expect("it is written once");
-    let crate::load::Outcome::Ok(Value::Answers(answers)) = &imported.history.operations[0].outcome else {
+    let partita_load::Outcome::Ok(Value::Answers(answers)) = &imported.history.operations[0].outcome else {
         panic!("ok")
     };
     assert!(matches!(answers[..], [Value::Int(_)]), "{answers:?}");

@@ -4,7 +4,7 @@ use std::rc::Rc;
 use proptest::prelude::*;
 
 use super::*;
-use crate::kernel::StdHeap;
+use crate::StdHeap;
 
 /// One call on an agenda. A `usize` picks one of the ids handed out so far.
 #[derive(Clone, Debug)]

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use super::Pending;
-use crate::kernel::EventKey;
+use crate::EventKey;
 
 /// Keys in a binary heap: O(log n) a push and a pop, no assumption about time.
 #[derive(Clone, Debug, Default)]

@@ -5,7 +5,7 @@ use std::collections::BinaryHeap;
 
 use super::Pending;
 use super::wheel::{KEPT_CAPACITY, Wheel};
-use crate::kernel::{EventKey, Span, Time};
+use crate::{EventKey, Span, Time};
 
 /// The length to which a run is filled, or cut back.
 const RUN_TARGET: usize = 24;

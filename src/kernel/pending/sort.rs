@@ -1,6 +1,6 @@
 //! Sorts the keys of one slot of the wheel.
 
-use crate::kernel::EventKey;
+use crate::EventKey;
 
 /// The most keys that are sorted fast. The wheel deals a larger slot to lower levels first.
 pub(super) const SMALL: usize = 64;
@@ -54,7 +54,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::kernel::{EventClass, Time};
+    use crate::{EventClass, Time};
 
     proptest! {
         /// Also with equal keys, equal times, and times that differ only in bits that the ranks leave out.

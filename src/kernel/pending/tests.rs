@@ -1,5 +1,5 @@
 use super::*;
-use crate::kernel::{EventClass, Time};
+use crate::{EventClass, Time};
 
 /// SplitMix64 (Steele, Lea and Flood, OOPSLA 2014), enough to draw operations.
 struct Draws(u64);

@@ -1,7 +1,7 @@
 //! The coarse part of the ladder: keys sorted only by the highest digit in which their time differs from a base.
 
 use super::sort::{SMALL, append_sorted};
-use crate::kernel::{EventKey, Time};
+use crate::{EventKey, Time};
 
 const DIGIT_BITS: u32 = 6;
 const SLOTS: usize = 1 << DIGIT_BITS;

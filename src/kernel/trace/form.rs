@@ -1,9 +1,9 @@
 //! The canonical form of a trace, written and read; [`Trace::encode`](super::Trace::encode) gives its layout.
 
 use super::{Fact, LabelId, Record};
-use crate::kernel::digest::Digest;
-use crate::kernel::hash::StableHasher;
-use crate::kernel::time::Time;
+use crate::digest::Digest;
+use crate::hash::StableHasher;
+use crate::time::Time;
 use std::fmt;
 use std::hash::Hasher;
 

@@ -25,7 +25,7 @@ fn decode(bytes: &[u8]) -> Result<DecodedTrace, TraceError> {
 fn resealed(mut bytes: Vec<u8>) -> Vec<u8> {
     use std::hash::Hasher;
     bytes.truncate(bytes.len() - 8);
-    let mut hasher = crate::kernel::StableHasher::new();
+    let mut hasher = crate::StableHasher::new();
     hasher.write(&bytes);
     bytes.extend(hasher.finish().to_le_bytes());
     bytes

@@ -1,15 +1,15 @@
 //! Clients against a small service of unreliable memory, run as a scenario would run them.
 
 use super::*;
-use crate::call::Policy;
-use crate::host::{
+use crate::{
+    Answers, Arrivals, Generated, Inserts, Keys, Mix, OperationKind, Outcome, Rate, ScriptedOperation, Spacing,
+};
+use partita_call::Policy;
+use partita_host::{
     Birth, Builder, CausalContext, Context, CrashKeeps, CrashSettings, FaultId, HostSettings, Key, Link, Node,
     NotDone, Request, RequestId, Step, Terms, Value, ZoneId,
 };
-use crate::kernel::{Draw, Sampler, Span, Zipf};
-use crate::load::{
-    Answers, Arrivals, Generated, Inserts, Keys, Mix, OperationKind, Outcome, Rate, ScriptedOperation, Spacing,
-};
+use partita_kernel::{Draw, Sampler, Span, Zipf};
 use proptest::prelude::*;
 use std::num::{NonZeroU32, NonZeroU64};
 
@@ -172,7 +172,7 @@ impl World {
                 }
                 Step::Ran | Step::Turned { .. } => {}
                 Step::Ended(end) => {
-                    assert_eq!(end, crate::host::End::Quiet);
+                    assert_eq!(end, partita_host::End::Quiet);
                     break;
                 }
             }
@@ -219,7 +219,7 @@ fn generated(arrivals: Arrivals, keys: Keys) -> Workload {
     Workload::Generated(Generated {
         arrivals,
         operations: Mix::new(&weights).unwrap(),
-        transactions: crate::load::Transactions::default(),
+        transactions: crate::Transactions::default(),
         keys,
         start: millis(10),
     })
@@ -369,7 +369,7 @@ fn a_compare_and_set_expects_what_its_client_saw_last() {
 /// Times in milliseconds, session, target and outcome of each operation.
 fn story(world: &World, settings: ClientSettings) -> Vec<String> {
     let (recording, _) = world.run(&[settings]);
-    let tell = |(operation, contacts): (&crate::load::Operation, &Vec<NodeId>)| {
+    let tell = |(operation, contacts): (&crate::Operation, &Vec<NodeId>)| {
         let at = |time: Time| time.as_nanos() / 1_000_000;
         let contacts: Vec<_> = contacts.iter().map(|node| node.0.to_string()).collect();
         format!(

@@ -57,7 +57,7 @@ pub(super) fn events(trace: &Trace, faults: &[u64], evidence: &BTreeSet<CallId>,
         columns.iter_mut().zip(row).for_each(|(column, value)| column.push(value));
         last = time;
         if let Some(call) = CallId::of_dropped(trace.label(record.label)).filter(|_| tag == Tag::Drop as u8) {
-            dropped_calls.push([json!(index), integer(call.0)]);
+            dropped_calls.push([json!(index), integer(call.number())]);
         }
     }
     let [t, tag, node, peer, cause, label, number] = columns;
@@ -125,7 +125,7 @@ fn meaning(fact: &Fact, faults: &[u64]) -> Value {
 /// The call that a record is about, if it is about one.
 fn call(trace: &Trace, record: &Record) -> Option<CallId> {
     match Tag::from_number(record.fact.tag)? {
-        Tag::Request | Tag::Answer | Tag::CallTimeout => Some(CallId(record.fact.c)),
+        Tag::Request | Tag::Answer | Tag::CallTimeout => Some(CallId::from_number(record.fact.c)),
         Tag::Drop => CallId::of_dropped(trace.label(record.label)),
         _ => None,
     }
@@ -181,7 +181,7 @@ mod tests {
                 _ => trace.enter(fact(number, Tag::Deliver, 0, 1, 0), number.checked_sub(1), "m"),
             };
         }
-        let kept = shown(&trace, &BTreeSet::from([CallId(9)]), 900);
+        let kept = shown(&trace, &BTreeSet::from([CallId::from_number(9)]), 900);
         assert!(kept.len() < 900, "{} are shown", kept.len());
         assert!([300, 301, 298, 297].iter().all(|number| kept.contains(number)), "{kept:?}");
         let without = shown(&trace, &BTreeSet::new(), 100);

@@ -140,7 +140,7 @@ fn operations(run: &Run, shown: &[usize], texts: &mut TextPool) -> Value {
     let mut before = Time::ZERO;
     let mut since_last = |now: Time| integer(now.since(std::mem::replace(&mut before, now)).as_nanos());
     let calls = |&index: &usize| -> Vec<Value> {
-        run.recording.calls.get(index).into_iter().flatten().map(|call| integer(call.0)).collect()
+        run.recording.calls.get(index).into_iter().flatten().map(|call| integer(call.number())).collect()
     };
     let numbers = json!({ "total": history.operations.len(), "final_reads": run.final_reads });
     let by_design = |place: &usize| run.unavailable_by_design.get(shown[*place]) == Some(&true);

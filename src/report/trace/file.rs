@@ -114,7 +114,7 @@ fn operations(run: &Run) -> Vec<TraceOperation> {
             completed_ns: operation.completed.as_nanos(),
             outcome: outcome.to_owned(),
             reason,
-            calls: calls.iter().map(|call| call.0).collect(),
+            calls: calls.iter().map(|call| call.number()).collect(),
         }
     };
     history.operations.iter().zip(&run.recording.calls).map(operation).collect()

@@ -133,7 +133,7 @@ impl<'a> TraceReading<'a> {
             Tag::CallTimeout => Some((call, CallPart::GivenUp)),
             Tag::Drop => {
                 // What dies of a call says which one; messages of replicas are labelled by their own kinds.
-                let CallId(number) = CallId::of_dropped(self.file.trace.label(record.label))?;
+                let number = CallId::of_dropped(self.file.trace.label(record.label))?.number();
                 let is_request = self.file.label(record).0 == "request";
                 Some((number, if is_request { CallPart::LostRequest } else { CallPart::LostAnswer }))
             }

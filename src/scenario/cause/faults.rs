@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use crate::fault::FaultReport;
-use crate::host::NodeId;
-use crate::kernel::{Gather, Time};
-use crate::scenario::faults::{Harm, harm};
+use crate::faults::{Harm, harm};
+use partita_fault::FaultReport;
+use partita_host::NodeId;
+use partita_kernel::{Gather, Time};
 
 use super::trail::Stop;
 

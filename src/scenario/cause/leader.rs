@@ -1,8 +1,8 @@
 //! Services that were without a leader.
 
-use crate::check::LEADER;
-use crate::host::NodeId;
-use crate::kernel::{Arrange, Time};
+use partita_check::LEADER;
+use partita_host::NodeId;
+use partita_kernel::{Arrange, Time};
 
 use super::Causes;
 use super::faults::{self, named};

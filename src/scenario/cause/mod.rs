@@ -10,12 +10,12 @@ mod trail;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::check::Phase;
-use crate::fault::FaultReport;
-use crate::host::NodeId;
-use crate::kernel::{Arrange, Gather};
-use crate::load::Operation;
-use crate::scenario::faults::Harm;
+use crate::faults::Harm;
+use partita_check::Phase;
+use partita_fault::FaultReport;
+use partita_host::NodeId;
+use partita_kernel::{Arrange, Gather};
+use partita_load::Operation;
 
 use super::strain::StrainJudge;
 use trail::{How, Stop, Trails};

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use crate::check::Phase;
-use crate::fault::FaultReport;
-use crate::host::{NodeId, REQUESTS};
-use crate::kernel::Gather;
-use crate::scenario::faults::Harm;
+use crate::faults::Harm;
+use partita_check::Phase;
+use partita_fault::FaultReport;
+use partita_host::{NodeId, REQUESTS};
+use partita_kernel::Gather;
 
 use super::Causes;
 use super::faults::{self, named};

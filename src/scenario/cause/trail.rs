@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
-use crate::call::REFUSED_BY;
-use crate::host::{CallError, Exchange, IdempotencyKey, Key, NodeId, NotDone, Reply, Request, Simulation};
-use crate::kernel::Time;
-use crate::load::{Operation, Outcome, Recording};
+use partita_call::REFUSED_BY;
+use partita_host::{CallError, Exchange, IdempotencyKey, Key, NodeId, NotDone, Reply, Request, Simulation};
+use partita_kernel::Time;
+use partita_load::{Operation, Outcome, Recording};
 
 use super::super::model::Scenario;
 
@@ -88,7 +88,7 @@ impl<'a> Trails<'a> {
             return Some(stop(client, How::Guarded));
         }
         let call = self.recording.calls.get(place)?.last();
-        match call.and_then(|call| self.simulation.exchanges().get(usize::try_from(call.0).ok()?)) {
+        match call.and_then(|call| self.simulation.exchanges().get(usize::try_from(call.number()).ok()?)) {
             Some(exchange) => Some(self.follow(exchange)),
             None => Some(stop(*self.recording.contacts.get(place)?.last()?, told(operation))),
         }

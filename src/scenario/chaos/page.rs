@@ -5,8 +5,8 @@ use std::fmt::Write as _;
 use serde_json::{Value, json};
 
 use super::doses;
-use crate::scenario::dose::{ChaosTarget, Knob};
-use crate::store::{Crashes, Tolerance};
+use crate::dose::{ChaosTarget, Knob};
+use partita_store::{Crashes, Tolerance};
 
 const INTRO: &str = r#"# Chaos
 

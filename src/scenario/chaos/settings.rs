@@ -9,7 +9,7 @@ use super::super::vary::{WrittenVariation, vary};
 
 /// The intensity of chaos.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(in crate::scenario) enum Intensity {
+pub(crate) enum Intensity {
     Calm,
     Realistic,
     Harsh,
@@ -17,7 +17,7 @@ pub(in crate::scenario) enum Intensity {
 
 /// The generated faults of a scenario.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(in crate::scenario) enum Chaos {
+pub(crate) enum Chaos {
     /// Every family, at a level.
     Preset(Intensity),
     /// Each family or not, with a probability of one half; its intensity is drawn, on a logarithmic scale, from calm up
@@ -27,14 +27,14 @@ pub(in crate::scenario) enum Chaos {
 
 /// The fields `chaos` and `swarm`.
 #[derive(Default)]
-pub(in crate::scenario) struct WrittenChaos {
-    pub(in crate::scenario) chaos: Option<Chaos>,
+pub(crate) struct WrittenChaos {
+    pub(crate) chaos: Option<Chaos>,
     /// The other values that the seed draws.
-    pub(in crate::scenario) vary: WrittenVariation,
+    pub(crate) vary: WrittenVariation,
 }
 
 /// The fields `chaos` and `swarm`, of which a scenario has one at most.
-pub(in crate::scenario) fn chaos(fields: &mut Fields<'_>) -> WrittenChaos {
+pub(crate) fn chaos(fields: &mut Fields<'_>) -> WrittenChaos {
     let preset = fields.maybe("chaos", "Every family of faults that the services tolerate, at this level.", level());
     let doc = "A random subset of these families, each with a random intensity up to this level, and other values \
                of the file; not beside `chaos`.";
@@ -67,7 +67,7 @@ impl Chaos {
     }
 
     /// The preset with every family that a swarm can draw.
-    pub(in crate::scenario) const fn whole(self) -> Self {
+    pub(crate) const fn whole(self) -> Self {
         Self::Preset(self.level())
     }
 }

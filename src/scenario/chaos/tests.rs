@@ -1,9 +1,9 @@
 //! The doses of chaos, and the services that get them.
 
 use super::*;
-use crate::scenario::Registry;
-use crate::scenario::judge::is_beyond;
-use crate::store::Tolerance;
+use crate::Registry;
+use crate::judge::is_beyond;
+use partita_store::Tolerance;
 
 fn scenario(service: Value, chaos: Value) -> Scenario {
     let mut value = json!({
@@ -79,11 +79,11 @@ fn the_last_two_tenths_are_without_faults() {
     for (service, level) in services.iter().zip(["calm", "realistic", "harsh"]) {
         let scenario = scenario(service.clone(), json!({ "chaos": level }));
         for seed in 0..20 {
-            let run = scenario.run(crate::scenario::RunOptions { seed, keep_trace: false }).expect("a run");
+            let run = scenario.run(crate::RunOptions { seed, keep_trace: false }).expect("a run");
             let late =
                 run.faults.iter().find(|fault| fault.end.is_none_or(|end| end > Time::from_nanos(17_000_000_000)));
             assert!(late.is_none(), "{service} with seed {seed}: {late:?}");
-            assert!(!run.windows.of(crate::check::Phase::After).is_empty(), "{service} with seed {seed}");
+            assert!(!run.windows.of(partita_check::Phase::After).is_empty(), "{service} with seed {seed}");
         }
     }
 }

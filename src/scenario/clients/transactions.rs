@@ -1,8 +1,8 @@
 //! Transactions of clients: those that are drawn, and what those of a script consist of.
 
-use crate::check::BILLION;
-use crate::host::{Key, Request, Value};
-use crate::load::{Objects, Transactions};
+use partita_check::BILLION;
+use partita_host::{Key, Request, Value};
+use partita_load::{Objects, Transactions};
 
 use super::super::input::{Fields, Kind, Shape, count, either, integer, kind, object, one_of, ratio};
 

@@ -4,40 +4,40 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
-use crate::fault::{Effect, Family, LinkEffect, LinkSelector, NodeEffect};
-use crate::host::LinkFault;
-use crate::kernel::{Span, Time};
-use crate::scenario::dose::Dose;
-use crate::scenario::input::{Fields, Kind, Shape, kind, list, object, positive_duration};
-use crate::scenario::registry::Deployable;
-use crate::scenario::trigger::{Begins, begins};
+use crate::dose::Dose;
+use crate::input::{Fields, Kind, Shape, kind, list, object, positive_duration};
+use crate::registry::Deployable;
+use crate::trigger::{Begins, begins};
+use partita_fault::{Effect, Family, LinkEffect, LinkSelector, NodeEffect};
+use partita_host::LinkFault;
+use partita_kernel::{Span, Time};
 
 use super::names::{Names, Timetable, Turn, Unresolved, Where, links, selector};
 
 /// The kinds of service, for faults that bring other settings.
-pub(in crate::scenario) type Services = Arc<[Kind<Arc<dyn Deployable>>]>;
+pub(crate) type Services = Arc<[Kind<Arc<dyn Deployable>>]>;
 
 /// A family of faults.
-pub(in crate::scenario) struct FamilyEntry {
+pub(crate) struct FamilyEntry {
     /// Its name, and the descriptions of its fields.
-    pub(in crate::scenario) family: &'static Family,
+    pub(crate) family: &'static Family,
     /// Its part in explanations of refuted availability and latency.
     pub(super) harm: Harm,
     /// The reader of its fields, which asks for all of them before it uses any.
     pub(super) read: fn(&mut FaultFields<'_, '_>) -> Option<Timed>,
     /// Its use by `chaos` and `swarm`.
-    pub(in crate::scenario) chaos: &'static [Dose],
+    pub(crate) chaos: &'static [Dose],
 }
 
 /// The start and the length of a fault; zero and `None` if a nemesis sets them.
-pub(in crate::scenario) type When = (Begins, Option<Span>);
+pub(crate) type When = (Begins, Option<Span>);
 
 /// The effect of a fault as written, with its start and length.
-pub(in crate::scenario) type Timed = (Unresolved<Effect>, When);
+pub(crate) type Timed = (Unresolved<Effect>, When);
 
 /// The source of a fault's start and length.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(in crate::scenario) enum Timing {
+pub(crate) enum Timing {
     /// The fault itself.
     Own,
     /// The nemesis that makes it.
@@ -46,7 +46,7 @@ pub(in crate::scenario) enum Timing {
 
 /// The effect of a fault on the callers of its targets.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(in crate::scenario) enum Harm {
+pub(crate) enum Harm {
     /// The process is gone for a while.
     Kills,
     /// It does nothing for a while.

@@ -2,14 +2,11 @@
 
 use serde_json::{Value, json};
 
-use crate::fault::{Effect, Group, LinkEffect, LinkSelector, PartitionShape, Selector, Stage, Stages, Swizzle};
-use crate::host::NodeId;
+use partita_fault::{Effect, Group, LinkEffect, LinkSelector, PartitionShape, Selector, Stage, Stages, Swizzle};
+use partita_host::NodeId;
 
 /// The fields that replace those of the file; `None` removes a field.
-pub(in crate::scenario) fn explicit(
-    effect: &Effect,
-    name: &dyn Fn(NodeId) -> String,
-) -> Vec<(&'static str, Option<Value>)> {
+pub(crate) fn explicit(effect: &Effect, name: &dyn Fn(NodeId) -> String) -> Vec<(&'static str, Option<Value>)> {
     let list = |selector: &Selector| match selector {
         Selector::Nodes(nodes) => json!(nodes.iter().map(|&node| name(node)).collect::<Vec<_>>()),
         // The fault has not started, so the field stays as it is.

@@ -2,16 +2,16 @@
 
 use serde_json::{Value, json};
 
-use crate::fault::{Effect, LinkEffect, Swizzle, family};
-use crate::host::{BurstLoss, ConnectionFault, LinkFault, MessageDeed, MessageFault, NodeId, OldPlace};
-use crate::kernel::{Sampler, Span, Time};
-use crate::scenario::distribution::{distribution, weight_ppb};
-use crate::scenario::dose::{ChaosTarget, Dose, Keeps, among, dose, messages, partitions};
-use crate::scenario::input::{
+use crate::distribution::{distribution, weight_ppb};
+use crate::dose::{ChaosTarget, Dose, Keeps, among, dose, messages, partitions};
+use crate::input::{
     Fields, Shape, Spanned, bandwidth, boolean, count, duration, either, name, number, object, one_of,
     positive_duration, ratio, text,
 };
-use crate::scenario::trigger::Begins;
+use crate::trigger::Begins;
+use partita_fault::{Effect, LinkEffect, Swizzle, family};
+use partita_host::{BurstLoss, ConnectionFault, LinkFault, MessageDeed, MessageFault, NodeId, OldPlace};
+use partita_kernel::{Sampler, Span, Time};
 
 use super::entry::{FamilyEntry, FaultFields, Harm, Timed};
 use super::names::{Names, Timetable, Turn, Unresolved, links};

@@ -2,23 +2,21 @@
 
 use std::sync::Arc;
 
-use crate::fault::{Group, LinkSelector, NodeEffect, Selector, Stage, Targets, Which};
-use crate::host::NodeId;
-use crate::kernel::Span;
-use crate::scenario::input::{
-    Fields, Kind, Shape, Spanned, count, either, kind, list, name, named, object, one_of, ratio,
-};
-use crate::scenario::layout::Layout;
-use crate::scenario::problem::{Problem, Problems};
+use crate::input::{Fields, Kind, Shape, Spanned, count, either, kind, list, name, named, object, one_of, ratio};
+use crate::layout::Layout;
+use crate::problem::{Problem, Problems};
+use partita_fault::{Group, LinkSelector, NodeEffect, Selector, Stage, Targets, Which};
+use partita_host::NodeId;
+use partita_kernel::Span;
 
 /// Resolves names; unknown ones are problems.
-pub(in crate::scenario) struct Names<'a> {
-    pub(in crate::scenario) layout: &'a mut Layout,
-    pub(in crate::scenario) problems: &'a mut Problems,
+pub(crate) struct Names<'a> {
+    pub(crate) layout: &'a mut Layout,
+    pub(crate) problems: &'a mut Problems,
 }
 
 /// A value that is written with names.
-pub(in crate::scenario) struct Unresolved<T>(Arc<dyn Fn(&mut Names<'_>) -> T + Send + Sync>);
+pub(crate) struct Unresolved<T>(Arc<dyn Fn(&mut Names<'_>) -> T + Send + Sync>);
 
 impl<T> Clone for Unresolved<T> {
     fn clone(&self) -> Self {
@@ -32,7 +30,7 @@ impl<T> Unresolved<T> {
     }
 
     /// The value. Unknown names are problems.
-    pub(in crate::scenario) fn resolve(&self, names: &mut Names<'_>) -> T {
+    pub(crate) fn resolve(&self, names: &mut Names<'_>) -> T {
         (self.0)(names)
     }
 }

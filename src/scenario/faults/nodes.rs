@@ -2,11 +2,11 @@
 
 use serde_json::{Value, json};
 
-use crate::fault::{NodeEffect, family};
-use crate::host::{CrashKeeps, CrashSettings};
-use crate::kernel::Time;
-use crate::scenario::dose::{ChaosTarget, Dose, Keeps, clocks, crashes, damage, dose, pauses};
-use crate::scenario::input::{Fields, boolean, drift, duration, either, named, object, one_of, signed_duration};
+use crate::dose::{ChaosTarget, Dose, Keeps, clocks, crashes, damage, dose, pauses};
+use crate::input::{Fields, boolean, drift, duration, either, named, object, one_of, signed_duration};
+use partita_fault::{NodeEffect, family};
+use partita_host::{CrashKeeps, CrashSettings};
+use partita_kernel::Time;
 
 use super::entry::{FamilyEntry, FaultFields, Harm, on_nodes};
 use super::replicas::{NO_LONGER, factor};

@@ -2,10 +2,10 @@
 
 use serde_json::{Value, json};
 
-use crate::fault::{Effect, PartitionShape, Pattern, family};
-use crate::host::CutAt;
-use crate::scenario::dose::{ChaosTarget, Dose, Keeps, dose, partitions};
-use crate::scenario::input::{Kind, Spanned, count, kind, list, object, one_of};
+use crate::dose::{ChaosTarget, Dose, Keeps, dose, partitions};
+use crate::input::{Kind, Spanned, count, kind, list, object, one_of};
+use partita_fault::{Effect, PartitionShape, Pattern, family};
+use partita_host::CutAt;
 
 use super::entry::{FamilyEntry, FaultFields, Harm, Timed};
 use super::names::{Unresolved, links, of, side};

@@ -2,12 +2,12 @@
 
 use serde_json::json;
 
-use crate::fault::{NodeEffect, family};
-use crate::host::{DiskAccess, DiskFault, MemoryLimit, PanicOn, PlantedPanic, SwitchId};
-use crate::scenario::distribution::weight_ppb;
-use crate::scenario::dose::{ChaosTarget, Dose, Keeps, clocks, crashes, damage, dose, pauses};
-use crate::scenario::input::{Shape, boolean, count, duration, name, number, one_of, positive_duration, ratio, size};
-use crate::store::{Crashes, Tolerance};
+use crate::distribution::weight_ppb;
+use crate::dose::{ChaosTarget, Dose, Keeps, clocks, crashes, damage, dose, pauses};
+use crate::input::{Shape, boolean, count, duration, name, number, one_of, positive_duration, ratio, size};
+use partita_fault::{NodeEffect, family};
+use partita_host::{DiskAccess, DiskFault, MemoryLimit, PanicOn, PlantedPanic, SwitchId};
+use partita_store::{Crashes, Tolerance};
 
 use super::entry::{FamilyEntry, FaultFields, Harm};
 

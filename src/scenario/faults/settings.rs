@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use serde_json::json;
 
-use crate::fault::{Effect, NodeEffect, family};
-use crate::host::NodeId;
-use crate::scenario::dose::{ChaosTarget, Dose, Keeps, crashes, dose};
-use crate::scenario::input::{Spanned, named, object};
-use crate::scenario::problem::Problem;
-use crate::scenario::registry::Deployable;
+use crate::dose::{ChaosTarget, Dose, Keeps, crashes, dose};
+use crate::input::{Spanned, named, object};
+use crate::problem::Problem;
+use crate::registry::Deployable;
+use partita_fault::{Effect, NodeEffect, family};
+use partita_host::NodeId;
 
 use super::entry::{FamilyEntry, FaultFields, Harm};
 use super::names::{Names, Unresolved};

@@ -2,11 +2,11 @@
 
 use serde_json::json;
 
-use crate::fault::{Effect, Program, Stages, family};
-use crate::kernel::Span;
-use crate::scenario::distribution::distribution;
-use crate::scenario::dose::{Dose, Keeps, clocks, crashes, dose, pauses};
-use crate::scenario::input::{Fields, duration, name, positive_duration, ratio};
+use crate::distribution::distribution;
+use crate::dose::{Dose, Keeps, clocks, crashes, dose, pauses};
+use crate::input::{Fields, duration, name, positive_duration, ratio};
+use partita_fault::{Effect, Program, Stages, family};
+use partita_kernel::Span;
 
 use super::entry::{FamilyEntry, FaultFields, Harm, Timed};
 use super::names::{Names, Timetable, Turn, Unresolved};

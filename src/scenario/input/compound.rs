@@ -6,8 +6,8 @@ use serde_json::{Map, Value, json};
 
 use super::scalars::{NAME_PATTERN, name, name_flaw};
 use super::shape::{Definitions, Form, Input, Reading, Shape, Spanned, Types};
-use crate::scenario::problem::{Problem, quoted};
-use crate::scenario::tree::TreeValue;
+use crate::problem::{Problem, quoted};
+use crate::tree::TreeValue;
 
 impl<T: 'static> Shape<T> {
     /// The same notation for another value.
@@ -112,14 +112,14 @@ pub fn by_pointer<T: 'static>(shape: Shape<T>) -> Shape<Vec<(Spanned<String>, T)
 
 /// An object whose keys are titles for people, in the order of the file.
 #[must_use]
-pub(in crate::scenario) fn titled<T: 'static>(shape: Shape<T>) -> Shape<Vec<(Spanned<String>, T)>> {
+pub(crate) fn titled<T: 'static>(shape: Shape<T>) -> Shape<Vec<(Spanned<String>, T)>> {
     Shape::new(Entrywise { shape, keys: TITLES, known: Vec::new() })
 }
 
 /// An object whose keys are names of points (`[a-z][a-z0-9_.-]*`), in the order of the file. The schema tells of those that are
 /// `known`, each with what it is; others are read as well.
 #[must_use]
-pub(in crate::scenario) fn point_names<T: 'static>(
+pub(crate) fn point_names<T: 'static>(
     known: impl IntoIterator<Item = (String, String)>,
     shape: Shape<T>,
 ) -> Shape<Vec<(Spanned<String>, T)>> {
@@ -387,7 +387,7 @@ impl Form<String> for ServiceName {
 }
 
 /// The same shape, which also remarks on values that are valid and probably not meant: with what is said, and a help.
-pub(in crate::scenario) fn remarking<T: 'static>(
+pub(crate) fn remarking<T: 'static>(
     shape: Shape<T>,
     remarks: impl Fn(&T) -> Vec<(&'static str, &'static str)> + Send + Sync + 'static,
 ) -> Shape<T> {

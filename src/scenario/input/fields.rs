@@ -3,8 +3,8 @@
 use serde_json::{Map, Value, json};
 
 use super::shape::{Definitions, Form, Input, Kind, Reading, Shape, Types};
-use crate::scenario::problem::{Place, Problem, Problems, listed, quoted};
-use crate::scenario::tree::{Member, Tree, TreeValue};
+use crate::problem::{Place, Problem, Problems, listed, quoted};
+use crate::tree::{Member, Tree, TreeValue};
 
 /// The field that every object has.
 const NOTE: &str = "note";
@@ -161,7 +161,7 @@ impl Fields<'_> {
     }
 
     /// As [`Self::kind`], for kinds that many objects share.
-    pub(in crate::scenario) fn kind_among<T: 'static>(&mut self, noun: &str, kinds: &[Kind<T>]) -> Option<T> {
+    pub(crate) fn kind_among<T: 'static>(&mut self, noun: &str, kinds: &[Kind<T>]) -> Option<T> {
         match &mut self.0 {
             Mode::Reading(members) => members.ask_kind(noun, kinds),
             Mode::Describing(describing) => {

@@ -6,8 +6,8 @@ use serde_json::{Map, Value, json};
 
 use super::fields::object;
 use super::shape::{Definitions, Form, Input, Kind, Reading, Shape, Types};
-use crate::scenario::problem::{Problem, listed, quoted};
-use crate::scenario::tree::{Tree, TreeValue};
+use crate::problem::{Problem, listed, quoted};
+use crate::tree::{Tree, TreeValue};
 
 /// A kind with settings.
 #[must_use]
@@ -30,7 +30,7 @@ pub fn tagged<T: 'static>(noun: impl Into<String>, kinds: Vec<Kind<T>>) -> Shape
 
 /// The name of a kind whose settings all have defaults. It is the part of [`tagged`] that is text, for objects that have other fields
 /// beside the kind.
-pub(in crate::scenario) fn untagged<T: 'static>(noun: impl Into<String>, kinds: Vec<Kind<T>>) -> Shape<T> {
+pub(crate) fn untagged<T: 'static>(noun: impl Into<String>, kinds: Vec<Kind<T>>) -> Shape<T> {
     Shape::new(Untagged(TaggedForm { noun: noun.into(), kinds: kinds.into() }))
 }
 

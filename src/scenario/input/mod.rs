@@ -4,6 +4,7 @@
 //! by the functions of this module when the program runs, so a user's binary composes them from its own kinds:
 //!
 //! ```
+//! # mod partita { pub use partita_kernel as kernel; pub use partita_scenario as scenario; }
 //! use partita::kernel::Span;
 //! use partita::scenario::Document;
 //! use partita::scenario::input::{Fields, Shape, bare, count, duration, kind, object, one_of, tagged};

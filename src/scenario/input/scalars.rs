@@ -5,11 +5,11 @@ use std::ops::RangeInclusive;
 use serde_json::{Value, json};
 
 use super::shape::{Definitions, Form, Input, Reading, Shape, Types};
-use crate::host::Drift;
-use crate::kernel::Span;
-use crate::scenario::problem::{closest, quoted};
-use crate::scenario::tree::TreeValue;
-use crate::scenario::units::{self, Frequency, PERCENTAGE_PATTERN, UnitKind};
+use crate::problem::{closest, quoted};
+use crate::tree::TreeValue;
+use crate::units::{self, Frequency, PERCENTAGE_PATTERN, UnitKind};
+use partita_host::Drift;
+use partita_kernel::Span;
 
 /// A form without parts.
 trait Scalar<T>: Send + Sync {

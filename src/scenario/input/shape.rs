@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use serde_json::{Map, Value, json};
 
-use crate::scenario::document::Document;
-use crate::scenario::problem::{Place, Problem, Problems, quoted};
-use crate::scenario::tree::{Tree, TreeValue};
+use crate::document::Document;
+use crate::problem::{Place, Problem, Problems, quoted};
+use crate::tree::{Tree, TreeValue};
 
 /// How a `T` is written in JSON. See the [module](super) for how to build and use one.
 pub struct Shape<T>(pub(super) Arc<dyn Form<T>>);

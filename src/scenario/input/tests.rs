@@ -2,10 +2,10 @@ use proptest::prelude::*;
 use serde_json::{Value, json};
 
 use super::*;
-use crate::host::Drift;
-use crate::kernel::Span;
-use crate::scenario::units::Frequency;
-use crate::scenario::{Document, Place, Problem};
+use crate::units::Frequency;
+use crate::{Document, Place, Problem};
+use partita_host::Drift;
+use partita_kernel::Span;
 
 mod validator;
 use validator::violation;

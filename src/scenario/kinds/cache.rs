@@ -1,7 +1,7 @@
 //! The settings of the kind `cache`.
 
-use crate::call::Balance;
-use crate::service::{Cache, CacheBeside, CacheWrites};
+use partita_call::Balance;
+use partita_service::{Cache, CacheBeside, CacheWrites};
 
 use super::super::balance::balance;
 use super::super::guards::guards;

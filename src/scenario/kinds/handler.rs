@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use crate::call::{Balance, Bulkhead, Guard};
-use crate::host::SwitchId;
-use crate::kernel::Span;
-use crate::service::{Aside, Deadlines, Handler, HandlerStep, Work};
+use partita_call::{Balance, Bulkhead, Guard};
+use partita_host::SwitchId;
+use partita_kernel::Span;
+use partita_service::{Aside, Deadlines, Handler, HandlerStep, Work};
 
 use super::super::balance::balance;
 use super::super::distribution::distribution;

@@ -1,6 +1,6 @@
 //! The settings of the kind `majority_register`.
 
-use crate::store::{MajorityRegister, MajorityRegisterSafeguard};
+use partita_store::{MajorityRegister, MajorityRegisterSafeguard};
 
 use super::super::input::{Fields, positive_duration};
 use super::without::without;

@@ -10,7 +10,7 @@ mod single;
 mod transactional;
 mod without;
 
-use crate::store::{Raft, ReplicatedQueue, Single};
+use partita_store::{Raft, ReplicatedQueue, Single};
 
 use super::registry::Registry;
 

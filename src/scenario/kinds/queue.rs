@@ -1,6 +1,6 @@
 //! The settings of the kind `queue`.
 
-use crate::store::{Queue, QueueOrder, QueueReplies};
+use partita_store::{Queue, QueueOrder, QueueReplies};
 
 use super::super::input::{Fields, boolean, count, duration, one_of, positive_duration};
 

@@ -1,7 +1,7 @@
 //! The settings of the kind `quorum`.
 
-use crate::kernel::Span;
-use crate::store::{Quorum, QuorumSafeguard, TooFew, Versioning};
+use partita_kernel::Span;
+use partita_store::{Quorum, QuorumSafeguard, TooFew, Versioning};
 
 use super::super::input::{Fields, boolean, count, one_of, positive_duration};
 use super::without::without;

@@ -1,6 +1,6 @@
 //! The settings of the kind `raft`.
 
-use crate::store::{Raft, RaftReads, RaftSafeguard};
+use partita_store::{Raft, RaftReads, RaftSafeguard};
 
 use super::super::input::{
     Fields, Kind, bare, boolean, count, either, kind, object, one_of, positive_duration, ratio, tagged,
@@ -138,7 +138,7 @@ fn raft_reads() -> Vec<Kind<RaftReads>> {
 
 #[cfg(test)]
 mod tests {
-    use crate::scenario::{Registry, Scenario};
+    use crate::{Registry, Scenario};
 
     #[test]
     fn settings_that_contradict_each_other_are_refused() {

@@ -1,6 +1,6 @@
 //! The settings of the kind `single`.
 
-use crate::store::{Single, SingleSafeguard, SyncPolicy};
+use partita_store::{Single, SingleSafeguard, SyncPolicy};
 
 use super::super::input::{Fields, bare, kind, positive_duration, tagged};
 use super::without::without;

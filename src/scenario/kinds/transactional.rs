@@ -1,6 +1,6 @@
 //! The settings of the kind `transactional`.
 
-use crate::store::{Isolation, Transactional, TransactionalSafeguard};
+use partita_store::{Isolation, Transactional, TransactionalSafeguard};
 
 use super::super::input::{Fields, bare, positive_duration, tagged};
 use super::without::without;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::kernel::Gather;
+use partita_kernel::Gather;
 
 use super::super::input::{Fields, Shape, list, one_of};
 

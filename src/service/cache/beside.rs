@@ -5,9 +5,9 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::host::{Birth, Context, Key, Node, NodeId, NodeSet, NotDone, Reply, Request, RequestId, Value, View};
-use crate::kernel::{Span, Time};
-use crate::store::{Crashes, Protocol, Tolerance};
+use partita_host::{Birth, Context, Key, Node, NodeId, NodeSet, NotDone, Reply, Request, RequestId, Value, View};
+use partita_kernel::{Span, Time};
+use partita_store::{Crashes, Protocol, Tolerance};
 
 use super::memory::{Lru, Remembered};
 use super::{reply, sooner};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::host::{CausalContext, Key, Value};
-use crate::kernel::{Span, Time};
+use partita_host::{CausalContext, Key, Value};
+use partita_kernel::{Span, Time};
 
 /// A value that was read, and when.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -9,10 +9,10 @@ mod node;
 
 use std::sync::Arc;
 
-use crate::call::{Balance, Guard};
-use crate::host::{Birth, CausalContext, Context, IdempotencyKey, Node, NodeId, NodeSet, Reply, Request, RequestId};
-use crate::kernel::{Draw, Purpose, Span};
-use crate::store::{Crashes, Dependency, Protocol, Tolerance};
+use partita_call::{Balance, Guard};
+use partita_host::{Birth, CausalContext, Context, IdempotencyKey, Node, NodeId, NodeSet, Reply, Request, RequestId};
+use partita_kernel::{Draw, Purpose, Span};
+use partita_store::{Crashes, Dependency, Protocol, Tolerance};
 
 use super::circuits;
 

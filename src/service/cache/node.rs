@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use crate::call::{CallSite, Directive, Done, Ticket};
-use crate::host::{
+use partita_call::{CallSite, Directive, Done, Ticket};
+use partita_host::{
     Birth, CallError, CallId, CausalContext, Context, GuardAccount, Key, Node, NotDone, Reply, Request, RequestId,
     Terms, Value, View,
 };
-use crate::kernel::{Draw, Purpose, Span, Time};
+use partita_kernel::{Draw, Purpose, Span, Time};
 
 use super::super::call_site;
 use super::super::circuits::{Circuits, has_breaker};
@@ -173,6 +173,8 @@ impl CacheNode {
                 Directive::Refused { figure } => cx.count(figure),
                 Directive::Waited { figure, time } => cx.spend(figure, time),
                 Directive::Finish { call, done, is_degraded } => self.finish(call, done, is_degraded, seen, cx),
+                #[cfg(not(clippy))]
+                _ => unreachable!("clippy checks that each variant has an arm"),
             }
         }
         self.circuits.show(self.site.iter(), cx);

@@ -1,7 +1,7 @@
 //! Calls with a cache beside the store: readers ask the cache first and fill it, and writers let it forget.
 
-use crate::host::{CallError, CallId, Context, Key, NodeId, Reply, Request, Terms, Value};
-use crate::kernel::{Span, stable_hash};
+use partita_host::{CallError, CallId, Context, Key, NodeId, Reply, Request, Terms, Value};
+use partita_kernel::{Span, stable_hash};
 
 use super::node::{Awaited, HandlerNode, PartialAnswer};
 

@@ -12,10 +12,10 @@ mod worker;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::call::{Fallback, Guard};
-use crate::host::{Birth, NodeId, NodeSet, Request};
-use crate::kernel::Span;
-use crate::store::{Crashes, Dependency, Protocol, Tolerance};
+use partita_call::{Fallback, Guard};
+use partita_host::{Birth, NodeId, NodeSet, Request};
+use partita_kernel::Span;
+use partita_store::{Crashes, Dependency, Protocol, Tolerance};
 
 use super::circuits;
 

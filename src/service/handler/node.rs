@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-use crate::call::{CallSite, Came, Directive, Done, FailureKind, Feedback, GateLine, Permit, Ticket};
-use crate::host::{
+use partita_call::{CallSite, Came, Directive, Done, FailureKind, Feedback, GateLine, Permit, Ticket};
+use partita_host::{
     Birth, CallError, CallId, CausalContext, ComputationId, Context, EXPIRED_AT_WORK, GuardAccount, IdempotencyKey,
     Node, NodeId, NotDone, REQUESTS, Reply, Request, RequestId, Terms, Trail, Value, View, WAITED, WAITING,
 };
-use crate::kernel::{Purpose, Span, Table, Time};
+use partita_kernel::{Purpose, Span, Table, Time};
 
 use super::super::call_site;
 use super::super::circuits::Circuits;
@@ -248,7 +248,7 @@ impl HandlerNode {
     /// Says how many requests are here, and how many of them wait at the entry.
     fn measure(&self, cx: &mut Context<'_, Self>) {
         cx.gauge(REQUESTS, self.jobs.len() as u64);
-        cx.gauge(WAITING, self.entry.iter().map(|line| line.len() as u64).sum());
+        cx.gauge(WAITING, self.entry.iter().map(|line| line.waiting() as u64).sum());
     }
 
     fn serve(&mut self, job: u64, cx: &mut Context<'_, Self>) {
@@ -414,6 +414,8 @@ impl HandlerNode {
                         self.take_answer(strand, done, is_degraded, seen, cx);
                     }
                 }
+                #[cfg(not(clippy))]
+                _ => unreachable!("clippy checks that each variant has an arm"),
             }
         }
         self.circuits.show(self.sites.iter().flatten(), cx);
@@ -483,6 +485,8 @@ impl HandlerNode {
             Reply::Unknown(_) => Feedback::Failure(FailureKind::Lost),
             Reply::NotDone(NotDone::Failed) => Feedback::Failure(FailureKind::Unavailable),
             Reply::No(_) | Reply::NotDone(_) | Reply::Message(_) => Feedback::Nothing,
+            #[cfg(not(clippy))]
+            _ => unreachable!("clippy checks that each variant has an arm"),
         };
         let key = job.terms.idempotency;
         match (job.origin, seen) {
@@ -656,7 +660,7 @@ impl Node for HandlerNode {
         let of_queue = jobs.iter().filter(|(_, job)| matches!(job.origin, Origin::Queue { .. }));
         of_queue.for_each(|(_, job)| view.captured(job.request.clone()));
         if !self.jobs.is_empty() {
-            let waiting: usize = self.entry.iter().map(GateLine::len).sum();
+            let waiting: usize = self.entry.iter().map(GateLine::waiting).sum();
             view.waits_for(format!("serves {} requests, and {waiting} wait", self.jobs.len() - waiting));
         }
     }

@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
-use crate::call::{Balance, Guard};
-use crate::host::SwitchId;
-use crate::kernel::{Sampler, Span};
+use partita_call::{Balance, Guard};
+use partita_host::SwitchId;
+use partita_kernel::{Sampler, Span};
 
 use super::super::circuits::has_breaker;
 use super::Aside;

@@ -1,7 +1,7 @@
 //! A handler as the worker of a queue: how it takes messages and acknowledges them.
 
-use crate::host::{CallError, Context, IdempotencyKey, NodeId, NotDone, QueuedRequest, Reply, Request, Trail};
-use crate::kernel::Span;
+use partita_host::{CallError, Context, IdempotencyKey, NodeId, NotDone, QueuedRequest, Reply, Request, Trail};
+use partita_kernel::Span;
 
 use super::Work;
 use super::node::{ActiveRequest, HandlerNode, HandlerTimer, Origin};

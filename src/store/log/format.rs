@@ -7,8 +7,8 @@
 
 use std::hash::Hasher;
 
-use crate::host::Value;
-use crate::kernel::StableHasher;
+use partita_host::Value;
+use partita_kernel::StableHasher;
 
 /// A payload that a log can hold.
 pub trait LogRecord: Clone + 'static {

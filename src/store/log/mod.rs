@@ -11,7 +11,7 @@ mod format;
 
 use std::collections::VecDeque;
 
-use crate::host::{Context, DiskError, DiskId, DiskOperation, DiskOutput, DiskResult, Node};
+use partita_host::{Context, DiskError, DiskId, DiskOperation, DiskOutput, DiskResult, Node};
 
 use super::RarePoint;
 use format::{Checksum, LogReader, write_record};

@@ -6,7 +6,7 @@
 
 use std::cmp::Ordering;
 
-use crate::host::{Context, Key, NodeId, NodeSet, NotDone, Reply, RequestId, Value};
+use partita_host::{Context, Key, NodeId, NodeSet, NotDone, Reply, RequestId, Value};
 
 use super::message::{MajorityRegisterMessage as Message, RegisterTag, Tagged};
 use super::points;

@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use crate::host::{Key, Message, NodeId, Value};
-use crate::store::log::{LogRecord, RecordReader, put_number, put_value};
+use crate::log::{LogRecord, RecordReader, put_number, put_value};
+use partita_host::{Key, Message, NodeId, Value};
 
 /// The version of a register's value: any two writes of a register have different ones.
 ///

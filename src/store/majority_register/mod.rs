@@ -21,10 +21,10 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::host::{
+use partita_host::{
     Birth, Context, DiskId, DiskResult, Node, NodeId, NodeSet, NotDone, Reply, Request, RequestId, View, Watch,
 };
-use crate::kernel::{Draw, Span};
+use partita_kernel::{Draw, Span};
 
 use super::log::{Acceptance, TORN_TAIL};
 use super::{Crashes, Promise, Protocol, RarePoint, Tolerance};

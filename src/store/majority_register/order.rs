@@ -8,7 +8,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use crate::host::{Breach, Key, NodeId, Request, Value, Watch};
+use partita_host::{Breach, Key, NodeId, Request, Value, Watch};
 
 use super::MajorityRegisterNode;
 use super::message::RegisterTag;

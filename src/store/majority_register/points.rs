@@ -1,7 +1,7 @@
 //! The points of the kind `majority_register`.
 
-use crate::store::RarePoint;
-use crate::store::log::SHORT_GROUP;
+use crate::RarePoint;
+use crate::log::SHORT_GROUP;
 
 pub(super) const ASK_FEWER: RarePoint = RarePoint {
     name: "majority_register.ask_fewer",

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::host::{Context, DiskId, DiskResult, Key, NodeId, View};
-use crate::store::log::{Acceptance, Log, LogEvent, LogFailure};
+use crate::log::{Acceptance, Log, LogEvent, LogFailure};
+use partita_host::{Context, DiskId, DiskResult, Key, NodeId, View};
 
 use super::MajorityRegisterNode;
 use super::message::{MajorityRegisterMessage as Message, Tagged, Update};

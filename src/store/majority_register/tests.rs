@@ -1,9 +1,7 @@
 use super::*;
-use crate::host::{CrashKeeps, HostSettings, Value};
-use crate::store::harness::{
-    Harness, X, chaos, compare_and_set, done, found, is_linearizable, read, slow_disks, write,
-};
+use crate::harness::{Harness, X, chaos, compare_and_set, done, found, is_linearizable, read, slow_disks, write};
 use MajorityRegisterSafeguard::{QuorumQuery, ReadWriteBack, SyncBeforeAck};
+use partita_host::{CrashKeeps, HostSettings, Value};
 
 fn without(safeguards: impl IntoIterator<Item = MajorityRegisterSafeguard>) -> MajorityRegister {
     MajorityRegister { without: safeguards.into_iter().collect(), ..MajorityRegister::default() }

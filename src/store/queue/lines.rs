@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::host::Key;
+use partita_host::Key;
 
 use super::QueueOrder;
 

@@ -3,18 +3,18 @@
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
-use crate::host::{IdempotencyKey, Key, NodeId, ReplyTo, Request, Terms};
-use crate::store::log::{LogRecord, RecordReader, put_number, put_value};
+use crate::log::{LogRecord, RecordReader, put_number, put_value};
+use partita_host::{IdempotencyKey, Key, NodeId, ReplyTo, Request, Terms};
 
 /// A request that waits to be done.
 #[derive(Clone, PartialEq, Eq)]
 pub struct QueueItem {
-    pub(in crate::store) request: Request,
-    pub(in crate::store) idempotency: Option<IdempotencyKey>,
+    pub(crate) request: Request,
+    pub(crate) idempotency: Option<IdempotencyKey>,
     /// The version in which it was asked.
-    pub(in crate::store) version: u32,
+    pub(crate) version: u32,
     /// Who is to be told when it is done.
-    pub(in crate::store) notify: Option<ReplyTo>,
+    pub(crate) notify: Option<ReplyTo>,
 }
 
 impl fmt::Debug for QueueItem {
@@ -41,7 +41,7 @@ impl Hash for QueueItem {
 
 /// What the disk of a queue knows.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(in crate::store) enum QueueRecord {
+pub(crate) enum QueueRecord {
     Captured(u64, QueueItem),
     /// The message of this number was given out so often.
     Delivered(u64, u32),
@@ -53,12 +53,7 @@ pub(in crate::store) enum QueueRecord {
 
 impl QueueItem {
     /// The request with its terms, if it can wait. `notify` is who is to be told when it is done.
-    pub(in crate::store) fn of(
-        request: &Request,
-        terms: &Terms,
-        version: u32,
-        notify: Option<ReplyTo>,
-    ) -> Option<Self> {
+    pub(crate) fn of(request: &Request, terms: &Terms, version: u32, notify: Option<ReplyTo>) -> Option<Self> {
         let idempotency = terms.idempotency;
         can_wait(request).then(|| Self { request: request.clone(), idempotency, version, notify })
     }
@@ -69,7 +64,7 @@ impl QueueItem {
 }
 
 /// Whether a queue takes a request: if it changes one object, whatever that holds.
-pub(in crate::store) const fn can_wait(request: &Request) -> bool {
+pub(crate) const fn can_wait(request: &Request) -> bool {
     matches!(request, Request::Write { .. } | Request::Append { .. } | Request::Insert { .. } | Request::Add { .. })
 }
 
@@ -160,7 +155,7 @@ const NO_KEY: IdempotencyKey = IdempotencyKey { session: 0, number: 0 };
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::host::Value;
+    use partita_host::Value;
 
     #[test]
     fn messages_come_back_from_the_disk() {

@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::host::{QueuedRequest, ReplyTo};
-use crate::kernel::{Span, Time};
-use crate::store::log::{LogRecord, RecordReader, put_number};
+use crate::log::{LogRecord, RecordReader, put_number};
+use partita_host::{QueuedRequest, ReplyTo};
+use partita_kernel::{Span, Time};
 
 use super::Queue;
 use super::lines::Lines;
@@ -13,7 +13,7 @@ use super::message::{QueueItem, QueueRecord};
 
 /// The messages that are not done.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(in crate::store) struct Messages {
+pub(crate) struct Messages {
     max_receives: Option<u32>,
     all: BTreeMap<u64, PendingMessage>,
     lines: Lines,
@@ -23,7 +23,7 @@ pub(in crate::store) struct Messages {
 
 /// A message that is not done.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(in crate::store) struct PendingMessage {
+pub(crate) struct PendingMessage {
     pub(super) message: QueueItem,
     since: Time,
     /// How often it was given out; the last time is its receipt.
@@ -33,7 +33,7 @@ pub(in crate::store) struct PendingMessage {
 }
 
 /// What comes next.
-pub(in crate::store) enum NextDelivery {
+pub(crate) enum NextDelivery {
     /// A message for a worker, and how long it has waited.
     Given(QueuedRequest, Span),
     /// The message of this number was given out as often as it may be. It still has to be [forgotten](Messages::forget).
@@ -41,33 +41,33 @@ pub(in crate::store) enum NextDelivery {
 }
 
 impl Messages {
-    pub(in crate::store) fn new(settings: &Queue) -> Self {
+    pub(crate) fn new(settings: &Queue) -> Self {
         let lines = Lines::new(settings.order);
         Self { max_receives: settings.max_receives, all: BTreeMap::new(), lines, away: 0 }
     }
 
-    pub(in crate::store) fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.all.len()
     }
 
     /// Whether a message is not done.
-    pub(in crate::store) fn has(&self, number: u64) -> bool {
+    pub(crate) fn has(&self, number: u64) -> bool {
         self.all.contains_key(&number)
     }
 
     /// How many could be given out one after the other: no more, in any case.
-    pub(in crate::store) fn ready(&self) -> usize {
+    pub(crate) fn ready(&self) -> usize {
         self.lines.ready()
     }
 
     /// Adds a message, with a higher number than all others.
-    pub(in crate::store) fn add(&mut self, number: u64, message: QueueItem, since: Time) {
+    pub(crate) fn add(&mut self, number: u64, message: QueueItem, since: Time) {
         self.lines.add(number, message.request.key());
         self.all.insert(number, PendingMessage { message, since, deliveries: 0, is_away: false });
     }
 
     /// The next message, which is away then.
-    pub(in crate::store) fn next(&mut self, now: Time) -> Option<NextDelivery> {
+    pub(crate) fn next(&mut self, now: Time) -> Option<NextDelivery> {
         let number = self.lines.take()?;
         let kept = self.all.get_mut(&number)?;
         if self.max_receives.is_some_and(|most| kept.deliveries >= most) {
@@ -84,19 +84,19 @@ impl Messages {
     }
 
     /// Who is to be told that a message is done.
-    pub(in crate::store) fn to_notify(&self, number: u64) -> Option<ReplyTo> {
+    pub(crate) fn to_notify(&self, number: u64) -> Option<ReplyTo> {
         self.all.get(&number)?.message.notify
     }
 
     /// The number of the message that a worker has with this receipt.
-    pub(in crate::store) fn received(&self, receipt: u64) -> Option<u64> {
+    pub(crate) fn received(&self, receipt: u64) -> Option<u64> {
         let number = receipt >> RECEIVES;
         let is_current = |kept: &&PendingMessage| kept.is_away && self::receipt(number, kept.deliveries) == receipt;
         self.all.get(&number).filter(is_current).map(|_| number)
     }
 
     /// A message is done, or is a dead letter.
-    pub(in crate::store) fn forget(&mut self, number: u64) {
+    pub(crate) fn forget(&mut self, number: u64) {
         if let Some(kept) = self.all.remove(&number) {
             self.away -= usize::from(kept.is_away);
             self.lines.remove(number, kept.message.request.key());
@@ -104,7 +104,7 @@ impl Messages {
     }
 
     /// A message that was away is there again; answers `false` if it was not.
-    pub(in crate::store) fn put_back(&mut self, number: u64) -> bool {
+    pub(crate) fn put_back(&mut self, number: u64) -> bool {
         let Some(kept) = self.all.get_mut(&number).filter(|kept| kept.is_away) else { return false };
         kept.is_away = false;
         self.away -= 1;
@@ -123,11 +123,11 @@ impl Messages {
     }
 
     /// The receipts of the messages that workers have.
-    pub(in crate::store) fn away(&self) -> impl Iterator<Item = u64> {
+    pub(crate) fn away(&self) -> impl Iterator<Item = u64> {
         self.iter().filter(|(_, kept)| kept.is_away).map(|(number, kept)| receipt(number, kept.deliveries))
     }
 
-    pub(in crate::store) fn observe(&self, view: &mut crate::host::View) {
+    pub(crate) fn observe(&self, view: &mut partita_host::View) {
         view.hides_objects();
         self.all.values().for_each(|kept| view.captured(kept.message.request.clone()));
         if !self.all.is_empty() {
@@ -136,7 +136,7 @@ impl Messages {
         }
     }
 
-    pub(in crate::store) fn encode(&self, bytes: &mut Vec<u8>) {
+    pub(crate) fn encode(&self, bytes: &mut Vec<u8>) {
         put_number(self.all.len() as u64, bytes);
         for (number, kept) in self.iter() {
             QueueRecord::Captured(number, kept.message.clone()).encode(bytes);
@@ -146,7 +146,7 @@ impl Messages {
     }
 
     /// Takes over what another replica with the same settings has encoded.
-    pub(in crate::store) fn decode(settings: &Queue, fields: &mut RecordReader<'_>) -> Option<Self> {
+    pub(crate) fn decode(settings: &Queue, fields: &mut RecordReader<'_>) -> Option<Self> {
         let mut messages = Self::new(settings);
         for _ in 0..fields.number()? {
             let QueueRecord::Captured(number, message) = QueueRecord::decode(fields)? else { return None };

@@ -10,9 +10,9 @@ pub(super) mod messages;
 pub(super) mod node;
 pub(super) mod recognised;
 
-use crate::host::{Birth, NodeId, NodeSet, Request};
-use crate::kernel::Span;
-use crate::store::{Crashes, Protocol, Tolerance};
+use crate::{Crashes, Protocol, Tolerance};
+use partita_host::{Birth, NodeId, NodeSet, Request};
+use partita_kernel::Span;
 
 pub use node::{QueueNode, QueueTimer};
 

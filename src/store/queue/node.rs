@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::host::{
+use crate::log::{Acceptance, Log, LogEvent, LogFailure};
+use partita_host::{
     Context, DiskId, DiskResult, MESSAGES, Node, NotDone, Reply, Request, RequestId, Value, View, WAITED,
 };
-use crate::kernel::{Span, Time};
-use crate::store::log::{Acceptance, Log, LogEvent, LogFailure};
+use partita_kernel::{Span, Time};
 
 use super::message::{QueueItem, QueueRecord};
 use super::messages::{Messages, NextDelivery, RECEIVES};
@@ -14,19 +14,19 @@ use super::recognised::{Known, RecentKeys};
 use super::{Queue, QueueReplies};
 
 /// A message was not acknowledged in time, and is there again.
-pub(in crate::store) const BACK: &str = "queue.message_came_back";
+pub(crate) const BACK: &str = "queue.message_came_back";
 /// A message was given out as often as allowed, and is a dead letter.
-pub(in crate::store) const DEAD: &str = "queue.dead_letter";
+pub(crate) const DEAD: &str = "queue.dead_letter";
 /// A message was recognised that had been captured before.
-pub(in crate::store) const TWICE: &str = "queue.sent_twice";
+pub(crate) const TWICE: &str = "queue.sent_twice";
 
 /// What senders are told that ask before their message is done.
-pub(in crate::store) const NOT_YET: &str = "captured, and not done yet";
+pub(crate) const NOT_YET: &str = "captured, and not done yet";
 /// What they are told of a dead letter.
-pub(in crate::store) const GIVEN_UP: &str = "given up after too many attempts";
+pub(crate) const GIVEN_UP: &str = "given up after too many attempts";
 
 /// The name of the figure that counts dead letters.
-pub(in crate::store) const DEAD_LETTERS: &str = "dead_letters";
+pub(crate) const DEAD_LETTERS: &str = "dead_letters";
 
 /// The node of [`Queue`].
 #[derive(Clone, Debug)]

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::host::IdempotencyKey;
-use crate::kernel::{Span, Time};
+use partita_host::IdempotencyKey;
+use partita_kernel::{Span, Time};
 
 /// The keys of the messages that were captured within a time.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(in crate::store) struct RecentKeys {
+pub(crate) struct RecentKeys {
     window: Span,
     keys: BTreeMap<IdempotencyKey, Known>,
     by_time: VecDeque<(Time, IdempotencyKey)>,
@@ -15,20 +15,20 @@ pub(in crate::store) struct RecentKeys {
 
 /// A message that was captured.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(in crate::store) struct Known {
+pub(crate) struct Known {
     /// Where the log has it.
-    pub(in crate::store) record: u64,
+    pub(crate) record: u64,
     /// Its number; 0 if it is done for certain.
-    pub(in crate::store) number: u64,
-    pub(in crate::store) at: Time,
+    pub(crate) number: u64,
+    pub(crate) at: Time,
 }
 
 impl RecentKeys {
-    pub(in crate::store) const fn new(window: Span) -> Self {
+    pub(crate) const fn new(window: Span) -> Self {
         Self { window, keys: BTreeMap::new(), by_time: VecDeque::new() }
     }
 
-    pub(in crate::store) fn add(&mut self, key: Option<IdempotencyKey>, known: Known) {
+    pub(crate) fn add(&mut self, key: Option<IdempotencyKey>, known: Known) {
         if let Some(key) = key.filter(|_| !self.window.is_zero()) {
             self.keys.insert(key, known);
             self.by_time.push_back((known.at, key));
@@ -36,7 +36,7 @@ impl RecentKeys {
     }
 
     /// The message with this key.
-    pub(in crate::store) fn find(&mut self, key: Option<IdempotencyKey>, now: Time) -> Option<Known> {
+    pub(crate) fn find(&mut self, key: Option<IdempotencyKey>, now: Time) -> Option<Known> {
         while let Some(&(at, old)) = self.by_time.front()
             && now.since(at) >= self.window
         {
@@ -49,7 +49,7 @@ impl RecentKeys {
     }
 
     /// The same, however old it is.
-    pub(in crate::store) fn known(&self, key: Option<IdempotencyKey>) -> Option<Known> {
+    pub(crate) fn known(&self, key: Option<IdempotencyKey>) -> Option<Known> {
         self.keys.get(&key?).copied()
     }
 
@@ -63,7 +63,7 @@ impl RecentKeys {
     }
 
     /// The messages with their keys, in the order of time.
-    pub(in crate::store) fn iter(&self) -> impl Iterator<Item = (IdempotencyKey, Known)> + '_ {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (IdempotencyKey, Known)> + '_ {
         let current = |&(at, key)| self.keys.get(&key).filter(|known| known.at == at).map(|&known| (key, known));
         self.by_time.iter().filter_map(current)
     }

@@ -6,8 +6,8 @@
 //! its partners in tours of random order, so that it meets each of them once in a tour.
 //! With a random partner each time, no meeting would be certain.
 
-use crate::host::{Context, Key, NodeId};
-use crate::kernel::Draw;
+use partita_host::{Context, Key, NodeId};
+use partita_kernel::Draw;
 
 use super::merkle::{LEAVES, Leaf, MerkleTree, TreeNode};
 use super::message::QuorumMessage as Message;

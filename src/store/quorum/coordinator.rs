@@ -10,7 +10,7 @@
 
 use std::collections::VecDeque;
 
-use crate::host::{Context, Key, NodeId, NodeSet, NotDone, Reply, Request, RequestId, Value};
+use partita_host::{Context, Key, NodeId, NodeSet, NotDone, Reply, Request, RequestId, Value};
 
 use super::message::{Errand, QuorumMessage as Message};
 use super::past::{Dot, Past};

@@ -6,8 +6,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::host::NodeId;
-use crate::kernel::Span;
+use partita_host::NodeId;
+use partita_kernel::Span;
 
 /// This many messages have to remain without any answer: one or two may be lost.
 const SUSPICIOUS: u32 = 3;

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::host::{Context, Key, NodeId, NodeSet};
+use partita_host::{Context, Key, NodeId, NodeSet};
 
 use super::message::{Errand, QuorumMessage as Message};
 use super::points;

@@ -5,8 +5,8 @@
 //! replicas compare roots, and go down where they differ. Where the paper has a tree for each range of the ring, here is
 //! one for each pair of replicas, over the objects that both are to hold.
 
-use crate::host::Key;
-use crate::kernel::stable_hash;
+use partita_host::Key;
+use partita_kernel::stable_hash;
 
 /// The number of children of a node.
 const FAN_OUT: usize = 16;

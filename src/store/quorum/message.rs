@@ -1,6 +1,6 @@
 //! What the replicas of a quorum store say to each other.
 
-use crate::host::{Key, Message, NodeId};
+use partita_host::{Key, Message, NodeId};
 
 use super::merkle::{Leaf, TreeNode};
 use super::version::{VersionClock, Versions};

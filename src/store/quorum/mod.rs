@@ -25,8 +25,8 @@ mod version;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::host::{Birth, Context, DiskId, DiskResult, Key, Node, NodeId, NodeSet, Request, RequestId, View};
-use crate::kernel::{Draw, Span};
+use partita_host::{Birth, Context, DiskId, DiskResult, Key, Node, NodeId, NodeSet, Request, RequestId, View};
+use partita_kernel::{Draw, Span};
 
 use super::log::TORN_TAIL;
 use super::{Crashes, Promise, Protocol, RarePoint, Tolerance};

@@ -1,7 +1,7 @@
 //! The points of the kind `quorum`.
 
-use crate::store::RarePoint;
-use crate::store::log::SHORT_GROUP;
+use crate::RarePoint;
+use crate::log::SHORT_GROUP;
 
 pub(super) const ASK_ONE_MORE: RarePoint = RarePoint {
     name: "quorum.ask_one_more",

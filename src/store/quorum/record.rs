@@ -1,7 +1,7 @@
 //! What a replica's log records.
 
-use crate::host::{CausalContext, Key, NodeId};
-use crate::store::log::{LogRecord, RecordReader, put_number, put_value};
+use crate::log::{LogRecord, RecordReader, put_number, put_value};
+use partita_host::{CausalContext, Key, NodeId};
 
 use super::past::{Dot, Past};
 use super::version::{Version, VersionClock, Versions};

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-use crate::host::{Context, DiskId, DiskResult, Key, NodeId, NodeSet, View};
-use crate::kernel::stable_hash;
-use crate::store::log::{Acceptance, Log, LogEvent, LogFailure};
+use crate::log::{Acceptance, Log, LogEvent, LogFailure};
+use partita_host::{Context, DiskId, DiskResult, Key, NodeId, NodeSet, View};
+use partita_kernel::stable_hash;
 
 use super::hints::Hints;
 use super::message::{Errand, QuorumMessage as Message};

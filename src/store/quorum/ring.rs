@@ -4,8 +4,8 @@
 //! places on it (virtual nodes), and a key belongs to the nodes that follow its own place clockwise. Section 4.3: its
 //! preference list are the first N *distinct* nodes of that walk.
 
-use crate::host::{Key, NodeId, NodeSet};
-use crate::kernel::stable_hash;
+use partita_host::{Key, NodeId, NodeSet};
+use partita_kernel::stable_hash;
 
 /// The places of all replicas of one service, the same at each of them.
 #[derive(Clone, Debug)]

@@ -1,6 +1,6 @@
 use super::*;
-use crate::host::{CausalContext, CrashKeeps, FaultId, HostSettings, NotDone, Reply, Terms, Value};
-use crate::store::harness::{Ending, Harness, X, compare_and_set, done, found, read, slow_disks, write};
+use crate::harness::{Ending, Harness, X, compare_and_set, done, found, read, slow_disks, write};
+use partita_host::{CausalContext, CrashKeeps, FaultId, HostSettings, NotDone, Reply, Terms, Value};
 
 mod latency;
 mod repair;

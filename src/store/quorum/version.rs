@@ -9,7 +9,7 @@
 //! beside the set of writes that it descends from: dotted version vectors (Preguiça et al., Dotted Version Vectors: Logical
 //! Clocks for Optimistic Replication, 2010).
 
-use crate::host::Value;
+use partita_host::Value;
 
 use super::past::{Dot, Past};
 
@@ -222,7 +222,7 @@ mod tests {
             let expected: BTreeSet<_> =
                 made.iter().map(|(version, _)| version.dot).filter(|dot| !descended.contains(dot)).collect();
             let mut arriving = made;
-            arriving.sort_by_key(|(version, _)| crate::kernel::stable_hash(&(order, version.dot)));
+            arriving.sort_by_key(|(version, _)| partita_kernel::stable_hash(&(order, version.dot)));
             let merged: Versions = arriving.into_iter().map(|(version, _)| version).collect();
             prop_assert_eq!(merged.iter().map(|version| version.dot).collect::<BTreeSet<_>>(), expected);
         }

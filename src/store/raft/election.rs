@@ -1,7 +1,7 @@
 //! Who leads (sections 3.3 and 3.4), with pre-vote (section 9.6).
 
-use crate::host::{NodeId, NodeSet};
-use crate::kernel::{Draw, Span};
+use partita_host::{NodeId, NodeSet};
+use partita_kernel::{Draw, Span};
 
 use super::entry::Position;
 use super::message::{Election, RaftMessage as Message};

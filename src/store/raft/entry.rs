@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::host::{IdempotencyKey, Key, Request, Value};
-use crate::store::log::{RecordReader, put_number, put_value};
+use crate::log::{RecordReader, put_number, put_value};
+use partita_host::{IdempotencyKey, Key, Request, Value};
 
 use super::membership::Members;
 use super::queue::QueueStep;

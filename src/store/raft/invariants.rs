@@ -8,8 +8,8 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::host::{Breach, NodeId, Watch};
-use crate::kernel::stable_hash;
+use partita_host::{Breach, NodeId, Watch};
+use partita_kernel::stable_hash;
 
 use super::{RaftNode, Role};
 

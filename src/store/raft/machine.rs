@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::host::{IdempotencyKey, Key, NotDone, Reply, Value, View};
-use crate::store::log::{RecordReader, put_number, put_value};
+use crate::log::{RecordReader, put_number, put_value};
+use partita_host::{IdempotencyKey, Key, NotDone, Reply, Value, View};
 
 use super::Cx;
 use super::entry::{Entry, RaftCommand, RaftOperation};

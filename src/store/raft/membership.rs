@@ -7,8 +7,8 @@
 
 use std::sync::Arc;
 
-use crate::host::{NodeId, NotDone, Reply, RequestId, Value};
-use crate::kernel::Span;
+use partita_host::{NodeId, NotDone, Reply, RequestId, Value};
+use partita_kernel::Span;
 
 use super::entry::RaftCommand;
 use super::settings::RaftSafeguard;

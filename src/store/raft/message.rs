@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::host::Message;
+use partita_host::Message;
 
 use super::entry::{Position, Shared};
 

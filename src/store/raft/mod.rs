@@ -28,7 +28,7 @@ mod transfer;
 
 use std::collections::BTreeMap;
 
-use crate::host::{
+use partita_host::{
     Birth, Context, DiskId, DiskResult, Node, NodeId, NodeSet, NotDone, Reply, Request, RequestId, View, Watch,
 };
 

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use crate::host::{Breach, NodeId, Request, Watch};
+use partita_host::{Breach, NodeId, Request, Watch};
 
 use super::RaftNode;
 

@@ -3,8 +3,8 @@
 //! A rejected append costs the leader a round trip. A follower that rejected all of them would never follow, and on links
 //! without latency time would stand still. So it never rejects twice in a row.
 
-use crate::store::RarePoint;
-use crate::store::log::SHORT_GROUP;
+use crate::RarePoint;
+use crate::log::SHORT_GROUP;
 
 pub(super) const COMPACT_NOW: RarePoint = RarePoint {
     name: "raft.compact_now",

@@ -4,17 +4,17 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::LazyLock;
 
-use crate::host::{
+use crate::log::{LogRecord, RecordReader, put_number};
+use crate::queue::message::{QueueItem, QueueRecord};
+use crate::queue::messages::{Messages, NextDelivery};
+use crate::queue::node::{BACK, DEAD, DEAD_LETTERS, GIVEN_UP, NOT_YET, TWICE};
+use crate::queue::recognised::{Known, RecentKeys};
+use crate::queue::{Queue, QueueReplies};
+use crate::{Crashes, Protocol, RarePoint, Tolerance};
+use partita_host::{
     Birth, IdempotencyKey, MESSAGES, NodeId, NodeSet, NotDone, Reply, Request, RequestId, Value, View, WAITED, Watch,
 };
-use crate::kernel::{Span, Time};
-use crate::store::log::{LogRecord, RecordReader, put_number};
-use crate::store::queue::message::{QueueItem, QueueRecord};
-use crate::store::queue::messages::{Messages, NextDelivery};
-use crate::store::queue::node::{BACK, DEAD, DEAD_LETTERS, GIVEN_UP, NOT_YET, TWICE};
-use crate::store::queue::recognised::{Known, RecentKeys};
-use crate::store::queue::{Queue, QueueReplies};
-use crate::store::{Crashes, Protocol, RarePoint, Tolerance};
+use partita_kernel::{Span, Time};
 
 use super::entry::{Position, RaftCommand};
 use super::{Cx, Raft, RaftNode, RaftTimer, Role};

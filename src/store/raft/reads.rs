@@ -7,8 +7,8 @@
 
 use std::collections::VecDeque;
 
-use crate::host::{Key, NotDone, Reply, RequestId};
-use crate::kernel::Span;
+use partita_host::{Key, NotDone, Reply, RequestId};
+use partita_kernel::Span;
 
 use super::settings::{Raft, RaftReads, RaftSafeguard};
 use super::{Cx, RaftNode, Role};

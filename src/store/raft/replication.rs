@@ -3,7 +3,7 @@
 //! Messages are pipelined: the next one does not wait for the answer to the last (section 10.2.2). After a rejection the
 //! leader first finds out where the logs agree, one message at a time.
 
-use crate::host::NodeId;
+use partita_host::NodeId;
 
 use super::entry::{Entry, Position, RaftCommand, Shared};
 use super::membership::Joining;

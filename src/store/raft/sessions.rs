@@ -8,8 +8,8 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::host::{IdempotencyKey, NotDone, Reply, Value};
-use crate::store::log::{RecordReader, put_number, put_value};
+use crate::log::{RecordReader, put_number, put_value};
+use partita_host::{IdempotencyKey, NotDone, Reply, Value};
 
 /// The sessions that are known.
 #[derive(Clone, Debug)]

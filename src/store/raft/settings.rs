@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::kernel::Span;
+use partita_kernel::Span;
 
 /// How reads are answered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

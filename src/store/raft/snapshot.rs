@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::host::NodeId;
-use crate::store::log::{RecordReader, put_bytes, put_number};
+use crate::log::{RecordReader, put_bytes, put_number};
+use partita_host::NodeId;
 
 use super::entry::Position;
 use super::machine::StateMachine;

@@ -1,13 +1,13 @@
 //! What a replica has on its disk, and what waits until it is there (section 3.8).
 //!
-//! One [log](crate::store::log) of checksummed records holds everything. A record never changes: an entry that takes the
+//! One [log](crate::log) of checksummed records holds everything. A record never changes: an entry that takes the
 //! place of another is written behind it, and what stands later counts when the disk is read. So a torn tail loses the
 //! newest records and nothing else.
 
 use std::collections::VecDeque;
 
-use crate::host::{Context, DiskId, DiskResult, NodeId};
-use crate::store::log::{Acceptance, Log, LogEvent, LogRecord, RecordReader, put_number};
+use crate::log::{Acceptance, Log, LogEvent, LogRecord, RecordReader, put_number};
+use partita_host::{Context, DiskId, DiskResult, NodeId};
 
 use super::entries::Entries;
 use super::entry::{Entry, Position, Shared};

@@ -1,9 +1,7 @@
 use super::*;
-use crate::host::{CrashKeeps, HostSettings, Key, Value};
-use crate::kernel::{Draw, Span, SplitMix64};
-use crate::store::harness::{
-    Call, Harness, X, compare_and_set, done, found, is_linearizable, read, slow_disks, write,
-};
+use crate::harness::{Call, Harness, X, compare_and_set, done, found, is_linearizable, read, slow_disks, write};
+use partita_host::{CrashKeeps, HostSettings, Key, Value};
+use partita_kernel::{Draw, Span, SplitMix64};
 
 mod growth;
 mod members;

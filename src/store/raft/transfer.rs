@@ -1,7 +1,7 @@
 //! Handing leadership over (section 3.10).
 
-use crate::host::{NodeId, NotDone, Reply, RequestId, Value};
-use crate::kernel::Draw;
+use partita_host::{NodeId, NotDone, Reply, RequestId, Value};
+use partita_kernel::Draw;
 
 use super::message::RaftMessage as Message;
 use super::{Cx, RaftNode, RaftTimer, Role};

@@ -13,11 +13,11 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::host::{
+use partita_host::{
     Birth, Context, DiskId, DiskResult, Key, Node, NodeId, NodeSet, NotDone, Reply, Request, RequestId, Value, View,
     Watch,
 };
-use crate::kernel::Span;
+use partita_kernel::Span;
 
 use super::log::{Acceptance, Log, LogEvent, LogFailure, LogRecord, RecordReader, TORN_TAIL, put_number, put_value};
 use super::{Crashes, Promise, Protocol, RarePoint, Tolerance};

@@ -1,7 +1,7 @@
 //! The points of the kind `single`.
 
-use crate::store::RarePoint;
-use crate::store::log::SHORT_GROUP;
+use crate::RarePoint;
+use crate::log::SHORT_GROUP;
 
 pub(super) const EARLY_SYNC: RarePoint = RarePoint {
     name: "single.early_sync",

@@ -1,8 +1,6 @@
 use super::*;
-use crate::host::{CrashKeeps, HostSettings};
-use crate::store::harness::{
-    Harness, X, chaos, compare_and_set, done, found, is_linearizable, read, slow_disks, write,
-};
+use crate::harness::{Harness, X, chaos, compare_and_set, done, found, is_linearizable, read, slow_disks, write};
+use partita_host::{CrashKeeps, HostSettings};
 
 fn single(sync: SyncPolicy, without: impl IntoIterator<Item = SingleSafeguard>) -> Single {
     Single { sync, without: without.into_iter().collect() }

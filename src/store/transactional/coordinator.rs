@@ -6,8 +6,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::host::{Key, NodeId, NotDone, Reply, Request, RequestId, Value, View};
-use crate::kernel::Span;
+use partita_host::{Key, NodeId, NotDone, Reply, Request, RequestId, Value, View};
+use partita_kernel::Span;
 
 use super::message::{ReadVersion, Share, TimestampUse, TransactionalMessage as Message, TransactionalRecord, Write};
 use super::points;

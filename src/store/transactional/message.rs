@@ -1,7 +1,7 @@
 //! What the nodes of a transactional store say to each other, and what they write on their disks.
 
-use crate::host::{Key, Message, NodeId, Value};
-use crate::store::log::{LogRecord, RecordReader, put_number};
+use crate::log::{LogRecord, RecordReader, put_number};
+use partita_host::{Key, Message, NodeId, Value};
 
 use super::versions::{Put, Timestamp};
 

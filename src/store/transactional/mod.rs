@@ -27,10 +27,10 @@ mod versions;
 
 use std::collections::BTreeSet;
 
-use crate::host::{
+use partita_host::{
     Birth, Context, DiskId, DiskResult, Key, Node, NodeId, NodeSet, NotDone, Reply, Request, RequestId, View, Watch,
 };
-use crate::kernel::{Draw, Span};
+use partita_kernel::{Draw, Span};
 
 use super::log::{Acceptance, Log, LogEvent, TORN_TAIL};
 use super::{Crashes, Promise, Protocol, RarePoint, Tolerance};

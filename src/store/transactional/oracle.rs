@@ -2,7 +2,7 @@
 //! Incremental Processing Using Distributed Transactions and Notifications", OSDI 2010): it reserves many at a
 //! time on its disk, so that after a crash it goes on above all that it ever handed out.
 
-use crate::host::NodeId;
+use partita_host::NodeId;
 
 use super::message::{TimestampUse, TransactionalMessage as Message, TransactionalRecord};
 use super::points;

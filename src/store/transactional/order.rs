@@ -4,8 +4,8 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use crate::host::{Breach, NodeId, Request, Watch};
-use crate::store::log::SeenRecords;
+use crate::log::SeenRecords;
+use partita_host::{Breach, NodeId, Request, Watch};
 
 use super::TransactionalNode;
 use super::message::TransactionalRecord;

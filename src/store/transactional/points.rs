@@ -1,7 +1,7 @@
 //! The points of the kind `transactional`.
 
-use crate::store::RarePoint;
-use crate::store::log::SHORT_GROUP;
+use crate::RarePoint;
+use crate::log::SHORT_GROUP;
 
 pub(super) const DELIVER_LATE: RarePoint = RarePoint {
     name: "transactional.deliver_late",

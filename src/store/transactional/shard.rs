@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::host::{Key, NodeId, Value, View};
+use partita_host::{Key, NodeId, Value, View};
 
 use super::message::{ReadVersion, Share, TransactionalMessage as Message, TransactionalRecord, Write};
 use super::points;

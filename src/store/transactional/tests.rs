@@ -1,6 +1,6 @@
 use super::*;
-use crate::host::{CrashKeeps, HostSettings, Value};
-use crate::store::harness::{Ending, Harness, X, chaos, compare_and_set, is_linearizable, read, slow_disks, write};
+use crate::harness::{Ending, Harness, X, chaos, compare_and_set, is_linearizable, read, slow_disks, write};
+use partita_host::{CrashKeeps, HostSettings, Value};
 
 const A: Key = Key(0);
 const B: Key = Key(1);

@@ -1,7 +1,7 @@
 //! The versions of objects: what each held at which time.
 
-use crate::host::Value;
-use crate::store::log::{RecordReader, put_number, put_value};
+use crate::log::{RecordReader, put_number, put_value};
+use partita_host::Value;
 
 /// A point in the order of all transactions, as the oracle hands them out: no two are equal, and one that is handed out
 /// later is greater. The first is 1; 0 is before all.

@@ -3,11 +3,11 @@ use std::collections::BTreeMap;
 use proptest::prelude::*;
 
 use super::*;
-use crate::check::linearizable::{Budget, Linearizability, linearizable};
-use crate::check::models::Mutex;
-use crate::check::models::tests::{Draw, KEY, Questions, draws, numbers, perform, perform_in_order};
-use crate::check::testing::{brute_force, cases, history, value};
-use crate::host::Value;
+use crate::linearizable::{Budget, Linearizability, linearizable};
+use crate::models::Mutex;
+use crate::models::tests::{Draw, KEY, Questions, draws, numbers, perform, perform_in_order};
+use crate::testing::{brute_force, cases, history, value};
+use partita_host::Value;
 
 /// The deeds of a history's lines: `w1` writes, `e1` puts into a queue, `d` takes, `l` acquires, `u1` gives back.
 fn requests(deeds: &str) -> Vec<Request> {

@@ -3,11 +3,11 @@ use std::collections::BTreeSet;
 use proptest::prelude::*;
 
 use super::*;
-use crate::check::linearizable::{Budget, Linearizability, linearizable_as_asked};
-use crate::check::testing::{
+use crate::linearizable::{Budget, Linearizability, linearizable_as_asked};
+use crate::testing::{
     brute_force, cases, draws, history, is_judged_as_by_brute_force, kinds, perform_on, with_siblings,
 };
-use crate::check::{AppendLog, GrowOnlySet, Model, Register};
+use crate::{AppendLog, GrowOnlySet, Model, Register};
 
 fn judge(history: &History) -> Linearizability {
     linearizable_as_asked(history, Budget::default())

@@ -1,11 +1,11 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::check::models::tests::{Draw, draws, perform};
-use crate::check::testing::{brute_force, brute_force_in_sessions, cases, history};
-use crate::check::{Budget, Linearizability, Sequential, linearizable, sequential};
-use crate::kernel::Time;
-use crate::load::Operation;
+use crate::models::tests::{Draw, draws, perform};
+use crate::testing::{brute_force, brute_force_in_sessions, cases, history};
+use crate::{Budget, Linearizability, Sequential, linearizable, sequential};
+use partita_kernel::Time;
+use partita_load::Operation;
 
 /// The letters of a number: its binary digits behind the first, so that 1 is the empty text, 2 is a, 3 is b and 5 is ab.
 fn letters(number: i64) -> String {

@@ -12,9 +12,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::StoredText;
-use crate::host::{Request, Value};
-use crate::kernel::Gather;
-use crate::load::{Operation, Outcome};
+use partita_host::{Request, Value};
+use partita_kernel::Gather;
+use partita_load::{Operation, Outcome};
 
 /// The node of the empty text.
 pub(super) const EMPTY: u32 = 0;

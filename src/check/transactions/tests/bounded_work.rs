@@ -9,7 +9,7 @@ fn updates(transactions: usize, registers: usize) -> TransactionHistory {
         let found = number.checked_sub(registers).map(|before| before as i64);
         let operations =
             vec![MicroOperation::ReadRegister { key, found }, MicroOperation::Write { key, value: number as i64 }];
-        let (name, completed) = (format!("t{number}"), from + crate::kernel::Span::from_nanos(1));
+        let (name, completed) = (format!("t{number}"), from + partita_kernel::Span::from_nanos(1));
         Transaction { name, session: 0, invoked: from, completed, fate: Fate::Committed, operations }
     };
     TransactionHistory::new((0..transactions).map(update).collect()).expect("registers")

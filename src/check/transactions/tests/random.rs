@@ -7,7 +7,7 @@ use super::oracle::{Oracle, perform};
 use super::visible::is_atomic;
 use super::weak::{is_read_committed, is_read_uncommitted};
 use super::*;
-use crate::check::testing::cases;
+use crate::testing::cases;
 
 /// A transaction to be drawn.
 #[derive(Clone, Debug)]

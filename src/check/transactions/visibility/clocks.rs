@@ -14,8 +14,8 @@ use petgraph::graph::{DiGraph, NodeIndex};
 use super::columns::Columns;
 use super::views::{ExternalSource, Views};
 use super::{Followed, VisibilityEdge};
-use crate::check::Budget;
-use crate::check::transactions::level::Order;
+use crate::Budget;
+use crate::transactions::level::Order;
 
 /// How many columns are looked at together; few in tests, whose histories have few.
 pub(super) const WIDTH: usize = if cfg!(test) { 2 } else { 32 };

@@ -18,7 +18,7 @@ use super::graph::DependencyGraph;
 use super::history::TransactionHistory;
 use super::level::Order;
 use super::objects::ObjectVersions;
-use crate::check::Budget;
+use crate::Budget;
 use views::Views;
 use witness::Witness;
 

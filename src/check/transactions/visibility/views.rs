@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use super::{Followed, VisibilityEdge};
-use crate::check::transactions::history::{Fate, MicroOperation, TransactionHistory};
-use crate::check::transactions::level::Order;
-use crate::check::transactions::objects::ObjectVersions;
-use crate::check::transactions::precedence::session_pairs;
-use crate::host::Key;
-use crate::kernel::Gather;
+use crate::transactions::history::{Fate, MicroOperation, TransactionHistory};
+use crate::transactions::level::Order;
+use crate::transactions::objects::ObjectVersions;
+use crate::transactions::precedence::session_pairs;
+use partita_host::Key;
+use partita_kernel::Gather;
 
 /// The source of what a transaction read of an object before it wrote it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -8,14 +8,14 @@ use petgraph::visit::EdgeRef;
 
 use super::views::{ExternalRead, ExternalSource, Views};
 use super::{Followed, VisibilityEdge};
-use crate::check::Budget;
-use crate::check::sentence::list;
-use crate::check::transactions::anomaly::{Anomaly, AnomalyKind};
-use crate::check::transactions::cycles::{Cycle, CycleStep, cycles};
-use crate::check::transactions::graph::{DependencyGraph, DependencyKind, EdgeEvidence, EdgeKind};
-use crate::check::transactions::level::Order;
-use crate::check::transactions::story;
-use crate::check::verdict::Edge;
+use crate::Budget;
+use crate::sentence::list;
+use crate::transactions::anomaly::{Anomaly, AnomalyKind};
+use crate::transactions::cycles::{Cycle, CycleStep, cycles};
+use crate::transactions::graph::{DependencyGraph, DependencyKind, EdgeEvidence, EdgeKind};
+use crate::transactions::level::Order;
+use crate::transactions::story;
+use crate::verdict::Edge;
 
 /// How many transactions a sentence names on the way from one to another.
 const NAMED: usize = 4;

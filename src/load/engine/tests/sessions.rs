@@ -29,7 +29,7 @@ fn terms(moods: &[Mood], answers: Answers, policy: Policy, script: &[ScriptedOpe
     let workload = Workload::Scripted(script.to_vec());
     let client = ClientSettings { answers, policy, ..client("shopper", moods.len() as u32, workload) };
     let (recording, _) = World::new(moods).run(&[client]);
-    let told = |operation: &crate::load::Operation| match &operation.outcome {
+    let told = |operation: &crate::Operation| match &operation.outcome {
         Outcome::Ok(Value::List(terms)) => terms.clone(),
         _ => Vec::new(),
     };
@@ -70,7 +70,7 @@ proptest! {
         clients in (any_client("shoppers"), any_client("robots")).prop_map(|(a, b)| [a, b]),
     ) {
         let (recording, _) = world.run(&clients);
-        let mut last: BTreeMap<u64, &crate::load::Operation> = BTreeMap::new();
+        let mut last: BTreeMap<u64, &crate::Operation> = BTreeMap::new();
         for operation in &recording.history.operations {
             prop_assert!(operation.intended <= operation.invoked && operation.invoked <= operation.completed);
             prop_assert!(operation.invoked < clients[operation.client as usize].stop);

@@ -10,8 +10,8 @@
 //! The way from the client and back is left out, and for a write the disk's time, which is the same at every replica.
 
 use super::*;
-use crate::host::Link;
-use crate::kernel::Sampler;
+use partita_host::Link;
+use partita_kernel::Sampler;
 
 /// The longest time that a message between replicas takes; it is uniform from zero on.
 const LEG: Span = Span::from_millis(10);

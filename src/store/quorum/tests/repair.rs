@@ -1,7 +1,7 @@
 //! What brings a version to the replicas that missed it.
 
 use super::*;
-use crate::store::harness::X;
+use crate::harness::X;
 use QuorumSafeguard::{AntiEntropy, HintedHandoff, ReadRepair};
 
 /// A strict quorum with nothing but these to repair it.

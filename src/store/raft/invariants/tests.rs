@@ -1,9 +1,9 @@
 use super::*;
-use crate::host::{Birth, Key, Value};
-use crate::store::Protocol;
-use crate::store::raft::Raft;
-use crate::store::raft::entry::{Entry, Position, RaftCommand, RaftOperation, Shared};
-use crate::store::raft::replication::Leadership;
+use crate::Protocol;
+use crate::raft::Raft;
+use crate::raft::entry::{Entry, Position, RaftCommand, RaftOperation, Shared};
+use crate::raft::replication::Leadership;
+use partita_host::{Birth, Key, Value};
 
 /// An entry of a term; the value tells two of one term apart.
 fn entry(term: u64, value: i64) -> Shared {

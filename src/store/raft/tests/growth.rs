@@ -1,8 +1,8 @@
 //! Sessions that recognise operations, and snapshots that keep the log short.
 
 use super::*;
-use crate::host::{IdempotencyKey, Terms};
 use RaftSafeguard::SessionDeduplication;
+use partita_host::{IdempotencyKey, Terms};
 
 fn on_terms(session: u64, number: u64) -> Terms {
     Terms { idempotency: Some(IdempotencyKey { session, number }), ..Terms::NONE }

@@ -1,8 +1,8 @@
 //! Reads without the log, and what each way to read depends on.
 
 use super::*;
-use crate::host::{Drift, FaultId};
 use RaftSafeguard::{LeaseClockBound, ReadIndexConfirmation};
+use partita_host::{Drift, FaultId};
 
 const READ_INDEX: RaftReads = RaftReads::ReadIndex;
 const LEASE: RaftReads = RaftReads::Lease { clock_drift_bound_ppb: 10_000_000 };
@@ -53,7 +53,7 @@ fn reads_that_come_together_share_a_round() {
 }
 
 /// A leader is cut off, another writes, and the first is asked to read.
-fn stale_read(protocol: Raft, drift: i64) -> Option<crate::store::harness::Ending> {
+fn stale_read(protocol: Raft, drift: i64) -> Option<crate::harness::Ending> {
     let lease = protocol.clone();
     let mut store = start(protocol, 3);
     let old = leader(&store);

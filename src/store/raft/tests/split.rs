@@ -16,8 +16,8 @@
 //! three only one.
 
 use super::*;
-use crate::host::Link;
-use crate::kernel::Sampler;
+use partita_host::Link;
+use partita_kernel::Sampler;
 
 /// The chance that at least `least` of `n` happen, each independently with the chance `p`.
 fn at_least(least: u32, n: u32, p: f64) -> f64 {

@@ -8,8 +8,8 @@ mod handler;
 
 use std::sync::Arc;
 
-use crate::call::{Balance, CallSite, Guard};
-use crate::host::{Context, Node};
+use partita_call::{Balance, CallSite, Guard};
+use partita_host::{Context, Node};
 
 pub use cache::{Cache, CacheBeside, CacheBesideNode, CacheBesideTimer, CacheNode, CacheTimer, CacheWrites};
 pub use handler::{Aside, Deadlines, Handler, HandlerNode, HandlerStep, HandlerTimer, Work};

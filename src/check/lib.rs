@@ -37,7 +37,8 @@ mod verdict;
 mod window;
 mod writes;
 
-pub(crate) use anomaly::may_be_one;
+#[doc(hidden)]
+pub use anomaly::may_be_one;
 pub use any_model::AnyModel;
 pub use conflicts::conflicting_reads;
 pub use consistency::{Consistency, Consistent, Guarantees, KAtomic, Recent, least_delay};
@@ -46,7 +47,8 @@ pub use contracts::{
     QueueAnomaly, QueueLimits, QueueReport, SetElement, SetReport, UniqueIds, bank, counter_bounds, long_forks,
     mutual_exclusion, queue_contract, set_full, unique_ids,
 };
-pub(crate) use convergence::diverged_as_asked;
+#[doc(hidden)]
+pub use convergence::diverged_as_asked;
 pub use convergence::{Divergence, Replica, diverged};
 pub use durability::{FinalState, LostWrite, LostWrites, Resurrected, Resurrection, lost_writes, resurrected};
 pub use expectation::{Evidence, Expectation, JudgedIsolation, Strain};

@@ -1,7 +1,7 @@
 //! Layer 4: clients and the history that they record.
 //!
 //! A client's operations are drawn, or listed in a script; sessions run them, one at a time each, through the drivers of
-//! [`crate::call`]. What a generated run did can be written out as scripts, which replay to the same history.
+//! [`partita_call`]. What a generated run did can be written out as scripts, which replay to the same history.
 //!
 //! Absent here: JSON, checkers, stores. A client knows of a service only what it answers.
 

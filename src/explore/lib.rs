@@ -1,6 +1,6 @@
 //! Layer 7: runs beside other runs, and the only layer with threads below the command line.
 //!
-//! Absent here: another way to run a scenario. Everything goes through [`crate::scenario::Scenario::run`]. Files and
+//! Absent here: another way to run a scenario. Everything goes through [`partita_scenario::Scenario::run`]. Files and
 //! progress are the command line's.
 
 mod corpus;
@@ -31,7 +31,8 @@ pub use figures::{FigureMean, figure_means};
 pub use latencies::{Counts, Latencies, histogram_log};
 pub use over_time::{Moment, over_time};
 pub use paired::{Paired, PairedFigure};
-pub(crate) use quiet::quietly;
+#[doc(hidden)]
+pub use quiet::quietly;
 pub use row::{Failure, Measure, Row, Unit, figure_columns};
 pub use shrink::{ShrinkError, Shrinking, Shrunk, Size, shrink};
 pub use statistics::{Estimate, PairedCounts, batch_interval, mean, observations_for_width, rate, trials_for_width};

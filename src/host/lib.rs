@@ -75,7 +75,11 @@ mod timers;
 mod watch;
 
 #[cfg(test)]
-pub(crate) mod tests;
+mod tests;
+
+// For tests/actors.rs.
+#[cfg(test)]
+extern crate self as partita_host;
 
 pub use accounts::{GuardAccount, StateTime};
 pub use ailments::{MemoryLimit, PanicOn, PlantedPanic};

@@ -6,7 +6,7 @@
 mod disk_trials;
 #[cfg(test)]
 mod harness;
-pub(crate) mod log;
+mod log;
 mod majority_register;
 mod protocol;
 mod queue;

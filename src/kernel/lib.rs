@@ -25,13 +25,16 @@ pub use digest::Digest;
 pub use draw::Draw;
 pub use hash::{StableHasher, stable_hash, stable_hash_str};
 pub use key::{EventClass, EventKey};
-pub(crate) use lean::{Arrange, Gather, permute};
+#[doc(hidden)]
+pub use lean::{Arrange, Gather, permute};
 pub use pending::{Ladder, Pending, StdHeap};
 pub use random::{Purpose, Stream, StreamClash, StreamName, Streams};
-pub(crate) use sampler::normal_quantile;
+#[doc(hidden)]
+pub use sampler::normal_quantile;
 pub use sampler::{Sampler, SamplerError};
 pub use table::Table;
-pub(crate) use text::packed;
+#[doc(hidden)]
+pub use text::packed;
 pub use text::{NotText, decode};
 pub use time::{Span, Time};
 pub use trace::{DecodedTrace, Fact, LabelId, Record, Trace, TraceError};

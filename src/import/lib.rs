@@ -23,10 +23,10 @@ mod teller;
 mod transactions;
 mod words;
 
-use crate::kernel::{NotText, decode};
 use event::events;
 use flaw::Flaw;
 use forms::Syntax;
+use partita_kernel::{NotText, decode};
 
 pub use content::begins_as_events;
 pub use imported::{Format, Imported, Nil, ObjectKind, ReadError};
@@ -35,6 +35,7 @@ pub use words::Words;
 /// Reads a history of such objects; without `format` the content tells which one it is.
 ///
 /// ```
+/// # mod partita { pub use partita_import as import; }
 /// use partita::import::{Nil, ObjectKind, read};
 ///
 /// let file = b"{:process 0, :type :invoke, :f :read, :value nil}\n{:process 0, :type :ok, :f :read, :value 3}";

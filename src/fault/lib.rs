@@ -11,6 +11,10 @@
 //!
 //! Elsewhere: the mechanism of a crash or a cut (layer 1), JSON, and the verdict on a fault that touched nothing.
 
+#[cfg(test)]
+#[path = "../host/tests/actors.rs"]
+#[allow(dead_code, reason = "the tests of `host` use the rest")]
+mod actors;
 mod budget;
 mod families;
 mod family;
@@ -36,7 +40,8 @@ mod validate;
 mod tests;
 
 pub use budget::Keep;
-pub(crate) use families::family;
+#[doc(hidden)]
+pub use families::family;
 pub use families::{FAMILIES, families_page};
 pub use family::{Family, Parameter};
 pub use found::{CLIENT, RECOVERING, SERVING};
@@ -48,7 +53,8 @@ pub use nemesis::Nemesis;
 pub use nodes::NodeEffect;
 pub use partition::{Group, PartitionShape, Pattern};
 pub use plan::{Effect, Fault, Plan};
-pub(crate) use profile::{Demand, FaultEnd, Targets};
+#[doc(hidden)]
+pub use profile::{Demand, FaultEnd, Profile, Targets};
 pub use selector::{Selector, Which};
 pub use staged::{MOST_TURNS, Program, Stage, Stages};
 pub use trigger::{Start, Trigger};

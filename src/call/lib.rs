@@ -15,12 +15,14 @@ mod site;
 pub use backoff::{Backoff, Jitter};
 pub use balance::{Balance, BalanceBy, OutlierDetection, SuccessRate};
 pub use driver::{Attempt, Done, Driver, Next, Policy};
-pub(crate) use driver::{REFUSED_BY, is_refusal};
+#[doc(hidden)]
+pub use driver::{REFUSED_BY, is_refusal};
 pub use guard::{
     AdaptiveLimit, Admission, Algorithm, Attempts, BreakerWindow, Bulkhead, Candidate, CircuitBreaker, CoDel,
     FailureKind, Failures, Fallback, Feedback, Gate, Guard, Hedge, HedgeAfter, Permit, RateLimit, Repeater, Retry,
     RetryBudget, Throttle,
 };
-pub(crate) use guard::{Came, GateLine};
+#[doc(hidden)]
+pub use guard::{Came, GateLine};
 pub use merge::with_element;
 pub use site::{CallSite, Directive, Ticket};

@@ -69,10 +69,11 @@ pub use coverage::{Aspect, Covered};
 pub use deploy::RunOptions;
 pub use distribution::distribution;
 pub use document::Document;
-#[cfg(feature = "proptest")]
-pub(crate) use faults::is_fault;
+#[doc(hidden)]
+pub use faults::is_fault;
 pub use gauges::Gauge;
-pub(crate) use glance::{Glance, newest};
+#[doc(hidden)]
+pub use glance::{Glance, newest};
 pub use grid::{Dimension, Grid, check_pointer};
 pub use guard_uses::GuardUse;
 pub use hypothesis::Hypothesis;
@@ -85,8 +86,10 @@ pub use registry::{Deployable, Registry, Watched};
 pub use resolve::scripted;
 pub use topology::{Connection, LateCall, Multiplied, Participant, SinglePoint, Topology};
 pub use tree::{Member, Tree, TreeValue};
-pub(crate) use tree::{escaped, unescaped};
-pub(crate) use turns::{Turn, TurnEvent};
+#[doc(hidden)]
+pub use tree::{escaped, unescaped};
+#[doc(hidden)]
+pub use turns::{Turn, TurnEvent};
 pub use units::{Frequency, duration};
 pub use written::VERSION;
 
