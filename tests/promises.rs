@@ -5,6 +5,7 @@ mod commands;
 #[allow(deprecated, reason = "it has the names of its release")]
 mod program;
 mod stored;
+mod variants;
 
 use std::fs;
 use std::path::{Path, PathBuf};
