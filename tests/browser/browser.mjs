@@ -108,6 +108,11 @@ export async function drawn(page) {
     await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
 }
 
+/** Waits on the page's own clock, so that its earlier and shorter timers have fired, also on a busy machine. */
+export function elapsed(page, milliseconds) {
+    return page.evaluate((milliseconds) => new Promise((done) => setTimeout(done, milliseconds)), milliseconds);
+}
+
 /** The colours of the pixels around a point of the diagram, as [red, green, blue]. */
 export function pixels(page, x, y, radius = 3) {
     return page.evaluate(

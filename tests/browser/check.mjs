@@ -298,7 +298,7 @@ const tests = {
     async 'a partition is played'({ parted: page }) {
         await show(page, 9.99e9, 10.05e9);
         await page.locator('[data-tool=play]').click();
-        await page.waitForTimeout(700);
+        await page.waitForFunction(() => window.partita.buses[0].get('playhead') > 9.991e9);
         await page.locator('[data-tool=play]').click();
         await drawn(page);
         const { playhead, replay } = await look(page);

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { changes } from '../../src/playground/web/differences.js';
 import { Suggestions } from '../../src/playground/web/suggestions.js';
 import { read, spotAt, within } from '../../src/playground/web/syntax.js';
-import { Browser, ROOT, withFolder } from './browser.mjs';
+import { Browser, ROOT, elapsed, withFolder } from './browser.mjs';
 import { runTests } from './suite.mjs';
 
 const HARNESS = `
@@ -139,7 +139,7 @@ export const editor = {
             await page.keyboard.press('Control+Space');
             const labels = page.locator('.cm-completionLabel');
             if (expected) await labels.first().waitFor();
-            else await page.waitForTimeout(200);
+            else await elapsed(page, 200);
             const found = `${(await labels.allTextContents()).join(' ')} .`;
             assert.ok(expected ? found.startsWith(expected) : found === ' .', `${next}: ${found}`);
             await page.keyboard.press('Escape');
@@ -164,7 +164,7 @@ export const editor = {
         await write(page, written('"clients": {', '"clients": {\n    |'));
         await page.keyboard.type('"shop');
         await page.locator('.cm-completionLabel').first().waitFor();
-        await page.waitForTimeout(100);
+        await elapsed(page, 100);
         await page.keyboard.press('Enter');
         await page.keyboard.press('Tab');
         await page.keyboard.type('90/s');
@@ -186,7 +186,7 @@ export const editor = {
         }, next);
         assert.equal(await text(page), next);
         assert.equal(await cursor(), '"hypothesis"');
-        await page.waitForTimeout(400);
+        await elapsed(page, 400);
         assert.deepEqual(await page.evaluate(() => window.told), [], 'the page knows its own changes');
         await page.evaluate(() => window.partita.editor.undo());
         assert.equal(await text(page), PARTED);

@@ -1,7 +1,7 @@
 // What a teacher needs: a link to a moment, one large drawing, answers that were wrong.
 
 import assert from 'node:assert/strict';
-import { drawn, hasColour, pageOf, pixels } from './browser.mjs';
+import { drawn, elapsed, hasColour, pageOf, pixels } from './browser.mjs';
 
 const looked = (page) =>
     page.evaluate(() => {
@@ -13,7 +13,7 @@ export const room = {
     async 'the address leads back to the moment'({ browser, folder }) {
         const { file } = pageOf(folder, 'first/read-write-back');
         const { page } = await browser.open(file);
-        await page.waitForTimeout(400);
+        await elapsed(page, 400);
         await page.locator('[data-step="next"]').click();
         await page.locator('[data-step="next"]').click();
         await page.waitForFunction(() => location.hash.includes('step=1'));

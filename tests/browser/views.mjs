@@ -214,11 +214,11 @@ export const views = {
         assert.match(await tables.nth(1).innerText(), /10.5 s\t\d+/);
         await page.locator('#both > .view > .twin summary').press('Enter');
         await to(10.5e9);
-        await page.waitForTimeout(700);
+        await page.locator('#both .wire.cut').nth(11).waitFor({ state: 'attached' });
         assert.equal(await page.locator('#both .topology').count(), 2);
         assert.ok(await page.locator('#both .wire.cut').count() >= 12);
         await page.locator('[data-tool=play-both]').press('Enter');
-        await page.waitForTimeout(300);
+        await page.waitForFunction(() => window.partita.bothBus.get('playhead') > 10.5e9);
         await page.locator('[data-tool=play-both]').press('Enter');
         assert.ok((await page.evaluate(() => window.partita.bothBus.get('playhead'))) > 10.5e9);
         const ink = () => page.evaluate(() => getComputedStyle(document.querySelector('#both .strand')).stroke);
