@@ -6,6 +6,7 @@ mod source;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
 
 use circles::Files;
 
@@ -117,7 +118,12 @@ struct Source {
 }
 
 /// Every source of the library, without tests.
-fn sources() -> Vec<Source> {
+fn sources() -> &'static [Source] {
+    static SOURCES: LazyLock<Vec<Source>> = LazyLock::new(read_sources);
+    &SOURCES
+}
+
+fn read_sources() -> Vec<Source> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
     let mut files = Vec::new();
     gather(&root, &mut files);
@@ -176,7 +182,7 @@ fn modules_use_lower_layers_only() {
 fn each_type_has_a_name_of_its_own() {
     let sources = sources();
     let mut places: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-    for source in &sources {
+    for source in sources {
         for name in source::types(&source.code) {
             places.entry(name).or_default().push(source.place.join("::"));
         }
@@ -288,7 +294,7 @@ fn messages_have_the_same_size_on_every_platform() {
         sources.iter().filter(|source| source.code.contains("Message for ")).count() > 4,
         "no messages are found"
     );
-    for source in &sources {
+    for source in sources {
         assert_eq!(unsized_messages(&source.code), [""; 0], "{}: state size_bytes", source.file.display());
     }
 }

@@ -81,6 +81,7 @@ fn a_full_line_refuses_as_the_closed_form_says() {
 /// Little's law for messages: their number, over time, is the time that all of them stay. The one worker takes 2 ms for messages besides
 /// its work, so the mean is that of M/G/1.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn messages_wait_as_long_as_the_closed_form_says() {
     let work = json!([{ "work": { "exponential": { "mean": "5ms" } } }]);
     let services = json!({
@@ -128,6 +129,7 @@ fn answered(run: &Run) -> Vec<f64> {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn availability_multiplies_in_series_and_adds_up_in_parallel() {
     let series = broken(&json!([{ "call": "one" }, { "call": "other" }]), 0.1, "api-0", &json!({}));
     expect_mean("in series", &answered(&series), 0.81);
@@ -138,6 +140,7 @@ fn availability_multiplies_in_series_and_adds_up_in_parallel() {
 
 /// With three retries of what fails with a probability f, there are (1 - f^4) / (1 - f) attempts.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn retries_multiply_the_load() {
     let retry = json!({ "retry": { "attempts": 4, "backoff": { "initial": "1ms" } } });
     let by_service = broken(&json!([{ "call": "one", "guards": [retry] }]), 0.5, "api-0", &json!({}));
@@ -166,6 +169,7 @@ fn a_hedge_shortens_the_tail_as_its_closed_form_says() {
 
 /// The better of two random queues: in the limit of many servers the mean time is the sum of rho^(2^i - 2) (Mitzenmacher 2001).
 #[test]
+#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn two_choices_shorten_queues_to_the_fixed_point() {
     let mean = |balance: &str| {
         let work = json!([{ "work": { "exponential": { "mean": "20ms" } } }]);
