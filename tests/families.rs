@@ -363,23 +363,23 @@ fn what_cannot_be_meant_is_refused() {
         assert!(problems.contains(expected), "{fault}: {problems}");
     };
     check(r#""pauses": { "where": ["store-0"], "every": "1s", "length": "1s", "at": "1s" }"#, "\"for\" is missing");
-    check(r#""rolling_restart": { "at": "1s" }"#, "it has either \"where\" or \"steps\"");
+    check(r#""rolling_restart": { "at": "1s" }"#, "give either \"where\" or \"steps\"");
     check(
         r#""rolling_restart": { "steps": [{ "node": "store-0", "from": "2s", "until": "1s" }], "at": "1s" }"#,
-        "it has to end after it begins",
+        "it must end after it begins",
     );
-    check(r#""slow": { "where": ["store-0"], "at": "1s" }"#, "nothing is slower");
+    check(r#""slow": { "where": ["store-0"], "at": "1s" }"#, "this slows nothing down");
     check(r#""slow": { "where": ["store-0"], "cpu": 0.5, "at": "1s" }"#, "from 1");
     check(r#""disk_slow": { "where": ["store-0"], "factor": 1, "at": "1s" }"#, "is not slow");
-    check(r#""latency": { "at": "1s" }"#, "nothing takes longer");
+    check(r#""latency": { "at": "1s" }"#, "this adds no latency");
     for family in ["clock_offset", "clock_step"] {
-        check(&format!(r#""{family}": {{ "where": ["store-0"], "by": "0s", "at": "1s" }}"#), "moved by nothing");
+        check(&format!(r#""{family}": {{ "where": ["store-0"], "by": "0s", "at": "1s" }}"#), "shifting a clock by zero");
     }
     check(
         r#""clock_strobe": { "where": ["store-0"], "by": "0s", "period": "1s", "at": "1s", "for": "1s" }"#,
-        "moved by nothing",
+        "shifting a clock by zero",
     );
-    check(r#""clock_drift": { "where": ["store-0"], "rate": "0ppm", "at": "1s" }"#, "a drift of nothing");
+    check(r#""clock_drift": { "where": ["store-0"], "rate": "0ppm", "at": "1s" }"#, "a drift of zero");
     check(
         r#""clock_strobe": { "where": ["store-0"], "by": "1s", "period": "1us", "at": "1s", "for": "1h" }"#,
         "clocks would jump more than 100000 times: every 1us for 4s",
@@ -399,7 +399,7 @@ fn what_cannot_be_meant_is_refused() {
     let at = "(at /faults/0";
     check(
         r#""pause": { "where": { "count": { "of": "store", "n": 9 } }, "at": "1s" }"#,
-        "9 replicas are wanted and there are 5",
+        "it selects 9 replicas, but there are only 5",
     );
     check(r#""pause": { "where": { "count": { "of": "store", "n": 9 } }, "at": "1s" }"#, at);
     check(
@@ -412,7 +412,7 @@ fn what_cannot_be_meant_is_refused() {
     );
     check(
         r#""partition": { "pattern": { "groups": { "of": "store", "n": 6 } }, "at": "1s" }"#,
-        "6 replicas are wanted",
+        "it selects 6 replicas",
     );
     check(
         r#""crash": { "where": ["store-0"], "at": "1s", "disk_keeps": { "backup": "1s" } }"#,
@@ -420,7 +420,7 @@ fn what_cannot_be_meant_is_refused() {
     );
     check(
         r#""wrong_settings": { "where": ["store-0"], "at": "1s", "to": { "single": {} } }"#,
-        "\"store\" is another kind of service",
+        "\"store\" is a different kind of service",
     );
     check(
         r#""wrong_settings": { "where": ["store-0"], "at": "1s", "to": { "majority_register": {} } }"#,

@@ -293,7 +293,7 @@ fn what_makes_no_sense_is_refused_where_it_stands() {
     check(
         json!({ "bandwidth": { "rate": "0B/s", "at": "1s" } }),
         "/faults/0/bandwidth/rate",
-        "a bandwidth is more than zero",
+        "a bandwidth must be above zero",
     );
     check(
         json!({ "swizzle_clog": { "at": "1s", "for": "1s" } }),
@@ -318,7 +318,7 @@ fn what_makes_no_sense_is_refused_where_it_stands() {
     };
     check(message(json!({})), "/faults/0/message", "one of \"drop\", \"delay\" and \"duplicate\"");
     check(message(json!({ "drop": true, "delay": "1s" })), "/faults/0/message/drop", "one of");
-    check(message(json!({ "drop": false })), "/faults/0/message/drop", "leave it out");
+    check(message(json!({ "drop": false })), "/faults/0/message/drop", "leave the field out");
     check(message(json!({ "to": "store-0", "drop": true })), "/faults/0/message/to", "crosses no link");
     check(message(json!({ "nth": 0, "drop": true })), "/faults/0/message/nth", "from 1");
     check(

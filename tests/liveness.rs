@@ -226,7 +226,7 @@ fn liveness_is_about_what_follows_healing() {
     let mut unhealed = scenario(json!({ "majority_register": { "replicas": 3 } }), json!([]));
     unhealed["heal"] = json!("nothing");
     let problems = read(&unhealed).err().expect("there is nothing to recover from");
-    assert!(problems.contains("\"liveness\" is judged after everything has healed"), "{problems}");
+    assert!(problems.contains("\"liveness\" can be judged only after faults have healed"), "{problems}");
 }
 
 #[test]

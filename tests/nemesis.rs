@@ -195,7 +195,7 @@ fn what_makes_no_sense_is_refused() {
     };
     let pause = json!({ "where": { "all": { "of": "store" } } });
     let none = json!([]);
-    check(json!({ "pause": { "pause": pause, "every": "1s" } }), none.clone(), "\"pause\" is a family of faults");
+    check(json!({ "pause": { "pause": pause, "every": "1s" } }), none.clone(), "\"pause\" is the name of a fault family");
     check(
         json!({ "x": { "pause": pause, "every": "1s", "gap": "1s" } }),
         none.clone(),
@@ -216,7 +216,7 @@ fn what_makes_no_sense_is_refused() {
     check(
         json!({ "x": { "clock_drift": drift, "every": "1s", "keep": 1 } }),
         none,
-        "\"keep\" is of faults that stop nodes",
+        "\"keep\" applies only to faults that stop nodes",
     );
     let named = json!([{ "id": "x-3", "pause": { "where": ["store-0"], "at": "1s" } }]);
     check(
@@ -240,9 +240,9 @@ fn what_makes_no_sense_is_refused() {
     );
     let at = json!({ "where": { "all": { "of": "store" } }, "at": "1s" });
     check(json!({ "x": { "pause": at, "every": "1s" } }), json!([]), "unknown field \"at\"");
-    check(json!({ "x": { "pause": pause, "every": "1us" } }), json!([]), "it would make more than 10000 faults");
+    check(json!({ "x": { "pause": pause, "every": "1us" } }), json!([]), "it would generate more than 10000 faults");
     let many = json!({ "where": { "count": { "of": "store", "n": 9 } } });
-    check(json!({ "x": { "pause": many, "every": "1s" } }), json!([]), "9 replicas are wanted and there are 5");
+    check(json!({ "x": { "pause": many, "every": "1s" } }), json!([]), "it selects 9 replicas, but there are only 5");
 }
 
 #[test]

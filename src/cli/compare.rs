@@ -160,7 +160,7 @@ pub(super) fn both(
     let Compared { names, changes, changes_b } = compared;
     let seed = seed.unwrap_or(one.seed);
     if seed != other.seed {
-        output.hint(&format!("both run with seed {seed}; {} alone runs with {}", names[1], other.seed));
+        output.hint(&format!("both run with seed {seed}; {} on its own would use seed {}", names[1], other.seed));
     }
     let run = |scenario: &Scenario| -> Result<Run, CommandError> {
         Ok(quietly(|| scenario.run(RunOptions { seed, keep_trace: report.is_some() }))?.0)

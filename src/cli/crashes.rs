@@ -37,7 +37,7 @@ pub(super) struct CrashesArguments {
 
 fn span(text: &str) -> Result<Span, String> {
     match duration(text)? {
-        Span::ZERO => Err("a process is down for some time".to_owned()),
+        Span::ZERO => Err("the downtime must be above zero".to_owned()),
         span => Ok(span),
     }
 }
@@ -79,11 +79,11 @@ fn story(found: &CrashPoints) -> String {
     let CrashPoints { request, asks, sent, outcome, refuted: already, crashes } = found;
     let mut text = format!("{request}: {asks}, sent at {sent}; without a crash: {}\n", learns(Some(outcome)));
     if !already.is_empty() {
-        text += &format!("Refuted without a crash, too, and not counted: {}.\n", already.join(", "));
+        text += &format!("Also refuted without a crash, so not counted: {}.\n", already.join(", "));
     }
     text.push('\n');
     if crashes.is_empty() {
-        return text + "No process did anything for it.\n";
+        return text + "No process handled this request.\n";
     }
     let rows: Vec<[String; 4]> = crashes
         .iter()

@@ -113,7 +113,7 @@ fn source(name: &str) -> Result<Vec<u8>, CommandError> {
             read(&resolved)
         } else if path.join(GRID).is_dir() {
             Err(CommandError::usage(format!(
-                "error: the folder {name} holds a sweep over a grid; name the scenario of a point, as in {}",
+                "error: the folder {name} holds a sweep over a grid; name the scenario of one point, as in {}",
                 path.join(GRID).join("point-0.json").display()
             )))
         } else {
@@ -145,7 +145,7 @@ pub(super) fn read(path: &Path) -> Result<Vec<u8>, CommandError> {
     if metadata.len() > LARGEST_FILE {
         let size = metadata.len();
         return Err(CommandError::usage(format!(
-            "error: {} has {size} bytes; at most {LARGEST_FILE} are read",
+            "error: {} has {size} bytes; the limit is {LARGEST_FILE}",
             path.display()
         )));
     }

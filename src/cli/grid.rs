@@ -33,7 +33,7 @@ pub(super) fn points(
         if !said.insert(dimension.pointer.clone()) {
             let pointer = &dimension.pointer;
             let says =
-                format!("error: --vary {pointer} is given twice: write all values into one, as in {pointer}=[1,2]");
+                format!("error: --vary {pointer} is given twice: put all values into one list, as in {pointer}=[1,2]");
             return Err(CommandError::usage(says));
         }
         match dimensions.iter_mut().find(|found| found.pointer == dimension.pointer) {
@@ -88,7 +88,7 @@ fn dimension(varied: &str) -> Result<Dimension, CommandError> {
     };
     let (pointer, list) = varied.split_once('=').ok_or_else(|| wrong("write /pointer=[value, ...]"))?;
     let list: Vec<serde_json::Value> =
-        serde_json::from_str(list).map_err(|error| wrong(&format!("no JSON array ({error})")))?;
+        serde_json::from_str(list).map_err(|error| wrong(&format!("not a JSON array ({error})")))?;
     if list.is_empty() {
         return Err(wrong("at least one value is needed"));
     }

@@ -186,11 +186,11 @@ enum Inquiry {
 
 fn consistency(text: &str) -> Result<Consistency, String> {
     let number =
-        |text: &str| text.parse().ok().filter(|&versions| versions > 0).ok_or("K is a number from 1 on, below 2^32");
+        |text: &str| text.parse().ok().filter(|&versions| versions > 0).ok_or("K must be a whole number, at least 1 and below 2^32");
     Ok(match text.split_once('=') {
         Some(("k-atomic", versions)) => Consistency::KAtomic(number(versions)?),
         Some(("delta-atomic", delay)) => Consistency::DeltaAtomic(crate::scenario::duration(delay)?),
-        Some(_) => return Err("only k-atomic=K and delta-atomic=DURATION have a value".to_owned()),
+        Some(_) => return Err("only k-atomic=K and delta-atomic=DURATION take a value".to_owned()),
         None => match text {
             "linearizable" => Consistency::Linearizable,
             "sequential" => Consistency::Sequential,
@@ -271,11 +271,11 @@ impl ModelName {
             Self::Lock | Self::Mutex => "linearizable, sequential, mutual-exclusion",
             Self::SetFull => "linearizable (no stale element either)",
             Self::Queue | Self::UniqueIds | Self::Bank | Self::LongFork => {
-                "rules of its own: leave out --consistency"
+                "its own rules: leave out --consistency"
             }
             Self::ListAppend | Self::RwRegister => {
-                "serializable, repeatable-read, snapshot-isolation, read-committed, read-uncommitted, each also after \
-                 strong-session- and strong-, strict-serializable, causal and read-atomic"
+                "serializable, repeatable-read, snapshot-isolation, read-committed, read-uncommitted, each also \
+                 with the prefixes strong-session- and strong-, strict-serializable, causal and read-atomic"
             }
         }
     }
@@ -287,7 +287,7 @@ const INITIAL_HINT: &str =
     "A read returned a value that was never written: if it is the initial value, add --initial VALUE.";
 
 /// The explanation for a file that was not judged in time.
-const LATE: &str = "the time limit passed before it was read and judged";
+const LATE: &str = "the time limit expired before it was read and judged";
 
 pub(super) fn history(arguments: &HistoryArguments, output: &mut Output<'_>) -> Result<u8, CommandError> {
     let task = arguments.task()?;
@@ -354,25 +354,26 @@ impl HistoryArguments {
             return Err(CommandError::usage("error: --allow names a kind of anomaly twice"));
         }
         if self.model != ModelName::Queue && !self.allowed.is_empty() {
-            return Err(CommandError::usage("error: --allow is for --model queue; other models allow no anomaly"));
+            return Err(CommandError::usage("error: --allow applies only to --model queue; other models allow no anomaly"));
         }
         if (self.model.is_of_transactions() || self.model == ModelName::LongFork) && self.nil == NilName::Unknown {
             return Err(CommandError::usage(
-                "error: --nil unknown is not for transactions: there nil is the initial value",
+                "error: --nil unknown does not apply to transactions, where nil is the initial value",
             ));
         }
         if !self.model.has_initial() && self.initial != "nil" {
             return Err(CommandError::usage(
-                "error: --initial is for registers and counters; other objects begin empty",
+                "error: --initial applies only to registers and counters; other objects begin empty",
             ));
         }
         if self.model != ModelName::Bank && (self.total_amount.is_some() || self.allow_negative_balances) {
             return Err(CommandError::usage(
-                "error: --total-amount and --allow-negative-balances are for --model bank; nothing else has balances",
+                "error: --total-amount and --allow-negative-balances apply only to --model bank; nothing else has \
+                 balances",
             ));
         }
         if self.model == ModelName::Counter && self.initial != "nil" && self.initial.parse::<i64>().is_err() {
-            return Err(CommandError::usage("error: --initial of a counter is nil or an integer of 64 bits"));
+            return Err(CommandError::usage("error: --initial of a counter must be nil or a 64-bit integer"));
         }
         Ok(task)
     }
@@ -510,7 +511,7 @@ fn vacuous(history: &History, kind: ObjectKind) -> Option<String> {
     if history.operations.is_empty() {
         Some("the file has no operation, so nothing was put to the test".to_owned())
     } else if of_model().next().is_none() {
-        Some(format!("none of its operations is one of a {}, so nothing was put to the test", kind.name()))
+        Some(format!("none of its operations applies to a {}, so nothing was put to the test", kind.name()))
     } else if !of_model().any(|operation| operation.outcome.is_answered()) {
         Some("no operation was answered, so nothing was put to the test".to_owned())
     } else {

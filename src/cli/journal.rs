@@ -142,7 +142,7 @@ impl Journal {
             }
             Some(_) if !resume => {
                 let says = format!(
-                    "error: {} holds a sweep already: continue it with --resume, or choose another folder",
+                    "error: {} already holds a sweep: continue it with --resume, or choose another folder",
                     folder.display()
                 );
                 return Err(CommandError::usage(says));
@@ -158,7 +158,7 @@ impl Journal {
                 let differs = found.differs(if is_same_version { &header } else { &as_found });
                 if !differs.is_empty() {
                     let says = format!(
-                        "error: {} holds another sweep: it differs in {}. Choose another folder",
+                        "error: {} holds a different sweep: it differs in {}. Choose another folder",
                         folder.display(),
                         differs.join(", ")
                     );
@@ -227,7 +227,7 @@ fn check_free(folder: &Path) -> Result<(), CommandError> {
 pub(super) fn check_empty(folder: &Path) -> Result<(), CommandError> {
     if is_there(folder) {
         return Err(CommandError::usage(format!(
-            "error: {} holds a sweep already: choose another folder",
+            "error: {} already holds a sweep: choose another folder",
             folder.display()
         )));
     }
@@ -247,7 +247,7 @@ pub(super) fn read(folder: &Path) -> Result<Option<(JournalHeader, Rows)>, Comma
     let first: Value = serde_json::from_slice(first).map_err(|error| wrong(number, &error))?;
     if first["version"] != JournalHeader::VERSION {
         let says = format!(
-            "error: {} was written by another version of Partita ({}), in a form that this one does not read",
+            "error: {} was written by another version of Partita ({}), in a format that this version cannot read",
             path.display(),
             first["partita"].as_str().unwrap_or("unknown")
         );
@@ -260,7 +260,7 @@ pub(super) fn read(folder: &Path) -> Result<Option<(JournalHeader, Rows)>, Comma
             Ok(row) if header.has(&row) => drop(rows.insert(row.index, row)),
             Ok(row) => {
                 let Row { index, point, seed, .. } = row;
-                let says = format!("place {index}, point {point} and seed {seed} do not fit together");
+                let says = format!("index {index}, point {point} and seed {seed} are inconsistent");
                 return Err(wrong(number, &says));
             }
             // The last line of a sweep that was killed may be half a row, and end within a character.

@@ -38,7 +38,7 @@ pub(super) fn learn(arguments: &LearnArguments, output: &mut Output<'_>) -> Resu
         }
         Some(number) => {
             let Some(lesson) = number.checked_sub(1).and_then(|index| LESSONS.get(index)) else {
-                let says = format!("error: there is no lesson {number}; they are 1 to {}", LESSONS.len());
+                let says = format!("error: there is no lesson {number}; choose from 1 to {}", LESSONS.len());
                 return Err(CommandError::usage(says));
             };
             output.say(&told(number, lesson, &program, output.width))?;

@@ -145,10 +145,10 @@ pub(super) fn progress(runs: u64) -> ProgressBar {
 pub(super) fn seeds(text: &str) -> Result<Range<u64>, String> {
     let parsed = text.split_once("..").and_then(|(from, to)| Some(from.parse().ok()?..to.parse().ok()?));
     let range: Range<u64> = parsed.ok_or("write A..B, as in 0..1000")?;
-    if range.is_empty() { Err("the range is empty: it does not include its end".to_owned()) } else { Ok(range) }
+    if range.is_empty() { Err("the range is empty: its end is exclusive".to_owned()) } else { Ok(range) }
 }
 
 pub(super) fn share(text: &str) -> Result<f64, String> {
     let parsed: f64 = text.parse().map_err(|_| "write a number between 0 and 1")?;
-    if parsed > 0.0 && parsed < 1.0 { Ok(parsed) } else { Err("it lies between 0 and 1".to_owned()) }
+    if parsed > 0.0 && parsed < 1.0 { Ok(parsed) } else { Err("it must be between 0 and 1".to_owned()) }
 }

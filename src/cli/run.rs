@@ -87,7 +87,8 @@ pub(super) fn run(
     let traces = arguments.traces.iter().map(|text| TraceWish::parse(text)).collect::<Result<Vec<_>, _>>()?;
     let is_part = arguments.from.is_some() || arguments.until.is_some();
     if is_part && traces.iter().all(|wish| wish.form.is_none()) {
-        let says = "error: --from and --until: a binary trace is always whole; `partita trace` shows parts of it";
+        let says = "error: --from and --until: a binary trace always covers the whole run; `partita trace` shows \
+         parts of it";
         return Err(CommandError::usage(says));
     }
     if arguments.check_determinism {
@@ -124,7 +125,7 @@ fn finish(
     let digest = format!("{:016x}", run.digest().value());
     if let Some(kept) = files::kept_digest(&arguments.chosen.scenario).filter(|kept| *kept != digest) {
         let name = &arguments.chosen.scenario;
-        output.hint(&format!("the run stored in {name} had another digest: {kept}"));
+        output.hint(&format!("the run stored in {name} had a different digest: {kept}"));
     }
     write_files(scenario, arguments, traces, run, elapsed)?;
     match arguments.format {

@@ -42,7 +42,7 @@ pub(super) fn whole(folders: &[PathBuf]) -> Result<Whole, CommandError> {
         let differs = sweep.as_ref().map(|first| first.differs(&header)).unwrap_or_default();
         if !differs.is_empty() {
             return Err(CommandError::usage(format!(
-                "error: {} holds another sweep than {}: it differs in {}",
+                "error: {} holds a different sweep than {}: it differs in {}",
                 folder.display(),
                 folders[0].display(),
                 differs.join(", ")

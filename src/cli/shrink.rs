@@ -93,19 +93,20 @@ pub(super) fn run(
     progress.finish_and_clear();
     let (name, is_interrupted) = (&arguments.chosen.scenario, interrupted().load(Ordering::Relaxed));
     if let (Err(ShrinkError::Run(RunError::Cancelled)), true) = (&outcome, is_interrupted) {
-        output.hint(&format!("interrupted before the first run of {name} had ended: nothing is written"));
+        output.hint(&format!("interrupted before the first run of {name} ended: nothing was written"));
         return Ok(INTERRUPTED);
     }
     let shrunk = outcome.map_err(|error| match error {
         ShrinkError::Holds if is_untested.get() => CommandError::usage(format!(
-            "error: {name} is inconclusive under seed {seed}: nothing was put to the test, so there is no failure to \
-             shrink; --inconclusive shrinks the reason for that"
+            "error: {name} is inconclusive under seed {seed}: nothing was put to the test, so there is no failure \
+             to shrink; --inconclusive shrinks the inconclusive run"
         )),
         ShrinkError::Holds => CommandError::usage(format!(
-            "error: {name} holds under seed {seed}: only a run that fails can be shrunk; `sweep` finds seeds that do"
+            "error: {name} holds under seed {seed}: only a run that fails can be shrunk; `sweep` finds failing \
+             seeds"
         )),
         ShrinkError::Run(RunError::Cancelled) => {
-            CommandError::usage(format!("error: the time limit passed before the end of the first run of {name}"))
+            CommandError::usage(format!("error: the time limit expired before the first run of {name} ended"))
         }
         error => CommandError::usage(format!("error: cannot shrink {name}: {error}")),
     })?;
@@ -184,7 +185,7 @@ pub(super) fn lowest_of_groups(
     }
     if is_over() {
         output
-            .hint(&format!("interrupted: {left} failures were not shrunk, and the last one perhaps not completely"));
+            .hint(&format!("interrupted: {left} failures were not shrunk, and the last one may be only partly shrunk"));
     }
     Ok(reduced)
 }

@@ -106,7 +106,7 @@ pub(super) fn sweep(
     let is_open =
         [(arguments.until_width.is_some(), "--until-width"), (arguments.until_plateau.is_some(), "--until-plateau")];
     if let Some((_, name)) = is_open.into_iter().find(|&(is_asked, _)| is_asked && points.len() > 1) {
-        return Err(CommandError::usage(format!("error: {name} needs one point, and the file has a grid")));
+        return Err(CommandError::usage(format!("error: {name} needs a single point, but the file has a grid")));
     }
     let bucket = arguments.series.or_else(|| arguments.report.as_ref().map(|_| slice(points[0].scenario.duration)));
     let bucket_ns = bucket.map(Span::as_nanos);
@@ -184,7 +184,8 @@ fn check_alike(sweep: &Sweep, header: &JournalHeader, rows: &Rows) -> Result<(),
         let told = |row: &Row| (row.digest, row.verdict.clone(), row.failure.clone());
         if told(&now) != told(row) {
             return Err(CommandError::usage(format!(
-                "error: this sweep was begun by Partita {}, whose run of seed {} was different: choose another folder",
+                "error: this sweep was started by Partita {}, whose run of seed {} was different: choose another \
+                 folder",
                 header.partita, row.seed
             )));
         }

@@ -63,7 +63,7 @@ pub(super) fn tolerate(
 ) -> Result<u8, CommandError> {
     let (pointer, scale) = vary(arguments)?;
     if arguments.margin >= arguments.holding {
-        return Err(CommandError::usage("error: --margin has to be smaller than --holding"));
+        return Err(CommandError::usage("error: --margin must be smaller than --holding"));
     }
     // What is wrong with the far end, or with the folder, is said before the first run.
     scenario(registry, arguments, (&pointer, &scale.value(scale.steps())))?;

@@ -47,12 +47,12 @@ enum TopologyFormat {
 /// A share as `0.999` or `99.9%`.
 fn share(text: &str) -> Result<f64, String> {
     let (number, whole) = text.strip_suffix('%').map_or((text, 1.0), |number| (number, 100.0));
-    let share = number.trim().parse::<f64>().map_err(|_| "it is a share, such as 99.9%".to_owned())? / whole;
-    if (0.0..=1.0).contains(&share) { Ok(share) } else { Err("a share lies between 0 and 100%".to_owned()) }
+    let share = number.trim().parse::<f64>().map_err(|_| "write a share, such as 99.9%".to_owned())? / whole;
+    if (0.0..=1.0).contains(&share) { Ok(share) } else { Err("a share must be between 0 and 100%".to_owned()) }
 }
 
 fn share_of(text: &str) -> Result<(String, f64), String> {
-    let (service, part) = text.split_once('=').ok_or("it is a service and a share, such as store=99.9%")?;
+    let (service, part) = text.split_once('=').ok_or("write a service and a share, such as store=99.9%")?;
     Ok((service.to_owned(), share(part)?))
 }
 

@@ -52,7 +52,7 @@ pub(super) fn instant(text: &str) -> Result<Time, String> {
 }
 
 fn form(text: &str) -> Result<TraceForm, String> {
-    TraceForm::named(text).ok_or_else(|| format!("it is one of {}", form_names()))
+    TraceForm::named(text).ok_or_else(|| format!("it must be one of {}", form_names()))
 }
 
 /// The names of the forms, for messages.

@@ -87,7 +87,7 @@ impl CorpusEntry {
             serde_json::from_str(line).map_err(|error| format!("this is not an entry of a corpus: {error}"))?;
         if entry.version != Self::VERSION {
             return Err(format!(
-                "entries of version {} are not known, only of version {}",
+                "entries of version {} are not supported, only version {}",
                 entry.version,
                 Self::VERSION
             ));
@@ -95,7 +95,7 @@ impl CorpusEntry {
         let found = digest_of(&entry.scenario);
         if found != entry.scenario_digest {
             return Err(format!(
-                "the scenario was changed after its run was kept: its digest is {found:016x}, not {:016x}",
+                "the scenario was changed after its run was stored: its digest is {found:016x}, not {:016x}",
                 entry.scenario_digest
             ));
         }
@@ -216,7 +216,7 @@ fn write_hex<S: Serializer>(value: &u64, serializer: S) -> Result<S::Ok, S::Erro
 fn read_hex<'de, D: Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error> {
     let text = String::deserialize(deserializer)?;
     let is_written_so = text.len() == 16 && text.bytes().all(|c| c.is_ascii_digit() || (b'a'..=b'f').contains(&c));
-    let wrong = || serde::de::Error::custom(format!("{text:?} is not a digest of 16 digits, 0 to 9 and a to f"));
+    let wrong = || serde::de::Error::custom(format!("{text:?} is not a digest of 16 digits (0-9, a-f)"));
     if is_written_so { u64::from_str_radix(&text, 16).map_err(|_| wrong()) } else { Err(wrong()) }
 }
 
@@ -317,8 +317,8 @@ mod tests {
         };
         check("", "this is not an entry of a corpus");
         check("{}", "missing field `version`");
-        check(&line.replace("\"version\":1", "\"version\":2"), "version 2 are not known");
-        check(&line.replace("\"title\":0", "\"title\":1"), "changed after its run was kept");
+        check(&line.replace("\"version\":1", "\"version\":2"), "version 2 are not supported");
+        check(&line.replace("\"title\":0", "\"title\":1"), "changed after its run was stored");
         check(&line.replace("\"seed\":5", "\"seed\":-5"), "-5 is not a seed");
         check(&line.replace("\"events\"", "\"event\""), "unknown field `event`");
         check(&line.replace(&format!("{:016x}", 5 ^ 9), "12"), "\"12\" is not a digest");

@@ -65,7 +65,7 @@ impl std::fmt::Display for CrashPointsError {
         match self {
             Self::Run(error) => error.fmt(f),
             Self::NoSuchRequest(name) => write!(f, "no client has sent a request named {name}"),
-            Self::NoRequest => f.write_str("no request that changes something was answered: name one"),
+            Self::NoRequest => f.write_str("no request that changes state was answered: name a request"),
             Self::Refused(says) => f.write_str(says),
         }
     }

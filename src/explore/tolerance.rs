@@ -246,7 +246,7 @@ impl Scale {
             _ if one == other => one.clone(),
             (0, _) if one.is_empty() => other.clone(),
             (_, 0) if other.is_empty() => one.clone(),
-            _ => return Err(format!("one end is in {one:?}, the other in {other:?}: write both in one unit")),
+            _ => return Err(format!("one end is in {one:?}, the other in {other:?}: write both in the same unit")),
         };
         let written = ends[0].1.max(ends[1].1);
         let is_whole = written == 0 && unit.is_empty();
@@ -294,9 +294,9 @@ fn number(text: &str) -> Result<(i128, u32, String), String> {
     let joined = format!("{whole}{fraction}");
     // Beyond this a range has no need of digits.
     if !is_number || joined.len() > 18 {
-        return Err(format!("{text:?} is no number with at most 18 digits, and perhaps a unit"));
+        return Err(format!("{text:?} is not a number of at most 18 digits with an optional unit"));
     }
-    let digits = joined.parse().map_err(|_| format!("{text:?} is no number, and perhaps a unit"))?;
+    let digits = joined.parse().map_err(|_| format!("{text:?} is not a number with an optional unit"))?;
     Ok((digits, fraction.len() as u32, unit.to_owned()))
 }
 

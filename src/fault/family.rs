@@ -34,7 +34,7 @@ pub(super) const WHERE: Parameter = parameter("where", "selector", "The nodes th
 pub(super) const SILENT: Parameter = parameter(
     "silent",
     "boolean",
-    "Whether the host fails silently, as in a loss of power. Otherwise it refuses requests and resets the calls \
+    "Whether the host fails silently, as in a power failure. Otherwise it refuses requests and resets the calls \
      that the process had received.",
 );
 pub(super) const DISK_KEEPS: Parameter = parameter(
@@ -46,4 +46,4 @@ pub(super) const DISK_KEEPS: Parameter = parameter(
 );
 
 pub(super) const TO: Parameter =
-    parameter("to", "service", "The other settings: the same kind of service with the same number of replicas.");
+    parameter("to", "service", "The replacement settings: the same kind of service with the same number of replicas.");

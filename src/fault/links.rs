@@ -99,7 +99,8 @@ pub(super) const FAMILIES: &[Family] = &[
     },
     Family {
         name: "burst_loss",
-        does: "Loses messages in bursts (Gilbert and Elliott): each message of a link moves a chain of two states.",
+        does: "Loses messages in bursts (Gilbert and Elliott): each message on a link advances a two-state Markov \
+         chain.",
         parameters: &[
             LINKS,
             parameter("starts", "ratio", "The probability that a message starts a burst."),
@@ -119,10 +120,10 @@ pub(super) const FAMILIES: &[Family] = &[
     },
     Family {
         name: "reordering",
-        does: "Delays messages, so that later ones overtake them; on a link with `fifo` those wait.",
+        does: "Delays messages, so that later ones overtake them; on a link with `fifo` the later ones wait.",
         parameters: &[LINKS, SHARE, parameter("within", "duration", "The longest delay; delays are uniform.")],
         touches: "messages held back",
-        elsewhere: "Jepsen; others by their latencies",
+        elsewhere: "Jepsen; others through latency",
     },
     Family {
         name: "corruption",
@@ -196,30 +197,30 @@ pub(super) const FAMILIES: &[Family] = &[
     },
     Family {
         name: "stale_name",
-        does: "The names of some nodes still point to their place before a move. Replies to calls arrive, because \
-               they return over the connection.",
+        does: "The names of some nodes still point to their old address after a move. Replies to calls arrive, \
+         because they return over the connection.",
         parameters: &[
             parameter(
                 "links",
                 "links",
-                "The links from the nodes that know only the old place to those that have moved.",
+                "The links from the nodes that know only the old address to those that have moved.",
             ),
             parameter(
                 "old_place",
                 "`empty`, `host`, or `taken_by` with a name",
-                "What is at the old place: nothing, so that messages are lost; a host without the process, which \
+                "What is at the old address: nothing, so that messages are lost; a host without the process, which \
                  refuses calls and drops messages; or another node, which handles requests as its own, and \
                  messages if they are of its service.",
             ),
         ],
-        touches: "messages that died or arrived there",
+        touches: "messages lost at or delivered to the old address",
         elsewhere: "none",
     },
     Family {
         name: "tampering",
         does: "Forges the contents of messages and calls so that no checksum detects it: the value of a write or a \
-               reply changes. Messages without a way to forge them are dropped, and all forged ones on links with \
-               `authenticated`.",
+         reply changes. Messages that cannot be forged are dropped, as are all forged messages on links with \
+         `authenticated`.",
         parameters: &[LINKS, SHARE],
         touches: "messages and calls changed or dropped",
         elsewhere: "AnySystem (by corruption); Byzantine simulators",
@@ -240,8 +241,8 @@ pub(super) const FAMILIES: &[Family] = &[
             parameter(
                 "nth",
                 "number from 1",
-                "Which of these messages, counted from 1 at the start of the run. Lost messages count, copies made \
-                 by the network do not.",
+                "The number of the matching message, counted from 1 at the start of the run. Lost messages count, \
+                 copies made by the network do not.",
             ),
             parameter("drop", "`true`", "Loses the message."),
             parameter("delay", "duration", "Instead of `drop`: the additional latency."),

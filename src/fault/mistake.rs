@@ -86,32 +86,32 @@ impl fmt::Display for PlanMistake {
             Self::StreamClash(clash) => clash.fmt(f),
             Self::NoSuchService(name) => write!(f, "no service is named \"{name}\""),
             Self::NoSuchNode(node) => write!(f, "there is no node number {}", node.0),
-            Self::NoProcess => f.write_str("it acts on processes, and clients have none"),
-            Self::TooMany { wanted, replicas } => write!(f, "{wanted} replicas are wanted and there are {replicas}"),
-            Self::ShareAboveOne(ppb) => write!(f, "a share of {ppb} parts per billion is more than the whole"),
+            Self::NoProcess => f.write_str("it acts on replicas' processes, which clients do not have"),
+            Self::TooMany { wanted, replicas } => write!(f, "it selects {wanted} replicas, but there are only {replicas}"),
+            Self::ShareAboveOne(ppb) => write!(f, "a share of {ppb} parts per billion is above 100%"),
             Self::TooFewGroups => f.write_str("a partition needs at least two groups"),
             Self::TwoRests => f.write_str("only one group can be the rest"),
-            Self::NoRest => f.write_str("the other groups name no service, so there is no rest of one"),
+            Self::NoRest => f.write_str("the other groups name no service, so the rest is undefined"),
             Self::InTwoGroups(node) => write!(f, "\"{node}\" is in two groups"),
             Self::EndsByItself => f.write_str("it ends by itself and cannot be given a length"),
-            Self::NeedsLength => f.write_str("it takes its steps over its length, and none is given"),
-            Self::NoTime(what) => write!(f, "\"{what}\" must be more than no time"),
-            Self::OwnMessage => f.write_str("a message of a node to itself crosses no link"),
+            Self::NeedsLength => f.write_str("it spreads its steps over its length, which is missing"),
+            Self::NoTime(what) => write!(f, "\"{what}\" must be above zero"),
+            Self::OwnMessage => f.write_str("a message from a node to itself crosses no link"),
             Self::MessageZero => f.write_str("messages are counted from 1"),
             Self::CountsFromStart => {
                 f.write_str("messages are counted from the start of the run: it cannot start later")
             }
-            Self::NoBandwidth => f.write_str("a bandwidth of nothing carries nothing; cut the links instead"),
+            Self::NoBandwidth => f.write_str("the bandwidth must be above zero; cut the links instead"),
             Self::TooManyFaults(most) => {
-                write!(f, "it would make more than {most} faults: let more time pass between them")
+                write!(f, "it would generate more than {most} faults: increase the interval between them")
             }
-            Self::NothingToKeep => f.write_str("it keeps replicas from being out, and takes none out"),
-            Self::NoTurn => f.write_str("a turn has to end after it begins"),
-            Self::BackupTooLate => f.write_str("the backup has to be taken before the fault starts"),
+            Self::NothingToKeep => f.write_str("a budget applies only to faults that stop nodes or cut them off"),
+            Self::NoTurn => f.write_str("a turn must end after it begins"),
+            Self::BackupTooLate => f.write_str("the backup must be taken before the fault starts"),
             Self::BackupOfTriggered => {
-                f.write_str("a fault that restores a backup has to start at an instant: a trigger may come before it")
+                f.write_str("a fault that restores a backup must start at an instant: a trigger may fire before the backup")
             }
-            Self::OffsetTooLarge => f.write_str("the offset cannot be taken back"),
+            Self::OffsetTooLarge => f.write_str("the offset is too large to be undone"),
         }
     }
 }

@@ -89,24 +89,24 @@ const SECTORS: Parameter = parameter("share", "ratio", "The share of the sectors
 const AFTER: Parameter = parameter(
     "after",
     "duration",
-    "The time until a process starts again; at the end of the fault it starts in any case.",
+    "The time until a process restarts; at the latest it restarts when the fault ends.",
 );
 
 /// The families of faults that hit nodes at once.
 pub(super) const FAMILIES: &[Family] = &[
     Family {
         name: "crash",
-        does: "Kills processes; each starts again from its disk when the fault ends. A client loses its sessions, \
-               and its open operations have an unknown outcome.",
+        does: "Kills processes; each restarts from its disk when the fault ends. A client loses its sessions, and \
+         its open operations have an unknown outcome.",
         parameters: &[WHERE, SILENT, DISK_KEEPS],
-        touches: "processes killed, messages that died at them",
+        touches: "processes killed, messages lost at them",
         elsewhere: "all",
     },
     Family {
         name: "restart",
-        does: "Kills processes and starts them again after a time.",
+        does: "Kills processes and restarts them after a delay.",
         parameters: &[WHERE, parameter("after", "duration", "How long each process is down."), SILENT, DISK_KEEPS],
-        touches: "processes killed, messages that died at them",
+        touches: "processes killed, messages lost at them",
         elsewhere: "all",
     },
     Family {
@@ -132,14 +132,15 @@ pub(super) const FAMILIES: &[Family] = &[
     },
     Family {
         name: "clock_step",
-        does: "Steps wall clocks once, for good.",
+        does: "Steps wall clocks once, permanently.",
         parameters: &[WHERE, parameter("by", "signed duration", "The step: forwards, or backwards if negative.")],
         touches: "clock readings, timers moved",
         elsewhere: "Jepsen",
     },
     Family {
         name: "wrong_settings",
-        does: "Restarts processes with other settings of their service, and again with their own when it ends.",
+        does: "Restarts processes with other settings of their service, and with the original settings when the \
+         fault ends.",
         parameters: &[WHERE, TO],
         touches: "processes killed, starts with these settings",
         elsewhere: "none",
@@ -154,20 +155,20 @@ pub(super) const FAMILIES: &[Family] = &[
             parameter(
                 "nth",
                 "number from 1",
-                "The interval between deaths: every nth of these events kills the process.",
+                "The interval between panics: every n-th event of this kind kills the process.",
             ),
-            parameter("times", "number from 1", "The largest number of deaths of one process."),
+            parameter("times", "number from 1", "The largest number of panics of one process."),
             AFTER,
         ],
-        touches: "processes killed, messages that died at them",
+        touches: "processes killed, messages lost at them",
         elsewhere: "FoundationDB (BUGGIFY), fail points",
     },
     Family {
         name: "memory_limit",
-        does: "Kills processes that use too much memory, by their own account (`Context::holds`). The disk keeps \
-               everything.",
+        does: "Kills processes that use too much memory, as they report it (`Context::holds`). The disk keeps \
+         everything.",
         parameters: &[WHERE, parameter("limit", "size", "The memory that a process may use."), AFTER],
-        touches: "processes killed, messages that died at them",
+        touches: "processes killed, messages lost at them",
         elsewhere: "Antithesis",
     },
     Family {
@@ -178,7 +179,7 @@ pub(super) const FAMILIES: &[Family] = &[
             parameter(
                 "factor",
                 "factor from 1",
-                "The factor, above 1. The additional operations have numbers from 10^9 on.",
+                "The factor, above 1. The additional operations are numbered from 10^9.",
             ),
         ],
         touches: "additional operations",
@@ -186,11 +187,12 @@ pub(super) const FAMILIES: &[Family] = &[
     },
     Family {
         name: "switch",
-        does: "Turns a switch of `handler` services, as an operator does to save the rest (`if` among the steps).",
+        does: "Flips a switch of `handler` services (an `if` step), as an operator does to protect the rest of the \
+         system.",
         parameters: &[
             WHERE,
             parameter("name", "name", "The name of the switch."),
-            parameter("on", "boolean", "The position of the switch. It returns when the fault ends."),
+            parameter("on", "boolean", "The position of the switch. It reverts when the fault ends."),
         ],
         touches: "requests that take other steps",
         elsewhere: "feature toggles",
@@ -209,16 +211,16 @@ pub(super) const FAMILIES: &[Family] = &[
     },
     Family {
         name: "bit_rot",
-        does: "Flips one bit of sectors that are read, for good.",
+        does: "Permanently flips one bit in sectors that are read.",
         parameters: &[WHERE, SECTORS],
         touches: "sectors damaged",
         elsewhere: "FoundationDB, TigerBeetle, Turmoil, moonpool, Jepsen (lazyfs)",
     },
     Family {
         name: "misdirected_writes",
-        does: "Writes sectors to the place of others during a sync, for good.",
+        does: "Writes sectors to the wrong location during a sync; the damage is permanent.",
         parameters: &[WHERE, SECTORS],
-        touches: "sectors gone astray",
+        touches: "sectors misdirected",
         elsewhere: "TigerBeetle",
     },
     Family {
@@ -264,7 +266,7 @@ pub(super) const FAMILIES: &[Family] = &[
     },
     Family {
         name: "disk_stall",
-        does: "Disks stop, and do their pending operations when it ends.",
+        does: "Disks stall, and complete their pending operations when the fault ends.",
         parameters: &[WHERE],
         touches: "operations delayed",
         elsewhere: "FoundationDB, moonpool",

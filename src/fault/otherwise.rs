@@ -27,14 +27,14 @@ impl Injector {
         })?;
         let Fault { start, what, .. } = &self.faults[number].fault;
         if what.is_one_message() {
-            return Err(format!("\"{id}\" waits for its message from the start, and cannot start at another time"));
+            return Err(format!("\"{id}\" waits for its message from the start, so it cannot start at another time"));
         }
         if what.backup_taken().is_some() {
-            return Err(format!("\"{id}\" goes by when its backup was taken, and cannot start at another time"));
+            return Err(format!("\"{id}\" depends on the time of its backup, so it cannot start at another time"));
         }
         match start {
             Start::At(_) => Ok(number),
-            Start::When(_) => Err(format!("\"{id}\" has a trigger, and cannot start at another time")),
+            Start::When(_) => Err(format!("\"{id}\" has a trigger, so it cannot start at another time")),
         }
     }
 

@@ -85,8 +85,8 @@ pub(super) const FAMILIES: &[Family] = &[Family {
         parameter(
             "cut",
             "`send_and_arrival`, `send`",
-            "When a cut link loses a message: when the cut is there at its sending or arrival, or only at its \
-                 sending.",
+            "When a cut link loses a message: if it is cut when the message is sent or arrives, or only if it is \
+             cut when the message is sent.",
         ),
     ],
     touches: "messages dropped",

@@ -101,7 +101,7 @@ const STEPS: Parameter = parameter(
 pub(super) const FAMILIES: &[Family] = &[
     Family {
         name: "crash_loop",
-        does: "Kills processes repeatedly, each independently, beginning at once.",
+        does: "Kills processes repeatedly, each independently, starting immediately.",
         parameters: &[
             WHERE,
             parameter("up", "distribution", "The time that a process is up."),
@@ -110,12 +110,12 @@ pub(super) const FAMILIES: &[Family] = &[
             SILENT,
             DISK_KEEPS,
         ],
-        touches: "processes killed, messages that died at them",
+        touches: "processes killed, messages lost at them",
         elsewhere: "Jepsen",
     },
     Family {
         name: "correlated_crash",
-        does: "Kills several processes for one cause within a short time; all start again when it ends.",
+        does: "Kills several processes within a short time, as from a common cause; all restart when the fault ends.",
         parameters: &[
             WHERE,
             parameter("likelihood", "ratio", "The probability that a node is hit."),
@@ -124,22 +124,22 @@ pub(super) const FAMILIES: &[Family] = &[
             SILENT,
             DISK_KEEPS,
         ],
-        touches: "processes killed, messages that died at them",
+        touches: "processes killed, messages lost at them",
         elsewhere: "FoundationDB (machines, data halls)",
     },
     Family {
         name: "rolling_restart",
-        does: "Restarts processes one after the other; it ends with the last.",
+        does: "Restarts processes one after the other; the fault ends with the last restart.",
         parameters: &[WHERE, DOWN, EVERY, STEPS, SILENT, DISK_KEEPS],
-        touches: "processes killed, messages that died at them",
+        touches: "processes killed, messages lost at them",
         elsewhere: "FoundationDB",
     },
     Family {
         name: "rolling_upgrade",
-        does: "Restarts processes one after the other with other settings of their service, which they keep; it \
-               ends with the last.",
+        does: "Restarts processes one after the other with other settings of their service, which they keep; the \
+         fault ends with the last restart.",
         parameters: &[WHERE, TO, DOWN, EVERY, STEPS, SILENT, DISK_KEEPS],
-        touches: "processes killed, messages that died at them, starts with these settings",
+        touches: "processes killed, messages lost at them, starts with these settings",
         elsewhere: "FoundationDB, TigerBeetle",
     },
     Family {

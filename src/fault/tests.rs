@@ -312,12 +312,12 @@ fn what_cannot_be_carried_out_is_refused() {
     check(pause(stoer), None, "no service is named \"stoer\"");
     check(pause(nodes(&[8])), None, "there is no node number 8");
     let full = on(nodes(&[7]), NodeEffect::Disk(partita_host::DiskFault::Full));
-    check(full, None, "it acts on processes, and clients have none");
-    check(pause(replicas(Which::Count(6))), None, "6 replicas are wanted and there are 5");
+    check(full, None, "it acts on replicas' processes, which clients do not have");
+    check(pause(replicas(Which::Count(6))), None, "it selects 6 replicas, but there are only 5");
     check(
         pause(replicas(Which::Share(1_000_000_001))),
         None,
-        "a share of 1000000001 parts per billion is more than the whole",
+        "a share of 1000000001 parts per billion is above 100%",
     );
     check(split(&[&[0, 1]]), None, "a partition needs at least two groups");
     check(split(&[&[0, 1], &[2, 1]]), None, "\"n-1\" is in two groups");
@@ -325,12 +325,12 @@ fn what_cannot_be_carried_out_is_refused() {
     check(
         groups(vec![Group::Of(nodes(&[7])), Group::Rest]),
         None,
-        "the other groups name no service, so there is no rest of one",
+        "the other groups name no service, so the rest is undefined",
     );
     let ends_by_itself = "it ends by itself and cannot be given a length";
     check(on(nodes(&[1]), NodeEffect::ClockStep { nanos: 1 }), Some(1), ends_by_itself);
     check(on(nodes(&[1]), NodeEffect::Restart { how: DIES, after: Span::ZERO }), Some(1), ends_by_itself);
-    check(on(nodes(&[1]), NodeEffect::ClockOffset { nanos: i64::MIN }), None, "the offset cannot be taken back");
+    check(on(nodes(&[1]), NodeEffect::ClockOffset { nanos: i64::MIN }), None, "the offset is too large to be undone");
 }
 
 fn any_selector() -> impl Strategy<Value = Selector> {

@@ -38,7 +38,8 @@ pub(super) struct ImportedCalls {
 }
 
 pub(super) const ONLY_ENDS: &str =
-    "Only the ends of operations are recorded: each operation began after the previous end of its process.";
+    "Only completions are recorded: each operation is assumed to begin after the previous completion of its \
+     process.";
 pub(super) const NO_PROCESS: &str = "No event has a process, so each operation has a process of its own.";
 
 /// What was invoked and has not ended.
@@ -71,13 +72,13 @@ impl ProcessState {
         let function = event.function.as_str();
         let fault = |says: String| Err(Flaw::new(event.at, says));
         if self.is_retired {
-            return fault(format!("process {process} goes on, although its last operation ended unknown"));
+            return fault(format!("process {process} continues, although the outcome of its last operation is unknown"));
         }
         match (&self.open, &self.drain) {
             (Some(open), None) if open.asked.function == DRAIN && function == DEQUEUE => {
                 self.drain = self.open.take()
             }
-            (Some(_), _) => return fault(format!("process {process} invokes :{function} before its last one ended")),
+            (Some(_), _) => return fault(format!("process {process} invokes :{function} before its previous operation ended")),
             // A drain that says between its takings that it goes on.
             (None, Some(_)) if function == DRAIN => return Ok(()),
             (None, Some(_)) if function != DEQUEUE => {
@@ -124,7 +125,7 @@ impl ProcessState {
             }
             (Some(open), _) | (None, Some(open)) => {
                 let asked = open.asked.function;
-                let says = format!("process {process} invoked :{asked}, and this ends :{function}");
+                let says = format!("process {process} invoked :{asked}, but this event completes :{function}");
                 return Err(Flaw::new(event.at, says));
             }
         };
@@ -195,7 +196,7 @@ impl Pairing {
         let ended = match session.end(process, place, &event)? {
             Some(open) => open,
             None => {
-                self.ends_unasked(Flaw::new(event.at, format!("process {process} ends what it never invoked")))?;
+                self.ends_unasked(Flaw::new(event.at, format!("process {process} completes an operation that it never invoked")))?;
                 OpenInvocation { number: place, from: last_end, asked: event.clone() }
             }
         };
@@ -219,15 +220,16 @@ impl Pairing {
         let call = match (fitting.as_slice(), self.unnamed.as_slice()) {
             ([], []) => {
                 let asked = event.clone();
-                self.ends_unasked(Flaw::new(event.at, "this ends what was never invoked"))?;
+                self.ends_unasked(Flaw::new(event.at, "this event completes an operation that was never invoked"))?;
                 OpenInvocation { number: place, from: 0, asked }
             }
             // Where nothing else can be meant, an answer may say anything, such as why it failed.
             ([], [_]) => self.unnamed.remove(0),
-            ([], _) => return Err(Flaw::new(event.at, "this answers none of the open invocations")),
+            ([], _) => return Err(Flaw::new(event.at, "this event matches none of the open invocations")),
             ([first, .., last], _) if !is_answered_by(&first.asked.value, &last.asked.value) => {
                 let says =
-                    "several open invocations may be meant: without a :process nothing tells which one this ends";
+                    "several open invocations match: without a :process it is unclear which one this event \
+                     completes";
                 return Err(Flaw::new(event.at, says));
             }
             ([first, ..], _) => {

@@ -34,8 +34,8 @@ pub(super) fn unknown_takings(operations: Vec<Operation>, drains: &[(usize, usiz
     let all = drains.iter().map(|&(place, _)| takings(place)).fold(0, usize::saturating_add);
     if all > MOST {
         let says = format!(
-            "what the {} drains took whose outcome is unknown is more than can be judged: {all} takings, where {MOST} are \
-             the most; leave out those that do not matter",
+            "the {} drains with an unknown outcome are too large to judge: {all} dequeues, and the limit is \
+             {MOST}; leave out the drains that do not matter",
             drains.len()
         );
         return Err(Flaw::new(at, says));

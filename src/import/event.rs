@@ -97,11 +97,11 @@ impl EventFields {
         } else if has("services") && has("version") {
             "this is a scenario, not a history: `partita run` runs it"
         } else if has("operation") && has("outcome") {
-            "the lines of history.jsonl stand one below the other, without brackets around them: `jq -c .[] FILE` takes these off"
+            "history.jsonl has one object per line, without enclosing brackets: `jq -c .[] FILE` removes them"
         } else if has("process") || has("f") {
             return Flaw::new(self.at, "the event has no :type");
         } else {
-            "this is no event of a history, which has a :type and an :f"
+            "this is not a history event, which needs a :type and an :f"
         };
         Flaw::other(self.at, says)
     }
@@ -123,7 +123,7 @@ impl ImportedEvent {
             Some(EdnForm { value: Edn::Text(name), .. }) => Process::numbered(&name).unwrap_or(Process::Other),
             Some(EdnForm { value: Edn::Keyword(_), .. }) => Process::Other,
             Some(other) => {
-                return Err(Flaw::new(other.at, format!("a process is a number from 0 on, not {other}")));
+                return Err(Flaw::new(other.at, format!("a process must be a whole number, 0 or more, not {other}")));
             }
         };
         let stage = match &kind.value {
@@ -131,7 +131,7 @@ impl ImportedEvent {
             _ => None,
         };
         let stage = stage
-            .ok_or_else(|| Flaw::new(kind.at, format!("{kind} is none of the types :invoke, :ok, :fail, :info")))?;
+            .ok_or_else(|| Flaw::new(kind.at, format!("{kind} is not one of the types :invoke, :ok, :fail, :info")))?;
         let function = match fields.take("f").map(|form| form.value) {
             Some(Edn::Keyword(name) | Edn::Text(name)) => name,
             None | Some(Edn::Nil) => String::new(),

@@ -155,7 +155,7 @@ impl<'t> Forms<'t> {
         let open = self.frames.last().map(|frame| (frame.at, frame.kind)).or(self.outermost);
         let Some((at, kind)) = open else { return Ok(()) };
         let line = self.text[..at].matches('\n').count() + 1;
-        Err(Flaw::new(self.text.len(), format!("the text ends inside the {} that line {line} opens", kind.name())))
+        Err(Flaw::new(self.text.len(), format!("the text ends inside the {} opened on line {line}", kind.name())))
     }
 
     /// Reads one token; answers the form that it completes.
@@ -176,7 +176,7 @@ impl<'t> Forms<'t> {
             _ => return Ok(Some(self.atom())),
         };
         if self.frames.len() == DEEPEST {
-            return Err(Flaw::new(at, format!("forms within forms, deeper than {DEEPEST}")));
+            return Err(Flaw::new(at, format!("forms are nested more than {DEEPEST} levels deep")));
         }
         self.at += match kind {
             FormKind::Set | FormKind::Discard => 2,
@@ -203,7 +203,7 @@ impl<'t> Forms<'t> {
         let value = match kind {
             FormKind::Set => Edn::Set(parts),
             FormKind::Map if parts.len() % 2 == 1 => {
-                return Err(Flaw::new(start, "a map whose last key has no value".to_owned()));
+                return Err(Flaw::new(start, "the last key of this map has no value".to_owned()));
             }
             FormKind::Map if self.syntax == Syntax::Json => Edn::Map(with_numbers(parts)),
             FormKind::Map => Edn::Map(parts),
@@ -241,7 +241,7 @@ impl<'t> Forms<'t> {
                 other => text.push(other),
             }
         }
-        Err(Flaw::new(start, "a text without its closing quote"))
+        Err(Flaw::new(start, "this string has no closing quote"))
     }
 
     /// The character that four hexadecimal digits at this byte stand for, or two times four of a surrogate pair; and how

@@ -59,7 +59,7 @@ impl JsonCount {
     fn value(&self) -> Result<u64, String> {
         match self {
             Self::Number(number) => Ok(*number),
-            Self::Text(text) => text.parse().map_err(|_| format!("{text:?} is no integer of 64 bits")),
+            Self::Text(text) => text.parse().map_err(|_| format!("{text:?} is not a 64-bit integer")),
         }
     }
 }
@@ -111,11 +111,11 @@ fn one_at_a_time(operations: &[(usize, Operation)]) -> Result<(), Flaw> {
         let Some(before) = latest.insert(operation.session, operation) else { continue };
         let session = operation.session;
         if matches!(before.outcome, Outcome::Info(_)) && !before.is_in_series_with(operation) {
-            let says = format!("session {session} goes on, although its last operation ended unknown");
+            let says = format!("session {session} continues, although the outcome of its last operation is unknown");
             return Err(Flaw::new(*at, says));
         }
         if before.completed > operation.invoked && !before.is_in_series_with(operation) {
-            return Err(Flaw::new(*at, format!("session {session} invokes this before its last operation ended")));
+            return Err(Flaw::new(*at, format!("session {session} invokes this operation before its previous one ended")));
         }
     }
     Ok(())
@@ -128,7 +128,7 @@ impl OperationLine {
         nil: Nil,
         client: &mut impl FnMut(&str) -> u32,
     ) -> Result<Operation, String> {
-        let no_id = || format!("the id {:?} is no name and number, as in \"shoppers-17\"", self.id);
+        let no_id = || format!("the id {:?} is not a name and a number, as in \"shoppers-17\"", self.id);
         let (name, number) = self.id.rsplit_once('-').ok_or_else(no_id)?;
         let time = |count: &JsonCount| count.value().map(Time::from_nanos);
         let request = self.request(values)?;
@@ -179,7 +179,7 @@ impl OperationLine {
                 Request::Transaction(parts.iter().map(|part| part.request(values)).collect::<Result<_, _>>()?)
             }
             GENERATE => Request::Custom { name: GENERATE.to_owned(), body: String::new() },
-            other => return Err(format!("the operation {other:?} is not known")),
+            other => return Err(format!("the operation {other:?} is unknown")),
         })
     }
 
@@ -201,7 +201,7 @@ impl OperationLine {
             "no" => Outcome::No(found()?),
             "fail" => Outcome::Fail(reason()),
             "info" => Outcome::Info(reason()),
-            other => return Err(format!("{other:?} is none of the outcomes ok, no, fail, info")),
+            other => return Err(format!("{other:?} is not one of the outcomes ok, no, fail, info")),
         })
     }
 }
@@ -283,7 +283,7 @@ fn form(json: &Json) -> Result<EdnForm, String> {
         Json::String(text) => Edn::Text(text.clone()),
         // The text of a float is that of another one as well, if it has too many digits.
         Json::Number(number) if number.as_f64().is_some_and(|float| number.is_f64() && float.abs() >= EXACT) => {
-            return Err(format!("{json} has more digits than are kept apart: write it as a text, in quotes"));
+            return Err(format!("{json} has too many digits to be compared exactly: write it as a string, in quotes"));
         }
         Json::Number(number) => number.as_i64().map_or_else(|| Edn::Other(number.to_string()), Edn::Integer),
         Json::Array(elements) => Edn::Sequence(elements.iter().map(form).collect::<Result<_, _>>()?),

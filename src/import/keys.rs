@@ -44,7 +44,7 @@ impl Keying {
         if !self.is_keyed {
             return Ok((Key(0), value));
         }
-        let (name, inner) = value.pair().ok_or_else(|| Flaw::new(value.at, format!("{value} is no [key value]")))?;
+        let (name, inner) = value.pair().ok_or_else(|| Flaw::new(value.at, format!("{value} is not a [key value] pair")))?;
         Ok((self.of_name(name)?, inner))
     }
 
@@ -95,6 +95,6 @@ pub(super) fn unanswered(end: &ImportedEvent) -> Option<Outcome> {
 pub(super) fn integer(form: &EdnForm) -> Result<i64, Flaw> {
     match form.value {
         Edn::Integer(number) => Ok(number),
-        _ => Err(Flaw::new(form.at, format!("an integer of 64 bits is expected here, not {form}"))),
+        _ => Err(Flaw::new(form.at, format!("a 64-bit integer is expected here, not {form}"))),
     }
 }

@@ -63,7 +63,7 @@ pub fn read(bytes: &[u8], format: Option<Format>, kind: ObjectKind, nil: Nil) ->
     };
     let mut imported = read.map_err(|fault| place(text, fault))?;
     if format == Format::Log && imported.history.operations.is_empty() {
-        return Err(place(text, Flaw::other(0, "no line of this text has an event of Jepsen")));
+        return Err(place(text, Flaw::other(0, "no line of this text contains a Jepsen event")));
     }
     imported.format = format;
     Ok(imported)

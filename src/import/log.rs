@@ -63,7 +63,7 @@ impl LogPlace {
         let &Self { process, process_at: at, stage, .. } = self;
         let mut rest = Forms::new(text, self.rest_at);
         let Some(EdnForm { value: Edn::Keyword(function), .. }) = rest.whole()? else {
-            return Err(Flaw::new(self.stage_at, "a function follows here, as in \":invoke :read\""));
+            return Err(Flaw::new(self.stage_at, "a function is expected here, as in \":invoke :read\""));
         };
         if process == Process::Other {
             return Ok(None);

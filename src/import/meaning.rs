@@ -56,7 +56,7 @@ impl Meaning {
             }
             (Register, function) if is_compare_and_set(function) => {
                 let (expected, new) = value.pair().ok_or_else(|| {
-                    Flaw::new(value.at, format!("a compare-and-set is of [expected new], not {value}"))
+                    Flaw::new(value.at, format!("a compare-and-set takes [expected new], not {value}"))
                 })?;
                 let expected = self.words.register_value(expected, self.has_sets);
                 Request::CompareAndSet { key, expected, new: self.words.register_value(new, self.has_sets) }
@@ -68,7 +68,7 @@ impl Meaning {
             (Log | KeyValue, "append") => Request::Append { key, element: self.words.element(value) },
             (KeyValue, "put" | "write" | "w") => Request::Write { key, value: Value::Int(self.words.element(value)) },
             (Queue, "enqueue") if value.value == Edn::Nil => {
-                let says = "nil cannot be put into a queue: a dequeue of nil found it empty";
+                let says = "nil cannot be put into a queue: a dequeue that returns nil means that the queue was empty";
                 return Err(Flaw::new(value.at, says));
             }
             (Queue, "enqueue") => Request::Enqueue { key, element: self.words.element(value) },
@@ -100,7 +100,7 @@ impl Meaning {
             let says_nothing = is_nil(&end.value) || end.value == asked.value;
             let says_nothing = says_nothing || self.keys.split(&end.value).is_ok_and(|(_, value)| is_nil(value));
             if !says_nothing && self.request(end)? != *request {
-                let says = format!("this acknowledges {}, but {} was asked for", end.value, asked.value);
+                let says = format!("this acknowledges {}, but {} was requested", end.value, asked.value);
                 return Err(Flaw::new(end.value.at, says));
             }
             return Ok(Outcome::Ok(Value::Nil));
@@ -165,7 +165,7 @@ impl Meaning {
             _ => self.keys.split(&end.value)?,
         };
         if request.key().is_some_and(|asked| asked != key) {
-            return Err(Flaw::new(end.value.at, format!("this answers about another object than {}", asked.value)));
+            return Err(Flaw::new(end.value.at, format!("this answer is for a different object than {}", asked.value)));
         }
         Ok(found)
     }
@@ -208,7 +208,7 @@ impl Words {
     ///
     /// What is wrong with the text.
     pub fn value(&mut self, text: &str) -> Result<Value, String> {
-        let refused = || "write one value as EDN does: nil, 3, :foo, \"foo\", 1.5, true".to_owned();
+        let refused = || "write one value in EDN: nil, 3, :foo, \"foo\", 1.5, true".to_owned();
         let mut forms = Forms::new(text, 0);
         let form = forms.whole().map_err(|fault| fault.says)?.ok_or_else(refused)?;
         let is_symbol = matches!(&form.value, Edn::Other(name) if name != "true" && name != "false")
@@ -327,11 +327,11 @@ fn one_or(form: &EdnForm) -> Result<i64, Flaw> {
 
 fn negated(form: &EdnForm) -> Result<i64, Flaw> {
     let delta = one_or(form)?.checked_neg();
-    delta.ok_or_else(|| Flaw::new(form.at, format!("an integer of 64 bits is expected here, not minus {form}")))
+    delta.ok_or_else(|| Flaw::new(form.at, format!("a 64-bit integer is expected here, not minus {form}")))
 }
 
 fn token(form: &EdnForm) -> Result<i64, Flaw> {
     let says =
-        || format!("a lock's fencing token is an integer of 64 bits, not {form}; a lock without tokens is a mutex");
+        || format!("a lock's fencing token must be a 64-bit integer, not {form}; a lock without tokens is a mutex");
     integer(form).map_err(|_| Flaw::new(form.at, says()))
 }

@@ -89,8 +89,8 @@ INFO  jepsen.util - 2\t:fail\t:read\tnil\t:timed-out\r
         "p2-4 read k0 fail :timed-out 4-5",
     ];
     check(log, ObjectKind::Register, Format::Log, &expected);
-    refused("no history\n", ObjectKind::Register, "1:1: no line of this text has an event of Jepsen");
-    refused("x - 0 :invoke read nil", ObjectKind::Register, "1:7: a function follows here, as in \":invoke :read\"");
+    refused("no history\n", ObjectKind::Register, "1:1: no line of this text contains a Jepsen event");
+    refused("x - 0 :invoke read nil", ObjectKind::Register, "1:7: a function is expected here, as in \":invoke :read\"");
 }
 
 #[test]
@@ -138,13 +138,13 @@ fn each_kind_of_object_has_its_operations() {
     check(Counter, "increment", "3", "3", "add 3 to k0 ok nil");
     check(Counter, "dec", "3", "3", "add -3 to k0 ok nil");
     check(Counter, "dec", "nil", "nil", "add -1 to k0 ok nil");
-    check(Counter, "add", "1.5", "nil", "1:42: an integer of 64 bits is expected here, not 1.5");
+    check(Counter, "add", "1.5", "nil", "1:42: a 64-bit integer is expected here, not 1.5");
     check(
         Counter,
         "dec",
         "-9223372036854775808",
         "nil",
-        "1:42: an integer of 64 bits is expected here, not minus -9223372036854775808",
+        "1:42: a 64-bit integer is expected here, not minus -9223372036854775808",
     );
     check(Set, "add", "5", "nil", "insert 5 into k0 ok nil");
     check(Set, "read", "nil", "#{3 1 2}", "read k0 ok [1, 2, 3]");
@@ -160,7 +160,7 @@ fn each_kind_of_object_has_its_operations() {
     refused(
         "{:process 0 :type :invoke :f :acquire}{:process 0 :type :ok :f :acquire}",
         Lock,
-        "1:39: a lock's fencing token is an integer of 64 bits, not nil; a lock without tokens is a mutex",
+        "1:39: a lock's fencing token must be a 64-bit integer, not nil; a lock without tokens is a mutex",
     );
 }
 
@@ -320,7 +320,7 @@ fn every_kind_has_words_where_it_has_elements() {
     refuse(
         Queue,
         &events("enqueue", "nil", "nil"),
-        "1:46: nil cannot be put into a queue: a dequeue of nil found it empty",
+        "1:46: nil cannot be put into a queue: a dequeue that returns nil means that the queue was empty",
     );
     refuse(
         TransactionalRegister,
@@ -379,8 +379,8 @@ fn drains_are_takings_until_nothing_is_found() {
     let many: String = (0..1_001).map(|number| put(&number.to_string())).collect();
     let drains: String = (10..1_010).map(|process| line(process, "invoke", "drain", "nil")).collect();
     let says = import(&(many + &drains), ObjectKind::Queue).map(|imported| told(&imported).len());
-    let expected = "2003:1: what the 1000 drains took whose outcome is unknown is more than can be judged: 1001000 takings, where \
-                    1000000 are the most; leave out those that do not matter";
+    let expected = "2003:1: the 1000 drains with an unknown outcome are too large to judge: 1001000 dequeues, and the limit is \
+                    1000000; leave out the drains that do not matter";
     assert_eq!(says, Err(expected.to_owned()));
 }
 
@@ -413,7 +413,7 @@ fn lines_of_ours_may_have_words() {
     refused(
         &line(0, "write", "\"value\":99999999999999999999"),
         ObjectKind::Register,
-        "1:1: 1e+20 has more digits than are kept apart: write it as a text, in quotes",
+        "1:1: 1e+20 has too many digits to be compared exactly: write it as a string, in quotes",
     );
 }
 
@@ -422,20 +422,20 @@ fn contradictions_are_refused_with_their_place() {
     use ObjectKind::{Queue, Register};
     let invoke = "{:process 0 :type :invoke :f :read}\n";
     let check = |events: &str, expected: &str| refused(&format!("{invoke}{events}"), Register, expected);
-    check(invoke, "2:1: process 0 invokes :read before its last one ended");
-    check("{:process 1 :type :ok :f :read}", "2:1: process 1 ends what it never invoked");
-    check("{:process 0 :type :ok :f :write}", "2:1: process 0 invoked :read, and this ends :write");
+    check(invoke, "2:1: process 0 invokes :read before its previous operation ended");
+    check("{:process 1 :type :ok :f :read}", "2:1: process 1 completes an operation that it never invoked");
+    check("{:process 0 :type :ok :f :write}", "2:1: process 0 invoked :read, but this event completes :write");
     check(
         &format!("{{:process 0 :type :info :f :read}}\n  {invoke}"),
-        "3:3: process 0 goes on, although its last operation ended unknown",
+        "3:3: process 0 continues, although the outcome of its last operation is unknown",
     );
     check("{:type :ok :f :read}", "2:1: the event has no :process, although others have one");
-    check("{:process 0 :type :done}", "2:19: :done is none of the types :invoke, :ok, :fail, :info");
-    check("{:process -1 :type :ok}", "2:11: a process is a number from 0 on, not -1");
+    check("{:process 0 :type :done}", "2:19: :done is not one of the types :invoke, :ok, :fail, :info");
+    check("{:process -1 :type :ok}", "2:11: a process must be a whole number, 0 or more, not -1");
     check("{:process 1 :process 1}", "2:13: the event has a second :process");
     check("17", "2:1: an event is a map, as in {:process 0, :type :invoke, :f :read}, not 17");
     let write = "{:process 0 :type :invoke :f :write :value 3}\n{:process 0 :type :ok :f :write :value 4}";
-    refused(write, Register, "2:40: this acknowledges 4, but 3 was asked for");
+    refused(write, Register, "2:40: this acknowledges 4, but 3 was requested");
     refused(invoke, Queue, "1:1: a queue has no operation :read; it has :enqueue, :dequeue, :drain");
 }
 
@@ -453,12 +453,12 @@ fn broken_text_is_refused_with_its_place() {
     check("[{:process 0", "1:13: the text ends inside the map that line 1 opens");
     check("[\n(", "2:2: the text ends inside the list that line 2 opens");
     check("[{:process 0]}", "1:13: ] cannot close a map: } is expected");
-    check("{} }", "1:1: this is no event of a history, which has a :type and an :f");
+    check("{} }", "1:1: this is not a history event, which needs a :type and an :f");
     check("#_ {} }", "1:7: } closes nothing");
-    check("{:process}", "1:1: a map whose last key has no value");
-    check("{:value \"a", "1:9: a text without its closing quote");
+    check("{:process}", "1:1: the last key of this map has no value");
+    check("{:value \"a", "1:9: this string has no closing quote");
     check("{:value #_ }", "1:12: nothing follows the #_");
-    check(&"{[".repeat(100_000), "1:101: forms within forms, deeper than 100");
+    check(&"{[".repeat(100_000), "1:101: forms are nested more than 100 levels deep");
     let bytes = read(b"{:a \xff}", None, ObjectKind::Register, Nil::Value).map_err(|error| error.to_string());
     assert_eq!(bytes, Err("1:5: the file is not UTF-8 text: byte 4 is 0xff".to_owned()));
     check("{\"id\": 1}", "1:8: invalid type: integer `1`, expected a string");

@@ -69,7 +69,8 @@ impl MicroModel {
             return Ok(outcome);
         }
         if self.request(keys, words, &end.value)? != *request {
-            let says = "this ends another transaction than the process invoked: only what reads found may differ";
+            let says = "this event completes a different transaction than the process invoked: only the results of \
+             reads may differ";
             return Err(Flaw::new(end.value.at, says));
         }
         let found = |part: &EdnForm| {
@@ -129,7 +130,8 @@ impl Imported {
             let is_it = |part: &&Request| matches!(part, Request::Write { value, .. } if value == initial);
             if let (Some(write), false) = (parts.iter().find(is_it), matches!(outcome, Outcome::Fail(_))) {
                 return Err(format!(
-                    "the transaction {}-{} has {write}, which the register held at first: a read of that value has two possible sources",
+                    "the transaction {}-{} has {write}, which writes the register's initial value: a read of that \
+                     value has two possible sources",
                     self.history.clients[operation.client as usize], operation.number
                 ));
             }

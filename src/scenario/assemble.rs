@@ -174,12 +174,12 @@ fn subjects(hypothesis: &Hypothesis, services: &[&str], clients: &[&str], proble
         let may_be_client =
             expectation.is_of_load() && !is_of_services || matches!(expectation, Expectation::Age { .. });
         if matches!(expectation, Expectation::Liveness { .. }) {
-            problems.add(Problem::new(place, "\"liveness\" is always about all clients: leave out \"of\""));
+            problems.add(Problem::new(place, "\"liveness\" always applies to all clients: leave out \"of\""));
         } else if !is_service && !is_client {
             let known = services.iter().chain(clients).copied();
             problems.add(Problem::unknown_name(place, "service or client", name, known));
         } else if !is_service && !may_be_client {
-            let says = format!("\"{}\" is about a service, and \"{name}\" is a client", expectation.name());
+            let says = format!("\"{}\" applies only to a service, but \"{name}\" is a client", expectation.name());
             problems.add(Problem::new(place, says));
         }
     }
@@ -300,7 +300,7 @@ fn replica(
 ) -> Option<NodeId> {
     let node = layout.node(name, problems)?;
     if !targets.contains(&node) {
-        let says = format!("\"{}\" is no replica of \"{}\"", name.value, client.calls.value);
+        let says = format!("\"{}\" is not a replica of \"{}\"", name.value, client.calls.value);
         problems.add(Problem::new(&name.place, says));
     }
     Some(node)

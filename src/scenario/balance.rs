@@ -21,20 +21,20 @@ pub(super) fn balance() -> Shape<Balance> {
         let in_full = object(move |fields| {
             let by = fields.optional(
                 "by",
-                "The rule: in turn, at random, the replica with the fewest requests of this caller, the better of two random ones, or the \
-                 same for each object.",
+                "The rule: round robin, random, the replica with the fewest requests from this caller, the better \
+                 of two random replicas, or a fixed replica for each object.",
                 rules(),
                 "round_robin",
             );
             let outlier_detection = fields.maybe(
                 "outlier_detection",
-                "Leaves out replicas that fail; by default none is.",
+                "Ejects replicas that fail; by default none is ejected.",
                 object(outlier_detection),
             );
             let slow_start = fields.maybe(
                 "slow_start",
-                "The time in which a replica that has just joined, or comes back from an ejection, gets a growing share of its requests, from \
-                 a tenth on; by default it gets all at once.",
+                "The time over which a replica that has just joined, or returns from an ejection, ramps up from a \
+                 tenth to its full share of requests; by default it gets its full share at once.",
                 positive_duration(),
             );
             Some(Balance { by: by?, outlier_detection: outlier_detection?, slow_start: slow_start? })
@@ -47,13 +47,13 @@ fn outlier_detection(fields: &mut Fields<'_>) -> Option<OutlierDetection> {
     let usual = OutlierDetection::default();
     let consecutive_failures = fields.optional(
         "consecutive_failures",
-        "The number of failures in a row after which a replica is ejected.",
+        "The number of consecutive failures after which a replica is ejected.",
         count(1..=1_000_000),
         usual.consecutive_failures,
     );
     let success_rate = fields.optional(
         "success_rate",
-        "The comparison of the shares of requests that the replicas answer: the worst are ejected. `off`: only failures in a row count.",
+        "Compares the success rates of the replicas and ejects the worst. `off`: only consecutive failures count.",
         either(one_of([("off", None)]), object(success_rate).map(Some)),
         empty(),
     );
@@ -67,12 +67,12 @@ fn outlier_detection(fields: &mut Fields<'_>) -> Option<OutlierDetection> {
         fields.optional("ejected_for_at_most", "The longest ejection.", positive_duration(), "300s");
     let max_ejected = fields.optional(
         "max_ejected",
-        "The largest share of the replicas that is ejected at once; one always may be.",
+        "The largest share of the replicas that is ejected at once; one replica may always be ejected.",
         ratio(),
         0.1,
     );
     let panic_below =
-        fields.optional("panic_below", "The share of usable replicas below which all are asked.", ratio(), 0.5);
+        fields.optional("panic_below", "The share of usable replicas below which requests go to all replicas.", ratio(), 0.5);
     Some(OutlierDetection {
         consecutive_failures: consecutive_failures?,
         success_rate: success_rate?,
@@ -87,19 +87,19 @@ fn success_rate(fields: &mut Fields<'_>) -> Option<SuccessRate> {
     let usual = SuccessRate::default();
     let interval = fields.optional(
         "interval",
-        "The time between two comparisons, of which the requests count.",
+        "The interval between comparisons; each uses the requests of that interval.",
         positive_duration(),
         usual.interval.to_string(),
     );
     let min_replicas = fields.optional(
         "min_replicas",
-        "The smallest number of replicas that are compared.",
+        "The smallest number of replicas needed for a comparison.",
         count(1..=1_000_000),
         usual.min_replicas,
     );
     let min_requests = fields.optional(
         "min_requests",
-        "The smallest number of requests of a replica that is compared.",
+        "The smallest number of requests that a replica needs to be compared.",
         count(1..=1_000_000),
         usual.min_requests,
     );

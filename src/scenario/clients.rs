@@ -50,7 +50,7 @@ pub(super) fn client() -> Shape<WrittenClient> {
         let zone = fields.maybe("zone", "Its zone; by default the first.", name().spanned());
         let prefer = fields.maybe(
             "prefer",
-            "The replica that every session asks first; by default sessions take the replicas in turn.",
+            "The replica that every session asks first; by default sessions are assigned to the replicas in turn.",
             name().spanned(),
         );
         let arrivals = fields.maybe(
@@ -97,7 +97,7 @@ pub(super) fn client() -> Shape<WrittenClient> {
         );
         let inserts = fields.optional(
             "inserts",
-            "Where an insertion into a set happens: in the service, or in the client, which reads the set, unites \
+            "Where an insertion into a set happens: in the service, or in the client, which reads the set, merges \
              the siblings, adds the element, and writes the result with the versions that it has seen.",
             one_of([("by_service", Inserts::ByService), ("by_client", Inserts::ByClient)]),
             "by_service",
@@ -168,7 +168,7 @@ fn guarded(
     match (guards, balance) {
         (None, None) => Some(None),
         (None, Some(_)) => {
-            fields.refuse("balance", "only calls with \"guards\" have it: add them, or an empty list");
+            fields.refuse("balance", "this applies only to calls with \"guards\": add guards, or an empty list");
             None
         }
         (Some(guards), balance) => match changed.into_iter().find(|(_, is_changed)| *is_changed) {
@@ -176,7 +176,7 @@ fn guarded(
             Some((name, _)) => {
                 fields.refuse(
                     name,
-                    "\"guards\" take its place: write it as a guard, such as { \"retry\": { \"attempts\": 3 } }",
+                    "\"guards\" replace this field: write it as a guard, such as { \"retry\": { \"attempts\": 3 } }",
                 );
                 None
             }
@@ -213,7 +213,7 @@ fn workload(
 ) -> Option<(Workload, Vec<Option<Spanned<String>>>)> {
     let has_transactions = weights.iter().any(|&(kind, weight)| kind == OperationKind::Transaction && weight > 0);
     if transactions.is_some() && !has_transactions {
-        fields.refuse("transactions", "there are none: \"operations\" has no weight for \"transaction\"");
+        fields.refuse("transactions", "this client has no transactions: \"operations\" has no weight for \"transaction\"");
         return None;
     }
     let process = match (arrivals, script) {
@@ -240,7 +240,7 @@ fn workload(
     let arrivals = match process {
         ArrivalProcess::Open(rate, spacing) => Arrivals::Open { rate, spacing, sessions },
         ArrivalProcess::Closed(..) if sessions.is_some() => {
-            fields.refuse("sessions", "a closed loop has its own number of sessions");
+            fields.refuse("sessions", "a closed loop sets its own number of sessions");
             return None;
         }
         ArrivalProcess::Closed(think, sessions) => Arrivals::ClosedLoop { think, sessions },

@@ -88,7 +88,7 @@ fn control(fields: &mut Fields<'_>) -> Option<(Vec<Spanned<String>>, Turns)> {
     let pointer = || text().try_map(pointer).spanned();
     let at = fields.required(
         "at",
-        "The place in the file that it sets, as a JSON Pointer, or a list of places that it sets alike.",
+        "The place in the file that it sets, as a JSON Pointer, or a list of places that it sets to the same value.",
         either(pointer().map(|at| vec![at]), non_empty_list(pointer())),
     );
     let listed =
@@ -97,14 +97,15 @@ fn control(fields: &mut Fields<'_>) -> Option<(Vec<Spanned<String>>, Turns)> {
         .map(|values| values.into_iter().map(|(label, value)| (Some(label.value), value)).collect());
     let values = fields.maybe(
         "values",
-        "A choice: a list of values, or an object of values by their labels. `null` is for nothing there.",
+        "A choice: a list of values, or an object of values by their labels. `null` means that the field is absent.",
         either(listed, named),
     );
     let from = fields.maybe("from", "A slider: its lowest number, in the unit of the file.", anything().spanned());
     let to = fields.maybe("to", "The highest number of the slider, in the same unit.", anything().spanned());
     let switch = fields.maybe(
         "switch",
-        "A switch: what is there when it is on. In a list, that is an element with the same `id`, or of the same kind.",
+        "A switch: the value that is present when it is on. In a list, that is an element with the same `id`, or \
+         of the same kind.",
         anything().spanned(),
     );
     let turns = match (values?, from?, to?, switch?) {
@@ -127,7 +128,7 @@ fn control(fields: &mut Fields<'_>) -> Option<(Vec<Spanned<String>>, Turns)> {
 
 fn pointer(text: String) -> Result<String, String> {
     match text.strip_prefix('/') {
-        None => Err(format!("\"{text}\" is not a JSON Pointer: it begins with `/`, as in /services/store")),
+        None => Err(format!("\"{text}\" is not a JSON Pointer: it must begin with `/`, as in /services/store")),
         Some(rest) => match FIXED.into_iter().find(|field| rest.split('/').next() == Some(field)) {
             Some(field) => Err(format!("a control cannot set \"{field}\"")),
             None => Ok(text),
@@ -164,13 +165,14 @@ impl WrittenControl {
         let here = found(&at[0].value);
         if let Some(other) = at.iter().find(|at| found(&at.value) != here) {
             let (other_value, first) = (found(&other.value), &at[0].value);
-            let says = format!("the file has {other_value} here and {here} at {first}: a control sets both alike");
+            let says = format!("the file has {other_value} here and {here} at {first}: a control needs the same \
+             value in both places");
             return Err(Problem::new(&other.place, says));
         }
         let (kind, settings, mut ends) = turns.settings(&here, place)?;
         ends.retain(|(_, value)| *value != here);
         if ends.is_empty() {
-            return Err(Problem::new(&title.place, format!("all that it can set is {here}, which the file has")));
+            return Err(Problem::new(&title.place, format!("this control can only set {here}, which the file already has")));
         }
         let now = settings.iter().position(|(_, value)| *value == here).unwrap_or_default();
         let settings = settings
@@ -197,7 +199,7 @@ impl Turns {
             Self::Range(from, to, range) => {
                 let amount = range.amount(here);
                 if amount.is_none() && !here.is_null() {
-                    let says = format!("the file has {here} there: write it and both ends of the slider in one unit");
+                    let says = format!("the file has {here} there: write it and both ends of the slider in the same unit");
                     return Err(Problem::new(&from.place, says));
                 }
                 let (mut stops, above): (Vec<_>, Vec<_>) =
@@ -363,13 +365,13 @@ mod tests {
         };
         check(
             r#"{ "at": "/network/loss", "values": [0, 1.5] }"#,
-            "1.5 does not fit at /network/loss: expected a ratio",
+            "1.5 is invalid at /network/loss: expected a ratio",
         );
         check(r#"{ "at": "/network/loss", "values": [0, 1.5] }"#, "(at /controls/Turn it/values/1)");
         check(r#"{ "at": "/network/loss", "from": 0, "to": 2 }"#, "(at /controls/Turn it/to)");
         check(
             r#"{ "at": "/network/loss", "from": "0%", "to": "2%" }"#,
-            "write it and both ends of the slider in one unit",
+            "write it and both ends of the slider in the same unit",
         );
         check(r#"{ "at": "/netwrok/loss", "values": [0] }"#, "did you mean \"network\"?");
         check(r#"{ "at": "/services/store", "switch": {} }"#, "a scenario needs a service");
@@ -380,7 +382,7 @@ mod tests {
             "the file has \"2s\" here and 0.1 at /network/loss",
         );
         check(r#"{ "at": "/network/loss", "from": 0 }"#, "either \"values\", or \"from\" and \"to\", or \"switch\"");
-        check(r#"{ "at": "/network/loss", "values": [0.1] }"#, "all that it can set is 0.1, which the file has");
+        check(r#"{ "at": "/network/loss", "values": [0.1] }"#, "this control can only set 0.1, which the file already has");
         check(r#"{ "at": "/network/loss" }"#, "either \"values\"");
         check(r#"{ "at": "/network/loss", "from": 0.5, "to": 0.1 }"#, "0.1 is less than 0.5");
     }

@@ -129,7 +129,7 @@ impl Document {
     /// The bytes of the entry at `pointer`, with its key and the comma that parts it from its neighbours.
     fn extent(&self, pointer: &str) -> Result<Range<usize>, String> {
         let (parents, _) = pointer.rsplit_once('/').ok_or_else(|| not_a_pointer(pointer))?;
-        let missing = || format!("there is nothing at {pointer} that `null` could take away");
+        let missing = || format!("there is nothing at {pointer} that `null` could remove");
         let spans: Vec<Range<usize>> = match self.tree.pointer(parents).map(|parent| &parent.node) {
             Some(TreeValue::Object(members)) => {
                 members.iter().map(|member| member.key_span.start..member.value.span.end).collect()
@@ -187,7 +187,7 @@ impl Document {
 }
 
 fn not_a_pointer(text: &str) -> String {
-    format!("{text:?} is not a JSON Pointer: it begins with `/`, as in /services/store")
+    format!("{text:?} is not a JSON Pointer: it must begin with `/`, as in /services/store")
 }
 
 /// The tokens of a pointer, so that those into one list are in the order of the list.
@@ -259,10 +259,10 @@ mod tests {
         // The pointers mean the file as it stands, in whatever order they come.
         check(&["/b/0=null", "/b/2=null", "/b/1=5"], r#"{ "a": 1, "b": [5], "c": {"d~": 0} }"#);
         check(&["/b=null", "/b/1=null"], r#"{ "a": 1, "c": {"d~": 0} }"#);
-        check(&["/d=null"], "/d=null: there is nothing at /d that `null` could take away");
-        check(&["/b/3=null"], "/b/3=null: there is nothing at /b/3 that `null` could take away");
+        check(&["/d=null"], "/d=null: there is nothing at /d that `null` could remove");
+        check(&["/b/3=null"], "/b/3=null: there is nothing at /b/3 that `null` could remove");
         check(&["/b/x/y=null"], "/b/x/y=null: there is nothing at /b/x: /b is a list of 3");
-        check(&["a=null"], "a=null: \"a\" is not a JSON Pointer: it begins with `/`, as in /services/store");
+        check(&["a=null"], "a=null: \"a\" is not a JSON Pointer: it must begin with `/`, as in /services/store");
     }
 
     #[test]
@@ -271,7 +271,7 @@ mod tests {
         let check = |pointer, json, expected: &str| {
             assert_eq!(document.set(pointer, json).unwrap_err(), expected, "{pointer}");
         };
-        check("seed", "1", "\"seed\" is not a JSON Pointer: it begins with `/`, as in /services/store");
+        check("seed", "1", "\"seed\" is not a JSON Pointer: it must begin with `/`, as in /services/store");
         check(
             "/fault/0/crash",
             "1",
@@ -292,7 +292,7 @@ mod tests {
     fn a_set_value_may_nest_too_deeply_where_it_stands() {
         let document = Document::parse("a.json", TEXT.as_bytes()).unwrap();
         let deep = format!("{}{}", "[".repeat(128), "]".repeat(128));
-        assert_eq!(document.set("/seed", &deep).unwrap_err(), "nested too deeply: 128 levels are the limit");
+        assert_eq!(document.set("/seed", &deep).unwrap_err(), "nested too deeply: the limit is 128 levels");
     }
 
     #[test]

@@ -206,7 +206,7 @@ impl<'a> ServiceEvidence<'a> {
                     Check {
                         verdict: Verdict::Refuted(Class::Liveness),
                         explanation: format!(
-                            "At the end, {late} had not reached the store yet. With a longer `settle` there is more time."
+                            "At the end, {late} had not reached the store yet. A longer `settle` allows more time."
                         ),
                         observed: format!("no lost write, but {late} late"),
                         ..check

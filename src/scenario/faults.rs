@@ -66,7 +66,7 @@ pub(super) fn faults(services: Services) -> Shape<Vec<Option<WrittenFault>>> {
         );
         let nemesis = fields.maybe(
             "nemesis",
-            "In resolved scenarios: the nemesis that made it. Of all faults of a nemesis at least one has to touch \
+            "In resolved scenarios: the nemesis that generated it. At least one fault of each nemesis must touch \
              something.",
             name(),
         );
@@ -130,7 +130,7 @@ pub(super) fn plan(written: &[WrittenFault], nemeses: &[&str], layout: &mut Layo
         match (what.backup_taken(), start.instant()) {
             (Some(taken), Some(at)) if taken >= at => {
                 let says = format!("the backup is taken at {taken}, but the fault starts at {at}");
-                problems.add(Problem::new(&fault.place, says).help("take it before"));
+                problems.add(Problem::new(&fault.place, says).help("take the backup earlier"));
             }
             (Some(_), None) => {
                 let says =
@@ -174,7 +174,7 @@ pub(super) fn check(fault: &Fault, place: &Place, layout: &Layout, problems: &mu
 pub(super) fn budget(keep: Option<&Spanned<Keep>>, what: &Effect, problems: &mut Problems) -> Option<Keep> {
     let keep = keep?;
     if !what.takes_out() {
-        let says = format!("\"keep\" is of faults that stop nodes or cut them off; \"{}\" does not", what.kind());
+        let says = format!("\"keep\" applies only to faults that stop nodes or cut them off; \"{}\" does neither", what.kind());
         problems.add(Problem::new(&keep.place, says));
     }
     Some(keep.value)

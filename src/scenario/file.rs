@@ -39,7 +39,7 @@ impl Scenario {
                 // A file that was changed from outside may have lost the place of a control.
                 Err(_) if document.is_changed() => {}
                 Err(problem) => {
-                    let help = problem.help.clone().unwrap_or_else(|| "the control is left out".to_owned());
+                    let help = problem.help.clone().unwrap_or_else(|| "the control is ignored".to_owned());
                     scenario.warnings.add(problem.help(help));
                 }
             }

@@ -68,15 +68,15 @@ impl<'a> Flow<'a> {
             let Some(first) = place(circle) else { continue };
             let name = quoted(&first.value);
             if let Some(queue) = circle.iter().find(|service| self.is("queue", service)) {
-                let says = format!("the workers of {} put messages into it again", quoted(queue));
-                warnings.add(Problem::new(&first.place, says).help("each message leads to another one, for ever"));
+                let says = format!("the workers of {} put messages back into it", quoted(queue));
+                warnings.add(Problem::new(&first.place, says).help("each message leads to another one, forever"));
             } else if certain.iter().any(|sure| sure.iter().all(|service| circle.contains(service))) {
-                let says = format!("requests to {name} never end: their calls go in a circle");
+                let says = format!("requests to {name} never end: their calls form a cycle");
                 let help = "leave out a call, or make it depend on the request (`by_request`) or on a switch (`if`)";
                 problems.add(Problem::new(&first.place, says).help(help));
             } else {
-                let says = format!("calls of {name} go in a circle");
-                warnings.add(Problem::new(&first.place, says).help("after a hundred services a request is refused"));
+                let says = format!("calls of {name} form a cycle");
+                warnings.add(Problem::new(&first.place, says).help("a request is refused after it has passed through 100 services"));
             }
         }
     }
@@ -86,14 +86,14 @@ impl<'a> Flow<'a> {
         for (service, deployed) in self.written {
             let (name, Some((what, ..))) = (&service.value, deployed) else { continue };
             if self.is("queue", name) && self.workers(name).next().is_none() {
-                let says = format!("no handler works on the queue {}", quoted(name));
+                let says = format!("no handler consumes the queue {}", quoted(name));
                 let help = format!("give a handler \"from\": {}", quoted(name));
                 warnings.add(Problem::new(&service.place, says).help(help));
             }
             let is_known = |from: &String| self.known.contains_key(from.as_str()) && !self.is("queue", from);
             if let Some(from) = what.takes_from().filter(is_known) {
-                let says = format!("{} takes its work from {}, which is no queue", quoted(name), quoted(&from));
-                warnings.add(Problem::new(&service.place, says).help("calls to a store are steps"));
+                let says = format!("{} takes its work from {}, which is not a queue", quoted(name), quoted(&from));
+                warnings.add(Problem::new(&service.place, says).help("to call a store, use a step"));
             }
         }
     }
@@ -104,7 +104,7 @@ impl<'a> Flow<'a> {
             let mut named = BTreeSet::new();
             caches(&self.resolved["services"][&service.value]["handler"]["steps"], &mut named);
             for cache in named.into_iter().filter(|cache| self.known.contains_key(cache) && !self.is_beside(cache)) {
-                let why = if self.is("cache", cache) { "stands in front of a service" } else { "is no cache" };
+                let why = if self.is("cache", cache) { "stands in front of a service" } else { "is not a cache" };
                 let says =
                     format!("{} names {} as the cache of a call, which {why}", quoted(&service.value), quoted(cache));
                 problems
@@ -128,12 +128,12 @@ impl<'a> Flow<'a> {
             let Some(service) = written["calls"].as_str() else { continue };
             if self.is_beside(service) {
                 let says = format!(
-                    "{} asks {}, a cache without a service behind it",
+                    "{} calls {}, a cache without a service behind it",
                     quoted(&client.value),
                     quoted(service)
                 );
                 let help = format!(
-                    "name what it is \"of\", or let a handler call the service with \"cache\": {}",
+                    "name its service with \"of\", or let a handler call the service with \"cache\": {}",
                     quoted(service)
                 );
                 warnings.add(Problem::new(&client.place, says).help(help));
@@ -147,7 +147,7 @@ impl<'a> Flow<'a> {
             for kind in OperationKind::ALL.into_iter().filter(is_asked) {
                 if let Some(refuses) = self.refuses(service, &kind.example(), &mut BTreeSet::new()) {
                     let says = format!(
-                        "{} asks for `{}`, and {} has no such operation",
+                        "{} requests `{}`, but {} has no such operation",
                         quoted(&client.value),
                         kind.name(),
                         quoted(refuses)
@@ -226,12 +226,12 @@ mod tests {
         let read = json!({ "read": 1 });
         let store = json!({ "single": {} });
         check(&json!({ "a": calls("b"), "b": calls("store"), "store": store }), &read, &[]);
-        let never = "requests to \"a\" never end: their calls go in a circle";
+        let never = "requests to \"a\" never end: their calls form a cycle";
         check(&json!({ "a": calls("a") }), &read, &[never]);
         check(&json!({ "a": calls("b"), "b": calls("a") }), &read, &[never]);
         let once = json!({ "handler": { "steps": [{ "if": { "switch": "again", "then": [{ "call": "a" }] } }] } });
-        check(&json!({ "a": once }), &read, &["Calls of \"a\" go in a circle."]);
-        let again = "The workers of \"a\" put messages into it again.";
+        check(&json!({ "a": once }), &read, &["Calls of \"a\" form a cycle."]);
+        let again = "The workers of \"a\" put messages back into it.";
         check(&json!({ "a": { "queue": {} }, "w": works("a", "a") }), &json!({ "write": 1 }), &[again]);
         let through = json!({ "a": { "queue": {} }, "w": works("a", "b"), "b": calls("a") });
         check(&through, &json!({ "write": 1 }), &[again]);
@@ -240,9 +240,9 @@ mod tests {
     #[test]
     fn idle_queues_are_told() {
         let (write, store) = (json!({ "write": 1 }), json!({ "single": {} }));
-        check(&json!({ "a": { "queue": {} } }), &write, &["No handler works on the queue \"a\"."]);
+        check(&json!({ "a": { "queue": {} } }), &write, &["No handler consumes the queue \"a\"."]);
         check(&json!({ "a": { "queue": {} }, "clerks": works("a", "store"), "store": store }), &write, &[]);
-        let wrong = "\"clerks\" takes its work from \"a\", which is no queue.";
+        let wrong = "\"clerks\" takes its work from \"a\", which is not a queue.";
         check(&json!({ "clerks": works("a", "a"), "a": store }), &write, &[wrong]);
     }
 
@@ -252,7 +252,7 @@ mod tests {
             (json!({ "read": 1 }), json!({ "single": {} }), json!({ "cache": { "ttl": "1s" } }));
         let with = |cache: &str| json!({ "handler": { "steps": [{ "call": "store", "cache": cache }] } });
         check(&json!({ "a": with("cache"), "store": store, "cache": beside }), &read, &[]);
-        let none = "\"a\" names \"store\" as the cache of a call, which is no cache";
+        let none = "\"a\" names \"store\" as the cache of a call, which is not a cache";
         check(&json!({ "a": with("store"), "store": store }), &read, &[none]);
         let front = json!({ "cache": { "ttl": "1s", "of": "store" } });
         let wrong = "\"a\" names \"cache\" as the cache of a call, which stands in front of a service";

@@ -43,23 +43,23 @@ fn remarks(guards: &[Guard]) -> Vec<(&'static str, &'static str)> {
     {
         remarks.push((
             "the circuit breaker is outside of the retry: it sees a failure only if all attempts fail",
-            "guards stand outermost first: write `retry` before `circuit_breaker`",
+            "guards are listed outermost first: write `retry` before `circuit_breaker`",
         ));
     }
     if let (Some(fallback), Some(retry)) = (last(is_fallback), place(is_retry))
         && fallback > retry
     {
         remarks.push((
-            "the fallback is within the retry: it turns failures into answers, so nothing is ever repeated",
-            "guards stand outermost first: write `fallback` before `retry`",
+            "the fallback is within the retry: it turns failures into answers, so nothing is ever retried",
+            "guards are listed outermost first: write `fallback` before `retry`",
         ));
     }
     if let Some(breaker) = last(is_breaker)
         && last(is_timeout).is_some_and(|timeout| timeout < breaker)
     {
         remarks.push((
-            "the circuit breaker is within the timeout: it learns nothing from calls that are given up",
-            "add a `timeout` behind `circuit_breaker`, for each attempt",
+            "the circuit breaker is within the timeout: it learns nothing from calls that time out",
+            "add a `timeout` after `circuit_breaker`, for each attempt",
         ));
     }
     if place(resends).is_some() {
@@ -78,8 +78,8 @@ fn remarks(guards: &[Guard]) -> Vec<(&'static str, &'static str)> {
         && outside <= within
     {
         remarks.push((
-            "the timeout outside of the retry ends first: a slow attempt is never repeated",
-            "make it longer than all attempts together, or the timeout within shorter",
+            "the timeout outside of the retry expires first: a slow attempt is never retried",
+            "make it longer than all attempts together, or shorten the inner timeout",
         ));
     }
     if guards.iter().any(|guard| matches!(guard, Guard::CircuitBreaker(breaker) if breaker.failure_rate == 0)) {
@@ -117,10 +117,10 @@ fn timing_guards() -> Vec<Kind<Guard>> {
             "The longest time for everything within this guard: outside a `retry` for all attempts together, inside for each.",
             positive_duration().map(Guard::Timeout),
         ),
-        kind("retry", "Repeats everything within this guard when it fails.", object(retry).map(Guard::Retry)),
+        kind("retry", "Retries everything within this guard when it fails.", object(retry).map(Guard::Retry)),
         kind(
             "hedge",
-            "Starts another attempt while the first is under way, and takes the first answer.",
+            "Starts another attempt while the first is in flight, and takes the first answer.",
             object(hedge).map(Guard::Hedge),
         ),
     ]
@@ -133,13 +133,14 @@ fn gates() -> Vec<Kind<Guard>> {
             "Refuses all requests for a while after too many have failed.",
             object(circuit_breaker).map(Guard::CircuitBreaker),
         ),
-        kind("bulkhead", "Limits the number of requests at once.", object(bulkhead).map(Guard::Bulkhead)),
+        kind("bulkhead", "Limits the number of concurrent requests.", object(bulkhead).map(Guard::Bulkhead)),
         kind(
             "adaptive_limit",
-            "Limits the number of requests at once to what the latency of the answers allows. Others are refused.",
+            "Limits the number of concurrent requests to what the latency of the answers allows. Others are \
+             refused.",
             object(adaptive_limit).map(Guard::AdaptiveLimit),
         ),
-        kind("rate_limit", "Limits the number of requests over time.", object(rate_limit).map(Guard::RateLimit)),
+        kind("rate_limit", "Limits the request rate.", object(rate_limit).map(Guard::RateLimit)),
         kind(
             "throttle",
             "Refuses a growing share of the requests while more of them fail than succeed.",
@@ -153,8 +154,9 @@ fn on(fields: &mut Fields<'_>, default: &[&str]) -> Option<Failures> {
     let kinds = FailureKind::ALL.map(|kind| (kind.name(), kind));
     fields.optional(
         "on",
-        "The failures that count: `timeout`, `unavailable` (no replica can serve), `overloaded` (refused because of load), `lost` (the \
-         connection broke, or the service does not know the outcome), `rejected` (refused by a guard within).",
+        "The failures that count: `timeout`, `unavailable` (no replica can serve), `overloaded` (refused because \
+         of load), `lost` (the connection broke, or the service does not know the outcome), `rejected` (refused by \
+         an inner guard).",
         non_empty_list(one_of(kinds)).map(|kinds| kinds.into_iter().collect()),
         default,
     )
@@ -183,7 +185,7 @@ fn backoff(fields: &mut Fields<'_>) -> Option<Backoff> {
     let initial = fields.optional("initial", "The first wait.", positive_duration(), usual.initial.to_string());
     let max = fields.optional("max", "The longest wait.", positive_duration(), usual.max.to_string());
     let growth =
-        fields.optional("multiplier", "The growth of the wait from attempt to attempt.", number(1.0..=100.0), 2);
+        fields.optional("multiplier", "The factor by which the wait grows after each attempt.", number(1.0..=100.0), 2);
     let jitter = fields.optional(
         "jitter",
         "The random part of a wait w, after `max` has capped it: `none` is w, `full` anything from 0 to w, `equal` from w/2 to w, \
@@ -208,19 +210,20 @@ fn backoff(fields: &mut Fields<'_>) -> Option<Backoff> {
 fn budget(fields: &mut Fields<'_>) -> Option<Option<RetryBudget>> {
     let in_full = object(|fields| {
         let share =
-            fields.optional("share", "The share of the requests that may be followed by another.", ratio(), 0.2);
+            fields.optional("share", "The share of the requests that may be retried.", ratio(), 0.2);
         let at_least = fields.optional(
             "at_least",
-            "The further attempts per second that are always allowed.",
+            "The number of retries per second that are always allowed.",
             count(0..=1_000_000),
             10,
         );
-        let over = fields.optional("over", "The time over which both are counted.", positive_duration(), "10s");
+        let over = fields.optional("over", "The window over which requests and retries are counted.", positive_duration(), "10s");
         Some(RetryBudget::new(share?, at_least?, over?))
     });
     fields.maybe(
         "budget",
-        "A limit on the further attempts of all requests of this caller: a share of its requests, and 10 per second; by default none.",
+        "A limit on the retries of all requests of this caller: a share of its requests, and 10 per second; by \
+         default none.",
         either(ratio().map(|share| RetryBudget::new(share, 10, Span::from_secs(10))), in_full),
     )
 }
@@ -229,7 +232,8 @@ fn hedge(fields: &mut Fields<'_>) -> Option<Hedge> {
     let usual = Hedge::new(HedgeAfter::Time(Span::ZERO));
     let after = fields.required(
         "after",
-        "The time that an attempt is given alone, such as `50ms`; or a percentile of the latest latencies, such as `p95`.",
+        "The time before the next attempt starts, such as `50ms`; or a percentile of recent latencies, such as \
+         `p95`.",
         text().try_map(|text| hedge_after(&text)),
     );
     let attempts = fields.optional(
@@ -261,13 +265,14 @@ fn circuit_breaker(fields: &mut Fields<'_>) -> Option<CircuitBreaker> {
     let failure_rate = fields.optional("failure_rate", "The share of failures that opens it.", ratio(), 0.5);
     let window = fields.optional(
         "window",
-        "The requests that it looks at: a number of the last ones, or a time.",
+        "The sliding window: a number of recent requests, or a duration.",
         either(count(1..=1_000_000).map(BreakerWindow::Calls), positive_duration().map(BreakerWindow::Time)),
         100,
     );
     let min_calls = fields.optional(
         "min_calls",
-        "The smallest number of requests that shows a share; no more than `window` if that is a number.",
+        "The smallest number of requests needed to compute the failure rate; no more than `window` if that is a \
+         number.",
         count(1..=1_000_000),
         usual.min_calls,
     );
@@ -311,7 +316,7 @@ fn bulkhead(fields: &mut Fields<'_>) -> Option<Bulkhead> {
     let usual = Bulkhead::default();
     let max_concurrent = fields.optional(
         "max_concurrent",
-        "The largest number of requests at once.",
+        "The largest number of concurrent requests.",
         count(1..=1_000_000),
         usual.max_concurrent,
     );
@@ -367,7 +372,7 @@ fn adaptive_limit(fields: &mut Fields<'_>) -> Option<AdaptiveLimit> {
         one_of([("gradient", Algorithm::Gradient), ("vegas", Algorithm::Vegas), ("aimd", Algorithm::Aimd)]),
         "gradient",
     );
-    let min = fields.optional("min", "The smallest limit, and the first.", count(1..=1_000_000), usual.min);
+    let min = fields.optional("min", "The smallest limit, which is also the initial one.", count(1..=1_000_000), usual.min);
     let max = fields.optional("max", "The largest limit.", count(1..=1_000_000), usual.max);
     let (min, max) = (min?, max?);
     if min > max {
@@ -378,10 +383,11 @@ fn adaptive_limit(fields: &mut Fields<'_>) -> Option<AdaptiveLimit> {
 }
 
 fn rate_limit(fields: &mut Fields<'_>) -> Option<RateLimit> {
-    let rate = fields.required("rate", "The number of requests over time.", rate());
+    let rate = fields.required("rate", "The permitted request rate.", rate());
     let burst = fields.maybe(
         "burst",
-        "The largest number of requests at one instant after a pause; by default the requests of a second, such as 100 for `100/s`.",
+        "The largest burst of requests after an idle period; by default one second's worth, such as 100 for \
+         `100/s`.",
         count(1..=1_000_000_000),
     );
     let max_wait = fields.optional(
@@ -405,7 +411,8 @@ fn rate_limit(fields: &mut Fields<'_>) -> Option<RateLimit> {
 fn throttle(fields: &mut Fields<'_>) -> Option<Throttle> {
     let multiplier = fields.optional(
         "multiplier",
-        "The number of requests for each success before it refuses some: 2 begins when half of them fail.",
+        "The number of requests per success above which it refuses some: with 2, it starts to refuse when half of \
+         them fail.",
         number(1.0..=100.0),
         2,
     );
@@ -424,7 +431,7 @@ fn fallback() -> Kind<Guard> {
             let answer = fields.optional("answer", "The answer.", value, "nil");
             let writes = fields.optional(
                 "writes",
-                "Whether writes get it, too. Their effect is unknown then.",
+                "Whether writes get the fallback too. Their effect is then unknown.",
                 boolean(),
                 false,
             );

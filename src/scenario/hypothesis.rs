@@ -67,8 +67,8 @@ fn expectations() -> Shape<Vec<WrittenExpectation>> {
         let in_full = object(move |fields| {
             let subject = fields.maybe(
                 "of",
-                "The service that it is about, as its callers see it; or, for expectations of availability, latency and load, a client. By \
-                 default all clients, and the services that they call.",
+                "The service that it applies to, as its callers see it; or, for expectations of availability, \
+                 latency and load, a client. By default all clients, and the services that they call.",
                 name().spanned(),
             );
             let expectation = fields.kind_among("expectation", &kinds);
@@ -83,11 +83,11 @@ fn in_role() -> Kind<Named> {
     kind(
         "in_role",
         "A limit on the replicas that are in one role together, as they declare it (`Context::role`), whatever \
-         their kind. Inconclusive if none takes it on.",
+         their kind. Inconclusive if no replica takes the role.",
         object(|fields| {
             let role = fields.required(
                 "role",
-                "The role; an error if kinds in the file declare roles, and not this one.",
+                "The role; it is an error if kinds in the file declare roles, but not this one.",
                 text().spanned(),
             );
             let at_most =
@@ -118,8 +118,8 @@ fn kinds() -> Vec<Kind<Expectation>> {
         ),
         kind(
             "latency",
-            "A quantile of the latency, measured from the time at which an operation is due; an unanswered one \
-             takes for ever.",
+            "A quantile of the latency, measured from the time at which an operation is due; an unanswered \
+             operation has infinite latency.",
             object(|fields| {
                 let quantile = fields.optional(
                     "quantile",
@@ -134,7 +134,7 @@ fn kinds() -> Vec<Kind<Expectation>> {
         ),
         kind(
             "degraded",
-            "The share of degraded answers among the answers to reads: those of a `fallback`, and those without a part of what was asked.",
+            "The share of degraded answers among the answers to reads: those of a `fallback`, and partial answers.",
             object(|fields| {
                 let at_most = fields.required("at_most", "The largest share.", ratio());
                 Some(Expectation::Degraded { at_most: at_most? })
@@ -150,7 +150,7 @@ fn kinds() -> Vec<Kind<Expectation>> {
         ),
         kind(
             "busy",
-            "The share of the time in which the cores of a service compute. Of `handler` services.",
+            "The share of the time in which the cores of a service are busy. Applies to `handler` services.",
             object(|fields| {
                 let at_most = fields.required("at_most", "The largest share.", ratio());
                 Some(Expectation::Busy { at_most: at_most? })
@@ -174,8 +174,8 @@ fn kinds() -> Vec<Kind<Expectation>> {
         ),
         kind(
             "waiting",
-            "The number of requests that wait at one replica, at its entry or for a core; of a queue, that of its messages. With \
-             `\"at_most\": 0` in `after`: whether a backlog is gone in time.",
+            "The number of requests that wait at one replica, at its entry or for a core; for a queue, the number \
+             of its messages. With `\"at_most\": 0` in `after`: whether a backlog is gone in time.",
             object(|fields| {
                 let at_most = fields.required("at_most", "The largest number.", count(0..=u64::MAX));
                 Some(Expectation::Waiting { at_most: at_most? })
@@ -183,7 +183,7 @@ fn kinds() -> Vec<Kind<Expectation>> {
         ),
         kind(
             "waited",
-            "How long a request waits at an entry or for a core, or a message in a queue, until it is its turn.",
+            "How long a request waits at an entry or for a core, or a message in a queue, before it is served.",
             object(|fields| {
                 let at_most = fields.required("at_most", "The longest time.", duration());
                 Some(Expectation::Waited { at_most: at_most? })
@@ -191,7 +191,8 @@ fn kinds() -> Vec<Kind<Expectation>> {
         ),
         kind(
             "notified",
-            "The share of the captured requests whose callers are told when they are done. Of queues with `\"replies\": \"notified\"`.",
+            "The share of the captured requests whose callers are notified of completion. Applies to queues with \
+             `\"replies\": \"notified\"`.",
             object(|fields| {
                 let within = fields.maybe(
                     "within",
@@ -210,7 +211,7 @@ fn kinds() -> Vec<Kind<Expectation>> {
         ),
         kind(
             "lost_writes",
-            "Acknowledged writes that are gone.",
+            "Acknowledged writes that are lost.",
             object(|fields| Some(Expectation::LostWrites { at_most: at_most(fields)? })),
         ),
         kind(
@@ -230,13 +231,14 @@ fn kinds() -> Vec<Kind<Expectation>> {
         ),
         kind(
             "age",
-            "For how long what a read returned had been overwritten at its store when the read began: how old answers are that caches, views \
-             and queues are in front of.",
+            "The age of answers from caches, views and queues: how long the value that a read returned had been \
+             overwritten at its store when the read began.",
             object(|fields| {
                 let at_most = fields.required("at_most", "The largest age.", duration());
                 let against = fields.maybe(
                     "against",
-                    "The service that has the truth: what its callers write there counts. By default the store behind the service that is asked.",
+                    "The source of truth: the service whose callers' writes count. By default the store behind the \
+                     called service.",
                     service_name(),
                 );
                 Some(Expectation::Age { at_most: at_most?, against: against? })
@@ -299,18 +301,19 @@ fn consistency_kinds() -> Vec<Kind<Expectation>> {
         model(
             "causal",
             "A session that sees a write sees everything that happened before it: all four session guarantees \
-             together. Also of transactions.",
+             together. Also applies to transactions.",
             Consistency::Causal,
         ),
         model(
             "read_atomic",
-            "Sessions see their own writes, in one order of all writes; of a transaction all or none.",
+            "Sessions see their own writes, in one order of all writes; they see all or none of a transaction's \
+             writes.",
             Consistency::ReadAtomic,
         ),
         model(
             "read_committed",
-            "Reads return values that were written and not taken back, and none of their own future. With \
-             transactions: the isolation level.",
+            "Reads return values that were written and not rolled back, and never a value from their own future. \
+             With transactions: the isolation level.",
             Consistency::ReadCommitted,
         ),
         kind(
@@ -333,7 +336,7 @@ fn consistency_kinds() -> Vec<Kind<Expectation>> {
             "delta_atomic",
             "Every object would be linearizable if each read had begun earlier.",
             object(|fields| {
-                let at_most = fields.required("at_most", "By how much earlier at most.", duration());
+                let at_most = fields.required("at_most", "The longest time by which a read may be moved earlier.", duration());
                 Some(Expectation::Consistent(Consistency::DeltaAtomic(at_most?)))
             }),
         ),

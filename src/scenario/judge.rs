@@ -62,8 +62,8 @@ pub(super) fn judge(scenario: &Scenario, finished: &Finished<'_>) -> Vec<Check> 
             verdict: Verdict::Inconclusive,
             observed: "nothing was judged".to_owned(),
             expected: "at least one expectation".to_owned(),
-            explanation: "The scenario has no expectation of its clients, so nothing was put to the test. Add \
-                          clients and a \"hypothesis\"."
+            explanation: "The scenario has no expectation about its clients, so nothing was put to the test. Add \
+             clients and a \"hypothesis\"."
                 .to_owned(),
             anomaly: None,
             prefix: None,
@@ -346,10 +346,10 @@ fn idle_nemeses(scenario: &Scenario, faults: &[FaultReport]) -> Vec<Check> {
         expected: "some fault of every nemesis touches something".to_owned(),
         explanation: match made(name) {
             0 if name == CHAOS => {
-                "Chaos made no fault: the services' kinds tolerate none, or it had too little time.".into()
+                "Chaos generated no fault: the services' kinds tolerate none, or it had too little time.".into()
             }
             0 => format!(
-                "The nemesis \"{name}\" made no fault before its end: shorten \"every\", or give it more time."
+                "The nemesis \"{name}\" generated no fault before its end: shorten \"every\", or give it more time."
             ),
             _ => format!(
                 "No fault of the nemesis \"{name}\" met a message, process, task, disk operation or clock reading, or \

@@ -79,7 +79,7 @@ impl Layout {
     pub(super) fn add_settings(&mut self, service: &str, other: &Arc<dyn Deployable>) -> Result<u32, String> {
         let Some(settings) = self.settings.get_mut(service) else { return Ok(0) };
         if !other.is_like(&*settings[0]) {
-            return Err("is another kind of service".to_owned());
+            return Err("is a different kind of service".to_owned());
         }
         if other.replicas() != settings[0].replicas() {
             return Err(format!("has {} replicas, and these settings need the same number", settings[0].replicas()));

@@ -59,7 +59,7 @@ fn nemesis(fields: &mut Fields<'_>, families: &[Kind<Timed>]) -> Option<WrittenN
     );
     let start =
         fields.maybe("start", "The earliest start of a fault; by default the end of the warm-up.", duration());
-    let stop = fields.maybe("stop", "No fault starts from this time on; by default `duration`.", duration());
+    let stop = fields.maybe("stop", "No fault starts at or after this time; by default `duration`.", duration());
     let keep = keep(fields);
     let read = fields.kind_among("fault", families);
     let mut place = None;
@@ -88,7 +88,7 @@ pub(super) fn generators(
     let mut generators = Vec::new();
     for (name, written) in written {
         if entries(Timing::Nemesis).any(|entry| entry.family.name == name.value) {
-            let says = format!("\"{}\" is a family of faults, and its faults without an id are named so", name.value);
+            let says = format!("\"{}\" is the name of a fault family, which is used for its faults without an id", name.value);
             problems.add(Problem::new(&name.place, says).help("give the nemesis another name"));
         }
         let Some(written) = written else { continue };
@@ -117,7 +117,7 @@ pub(super) fn generators(
         }
         if let Some(taken) = what.backup_taken().filter(|&taken| taken >= Time::ZERO + start) {
             let says = format!("the backup is taken at {taken}, but faults may start at {start}");
-            problems.add(Problem::new(&written.place, says).help("take it before \"start\""));
+            problems.add(Problem::new(&written.place, says).help("take the backup before \"start\""));
         }
         let keep = budget(written.keep.as_ref(), &what, problems);
         let settings = resolved[name.value.as_str()][what.kind()].clone();

@@ -220,7 +220,7 @@ pub(super) fn machine() -> Shape<Machine> {
             "The largest drift of its clocks, below 100%; each machine draws its own, fast or slow.",
             drift().try_map(|drift| match drift.ppb() {
                 0..1_000_000_000 => Ok(drift),
-                _ => Err("it is from 0 to less than 100%".to_owned()),
+                _ => Err("it must be at least 0 and below 100%".to_owned()),
             }),
             "0ppb",
         );
@@ -232,13 +232,13 @@ pub(super) fn machine() -> Shape<Machine> {
         );
         let restart_after = fields.optional(
             "restart_after",
-            "The delay before a process that has ended itself is started again.",
+            "The delay before a process that has exited is restarted.",
             positive_duration(),
             "1s",
         );
         let speed = speed?;
         if speed == 0 {
-            fields.refuse("speed", "a processor without speed does no work; use the fault `pause` instead");
+            fields.refuse("speed", "the speed must be above zero; use the fault `pause` instead");
             return None;
         }
         let (timing, capacity) = disk?;
@@ -272,7 +272,7 @@ fn clock_sync(fields: &mut Fields<'_>) -> Option<(ClockSync, Span)> {
     let above_zero = |drift: Drift| if drift.ppb() > 0 { Ok(drift) } else { Err("it must be above zero".to_owned()) };
     let slew = fields.optional(
         "slew",
-        "By how much its clocks run faster or slower while they correct a difference, above 0.",
+        "The slew rate: how much its clocks run faster or slower while they correct a difference, above 0.",
         drift().try_map(above_zero),
         "500ppm",
     );

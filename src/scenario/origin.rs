@@ -36,7 +36,7 @@ fn begins_in(
         match check.verdict {
             // A store that never promised to recognise repeated requests is not to blame for them.
             Verdict::Refuted(_) if check.name.starts_with("doubled") && evidence.is_asked_twice() => {
-                let why = format!("which sent writes to \"{name}\" again; that applies each as often as it comes.");
+                let why = format!("which resent writes to \"{name}\"; that service applies every copy.");
                 return Some(format!("It began in \"{service}\", {why}"));
             }
             Verdict::Refuted(_) => {
@@ -54,7 +54,7 @@ fn begins_in(
         (true, true) => None,
         (_, true) => Some(format!("It began in \"{service}\": behind it, {} kept the promise.", kept.join(" and "))),
         (_, false) => {
-            Some(format!("Whether it began behind \"{service}\", in {}, is not certain.", unknown.join(" or ")))
+            Some(format!("It is uncertain whether it began behind \"{service}\", in {}.", unknown.join(" or ")))
         }
     }
 }

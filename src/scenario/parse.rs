@@ -88,7 +88,7 @@ impl Parser<'_> {
         let object = end + rest[end..].find("\n{")? + 1;
         let is_title = !rest.starts_with(['{', '[', '/', '#']);
         let line = self.text[..start + object].matches('\n').count() + 1;
-        let label = format!("remove what stands above line {line}");
+        let label = format!("remove everything above line {line}");
         let flaw = SyntaxError::new(start..start + rest[..end].trim_end().len(), "the file does not begin with JSON");
         is_title.then(|| flaw.label(label))
     }
@@ -108,7 +108,7 @@ impl Parser<'_> {
 
     fn nested(&mut self, body: fn(&mut Self) -> Parsed<TreeValue>) -> Parsed<TreeValue> {
         if self.depth == DEPTH_LIMIT {
-            let says = format!("nested too deeply: {DEPTH_LIMIT} levels are the limit");
+            let says = format!("nested too deeply: the limit is {DEPTH_LIMIT} levels");
             return Err(SyntaxError::new(self.at..self.at + 1, says));
         }
         self.depth += 1;
@@ -176,7 +176,7 @@ impl Parser<'_> {
     fn unclosed(&self, open: usize) -> SyntaxError {
         let kind = if self.text.as_bytes()[open] == b'{' { "object" } else { "list" };
         let line = self.text[..open].matches('\n').count() + 1;
-        let says = format!("the file ends inside the {kind} that line {line} opens");
+        let says = format!("the file ends inside the {kind} opened on line {line}");
         SyntaxError::new(self.text.len()..self.text.len(), says)
     }
 
@@ -248,10 +248,10 @@ impl Parser<'_> {
                 }
                 Some(b'\\') => text.push(self.escape()?),
                 Some(b'\n' | b'\r') | None => {
-                    return Err(SyntaxError::new(open..self.at, "this text has no closing quote on its line"));
+                    return Err(SyntaxError::new(open..self.at, "this string has no closing quote on its line"));
                 }
                 Some(control) => {
-                    let says = format!("a control character in a text is written \\u{control:04x}");
+                    let says = format!("a control character in a string must be written as \\u{control:04x}");
                     return Err(SyntaxError::new(self.at..self.at + 1, says));
                 }
             }
@@ -292,14 +292,14 @@ impl Parser<'_> {
             if !(0xdc00..0xe000).contains(&second) {
                 return Err(SyntaxError::new(
                     start..self.at,
-                    "this escape is half a character: a low surrogate must follow",
+                    "this escape is half of a surrogate pair: a low surrogate must follow",
                 ));
             }
             0x1_0000 + ((first - 0xd800) << 10) + (second - 0xdc00)
         } else {
             first
         };
-        let half = || SyntaxError::new(start..self.at, "this escape is half a character");
+        let half = || SyntaxError::new(start..self.at, "this escape is half of a surrogate pair");
         char::from_u32(code).ok_or_else(half)
     }
 
@@ -310,7 +310,7 @@ impl Parser<'_> {
                 self.at += 4;
                 Ok(code)
             }
-            None => Err(SyntaxError::new(start..self.at, "`\\u` is followed by four hexadecimal digits")),
+            None => Err(SyntaxError::new(start..self.at, "`\\u` must be followed by four hexadecimal digits")),
         }
     }
 

@@ -38,19 +38,19 @@ pub(super) struct WrittenPoint {
 pub(super) fn points(known: &[RarePoint]) -> Shape<Vec<(Spanned<String>, WrittenPoint)>> {
     let plain = ratio().map(|ppb| WrittenPoint { ppb, start: Span::ZERO, stop: None, may_miss: false });
     let settings = object(|fields| {
-        let ppb = fields.required("ratio", "The share of the passes in which the rare thing happens.", ratio());
+        let ppb = fields.required("ratio", "The share of the passes in which the rare behaviour occurs.", ratio());
         let start = fields.optional("start", "When it is switched on.", duration(), "0s");
         let stop = fields.maybe("stop", "When it is switched off; by default at the end of the run.", duration());
         let may_miss = fields.optional(
             "may_miss",
-            "Whether it may stay unused. Otherwise a point that no node passed, or that never did its rare thing, \
-             makes the run inconclusive.",
+            "Whether it may stay unused. Otherwise a point that no node passed, or that was never taken, makes the \
+             run inconclusive.",
             boolean(),
             false,
         );
         let (ppb, start, stop, may_miss) = (ppb?, start?, stop?, may_miss?);
         if let Some(stop) = stop.filter(|stop| *stop <= start) {
-            fields.refuse("stop", format!("it ends at {stop}, and begins at {start}"));
+            fields.refuse("stop", format!("it must end after it begins: it ends at {stop} and begins at {start}"));
             return None;
         }
         Some(WrittenPoint { ppb, start, stop, may_miss })
@@ -140,7 +140,7 @@ pub(super) fn note(simulation: &Simulation, written: &[Switch]) -> Option<String
 #[must_use]
 pub fn points_page(registry: &Registry) -> String {
     let mut page = String::from(
-        "# Points\n\nA point is a place in the code of a kind's nodes where a rare thing may happen \
+        "# Points\n\nA point is a place in the code of a kind's nodes where a rare behaviour may occur \
          (`cx.maybe(\"name\")`), as FoundationDB's BUGGIFY:\nlegal, but seldom met. Printed from the code by `partita list \
          --points`. A scenario switches points on in\n[`maybe`](scenario-format.md#points); \
          [`chaos` and a `swarm`](chaos.md#points) do it on their own. A kind keeps its promises\nwith any points at \

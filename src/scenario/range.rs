@@ -25,7 +25,7 @@ impl Range {
         let (from, unit) = number(low).ok_or_else(|| ("from", says(low)))?;
         let (to, other) = number(high).ok_or_else(|| ("to", says(high)))?;
         if unit != other || low.is_string() != high.is_string() {
-            return Err(("to", format!("{high} is in another unit than {low}")));
+            return Err(("to", format!("{high} and {low} have different units")));
         }
         let places = |text: &str| text.split_once('.').map_or(0, |(_, decimals)| decimals.len());
         let most = places(&from).max(places(&to));

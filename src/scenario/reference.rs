@@ -18,7 +18,7 @@ parts work together, and the [units](scenario-format.md#values).
 
 - `a.b` is the field `b` of the object `a`, `a[].b` that of each element of a list, `a.*.b` that of each entry by name.
 - An object with *one kind* has exactly one of the keys that follow. `<kind>.x` is a field `x` that several of them have.
-- A field that is not required and has no default may be left out. Every object also accepts `note`, a text without a meaning.
+- A field that is not required and has no default may be left out. Every object also accepts `note`, a comment without effect.
 ";
 
 /// An object with more rows has a table of its own.

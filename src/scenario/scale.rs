@@ -34,12 +34,13 @@ impl ScaleSpec {
     pub(super) fn check(&self, place: &Place, (name, what): (&str, &dyn Deployable), problems: &mut Problems) {
         let says = if !what.scales() {
             format!(
-                "the replicas of \"{name}\" hold data, so their number cannot follow the load: only that of a `handler` can"
+                "the replicas of \"{name}\" hold data, so their number cannot follow the load: only a `handler` \
+                 can scale"
             )
         } else if self.min > what.replicas() {
-            format!("`min` is {}, and `replicas`, the largest number, is {}", self.min, what.replicas())
+            format!("`min` is {}, but `replicas`, the maximum, is {}", self.min, what.replicas())
         } else if matches!(self.target, Target::Messages(_)) && what.takes_from().is_none() {
-            format!("\"{name}\" takes its work from no queue, so it has no `messages`")
+            format!("\"{name}\" does not take its work from a queue, so it has no `messages`")
         } else {
             return;
         };
@@ -50,12 +51,12 @@ impl ScaleSpec {
 pub(super) fn scale(fields: &mut Fields<'_>) -> Option<ScaleSpec> {
     let min = fields.optional(
         "min",
-        "The smallest number of replicas, and the first; `replicas` is the largest.",
+        "The smallest number of replicas, which is also the initial number; `replicas` is the largest.",
         count(1..=1_001),
         1,
     );
     let targets = vec![
-        kind("busy", "The share of the time in which its cores compute.", ratio().map(Target::Busy)),
+        kind("busy", "The share of the time in which its cores are busy.", ratio().map(Target::Busy)),
         kind(
             "requests",
             "The number of requests that it serves at a time.",
@@ -69,20 +70,20 @@ pub(super) fn scale(fields: &mut Fields<'_>) -> Option<ScaleSpec> {
     ];
     let target = fields.optional(
         "target",
-        "What each replica is to have.",
+        "The target load per replica.",
         tagged("target", targets),
         serde_json::json!({ "busy": 0.7 }),
     );
-    let every = fields.optional("every", "The time between two looks at the load.", positive_duration(), "15s");
+    let every = fields.optional("every", "The interval between measurements of the load.", positive_duration(), "15s");
     let tolerance = fields.optional(
         "tolerance",
-        "The distance from the target at which nothing happens, as a share of it.",
+        "The deviation from the target that causes no scaling, as a share of the target.",
         ratio(),
         0.1,
     );
     let stabilize_down = fields.optional(
         "stabilize_down",
-        "For how long fewer replicas have to be enough before some stop.",
+        "How long fewer replicas must suffice before some are stopped.",
         duration(),
         "5m",
     );
@@ -94,7 +95,7 @@ pub(super) fn scale(fields: &mut Fields<'_>) -> Option<ScaleSpec> {
     );
     let callers_learn_after = fields.optional(
         "callers_learn_after",
-        "The time until callers know of a new replica, or that one is to go.",
+        "The time until callers learn that a replica was added or is being removed.",
         duration(),
         "1s",
     );

@@ -120,13 +120,13 @@ impl Scaling {
             let name = &scenario.services[scaled.service].name;
             let (first, later) = scaled.decided.split_first()?;
             let changes: Vec<_> =
-                later.iter().take(LISTED).map(|(at, count)| format!("{count} from {at} on")).collect();
+                later.iter().take(LISTED).map(|(at, count)| format!("{count} from {at}")).collect();
             let more = match later.len().saturating_sub(LISTED) {
                 0 => String::new(),
                 more => format!(", and {more} more changes"),
             };
             let changes = if changes.is_empty() { "no change".to_owned() } else { changes.join(", ") };
-            Some(format!("Wanted replicas of {name}: {} at first, {changes}{more}.", first.1))
+            Some(format!("Desired replicas of {name}: {} at first, {changes}{more}.", first.1))
         };
         self.0.iter().filter_map(note).collect()
     }

@@ -9,8 +9,8 @@ pub(super) fn scheduling() -> Shape<PrioritySettings> {
     let priorities = object(|fields| {
         let depth = fields.optional(
             "depth",
-            "The depth of the bugs looked for: the number of pairs of events whose order matters. One message less \
-             than this is held back at random points.",
+            "The depth of the bugs looked for: the number of pairs of events whose order matters. One message \
+             fewer than this number is held back at random points.",
             count(1..=16),
             3,
         );

@@ -27,12 +27,12 @@ fn triggers() -> Vec<Kind<Begins>> {
     vec![
         kind(
             "leader",
-            "A replica takes on the role `leader`.",
+            "A replica takes the role `leader`.",
             object(|fields| at_replica(fields, |_| Some(Sign::Role("leader".to_owned())))),
         ),
         kind(
             "role",
-            "A replica takes on a role.",
+            "A replica takes a role.",
             object(|fields| {
                 let role = |fields: &mut Fields<'_>| {
                     fields.required("role", "The name of the role.", text()).map(Sign::Role)
@@ -72,8 +72,8 @@ fn triggers() -> Vec<Kind<Begins>> {
         ),
         kind(
             "above",
-            "A gauge of a replica rises above a value (`Context::gauge`). Replicas of `handler` have `requests`, those that are there, and \
-             `waiting`, those that wait at the entry; a `queue` has `messages`.",
+            "A gauge of a replica rises above a value (`Context::gauge`). Replicas of `handler` have `requests`, \
+             those in flight, and `waiting`, those that wait at the entry; a `queue` has `messages`.",
             object(|fields| {
                 let above = |fields: &mut Fields<'_>| {
                     let gauge = fields.optional("gauge", "The name of the gauge.", text(), "requests");

@@ -90,7 +90,7 @@ pub(super) fn drift(text: &str) -> Result<Drift, String> {
     let (negative, magnitude) = split_sign(text);
     let (decimal, unit) = split_unit(magnitude, DRIFT_UNITS)?;
     let parts = decimal.times(unit).map_err(|misfit| misfit.says("a part per billion"))?;
-    let says = "a clock runs forwards: its drift is above -100% and at most 1000%";
+    let says = "a clock runs forwards: its drift must be above -100% and at most 1000%";
     signed(negative, parts).ok().and_then(Drift::from_ppb).ok_or_else(|| says.to_owned())
 }
 
@@ -98,7 +98,7 @@ pub(super) fn drift(text: &str) -> Result<Drift, String> {
 pub(super) fn rate(text: &str) -> Result<Frequency, String> {
     let (decimal, unit) = split_unit(text, RATE_UNITS)?;
     if decimal.mantissa == 0 {
-        return Err("a rate is more than zero".into());
+        return Err("a rate must be above zero".into());
     }
     // mantissa / 10^scale events in `unit`: mantissa events in unit x 10^scale.
     let (events, per) = match 10_u128.checked_pow(decimal.scale).and_then(|power| power.checked_mul(unit.into())) {
@@ -107,7 +107,7 @@ pub(super) fn rate(text: &str) -> Result<Frequency, String> {
     };
     match (u64::try_from(events), u64::try_from(per)) {
         (Ok(events), Ok(per)) if events <= per => Ok(Frequency { events, per: Span::from_nanos(per) }),
-        (_, Ok(_)) => Err("a rate is at most one event in a nanosecond".into()),
+        (_, Ok(_)) => Err("a rate must be at most one event per nanosecond".into()),
         (_, Err(_)) => Err("too many decimal places".into()),
     }
 }
@@ -126,7 +126,7 @@ pub(super) fn ratio(number: &str) -> Result<u64, String> {
 fn ratio_of(decimal: Decimal, unit: u64) -> Result<u64, String> {
     match decimal.times(unit) {
         Ok(parts) if parts <= BILLION => Ok(parts),
-        Ok(_) | Err(Misfit::TooLarge) => Err("a ratio is at most 1, that is 100%".into()),
+        Ok(_) | Err(Misfit::TooLarge) => Err("a ratio must be at most 1, that is 100%".into()),
         Err(misfit) => Err(misfit.says("a part per billion")),
     }
 }
@@ -141,8 +141,8 @@ pub(super) fn size(text: &str) -> Result<u64, String> {
 pub(super) fn bandwidth(text: &str) -> Result<u64, String> {
     let (decimal, unit) = split_unit(text, BANDWIDTH_UNITS)?;
     match decimal.times(unit).map_err(|misfit| misfit.says("a bit a second"))? {
-        0 => Err("a bandwidth is more than zero".into()),
-        bits if bits % 8 != 0 => Err("a bandwidth is a whole number of bytes a second".into()),
+        0 => Err("a bandwidth must be above zero".into()),
+        bits if bits % 8 != 0 => Err("a bandwidth must be a whole number of bytes per second".into()),
         bits => Ok(bits / 8),
     }
 }
@@ -188,7 +188,7 @@ fn split_unit(text: &str, units: &[Unit]) -> Result<(Decimal, u64), String> {
             Err(format!("{name:?} is not a unit here: {near}"))
         }
         (None, _) if text.starts_with('-') => Err("it cannot be negative".into()),
-        (None, _) => Err("it begins with a number such as 0.5 or 20".into()),
+        (None, _) => Err("it must begin with a number such as 0.5 or 20".into()),
     }
 }
 

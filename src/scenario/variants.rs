@@ -57,7 +57,7 @@ impl WrittenControl {
             if let Err(says) = tried {
                 return Err(Problem::new(
                     &place,
-                    format!("{value} does not fit at {}: {says}", control.at.join(", ")),
+                    format!("{value} is invalid at {}: {says}", control.at.join(", ")),
                 ));
             }
         }
@@ -89,7 +89,7 @@ impl Varied {
             }
             for value in values.samples() {
                 if let Err(says) = with(document, registry, [(pointer.value.as_str(), &value)]) {
-                    problems.add(Problem::new(&pointer.place, format!("{value} does not fit there: {says}")));
+                    problems.add(Problem::new(&pointer.place, format!("{value} is invalid there: {says}")));
                 }
             }
         }
@@ -114,7 +114,7 @@ impl Varied {
             write!(words, "{comma} {pointer} = {value}").map_err(|error| error.to_string())?;
         }
         let scenario = with(document, registry, drawn.iter().map(|(pointer, value)| (*pointer, value)))
-            .map_err(|says| format!("the values for seed {seed} do not fit together ({words}): {says}"))?;
+            .map_err(|says| format!("the values for seed {seed} conflict ({words}): {says}"))?;
         Ok((scenario, words + "."))
     }
 }

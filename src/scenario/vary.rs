@@ -35,14 +35,14 @@ const FINER: usize = 3;
 fn range(fields: &mut Fields<'_>) -> Option<Range> {
     let low = fields.required(
         "from",
-        "The smallest value, above zero: a number, or a text of a number and a unit.",
+        "The smallest value, above zero: a number, or a string with a number and a unit.",
         anything(),
     );
     let high = fields.required("to", "The largest value, in the same unit.", anything());
     let (low, high) = (low?, high?);
     match Range::between(&low, &high, FINER) {
         Ok(range) if range.low == 0 => {
-            fields.refuse("from", "a logarithmic scale has no zero: begin above it");
+            fields.refuse("from", "a logarithmic scale has no zero: start above zero");
             None
         }
         Ok(range) => Some(range),
@@ -176,13 +176,13 @@ mod tests {
             assert!(error.contains(expected), "{vary}: {error}");
         };
         check(r#"{ "services": [1] }"#, "\"services\" is not a JSON Pointer");
-        check(r#"{ "/clients/d/timeout": ["1s"] }"#, "\"1s\" does not fit there: there is nothing at /clients/d");
-        check(r#"{ "/clients/c/timeout": ["1s", 3] }"#, "3 does not fit there: expected a duration");
-        check(r#"{ "/services/store/quorum/replicas": { "from": 1, "to": 5 } }"#, "1 does not fit there");
+        check(r#"{ "/clients/d/timeout": ["1s"] }"#, "\"1s\" is invalid there: there is nothing at /clients/d");
+        check(r#"{ "/clients/c/timeout": ["1s", 3] }"#, "3 is invalid there: expected a duration");
+        check(r#"{ "/services/store/quorum/replicas": { "from": 1, "to": 5 } }"#, "1 is invalid there");
         check(r#"{ "/clients/c/timeout": [] }"#, "expected a list that is not empty");
         check(
             r#"{ "/clients/c/timeout": { "from": "1s", "to": "9000ms" } }"#,
-            "\"9000ms\" is in another unit than \"1s\"",
+            "\"9000ms\" and \"1s\" have different units",
         );
         check(r#"{ "/clients/c/timeout": { "from": "2s", "to": "1s" } }"#, "1s is less than 2s");
         check(r#"{ "/clients/c/timeout": { "from": "0s", "to": "1s" } }"#, "has no zero");
@@ -194,7 +194,7 @@ mod tests {
             read(r#"{ "/services/store/quorum/replicas": [3], "/services/store/quorum/n": [4] }"#).expect("alone");
         let error = scenario.run(RunOptions { seed: 1, keep_trace: false }).map(|_| ()).expect_err("not together");
         assert!(
-            error.to_string().contains("do not fit together (Drawn: /services/store/quorum/replicas = 3"),
+            error.to_string().contains("conflict (Drawn: /services/store/quorum/replicas = 3"),
             "{error}"
         );
     }

@@ -86,8 +86,8 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
         );
         let scale = fields.maybe(
             "scale",
-            "Lets the number of replicas follow the load, up to `replicas`; of a `handler` only. Clients need `guards`, or they keep to the \
-             replicas that they know.",
+            "Lets the number of replicas follow the load, up to `replicas`; only for a `handler`. Clients need \
+             `guards`, or they keep to the replicas that they know.",
             object(scale).spanned(),
         );
         Some((what?, host?, Operated { team: team?, callers: callers?, scale: scale? }))
@@ -103,7 +103,7 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
         fields.optional("seed", "Determines every random choice; `--seed` overrides it.", count(0..=u64::MAX), 1);
     let warm_up = fields.optional(
         "warm_up",
-        "Operations due before this time are in the history and in no figure; less than `duration`.",
+        "Operations due before this time are in the history but count in no figure; less than `duration`.",
         duration(),
         "0s",
     );
@@ -130,7 +130,7 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
     let priorities =
         fields.maybe("scheduling", "Extra delays of messages that make rare schedules likely.", scheduling());
     let heal = read_heal(fields);
-    let limits = fields.optional("limits", "When a run is given up.", object(limits), empty());
+    let limits = fields.optional("limits", "The limits at which a run is aborted.", object(limits), empty());
     let hosts = fields.optional("hosts", "Zones, and the placement of services in them.", hosts(), empty());
     let network = fields.optional("network", "The behaviour of links.", network(), empty());
     let services = fields.required("services", "The services, by name; at least one.", map(service.lenient()));
@@ -142,13 +142,13 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
     let grid = fields.maybe("sweep", "The values and seeds of `partita sweep`; `partita run` ignores them.", grid());
     let controls = fields.maybe(
         "controls",
-        "What a reader can turn, by the title of each control; a run ignores them.",
+        "The controls that a reader can adjust, by title; a run ignores them.",
         controls(),
     );
     if let (Some(warm_up), Some(length)) = (warm_up, length)
         && warm_up >= length
     {
-        fields.refuse("warm_up", format!("the warm-up ({warm_up}) leaves nothing of the duration ({length})"));
+        fields.refuse("warm_up", format!("the warm-up ({warm_up}) must be shorter than the duration ({length})"));
     }
     if services.as_ref().is_some_and(Vec::is_empty) {
         fields.refuse("services", "a scenario needs a service");
@@ -156,7 +156,7 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
     if let (Some(Heal::Nothing), Some(hypothesis)) = (heal, &hypothesis)
         && let Some((_, expectation)) = hypothesis.expectations.iter().find(|(_, it)| it.needs_healing())
     {
-        let says = format!("\"{}\" is judged after everything has healed", expectation.name());
+        let says = format!("\"{}\" can be judged only after faults have healed", expectation.name());
         fields.refuse("heal", says);
     }
     // These two are only checked.
@@ -192,8 +192,8 @@ fn breaks(fields: &mut Fields<'_>, services: Services, known: &[RarePoint]) -> B
     let chaos = chaos(fields);
     let points = fields.optional(
         "maybe",
-        "Points in the nodes' code that are switched on, by name, each with a ratio: how often a node that passes \
-         does the rare thing.",
+        "Points in the nodes' code that are switched on, by name, each with a ratio: the share of the passes in \
+         which the rare behaviour occurs.",
         points::points(known),
         empty(),
     );

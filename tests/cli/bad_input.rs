@@ -71,11 +71,11 @@ fn what_is_no_scenario_is_refused() {
     check(&SMALL.as_bytes()[..SMALL.len() / 2], "the end of the file");
     check(&SMALL.as_bytes()[..SMALL.len() - 3], "error: the file ends inside the object that line 1 opens");
     check(b"\xef\xbb\xbf{}", "the field \"version\" is missing");
-    check(&[b"Split brain\n\n", SMALL.as_bytes()].concat(), "remove what stands above line 3");
+    check(&[b"Split brain\n\n", SMALL.as_bytes()].concat(), "remove everything above line 3");
     check(b"{ \"title\": \"\xff\" }", "error: the file is not UTF-8 text: byte 12 is 0xff");
     check(&[0; 64], "error: expected a value");
-    check(&"[".repeat(10_000).into_bytes(), "error: nested too deeply: 128 levels are the limit");
-    check(&"{\"a\":".repeat(10_000).into_bytes(), "error: nested too deeply: 128 levels are the limit");
+    check(&"[".repeat(10_000).into_bytes(), "error: nested too deeply: the limit is 128 levels");
+    check(&"{\"a\":".repeat(10_000).into_bytes(), "error: nested too deeply: the limit is 128 levels");
     check(b"[]", "error: expected an object, found an empty list");
     check(b"null", "error: expected an object, found null");
     check(b"{}", "the field \"version\" is missing");
@@ -160,7 +160,7 @@ fn names_that_mean_nothing_are_refused() {
     check("majority_register", "majority_registre", "did you mean \"majority_register\"?");
     check("[\"linearizable\"]", "[\"linearisable\"]", "did you mean \"linearizable\"?");
     check("\"shoppers\"", "\"store-1\"", "the name \"store-1\" is taken by a replica or a client");
-    check("\"store\": {", "\"Store\": {", "a name begins with a-z");
+    check("\"store\": {", "\"Store\": {", "a name must begin with a-z");
     let faults = |list: &str| format!("\"faults\": [{list}], \"seed\": 5");
     check(
         "\"seed\": 5",

@@ -359,11 +359,11 @@ fn registers_of_transactions_are_read() {
         folder.write("bad.edn", events.replace(from, to));
         folder.check("history bad.edn --model rw-register", 2, "", says);
     };
-    check(":w 3 1] [:r 3 1", ":w 3 1] [:r 4 1", "bad.edn:3:32: this ends another transaction");
+    check(":w 3 1] [:r 3 1", ":w 3 1] [:r 4 1", "bad.edn:3:32: this event completes a different transaction");
     check(
         ":w 3 1] [:r 3 1",
         ":w 3 7] [:r 3 1",
-        "bad.edn:3:32: this ends another transaction than the process invoked",
+        "bad.edn:3:32: this event completes a different transaction than the process invoked",
     );
     check("[:w 3 2]", "[:w 3 nil]", "bad.edn:2:54: a transaction cannot write nil");
     check(
@@ -393,10 +393,10 @@ fn bad_usage_is_said() {
     check("missing.edn", "cannot read missing.edn");
     check("fine.edn --consistency strong", "`partita history --help` lists the valid ones");
     check("fine.edn --consistency k-atomic", "it needs a value, as in k-atomic=2");
-    check("fine.edn --consistency k-atomic=0", "K is a number from 1 on");
-    check("fine.edn --initial x", "write one value as EDN does: nil, 3, :foo");
+    check("fine.edn --consistency k-atomic=0", "K must be a whole number, at least 1");
+    check("fine.edn --initial x", "write one value in EDN: nil, 3, :foo");
     check("fine.edn --initial [1", "the text ends inside the vector");
-    check("fine.edn --model counter --initial :foo", "--initial of a counter is nil or an integer");
+    check("fine.edn --model counter --initial :foo", "--initial of a counter must be nil or a 64-bit integer");
     check("fine.edn --time-limit 60", "60");
     let undefined = |model: &str, consistency: &str, has: &str| {
         let says = format!("error: --consistency {consistency} is not defined for --model {model}, which has {has}");
@@ -410,23 +410,23 @@ fn bad_usage_is_said() {
     undefined("set", "mutual-exclusion", "linearizable, sequential, durable\n");
     undefined("append-log", "k-atomic=2", "linearizable, sequential, durable\n");
     undefined("fifo-queue", "durable", "linearizable, sequential\n");
-    undefined("queue", "linearizable", "rules of its own: leave out --consistency\n");
-    undefined("unique-ids", "durable", "rules of its own");
+    undefined("queue", "linearizable", "its own rules: leave out --consistency\n");
+    undefined("unique-ids", "durable", "its own rules");
     undefined("kv", "durable", "linearizable, sequential\n");
     undefined("multi-register", "causal", "linearizable, sequential\n");
     undefined("set-full", "sequential", "linearizable (no stale element either)\n");
-    undefined("bank", "serializable", "rules of its own");
-    undefined("long-fork", "snapshot-isolation", "rules of its own");
+    undefined("bank", "serializable", "its own rules");
+    undefined("long-fork", "snapshot-isolation", "its own rules");
     undefined("list-append", "durable", "serializable, repeatable-read, snapshot-isolation");
-    check("fine.edn --allow lost=1", "--allow is for --model queue");
+    check("fine.edn --allow lost=1", "--allow applies only to --model queue");
     check("fine.edn --model queue --allow lost=1 --allow lost=2", "--allow names a kind of anomaly twice");
     check("fine.edn --model queue --allow lost", "write KIND=N, as in redelivered=3");
-    check("fine.edn --model queue --allow stolen=1", "KIND is lost, duplicated");
-    check("fine.edn --model mutex --initial 3", "--initial is for registers and counters");
-    check("fine.edn --model rw-register --nil unknown", "--nil unknown is not for transactions");
-    check("fine.edn --model kv --initial 3", "--initial is for registers and counters");
-    check("fine.edn --total-amount 3", "--total-amount and --allow-negative-balances are for --model bank");
-    check("fine.edn --model set --allow-negative-balances", "are for --model bank");
+    check("fine.edn --model queue --allow stolen=1", "KIND must be lost, duplicated");
+    check("fine.edn --model mutex --initial 3", "--initial applies only to registers and counters");
+    check("fine.edn --model rw-register --nil unknown", "--nil unknown does not apply to transactions");
+    check("fine.edn --model kv --initial 3", "--initial applies only to registers and counters");
+    check("fine.edn --total-amount 3", "--total-amount and --allow-negative-balances apply only to --model bank");
+    check("fine.edn --model set --allow-negative-balances", "apply only to --model bank");
 }
 
 #[test]

@@ -86,7 +86,7 @@ fn a_time_limit_ends_the_run_that_is_under_way() {
     let mut command = folder.command(arguments);
     let running = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("the binary runs");
     let printed = Printed::of(&end_of(running), arguments, 2);
-    assert!(printed.stderr.contains("the time limit passed before the end of the first run"), "{}", printed.stderr);
+    assert!(printed.stderr.contains("the time limit expired before the first run"), "{}", printed.stderr);
 }
 
 /// The time to read a file counts, and what was judged by then is told.
@@ -104,7 +104,7 @@ fn a_time_limit_leaves_behind_what_is_late() {
         assert!(printed.stdout.contains(says), "{arguments}: {}", printed.stdout);
         drop(endless);
     };
-    let late = "/dev/stdin: unknown: the time limit passed before it was read and judged\n";
+    let late = "/dev/stdin: unknown: the time limit expired before it was read and judged\n";
     check("history /dev/stdin --time-limit 10ms", late);
     check("history /dev/stdin fine.edn --time-limit 10ms", late);
     check("history /dev/stdin --model bank --time-limit 10ms --format json", "\"verdict\": \"unknown\"");

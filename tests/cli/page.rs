@@ -31,7 +31,7 @@ fn a_folder_of_results_is_run_again() {
     let digest = folder.digest("run lost.json --seed 9 --out kept");
     assert_eq!(folder.digest("run kept --report page.html"), digest);
     assert_eq!(data(&folder.read("page.html"))["runs"][0]["digest"], Value::from(digest));
-    folder.check("run kept --seed 10", 1, "REFUTED", "the run stored in kept had another digest");
+    folder.check("run kept --seed 10", 1, "REFUTED", "the run stored in kept had a different digest");
     folder.check("run . --report page.html", 2, "", "error: the folder . has no scenario.json");
 }
 

@@ -73,7 +73,7 @@ fn what_puts_nothing_to_the_test_does_not_hold() {
         "no read of the accounts was answered",
     );
     folder.write("small.json", SMALL).run("run small.json --out run", 0);
-    folder.check("history run --model queue", 3, "none of its operations is one of a queue", "");
+    folder.check("history run --model queue", 3, "none of its operations applies to a queue", "");
 }
 
 #[test]
@@ -104,7 +104,7 @@ fn what_a_file_leaves_out_is_said() {
         "{:type :ok, :value [[:append :x 1] [:r :y [1]]]}\n{:type :ok, :value [[:r :x [1]] [:append :y 1]]}\n",
     );
     let printed = folder.run("history ends.edn --model list-append --consistency serializable", 1);
-    assert!(printed.stdout.contains("Only the ends of operations are recorded"), "{}", printed.stdout);
+    assert!(printed.stdout.contains("Only completions are recorded"), "{}", printed.stdout);
     let document = folder.document("history ends.edn --model list-append", 1);
     assert_eq!(document["files"][0]["notes"].as_array().map(Vec::len), Some(2), "{document}");
 }

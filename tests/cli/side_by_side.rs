@@ -24,7 +24,7 @@ fn two_scenarios_are_shown_beside_each_other() {
         "run small.json lost.json",
         1,
         "(lost.json, seed 5)",
-        "both run with seed 5; lost.json alone runs with 1",
+        "both run with seed 5; lost.json on its own would use seed 1",
     );
     folder.check("run small.json small.json", 0, "\nthe same: ", "");
 }

@@ -49,8 +49,8 @@ fn a_terminal_obeys_no_text_of_a_user() {
     for colour in ["always", "never"] {
         check("run title.json", 0, colour, title);
         check("run title.json title.json", 0, colour, title);
-        check("validate bad.json", 2, colour, "a name begins with a-z");
-        check("validate raw.json", 2, colour, "a control character in a text");
+        check("validate bad.json", 2, colour, "a name must begin with a-z");
+        check("validate raw.json", 2, colour, "a control character in a string");
         check("run \u{1b}c", 2, colour, "there is no file and no bundled scenario \\u001bc");
     }
 }

@@ -233,7 +233,7 @@ fn wrong_sweeps_are_refused() {
     check("--seeds 0..2 --shard 3/2", "write I/N");
     check("--seeds 0..2 --resume", "--out");
     check("--seeds 0..2 --vary /network/loss", "write /pointer=[value, ...]");
-    check("--seeds 0..2 --vary /network/loss=0.1", "no JSON array");
+    check("--seeds 0..2 --vary /network/loss=0.1", "not a JSON array");
     check("--seeds 0..2 --vary /network/loss=[]", "at least one value");
     check("--seeds 0..2 --vary /network/lost=[1]", "lost");
     check("--seeds 0..2 --until-width 2", "between 0 and 1");
@@ -268,5 +268,5 @@ fn a_file_has_a_grid_of_its_own() {
     folder.run("run grid.json --out run", 0);
     assert!(!folder.read("run/scenario.json").contains("\"sweep\""));
     folder.check("sweep grid.json --set /sweep/grid/~1network~1loss/1=2", 2, "", "2 at /network/loss: expected");
-    folder.check("sweep grid.json --until-width 0.5", 2, "", "--until-width needs one point");
+    folder.check("sweep grid.json --until-width 0.5", 2, "", "--until-width needs a single point");
 }

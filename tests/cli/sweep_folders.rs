@@ -80,7 +80,7 @@ fn a_sweep_of_another_version_goes_on_if_its_runs_are_the_same() {
     assert_eq!(folder.read("same/results.csv"), folder.read("whole/results.csv"));
     let other = tampered(&folder, "other/rows.partial.jsonl", 0, |row| row["digest"] = json!(7));
     folder.write("other/rows.partial.jsonl", other);
-    let says = "error: this sweep was begun by Partita 0.0.1, whose run of seed 3 was different";
+    let says = "error: this sweep was started by Partita 0.0.1, whose run of seed 3 was different";
     folder.check(&format!("{sweep} other --resume"), 2, "", says);
     folder.check("sweep small.json --seeds 3..8 --out same --resume", 2, "", "it differs in the seeds");
 }
@@ -125,14 +125,14 @@ fn a_sweep_is_known_by_what_it_runs() {
         folder.check(&format!("sweep small.json --out one --resume {arguments}"), 2, "", says);
         assert_eq!(folder.read("one/rows.jsonl"), rows);
     };
-    check("--seeds 0..3 --shard 2/2", "another sweep: it differs in the shard (1/2, and here 2/2)");
-    check("--seeds 0..4 --shard 1/2", "another sweep: it differs in the seeds (0..3, and here 0..4)");
-    check("--seeds 0..3 --shard 1/2 --vary /network/loss=[0]", "another sweep: it differs in the grid (");
+    check("--seeds 0..3 --shard 2/2", "a different sweep: it differs in the shard (1/2, and here 2/2)");
+    check("--seeds 0..4 --shard 1/2", "a different sweep: it differs in the seeds (0..3, and here 0..4)");
+    check("--seeds 0..3 --shard 1/2 --vary /network/loss=[0]", "a different sweep: it differs in the grid (");
     check(
         "--seeds 0..3 --shard 1/2 --set /network/loss=0.1",
-        "another sweep: it differs in the scenario's content, by its hash (",
+        "a different sweep: it differs in the scenario's content, by its hash (",
     );
-    check("--seeds 0..3 --shard 1/2 --requests", "another sweep: it differs in the data of each run (");
+    check("--seeds 0..3 --shard 1/2 --requests", "a different sweep: it differs in the data of each run (");
     let manifest: Value = serde_json::from_str(&folder.read("one/manifest.json")).expect("JSON");
     assert_eq!(manifest["sweep"]["shard"], json!([1, 2]));
     // Shards may name the file as they like.
@@ -151,7 +151,7 @@ fn results_are_not_overwritten() {
     folder.run("sweep small.json --seeds 0..2 --out sweep", 0);
     folder.check("run small.json --out sweep", 2, "", "error: sweep holds a sweep");
     folder.check("collect sweep --out run", 2, "", "error: run holds the results of a run");
-    folder.check("collect sweep --out sweep", 2, "", "error: sweep holds a sweep already: choose another folder");
+    folder.check("collect sweep --out sweep", 2, "", "error: sweep already holds a sweep: choose another folder");
     // What fails leaves nothing in the way of another try.
     folder.run("sweep small.json --seeds 0..2 --shard 1/2 --out half", 0);
     folder.run("collect half --out whole", 2);
@@ -169,7 +169,7 @@ fn the_scenario_of_each_point_can_be_run() {
     let table = folder.read("out/results.csv");
     let digest = folder.digest("run out/scenarios/point-1.json --seed 5");
     assert!(table.lines().any(|line| line.starts_with("small.json,5,0.2,") && line.contains(&digest)), "{table}");
-    folder.check("run out", 2, "", "name the scenario of a point, as in out/scenarios/point-0.json");
+    folder.check("run out", 2, "", "name the scenario of one point, as in out/scenarios/point-0.json");
     folder.run("collect out --out copy", 0);
     assert_eq!(folder.read("copy/scenarios/point-1.json"), folder.read("out/scenarios/point-1.json"));
 }

@@ -31,12 +31,12 @@ fn a_refusal_is_explained_by_its_cause() {
     );
     check(
         "patterns/sick-replica",
-        "All 1002 unanswered requests waited for stock-2, which stood still: the fault \"sick\" (pause).",
+        "All 1002 unanswered requests waited for stock-2, which stalled: the fault \"sick\" (pause).",
     );
     // How long there was no leader.
     check(
         "chaos/a-fifth-of-the-nodes",
-        "All 25 unanswered requests met no leader: \"store\" had none for 177.676392ms from 20s on, through the fault \"fifth\" (crash).",
+        "All 25 unanswered requests found no leader: \"store\" had none for 177.676392ms from 20s, due to the fault \"fifth\" (crash).",
     );
     // What got lost or broke.
     check(
@@ -45,16 +45,16 @@ fn a_refusal_is_explained_by_its_cause() {
     );
     check(
         "patterns/five-in-series",
-        "All 293 unanswered requests lost the connection to one of 5 nodes through the fault \"errors\" (connections).",
+        "All 293 unanswered requests lost the connection to one of 5 nodes due to the fault \"errors\" (connections).",
     );
     // Who refused, and what for.
     check(
         "patterns/no-bulkhead",
-        "All 686 unanswered requests were turned away by shop-0, which was full of requests that waited for \"ledger\", where the fault \"slow\" (pause) was at work.",
+        "All 686 unanswered requests were turned away by shop-0, which was full of requests that waited for \"ledger\", where the fault \"slow\" (pause) was active.",
     );
     check(
         "patterns/breaker-over-shards",
-        "1960 of 1991 unanswered requests were refused by the circuit breaker of api-0. The 31 calls behind it that failed waited for shards-0, which stood still: the fault \"one\" (pause).",
+        "1960 of 1991 unanswered requests were refused by the circuit breaker of api-0. The 31 failed calls behind it waited for shards-0, which stalled: the fault \"one\" (pause).",
     );
     check(
         "patterns/bulkhead-too-small",
@@ -76,6 +76,6 @@ fn a_refusal_is_explained_by_its_cause() {
     // What is known where no cause is.
     check(
         "fallacies/8-homogeneous",
-        "All 667 late requests waited for store-0, store-1 and store-2, where no fault was at work.",
+        "All 667 late requests waited for store-0, store-1 and store-2, where no fault was active.",
     );
 }

@@ -196,11 +196,11 @@ fn a_name_that_means_nothing_is_a_problem_at_its_place() {
         assert!(problems.contains(says), "{problems}");
     };
     check(r#"{ "call": "stroe" }"#, "", "did you mean");
-    check(r#"{ "work": "1ms", "guards": [] }"#, "", "only a call has it");
+    check(r#"{ "work": "1ms", "guards": [] }"#, "", "this applies only to a \"call\"");
     check(r#"{ "call": "store", "guards": [{ "retries": {} }] }"#, "", "retry");
     check("", r#"{ "of": "stor", "linearizable": {} }"#, "no service or client is named \"stor\"");
-    check("", r#"{ "of": "c", "linearizable": {} }"#, "is about a service");
-    check("", r#"{ "of": "c", "liveness": { "within": "1s" } }"#, "always about all clients");
+    check("", r#"{ "of": "c", "linearizable": {} }"#, "applies only to a service");
+    check("", r#"{ "of": "c", "liveness": { "within": "1s" } }"#, "always applies to all clients");
 }
 
 #[test]
@@ -218,7 +218,7 @@ fn orders_of_guards_that_hardly_any_system_wants_are_remarked_on() {
     let (retry, breaker, timeout) = (r#"{ "retry": {} }"#, r#"{ "circuit_breaker": {} }"#, r#"{ "timeout": "1s" }"#);
     let whole = r#"{ "timeout": "5s" }"#;
     check(&format!(r#"{{ "fallback": {{}} }}, {whole}, {retry}, {breaker}, {timeout}"#), "");
-    check(&format!("{timeout}, {retry}, {timeout}"), "a slow attempt is never repeated");
+    check(&format!("{timeout}, {retry}, {timeout}"), "a slow attempt is never retried");
     check(r#"{ "circuit_breaker": { "failure_rate": 0 } }"#, "opens without any failure");
     check(r#"{ "bulkhead": { "max_wait": "1s" } }"#, "`max_wait` has no effect");
     check(&format!("{breaker}, {retry}, {timeout}"), "the circuit breaker is outside of the retry");

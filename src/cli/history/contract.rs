@@ -37,8 +37,8 @@ pub(super) enum Contract {
 pub(super) fn allowed(text: &str) -> Result<(QueueAnomaly, u64), String> {
     let (name, limit) = text.split_once('=').ok_or("write KIND=N, as in redelivered=3")?;
     let kind = QueueAnomaly::ALL.into_iter().find(|anomaly| anomaly.name() == name);
-    let kind = kind.ok_or("KIND is lost, duplicated, reordered, redelivered or unexpected")?;
-    Ok((kind, limit.parse().map_err(|_| "N is a number from 0 on")?))
+    let kind = kind.ok_or("KIND must be lost, duplicated, reordered, redelivered or unexpected")?;
+    Ok((kind, limit.parse().map_err(|_| "N must be a whole number, 0 or more")?))
 }
 
 impl Contract {
@@ -212,7 +212,7 @@ fn forks(history: &History) -> Consistent {
         return Consistent::No { anomaly: Some("long fork".to_owned()), explanation, operations };
     }
     if found.telling == 0 {
-        let why = "no read saw some of the writes of its registers and not all, so none could contradict another";
+        let why = "no read saw some but not all of the writes to its registers, so none could contradict another";
         return Consistent::Unknown { why: why.to_owned() };
     }
     Consistent::Yes(Some(format!("{} of {} show an order", found.telling, count(found.reads, "read"))))

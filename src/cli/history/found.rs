@@ -47,7 +47,7 @@ pub(super) fn histories(path: &Path) -> Result<Vec<PathBuf>, CommandError> {
     match files.is_empty() {
         true => {
             let endings =
-                "no file that ends in .edn, .jsonl, .log or .txt, and none in .json that has events of Jepsen";
+                "no file that ends in .edn, .jsonl, .log or .txt, and no .json file with Jepsen events";
             Err(CommandError::usage(format!("error: the folder {} has {endings}", path.display())))
         }
         false => Ok(files),

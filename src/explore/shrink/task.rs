@@ -100,7 +100,7 @@ impl fmt::Display for ShrinkError {
         match self {
             Self::Holds => f.write_str("the run does not fail: there is nothing to shrink"),
             Self::Run(error) => error.fmt(f),
-            Self::Resolved(problems) => write!(f, "the resolved scenario is refused: {problems}"),
+            Self::Resolved(problems) => write!(f, "the resolved scenario is invalid: {problems}"),
             Self::NotReplayed => {
                 f.write_str("the resolved scenario does not fail as the run did: try --check-determinism on it")
             }

@@ -104,6 +104,6 @@ fn scales_are_exact() {
     refused("1-2..5", "no number");
     refused("1.2.3..5", "no number");
     refused("0..99999999999999999999", "no number");
-    refused("10ms..2s", "write both in one unit");
+    refused("10ms..2s", "write both in the same unit");
     refused("1..1", "the same");
 }

@@ -250,28 +250,28 @@ fn what_cannot_be_done_to_links_is_refused() {
         assert_eq!(error.to_string(), format!("fault \"f\": {expected}"));
     };
     let all = |what| disturb(LinkSelector::All, what);
-    let above = "a share of 1000000001 parts per billion is more than the whole";
+    let above = "a share of 1000000001 parts per billion is above 100%";
     check(all(LinkFault::Loss { ppb: 2 * HALF + 1 }), None, above);
     let nothing = LinkFault::Bandwidth { rate: 0, queue: Span::ZERO };
-    check(all(nothing), None, "a bandwidth of nothing carries nothing; cut the links instead");
+    check(all(nothing), None, "the bandwidth must be above zero; cut the links instead");
     let reordering = LinkFault::Reordering { ppb: HALF, within: Span::ZERO };
-    check(all(reordering), None, "\"within\" must be more than no time");
+    check(all(reordering), None, "\"within\" must be above zero");
     let stoer = Selector::Replicas { of: "stoer".into(), which: Which::All };
     check(disturb(LinkSelector::Of(stoer), LinkFault::Clog), None, "no service is named \"stoer\"");
     check(links(LinkSelector::Among(nodes(&[9]))), None, "there is no node number 9");
-    check(drawn(Pattern::Groups(6)), None, "6 replicas are wanted and there are 5");
+    check(drawn(Pattern::Groups(6)), None, "it selects 6 replicas, but there are only 5");
     check(drawn(Pattern::Groups(1)), None, "a partition needs at least two groups");
-    check(flap(LinkSelector::All), None, "it takes its steps over its length, and none is given");
-    check(swizzle(replicas(Which::All)), None, "it takes its steps over its length, and none is given");
+    check(flap(LinkSelector::All), None, "it spreads its steps over its length, which is missing");
+    check(swizzle(replicas(Which::All)), None, "it spreads its steps over its length, which is missing");
     let still = LinkEffect::Flap { links: LinkSelector::All, down: ms(1), up: Span::ZERO };
-    check(Effect::Links(still), Some(1), "\"up\" must be more than no time");
+    check(Effect::Links(still), Some(1), "\"up\" must be above zero");
     let message = |from, to, nth| {
         let deed = MessageDeed::Drop;
         let what = MessageFault { from: NodeId(from), to: NodeId(to), kind: None, nth, deed };
         Effect::Links(LinkEffect::Message(what))
     };
     check(message(0, 1, 0), None, "messages are counted from 1");
-    check(message(1, 1, 1), None, "a message of a node to itself crosses no link");
+    check(message(1, 1, 1), None, "a message from a node to itself crosses no link");
     check(message(0, 9, 1), None, "there is no node number 9");
     check(message(0, 1, 1), Some(1), "it ends by itself and cannot be given a length");
     let late = Plan { faults: vec![fault("f", message(0, 1, 1), 1, None)] };

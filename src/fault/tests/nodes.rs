@@ -163,16 +163,16 @@ fn what_cannot_be_carried_out_is_refused() {
     let turn = |node, from, until| Stage { node: NodeId(node), from: ms(from), until: ms(until) };
     let explicit = |turn| Effect::Staged { stages: Stages::Explicit(vec![turn]), program: rolling.clone() };
     let late = CrashSettings { silent: false, keeps: CrashKeeps::Backup { taken: at(10) } };
-    check(pauses(nodes(&[1])), None, "it takes its steps over its length, and none is given");
+    check(pauses(nodes(&[1])), None, "it spreads its steps over its length, which is missing");
     check(pauses(nodes(&[8])), Some(9), "there is no node number 8");
     check(staged(nodes(&[1]), rolling.clone()), Some(1), "it ends by itself and cannot be given a length");
     let upgrade = Program::RollingUpgrade { how: DIES, settings: 1, down: ms(1), gap: ms(1) };
-    check(staged(nodes(&[7]), upgrade), None, "it acts on processes, and clients have none");
-    check(explicit(turn(1, 5, 5)), None, "a turn has to end after it begins");
+    check(staged(nodes(&[7]), upgrade), None, "it acts on replicas' processes, which clients do not have");
+    check(explicit(turn(1, 5, 5)), None, "a turn must end after it begins");
     check(explicit(turn(8, 4, 5)), None, "there is no node number 8");
-    check(on(nodes(&[1]), NodeEffect::Crash(late)), None, "the backup has to be taken before the fault starts");
+    check(on(nodes(&[1]), NodeEffect::Crash(late)), None, "the backup must be taken before the fault starts");
     let strobe = Program::ClockStrobe { nanos: i64::MIN, period: ms(1) };
-    check(staged(nodes(&[1]), strobe), Some(5), "the offset cannot be taken back");
+    check(staged(nodes(&[1]), strobe), Some(5), "the offset is too large to be undone");
 }
 
 #[test]
@@ -183,7 +183,7 @@ fn a_backup_cannot_wait_for_a_trigger() {
     let start = Start::When(crate::Trigger { sign, of: None, times: 1, until: at(100) });
     let plan = Plan { faults: vec![Fault { start, ..fault("f", what, 0, None) }] };
     let error = Injector::new(plan, 1, &cluster(1, false, IDLE)).expect_err("a bad plan").to_string();
-    assert!(error.contains("a trigger may come before it"), "{error}");
+    assert!(error.contains("a trigger may fire before the backup"), "{error}");
 }
 
 #[test]

@@ -55,7 +55,7 @@ fn operations_may_be_recorded_by_their_ends_alone() {
     );
     assert_eq!(imported.notes, [calls::ONLY_ENDS]);
     let later = format!("{ends}\n{{:process 5, :type :invoke, :value [[:r :x nil]]}}");
-    refused(&later, LISTS, "1:1: process 3 ends what it never invoked");
+    refused(&later, LISTS, "1:1: process 3 completes an operation that it never invoked");
 }
 
 #[test]
@@ -85,9 +85,9 @@ fn events_need_not_name_their_process() {
         &["event-0 read k0 ok 6 0-3", "event-1 read k0 ok 5 0-2"],
     );
     let two = event("invoke", "write", "1") + &event("invoke", "write", "2");
-    let open = "3:1: several open invocations may be meant: without a :process nothing tells which one this ends";
+    let open = "3:1: several open invocations match: without a :process it is unclear which one this event completes";
     refused(&(two.clone() + &event("ok", "write", "nil")), REGISTERS, open);
-    refused(&(two + &event("ok", "write", "3")), REGISTERS, "3:1: this answers none of the open invocations");
+    refused(&(two + &event("ok", "write", "3")), REGISTERS, "3:1: this event matches none of the open invocations");
     let named = "{:type :invoke :f :read :process 1}";
     refused(&(write + named), REGISTERS, "1:1: the event has no :process, although others have one");
 }
@@ -161,7 +161,7 @@ fn events_may_be_in_json() {
         let imported = check(text, REGISTERS, &expected);
         assert_eq!((imported.format, imported.is_timed), (Format::Json, true));
     }
-    refused(&events[..40], REGISTERS, "1:37: a text without its closing quote");
+    refused(&events[..40], REGISTERS, "1:37: this string has no closing quote");
     refused(r#"[{"type":"invoke","f":"read"]"#, REGISTERS, "1:29: ] cannot close a map: } is expected");
     let ours = r#"{"id":"a-1","session":0,"operation":"read","outcome":"ok"}"#;
     refused(ours, REGISTERS, "1:58: missing field `intended_ns`");
@@ -177,11 +177,11 @@ fn what_a_file_is_instead_of_a_history_is_said() {
     check(b"JEPSEN\0\0\xff", "1:1: this is Jepsen's binary file of a whole test; its history is also in history.edn");
     check(b"{:valid? true, :stats {}}", "1:1: these are the results of a test, not its history");
     check(b"{\"version\": 1, \"services\": {}}", "1:1: this is a scenario, not a history: `partita run` runs it");
-    check(b"{\"a\": 1}", "1:1: this is no event of a history, which has a :type and an :f");
-    check(b"# Notes\n", "1:1: no line of this text has an event of Jepsen");
+    check(b"{\"a\": 1}", "1:1: this is not a history event, which needs a :type and an :f");
+    check(b"# Notes\n", "1:1: no line of this text contains a Jepsen event");
     check(
         b"[{\"operation\": \"read\", \"outcome\": \"ok\"}]",
-        "1:2: the lines of history.jsonl stand one below the other, without brackets around them: `jq -c .[] FILE` takes these off",
+        "1:2: history.jsonl has one object per line, without enclosing brackets: `jq -c .[] FILE` removes them",
     );
     let event = read(b"{:process 1, :f :read}", None, ObjectKind::Register, Nil::Value).expect_err("no event");
     assert_eq!((event.to_string().as_str(), event.is_other), ("1:1: the event has no :type", false));
@@ -215,13 +215,13 @@ fn long_values_are_cut_in_messages() {
     let text = format!("{{:process 0 :type :invoke :f :read}} {{:process 0 :type :ok :f :read :value {value}}}");
     let error = import(&text, ObjectKind::Counter).expect_err("no integer");
     assert!(
-        error.starts_with("1:75: an integer of 64 bits is expected here, not [1 1") && error.len() < 450,
+        error.starts_with("1:75: a 64-bit integer is expected here, not [1 1") && error.len() < 450,
         "{error}"
     );
     let text = text.replace(":read", ":write");
     let imported = import(&text.replace(":invoke", &format!(":invoke :value \"{}\"", "é".repeat(200))), REGISTERS);
     let words = imported.expect_err("another value was asked for");
-    assert!(words.ends_with("éé\" was asked for (2241 characters)"), "{words}");
+    assert!(words.ends_with("éé\" was requested (2241 characters)"), "{words}");
 }
 
 #[test]
@@ -257,7 +257,7 @@ fn accounts_are_read_and_money_is_transferred() {
         "{:from 0 :to 1}",
         "1:47: a transfer is a map, as in {:from 0, :to 1, :amount 5}, not {:from 0, :to 1}",
     );
-    refuse("transfer", "{:from 0 :to 1 :amount 1.5}", "1:70: an integer of 64 bits is expected here, not 1.5");
+    refuse("transfer", "{:from 0 :to 1 :amount 1.5}", "1:70: a 64-bit integer is expected here, not 1.5");
     refuse("deposit", "7", "1:1: a bank has no operation :deposit; it has :read, :transfer");
     refuse("read", "7", "1:43: balances are expected here, as in {0 90, 1 110}, not 7");
 }
@@ -323,6 +323,6 @@ fn registers_of_transactions_may_begin_with_a_value() {
         panic!("ok")
     };
     assert!(matches!(answers[..], [Value::Int(_)]), "{answers:?}");
-    let twice = "the transaction p0-0 has write k0 = 9, which the register held at first: a read of that value has two possible sources";
+    let twice = "the transaction p0-0 has write k0 = 9, which writes the register's initial value: a read of that value has two possible sources";
     assert_eq!(begun("9", "9"), Err(twice.to_owned()));
 }

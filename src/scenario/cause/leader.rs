@@ -49,9 +49,9 @@ impl Causes<'_> {
         gaps.arrange_by(|one, other| other.cmp(one));
         let longest = gaps.first().map(|&(length, start)| (start, start + length));
         let fault = longest.and_then(|gap| faults::around(self.faults, &replicas, gap));
-        let why = fault.map_or(String::new(), |fault| format!(", through {}", named(fault)));
+        let why = fault.map_or(String::new(), |fault| format!(", due to {}", named(fault)));
         let told: Vec<_> =
-            gaps.iter().take(SHOWN).map(|(length, start)| format!("for {length} from {start} on")).collect();
+            gaps.iter().take(SHOWN).map(|(length, start)| format!("for {length} from {start}")).collect();
         Some(format!("\"{name}\" had none {}{why}.", told.join(" and ")))
     }
 }

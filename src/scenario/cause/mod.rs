@@ -51,8 +51,8 @@ impl Requests<'_> {
             (Self::Of(what), true) if total == 1 => format!("The one {what} request"),
             (Self::Of(what), true) => format!("All {total} {what} requests"),
             (Self::Of(what), false) => format!("{part} of {total} {what} requests"),
-            (Self::BehindGuard, true) => format!("The {total} calls behind it that failed"),
-            (Self::BehindGuard, false) => format!("{part} of {total} calls behind it that failed"),
+            (Self::BehindGuard, true) => format!("The {total} failed calls behind it"),
+            (Self::BehindGuard, false) => format!("{part} of {total} failed calls behind it"),
         };
         (subject, verb)
     }
@@ -120,12 +120,12 @@ impl<'a> Causes<'a> {
             return format!("{subject} {verb} sent to {who}, which {was} down: {}.", down.named());
         }
         if let Some(gap) = service.and_then(|service| self.without_leader(service, stops)) {
-            return format!("{subject} met no leader: {gap}");
+            return format!("{subject} found no leader: {gap}");
         }
         match how {
             How::Refused => match fault(Harm::Breaks) {
-                Some(breaks) => format!("{subject} lost the connection to {who} through {}.", breaks.named()),
-                None => format!("{subject} found no connection to {who}."),
+                Some(breaks) => format!("{subject} lost the connection to {who} due to {}.", breaks.named()),
+                None => format!("{subject} could not connect to {who}."),
             },
             How::Unable => format!("{subject} {verb} told by {who} that it cannot serve."),
             How::Full => {
@@ -142,7 +142,7 @@ impl<'a> Causes<'a> {
             }
             How::Silent => {
                 let is_late = stops.iter().filter(|stop| stop.is_answered_late).count() * 2 > stops.len();
-                let waited = if is_late { "were given up before an answer came from" } else { "waited for" };
+                let waited = if is_late { "were abandoned before an answer came from" } else { "waited for" };
                 format!("{subject} {waited} {who}{}", self.silence(&nodes, stops))
             }
         }
@@ -152,7 +152,7 @@ impl<'a> Causes<'a> {
     fn silence(&self, nodes: &[NodeId], stops: &[Stop]) -> String {
         let fault = |deed| faults::at_work(self.faults, stops, deed);
         if let Some(halts) = fault(Harm::Halts) {
-            return format!(", which stood still: {}.", halts.named());
+            return format!(", which stalled: {}.", halts.named());
         }
         if let Some(cuts) = fault(Harm::Cuts) {
             return format!(", out of reach: {}.", cuts.named());
@@ -161,12 +161,12 @@ impl<'a> Causes<'a> {
             return busy;
         }
         if let Some(slows) = fault(Harm::Slows) {
-            return format!(" while {} was at work there.", slows.named());
+            return format!(" while {} was active there.", slows.named());
         }
         if let Some(loses) = fault(Harm::Loses) {
             return format!(" while {} lost {} messages.", loses.named(), loses.dropped());
         }
-        self.crowd(nodes, stops).unwrap_or_else(|| ", where no fault was at work.".to_owned())
+        self.crowd(nodes, stops).unwrap_or_else(|| ", where no fault was active.".to_owned())
     }
 
     /// The nodes, or their service if they are many.

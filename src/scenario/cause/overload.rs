@@ -40,7 +40,7 @@ impl Causes<'_> {
         let trigger = self.trigger(stops);
         Some(match self.most_waiting(nodes) {
             Some(most) if most > 0 => format!(", where up to {most} requests waited for their turn.{trigger}"),
-            _ if there >= CROWD => format!(", where up to {there} requests were at once.{trigger}"),
+            _ if there >= CROWD => format!(", where up to {there} requests were in flight.{trigger}"),
             _ => ", where nothing queued up: the work itself was too slow.".to_owned(),
         })
     }
@@ -53,7 +53,7 @@ impl Causes<'_> {
             awaited.iter().map(|&service| format!("\"{}\"", self.load.scenario.services[service].name)).collect();
         let mut slow = [Harm::Kills, Harm::Halts, Harm::Cuts, Harm::Slows].into_iter();
         let fault = slow.find_map(|deed| faults::at_work(self.faults, &stops, deed));
-        let why = fault.map_or(String::new(), |fault| format!(", where {} was at work", fault.named()));
+        let why = fault.map_or(String::new(), |fault| format!(", where {} was active", fault.named()));
         Some(format!(", which was full of requests that waited for {}{why}.", names.join(" and ")))
     }
 

@@ -37,7 +37,7 @@ pub(crate) struct WrittenChaos {
 pub(crate) fn chaos(fields: &mut Fields<'_>) -> WrittenChaos {
     let preset = fields.maybe("chaos", "Every family of faults that the services tolerate, at this level.", level());
     let doc = "A random subset of these families, each with a random intensity up to this level, and other values \
-               of the file; not beside `chaos`.";
+     of the file; cannot be combined with `chaos`.";
     let swarm = fields.maybe("swarm", doc, either(level().map(|level| (Some(level), Vec::new())), object(swarm)));
     let (preset, swarm) = (preset.flatten(), swarm.flatten());
     if preset.is_some() && swarm.is_some() {

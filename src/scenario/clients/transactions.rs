@@ -37,11 +37,11 @@ pub(super) fn transactions(fields: &mut Fields<'_>) -> Option<Transactions> {
     );
     let (least, most, reads, updates) = (least?, most?, reads?, updates?);
     if least > most {
-        fields.refuse("at_most", format!("a transaction has at most {most} operations, and at least {least}"));
+        fields.refuse("at_most", format!("the maximum of {most} operations per transaction is below the minimum of {least}"));
         return None;
     }
     if reads + updates > BILLION {
-        fields.refuse("updates", "\"reads\" and \"updates\" are together more than all operations");
+        fields.refuse("updates", "\"reads\" and \"updates\" add up to more than 100%");
         return None;
     }
     Some(Transactions { least, most, reads_ppb: reads, updates_ppb: updates, objects: objects? })

@@ -132,7 +132,7 @@ impl FaultFields<'_, '_> {
         match (among?, steps?) {
             (Some(among), None) => Some(Timetable::Drawn(among)),
             (None, Some(turns)) => Some(Timetable::Explicit(turns)),
-            _ => self.refuse("where", "it has either \"where\" or \"steps\""),
+            _ => self.refuse("where", "give either \"where\" or \"steps\""),
         }
     }
 

@@ -237,7 +237,7 @@ fn latency(fault: &mut FaultFields<'_, '_>) -> Option<LinkFault> {
     let add = fault.optional("add", distribution(), "0s");
     let (ppb, factor_ppb, add) = (ppb?, weight_ppb(factor?), add?);
     if factor_ppb == weight_ppb(1.0) && add == Sampler::constant(Span::ZERO) {
-        return fault.refuse("factor", "nothing takes longer: say \"factor\" or \"add\"");
+        return fault.refuse("factor", "this adds no latency: set \"factor\" or \"add\"");
     }
     Some(LinkFault::Latency { ppb, factor_ppb, add })
 }
@@ -315,10 +315,10 @@ fn message(fault: &mut FaultFields<'_, '_>) -> Option<Timed> {
         (Some(()), None, None) => MessageDeed::Drop,
         (None, Some(span), None) => MessageDeed::Delay(span),
         (None, None, Some(span)) => MessageDeed::Duplicate(span),
-        _ => return fault.refuse("drop", "a message has one of \"drop\", \"delay\" and \"duplicate\""),
+        _ => return fault.refuse("drop", "a message fault needs exactly one of \"drop\", \"delay\" and \"duplicate\""),
     };
     if from.value == to.value {
-        return fault.refuse("to", "a message of a node to itself crosses no link");
+        return fault.refuse("to", "a message from a node to itself crosses no link");
     }
     let message = Unresolved::new(move |names| {
         let (from, to) = (node(&from, names), node(&to, names));
@@ -328,5 +328,5 @@ fn message(fault: &mut FaultFields<'_, '_>) -> Option<Timed> {
 }
 
 fn one_true() -> Shape<()> {
-    boolean().try_map(|said| if said { Ok(()) } else { Err("leave it out instead".to_owned()) })
+    boolean().try_map(|said| if said { Ok(()) } else { Err("write true, or leave the field out".to_owned()) })
 }

@@ -73,14 +73,14 @@ impl Names<'_> {
                 for name in names.iter().filter(|name| self.layout.is_client(&name.value)) {
                     let says =
                         format!("\"{}\" is a client: it has neither a disk nor a replica's process", name.value);
-                    let help = "clients can crash, stand still, have wrong clocks, or be cut off";
+                    let help = "clients can crash, pause, have wrong clocks, or be cut off";
                     self.problems.add(Problem::new(&name.place, says).help(help));
                 }
                 selector
             }
             (Where::Names(names), selector) if what.profile().targets == Targets::Clients => {
                 for name in names.iter().filter(|name| !self.layout.is_client(&name.value)) {
-                    let says = format!("\"{}\" is no client: only clients have a load", name.value);
+                    let says = format!("\"{}\" is not a client: only clients have a load", name.value);
                     self.problems.add(Problem::new(&name.place, says));
                 }
                 selector
@@ -126,7 +126,7 @@ fn selectors() -> Vec<Kind<Where>> {
         ),
         kind(
             "share",
-            "A share of the replicas, at random, rounded to the nearest number; at least one of any share above 0.",
+            "A share of the replicas, at random, rounded to the nearest number; at least one for any share above 0.",
             object(|fields| {
                 let of = self::of(fields);
                 let part = fields.required("part", "The share.", ratio());

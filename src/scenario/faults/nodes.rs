@@ -107,7 +107,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
             fault.on_nodes(|fault| {
                 let rate = fault.required("rate", drift())?;
                 if rate.ppb() == 0 {
-                    return fault.refuse("rate", "a drift of nothing changes nothing");
+                    return fault.refuse("rate", "a drift of zero has no effect");
                 }
                 Some(NodeEffect::ClockDrift(rate))
             })
@@ -146,7 +146,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         harm: Harm::Loads,
         read: |fault| {
             fault.on_nodes(|fault| match fault.required("factor", factor())? {
-                NO_LONGER => fault.refuse("factor", "a load times 1 is the usual one"),
+                NO_LONGER => fault.refuse("factor", "a factor of 1 does not change the load"),
                 factor_ppb => Some(NodeEffect::Surge { factor_ppb }),
             })
         },
@@ -189,7 +189,7 @@ const PPM: u64 = 1_000;
 /// The shift of a wall clock.
 pub(super) fn shift(fault: &mut FaultFields<'_, '_>) -> Option<i64> {
     match fault.required("by", signed_duration())? {
-        0 => fault.refuse("by", "a clock that is moved by nothing shows what it showed"),
+        0 => fault.refuse("by", "shifting a clock by zero has no effect"),
         by => Some(by),
     }
 }
@@ -214,7 +214,7 @@ const KEEPS: [(&str, CrashKeeps); 6] = [
 fn backup(fields: &mut Fields<'_>) -> Option<CrashKeeps> {
     let taken = fields.required(
         "backup",
-        "The time of the backup, before the start of the fault, which therefore has no trigger.",
+        "The time of the backup. It must be before the start of the fault, so the fault cannot have a trigger.",
         duration(),
     );
     Some(CrashKeeps::Backup { taken: Time::ZERO + taken? })

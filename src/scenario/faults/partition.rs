@@ -73,7 +73,7 @@ fn partition(fault: &mut FaultFields<'_, '_>) -> Option<Timed> {
             Unresolved::new(move |names| PartitionShape::Drawn { of: names.service(&of), pattern })
         }
         _ => {
-            let says = "a partition has \"groups\", or \"from\" and \"to\", or \"links\", or a \"pattern\"";
+            let says = "a partition needs \"groups\", or \"from\" and \"to\", or \"links\", or a \"pattern\"";
             return fault.refuse("groups", says);
         }
     };

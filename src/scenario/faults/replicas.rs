@@ -164,7 +164,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         harm: Harm::Slows,
         read: |fault| {
             fault.on_nodes(|fault| match fault.required("factor", factor())? {
-                NO_LONGER => fault.refuse("factor", "a disk that takes as long as before is not slow"),
+                NO_LONGER => fault.refuse("factor", "a factor of 1 does not slow the disk down"),
                 factor_ppb => disk(DiskFault::Slow { factor_ppb }),
             })
         },
@@ -230,7 +230,7 @@ fn slow(fault: &mut FaultFields<'_, '_>) -> Option<NodeEffect> {
     let [cpu, disk, network] = ["cpu", "disk", "network"].map(|name| fault.optional(name, factor(), 1));
     let (cpu_ppb, disk_ppb, network_ppb) = (cpu?, disk?, network?);
     if [cpu_ppb, disk_ppb, network_ppb] == [NO_LONGER; 3] {
-        return fault.refuse("cpu", "nothing is slower: say by how much \"cpu\", \"disk\" or \"network\" is");
+        return fault.refuse("cpu", "this slows nothing down: set \"cpu\", \"disk\" or \"network\" above 1");
     }
     Some(NodeEffect::Slow { cpu_ppb, disk_ppb, network_ppb })
 }

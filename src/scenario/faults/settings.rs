@@ -60,7 +60,7 @@ pub(super) fn number(nodes: &[NodeId], to: &Spanned<Arc<dyn Deployable>>, names:
         [service] => names.layout.add_settings(service, &to.value).map_err(|why| format!("\"{service}\" {why}")),
         // Unknown names are already problems.
         [] => Ok(0),
-        _ => Err("settings are of one service, and this hits several".to_owned()),
+        _ => Err("settings belong to one service, but this fault hits several".to_owned()),
     };
     added.unwrap_or_else(|says| {
         names.problems.add(Problem::new(&to.place, says));

@@ -174,7 +174,7 @@ fn turn(fields: &mut Fields<'_>) -> Option<Turn> {
         fields.required("until", "The end of its turn, counted from the start of the fault.", positive_duration());
     let (node, from, until) = (node?, from?, until?);
     if until <= from {
-        fields.refuse("until", "it has to end after it begins");
+        fields.refuse("until", "it must end after it begins");
         return None;
     }
     Some((node, from, until))

@@ -162,7 +162,7 @@ const POINTS: KeyRule = KeyRule {
 
 fn point_flaw(text: &str) -> Option<&'static str> {
     let flaw = name_flaw(&text.replace('.', "_"));
-    flaw.map(|_| "a point's name begins with a-z and goes on with a-z, 0-9, _, - and .")
+    flaw.map(|_| "a point's name must begin with a-z and continue with a-z, 0-9, _, - and .")
 }
 
 fn title_flaw(text: &str) -> Option<&'static str> {

@@ -139,7 +139,7 @@ pub(super) const NAME_PATTERN: &str = "^[a-z][a-z0-9_-]*$";
 pub(super) fn name_flaw(text: &str) -> Option<&'static str> {
     let inner = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '_' || c == '-';
     let good = text.starts_with(|c: char| c.is_ascii_lowercase()) && text.chars().all(inner);
-    (!good).then_some("a name begins with a-z and goes on with a-z, 0-9, _ and -")
+    (!good).then_some("a name must begin with a-z and continue with a-z, 0-9, _ and -")
 }
 
 /// A name: `[a-z][a-z0-9_-]*`.
@@ -192,7 +192,7 @@ pub fn count<N>(range: RangeInclusive<N>) -> Shape<N>
 where
     N: Copy + TryFrom<u64> + TryInto<u64> + Send + Sync + 'static,
 {
-    let bound = |number: N| number.try_into().unwrap_or_else(|_| panic!("a count is never below 0"));
+    let bound = |number: N| number.try_into().unwrap_or_else(|_| panic!("a count cannot be negative"));
     let inner = Shape::new(ScalarForm(CountForm(bound(*range.start())..=bound(*range.end()))));
     inner.try_map(|number| N::try_from(number).map_err(|_| "too large".into()))
 }

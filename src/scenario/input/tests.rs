@@ -232,19 +232,19 @@ const BROKEN: &[(&str, &[&str])] = &[
     (r#"{ "replicas": 3, "exponent": 2.5 }"#, &["expected a number from 0.5 to 2, found the number 2.5"]),
     (
         r#"{ "replicas": 3, "loss": 1.5 }"#,
-        &["expected a ratio such as 0.2 or \"20%\", found the number 1.5", "a ratio is at most 1, that is 100%"],
+        &["expected a ratio such as 0.2 or \"20%\", found the number 1.5", "a ratio must be at most 1, that is 100%"],
     ),
     (
         r#"{ "replicas": 3, "loss": "120%" }"#,
-        &["expected a ratio such as 0.2 or \"20%\", found \"120%\"", "a ratio is at most 1, that is 100%"],
+        &["expected a ratio such as 0.2 or \"20%\", found \"120%\"", "a ratio must be at most 1, that is 100%"],
     ),
     (
         r#"{ "replicas": 3, "load": "0/s" }"#,
-        &["expected a rate such as \"200/s\", found \"0/s\"", "a rate is more than zero"],
+        &["expected a rate such as \"200/s\", found \"0/s\"", "a rate must be above zero"],
     ),
     (
         r#"{ "replicas": 3, "zones": { "A": 1 } }"#,
-        &["\"A\" is not a name", "a name begins with a-z and goes on with a-z, 0-9, _ and -"],
+        &["\"A\" is not a name", "a name must begin with a-z and continue with a-z, 0-9, _ and -"],
     ),
     (
         r#"{ "replicas": 3, "latency": "constnt" }"#,
@@ -266,7 +266,7 @@ const BROKEN: &[(&str, &[&str])] = &[
     ),
     (
         r#"{ "replicas": 3, "latency": { "constant": "1s", "uniform": { "high": "1s" } } }"#,
-        &["one distribution is of one kind: \"uniform\" beside \"constant\""],
+        &["each distribution has exactly one kind: \"uniform\" conflicts with \"constant\""],
     ),
     (r#"{ "replicas": 3, "latency": {} }"#, &["the kind of this distribution is missing"]),
     (
@@ -276,7 +276,7 @@ const BROKEN: &[(&str, &[&str])] = &[
             "the kind of this fault is missing",
             "unknown field \"silnt\"",
             "did you mean \"silent\"?",
-            "one fault is of one kind: \"heal\" beside \"crash\"",
+            "each fault has exactly one kind: \"heal\" conflicts with \"crash\"",
             "expected \"all\" or a list, found the number 3",
             "expected \"all\", found \"al\"",
             "did you mean \"all\"?",
@@ -304,7 +304,7 @@ const BEYOND_THE_SCHEMA: &[(&str, &[&str])] = &[
         r#"{ "replicas": 3, "drift": "-100%" }"#,
         &[
             "expected a drift such as \"50ppm\", found \"-100%\"",
-            "a clock runs forwards: its drift is above -100% and at most 1000%",
+            "a clock runs forwards: its drift must be above -100% and at most 1000%",
         ],
     ),
     (

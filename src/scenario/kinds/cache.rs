@@ -13,47 +13,49 @@ use super::super::registry::EitherProtocol;
 pub(super) fn cache(fields: &mut Fields<'_>) -> Option<EitherProtocol<Cache, CacheBeside>> {
     let of = fields.maybe(
         "of",
-        "The service that has the objects. Without it, the cache stands beside the service, and a `call` of a handler names it.",
+        "The service that holds the objects. Without it, the cache stands beside the service, and a `call` of a \
+         handler names it.",
         service_name(),
     );
     let ttl = fields.required(
         "ttl",
-        "How long an object is fresh, from the time at which it was asked for.",
+        "How long an object is fresh, from the time at which it was requested.",
         positive_duration(),
     );
     let ttl_jitter = fields.optional(
         "ttl_jitter",
-        "By how much of `ttl` an object may get old sooner, at random, so that those that were fetched together are not fetched again \
-         together.",
+        "The largest share of `ttl` by which an object expires early, at random, so that objects fetched together \
+         do not expire together.",
         ratio(),
         0,
     );
     let capacity = fields.maybe(
         "capacity",
-        "The largest number of objects that a replica remembers, by default unlimited; the least recently used one goes first.",
+        "The largest number of objects that a replica caches, by default unlimited; the least recently used one is \
+         evicted first.",
         count(1..=1_000_000_000),
     );
     let stale_while_revalidate = fields.optional(
         "stale_while_revalidate",
-        "How long after `ttl` the old value is still answered, while a new one is fetched.",
+        "How long after `ttl` the old value is still served, while a new one is fetched.",
         duration(),
         "0s",
     );
     let stale_if_error = fields.optional(
         "stale_if_error",
-        "How long after `ttl` the old value is answered if no new one can be fetched.",
+        "How long after `ttl` the old value is served if no new one can be fetched.",
         duration(),
         "0s",
     );
     let coalesces = fields.optional(
         "coalesce",
-        "Whether one request is made for all readers of an object that wait at the same time.",
+        "Whether concurrent reads of one object share a single request.",
         boolean(),
         true,
     );
     let leases = fields.optional(
         "leases",
-        "Whether a value that was read before a write is not remembered after it.",
+        "Whether the cache refuses to store, after a write, a value that was read before that write.",
         boolean(),
         true,
     );
@@ -67,13 +69,13 @@ pub(super) fn cache(fields: &mut Fields<'_>) -> Option<EitherProtocol<Cache, Cac
         "writes",
         "What happens to a write.",
         tagged(
-            "way of writing",
+            "write policy",
             vec![
-                bare("invalidate", "It is passed on, and the object is forgotten.", CacheWrites::Invalidate),
-                bare("through", "It is passed on, and the new value is remembered.", CacheWrites::Through),
+                bare("invalidate", "It is forwarded, and the object is invalidated.", CacheWrites::Invalidate),
+                bare("through", "It is forwarded, and the new value is cached.", CacheWrites::Through),
                 kind(
                     "behind",
-                    "It is acknowledged at once, and passed on after this time. A crash before that loses it.",
+                    "It is acknowledged at once, and forwarded after this time. A crash before that loses it.",
                     positive_duration().map(CacheWrites::Behind),
                 ),
             ],
@@ -98,7 +100,7 @@ pub(super) fn cache(fields: &mut Fields<'_>) -> Option<EitherProtocol<Cache, Cac
             ("balance", balance? != Balance::default()),
         ];
         if let Some((name, _)) = only_in_front.into_iter().find(|(_, is_set)| *is_set) {
-            fields.refuse(name, "only a cache in front of a service has it: name the service with \"of\"");
+            fields.refuse(name, "this applies only to a cache in front of a service: name the service with \"of\"");
             return None;
         }
         return Some(EitherProtocol::Other(CacheBeside { ttl, ttl_jitter, capacity, coalesces, leases }));

@@ -36,15 +36,15 @@ pub(super) fn handler(fields: &mut Fields<'_>) -> Option<Handler> {
     );
     let deadlines = fields.optional(
         "deadlines",
-        "Whether a replica respects the time that its callers still wait: it drops requests without any left, and its own calls \
-         take no longer. Otherwise it works for callers that have given up.",
+        "Whether a replica respects its callers' deadlines: it drops expired requests, and its own calls inherit \
+         the deadline. Otherwise it keeps working for callers that have given up.",
         one_of([("propagate", Deadlines::Propagate), ("ignore", Deadlines::Ignore)]),
         "propagate",
     );
     let steps = fields.required("steps", "The work for each request, in order.", steps());
     let work = fields.maybe(
         "from",
-        "The queue whose messages it works on, with the same steps.",
+        "The queue whose messages it processes, with the same steps.",
         either(
             service_name().map(|from| Work { from, at_once: 1, acknowledges_before: false, remembers_for: None }),
             object(work),
@@ -54,7 +54,7 @@ pub(super) fn handler(fields: &mut Fields<'_>) -> Option<Handler> {
     let Some(max_concurrent) = max_concurrent else {
         if max_waiting.is_some() || line != Bulkhead::default() {
             fields
-                .refuse("max_waiting", "nothing waits without \"max_concurrent\": the limit on the requests at once");
+                .refuse("max_waiting", "requests wait only if \"max_concurrent\" limits the concurrent requests");
             return None;
         }
         return Some(Handler { guards: guards?, deadlines: deadlines?, steps: steps?, work: work? });
@@ -77,8 +77,8 @@ fn work(fields: &mut Fields<'_>) -> Option<Work> {
     let at_once =
         fields.optional(
             "at_once",
-            "The number of messages that a replica has at once. Those beyond `max_concurrent` are prefetched: they wait there \
-             while their `visibility_timeout` runs.",
+            "The number of messages that a replica holds at once. Those beyond `max_concurrent` are prefetched: \
+             they wait there while their `visibility_timeout` runs.",
             count(1..=10_000),
             1,
         );
@@ -90,7 +90,8 @@ fn work(fields: &mut Fields<'_>) -> Option<Work> {
     );
     let remembers_for = fields.maybe(
         "remember_for",
-        "For how long a replica remembers what it has done: a message that comes again is acknowledged at once. A crash ends its memory.",
+        "How long a replica remembers processed messages: a redelivered message is acknowledged at once. A crash \
+         clears this memory.",
         positive_duration(),
     );
     Some(Work {
@@ -108,7 +109,7 @@ fn aside(fields: &mut Fields<'_>) -> Option<Aside> {
     let service = fields.required("service", "The cache.", service_name());
     let timeout = fields.optional(
         "timeout",
-        "The time after which the call does without it.",
+        "The time after which the call proceeds without the cache.",
         positive_duration(),
         ASIDE.to_string(),
     );
@@ -124,18 +125,20 @@ fn steps() -> Shape<Vec<HandlerStep>> {
                 fields.maybe("balance", "The choice of a replica for a `call`; by default in turn.", balance());
             let each = fields.maybe(
                 "per_request",
-                "An additional `wait` for each request that the replica serves at that time, such as for a lock that all need.",
+                "An additional `wait` for each request that the replica serves at that time, such as for a shared \
+                 lock.",
                 positive_duration(),
             );
             let version = fields.maybe(
                 "version",
-                "The version of the form in which a `call` asks; by default that of the request, which is 0 at first. See `understands`.",
+                "The request format version that a `call` uses; by default that of the incoming request, initially \
+                 0. See `understands`.",
                 count(0..=1_000),
             );
             let cache = fields.maybe(
                 "cache",
-                "A `cache` beside the service of a `call`: it is asked first, then the service, whose answer is put into it; changes \
-                 let it forget the object.",
+                "A `cache` beside the service of a `call`: it is asked first, then the service, whose answer is \
+                 put into it; writes invalidate the object.",
                 either(service_name().map(|service| Aside { service, timeout: ASIDE }), object(aside)),
             );
             let (step, guards, balance, version, cache) = (step?, guards?, balance?, version?, cache?);
@@ -143,7 +146,7 @@ fn steps() -> Shape<Vec<HandlerStep>> {
                 (HandlerStep::Wait(span, _), Some(each)) => HandlerStep::Wait(span, each),
                 (step, None) => step,
                 (_, Some(_)) => {
-                    fields.refuse("per_request", "only a \"wait\" has it");
+                    fields.refuse("per_request", "this applies only to a \"wait\"");
                     return None;
                 }
             };
@@ -159,7 +162,7 @@ fn steps() -> Shape<Vec<HandlerStep>> {
                     Some(HandlerStep::Call { service, guards, balance, version, cache })
                 }
                 (_, Some((name, _))) => {
-                    fields.refuse(name, "only a call has it");
+                    fields.refuse(name, "this applies only to a \"call\"");
                     None
                 }
                 (step, None) => Some(step),
@@ -170,7 +173,7 @@ fn steps() -> Shape<Vec<HandlerStep>> {
 
 fn kinds() -> Vec<Kind<HandlerStep>> {
     vec![
-        kind("work", "A core of the machine computes this long.", distribution().map(HandlerStep::Work)),
+        kind("work", "A core of the machine is busy for this long.", distribution().map(HandlerStep::Work)),
         kind(
             "wait",
             "Time passes without using a core.",
@@ -189,12 +192,14 @@ fn kinds() -> Vec<Kind<HandlerStep>> {
         ),
         kind(
             "understands",
-            "The newest version of requests that this code knows; with a later one, such as during a rolling upgrade, the request fails here.",
+            "The newest request version that this code understands; with a later one, such as during a rolling \
+             upgrade, the request fails here.",
             count(0..=1_000).map(HandlerStep::Understands),
         ),
         kind(
             "all",
-            "Lists of steps that run in parallel. The next step follows when all have ended; the first list has the answer.",
+            "Lists of steps that run in parallel. The next step follows when all have ended; the first list \
+             provides the answer.",
             non_empty_list(steps()).map(HandlerStep::All),
         ),
         kind(
@@ -211,7 +216,7 @@ fn kinds() -> Vec<Kind<HandlerStep>> {
         ),
         kind(
             "by_request",
-            "Different steps for reads and for requests that change something.",
+            "Different steps for reads and for requests that change state.",
             object(|fields| {
                 let reads = fields.optional("reads", "The steps for reads.", steps(), serde_json::json!([]));
                 let writes = fields.optional("writes", "The steps for all others.", steps(), serde_json::json!([]));

@@ -14,13 +14,13 @@ pub(super) fn queue(fields: &mut Fields<'_>) -> Option<Queue> {
     );
     let visibility_timeout = fields.optional(
         "visibility_timeout",
-        "The time in which a worker has to acknowledge a message; then the message is there again.",
+        "The time within which a worker must acknowledge a message; after that the message becomes visible again.",
         positive_duration(),
         usual.visibility_timeout.to_string(),
     );
     let max_receives = fields.maybe(
         "max_receives",
-        "How often a message is given out, by default without a limit; then it is put aside as a dead letter.",
+        "The largest number of deliveries of a message, by default unlimited; after that it becomes a dead letter.",
         count(1..=1_000_000),
     );
     let capacity = fields.maybe(
@@ -30,8 +30,8 @@ pub(super) fn queue(fields: &mut Fields<'_>) -> Option<Queue> {
     );
     let order = fields.optional(
         "order",
-        "The next message: the oldest that is there (`none`), none while an older one for the same object is at a worker (`by_key`), or \
-         none while any is (`fifo`).",
+        "The next message: the oldest visible one (`none`), none while an older one for the same object is at a \
+         worker (`by_key`), or none while any is (`fifo`).",
         one_of([("none", QueueOrder::None), ("by_key", QueueOrder::ByKey), ("fifo", QueueOrder::Fifo)]),
         "none",
     );
@@ -43,9 +43,9 @@ pub(super) fn queue(fields: &mut Fields<'_>) -> Option<Queue> {
     );
     let replies = fields.optional(
         "replies",
-        "What senders are told: that a message is `captured`, at once; the same, and by a notice when it is done (`notified`); that it \
-         is `done`, once a worker has acknowledged it; or, when they ask again with the same idempotency key, whether it is done \
-         (`polled`): a `retry` with `resend_writes` does.",
+        "What senders are told: that a message is `captured`, at once; the same, and by a notice when it is done \
+         (`notified`); that it is `done`, once a worker has acknowledged it; or, when they ask again with the same \
+         idempotency key, whether it is done (`polled`): a `retry` with `resend_writes` polls in this way.",
         one_of([
             ("captured", QueueReplies::Captured),
             ("notified", QueueReplies::Notified),
@@ -56,7 +56,7 @@ pub(super) fn queue(fields: &mut Fields<'_>) -> Option<Queue> {
     );
     let (deduplicate_for, replies) = (deduplicate_for?, replies?);
     if replies == QueueReplies::Polled && deduplicate_for.is_zero() {
-        fields.refuse("replies", "who asks again is recognised only with `deduplicate_for`");
+        fields.refuse("replies", "polling needs `deduplicate_for` to recognise a repeated request");
         return None;
     }
     Some(Queue {

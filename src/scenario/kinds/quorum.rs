@@ -45,7 +45,8 @@ pub(super) fn quorum(fields: &mut Fields<'_>) -> Option<Quorum> {
     let too_few = fields.optional(
         "too_few",
         "What happens when too few replicas seem alive: the request fails at once, certainly without effect, or \
-         waits until `timeout`. A write that was sent and not stored often enough in time has an unknown outcome.",
+         waits until `timeout`. A write that was sent and not stored by enough replicas in time has an unknown \
+         outcome.",
         one_of([("fail", TooFew::Fail), ("wait", TooFew::Wait)]),
         "fail",
     );
@@ -82,8 +83,8 @@ pub(super) fn quorum(fields: &mut Fields<'_>) -> Option<Quorum> {
     );
     let tombstones_for = fields.maybe(
         "tombstones_for",
-        "The time that a tombstone is kept, by wall clocks; by default for ever. A replica that missed the \
-         deletion for longer brings the object back.",
+        "The time that a tombstone is kept, by wall clocks; by default forever. A replica that missed the deletion \
+         for longer brings the object back.",
         positive_duration(),
     );
     let without = without(

@@ -20,7 +20,7 @@ pub(super) fn raft(fields: &mut Fields<'_>) -> Option<Raft> {
             let max = fields.optional("max", "The longest timeout.", positive_duration(), max);
             let (min, max) = (min?, max?);
             if min > max {
-                fields.refuse("max", format!("the longest wait is {max}, and the shortest {min}"));
+                fields.refuse("max", format!("the longest timeout ({max}) is below the shortest ({min})"));
                 return None;
             }
             Some((min, max))
@@ -39,7 +39,7 @@ pub(super) fn raft(fields: &mut Fields<'_>) -> Option<Raft> {
         count(1..=1_000_000),
         default.entries_per_append,
     );
-    let reads = fields.optional("reads", "How reads are answered.", tagged("way to read", raft_reads()), "log");
+    let reads = fields.optional("reads", "How reads are answered.", tagged("read mode", raft_reads()), "log");
     let session_limit = fields.optional(
         "session_limit",
         "The number of client sessions that are remembered, so that repeated operations are applied once; the \
@@ -90,7 +90,7 @@ pub(super) fn raft(fields: &mut Fields<'_>) -> Option<Raft> {
     );
     let ((election_timeout_min, election_timeout_max), heartbeat) = (election_timeout?, heartbeat?);
     if heartbeat >= election_timeout_min {
-        let says = format!("followers stand for election after {election_timeout_min}, before they hear a heartbeat");
+        let says = format!("followers start an election after {election_timeout_min}, before they hear a heartbeat");
         fields.refuse("heartbeat", says);
         return None;
     }
@@ -120,7 +120,7 @@ fn raft_reads() -> Vec<Kind<RaftReads>> {
         ),
         kind(
             "lease",
-            "By the leader without a round, while an earlier one is younger than the shortest election timeout \
+            "By the leader without a round, while the last round is younger than the shortest election timeout \
              times (1 - bound) / (1 + bound).",
             object(|fields| {
                 let bound =
@@ -151,8 +151,8 @@ mod tests {
             assert!(problems.contains(expected), "{settings}: {problems}");
         };
         let patience = |settings: &str| format!(r#"{{ "election_timeout": {settings} }}"#);
-        check(&patience(r#"{ "min": "2s", "max": "1s" }"#), "the longest wait is 1s, and the shortest 2s");
-        check(&patience(r#"{ "min": "50ms" }"#), "stand for election after 50ms, before they hear a heartbeat");
+        check(&patience(r#"{ "min": "2s", "max": "1s" }"#), "the longest timeout (1s) is below the shortest (2s)");
+        check(&patience(r#"{ "min": "50ms" }"#), "start an election after 50ms, before they hear a heartbeat");
         check(r#"{ "members": 4 }"#, "there cannot be 3 replicas: 4 of them are to be members at first");
         check(r#"{ "reads": { "lease": {} } }"#, "clock_drift_bound");
         check(r#"{ "snapshot_after": 0 }"#, "snapshot_after");

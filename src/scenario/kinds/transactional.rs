@@ -10,16 +10,16 @@ pub(super) fn transactional(fields: &mut Fields<'_>) -> Option<Transactional> {
     let levels = vec![
         bare(
             "serializable",
-            "What was committed when it began, and still is at its commit.",
+            "The data that was committed when it began; its reads must still be current at its commit.",
             Isolation::Serializable,
         ),
-        bare("snapshot", "What was committed when it began; the first to commit a write wins.", Isolation::Snapshot),
-        bare("read_committed", "What is committed at the time of each read.", Isolation::ReadCommitted),
-        bare("read_uncommitted", "Also what may never be committed.", Isolation::ReadUncommitted),
+        bare("snapshot", "The data that was committed when it began; the first to commit a write wins.", Isolation::Snapshot),
+        bare("read_committed", "The data that is committed at the time of each read.", Isolation::ReadCommitted),
+        bare("read_uncommitted", "Uncommitted data too, which may never be committed.", Isolation::ReadUncommitted),
     ];
     let isolation = fields.optional(
         "isolation",
-        "What a transaction sees of others.",
+        "The isolation level: what a transaction sees of other transactions.",
         tagged("isolation", levels),
         "serializable",
     );

@@ -44,17 +44,17 @@ fn syntax_errors_say_what_and_where() {
     check("[250ms]", 1..6, "`250ms` is not a number");
     check("[0x10]", 1..5, "`0x10` is not a number");
     check("[1e999]", 1..6, "the number 1e999 is too large");
-    check("[\"abc]", 1..6, "this text has no closing quote on its line");
-    check("[\"ab\nc\"]", 1..4, "this text has no closing quote on its line");
-    check("\"a\tb\"", 2..3, "a control character in a text is written \\u0009");
+    check("[\"abc]", 1..6, "this string has no closing quote on its line");
+    check("[\"ab\nc\"]", 1..4, "this string has no closing quote on its line");
+    check("\"a\tb\"", 2..3, "a control character in a string must be written as \\u0009");
     check("\"\\x\"", 1..3, "`\\x` is not an escape");
     check("\"\\é\"", 1..4, "`\\é` is not an escape");
     check("\"\\", 1..2, "the file ends inside this escape");
-    check("\"\\u12G4\"", 1..3, "`\\u` is followed by four hexadecimal digits");
-    check("\"\\u12\"", 1..3, "`\\u` is followed by four hexadecimal digits");
-    check("\"\\ud800\"", 1..7, "this escape is half a character");
-    check("\"\\udc00\"", 1..7, "this escape is half a character");
-    check("\"\\ud800\\u0041\"", 1..13, "this escape is half a character: a low surrogate must follow");
+    check("\"\\u12G4\"", 1..3, "`\\u` must be followed by four hexadecimal digits");
+    check("\"\\u12\"", 1..3, "`\\u` must be followed by four hexadecimal digits");
+    check("\"\\ud800\"", 1..7, "this escape is half of a surrogate pair");
+    check("\"\\udc00\"", 1..7, "this escape is half of a surrogate pair");
+    check("\"\\ud800\\u0041\"", 1..13, "this escape is half of a surrogate pair: a low surrogate must follow");
 }
 
 #[test]
@@ -79,7 +79,7 @@ fn a_syntax_error_hides_repeated_keys() {
 fn nesting_has_a_limit() {
     let nested = |levels: usize| format!("{}{}", "[".repeat(levels), "]".repeat(levels));
     assert!(parse(&nested(DEPTH_LIMIT)).is_ok());
-    let expected = [(DEPTH_LIMIT..DEPTH_LIMIT + 1, "nested too deeply: 128 levels are the limit".to_owned())];
+    let expected = [(DEPTH_LIMIT..DEPTH_LIMIT + 1, "nested too deeply: the limit is 128 levels".to_owned())];
     assert_eq!(says(&nested(DEPTH_LIMIT + 1)), expected);
     assert_eq!(says(&"[".repeat(10_000)), expected);
     let objects = "{\"a\":".repeat(10_000);

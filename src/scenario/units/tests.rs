@@ -37,12 +37,12 @@ fn durations_that_are_none_say_why() {
     check("250msec", "\"msec\" is not a unit here: use ns, us, ms, s, m or h");
     check("2MS", "\"MS\" is not a unit here: did you mean ms?");
     check("-5s", "it cannot be negative");
-    check("", "it begins with a number such as 0.5 or 20");
-    check("s", "it begins with a number such as 0.5 or 20");
-    check(".5s", "it begins with a number such as 0.5 or 20");
-    check("5.s", "it begins with a number such as 0.5 or 20");
-    check("05s", "it begins with a number such as 0.5 or 20");
-    check("1.2.3s", "it begins with a number such as 0.5 or 20");
+    check("", "it must begin with a number such as 0.5 or 20");
+    check("s", "it must begin with a number such as 0.5 or 20");
+    check(".5s", "it must begin with a number such as 0.5 or 20");
+    check("5.s", "it must begin with a number such as 0.5 or 20");
+    check("05s", "it must begin with a number such as 0.5 or 20");
+    check("1.2.3s", "it must begin with a number such as 0.5 or 20");
     check("1e3s", "\"e3s\" is not a unit here: use ns, us, ms, s, m or h");
     check("0.5ns", "it is finer than a nanosecond, the smallest step");
     check("0.0000000001s", "it is finer than a nanosecond, the smallest step");
@@ -68,7 +68,7 @@ fn signed_durations_and_drifts_keep_their_sign() {
     check("-99.9999999%", -999_999_999);
     check("1000%", 10_000_000_000);
     for text in ["-100%", "1000.0000001%", "9999999999%"] {
-        assert_eq!(error(drift(text)), "a clock runs forwards: its drift is above -100% and at most 1000%", "{text}");
+        assert_eq!(error(drift(text)), "a clock runs forwards: its drift must be above -100% and at most 1000%", "{text}");
     }
     assert_eq!(error(drift("0.5ppb")), "it is finer than a part per billion, the smallest step");
     assert_eq!(error(drift("5")), "the unit is missing: add ppb, ppm or %");
@@ -92,11 +92,11 @@ fn rates_are_fractions_in_lowest_terms() {
     check("0.0000000001/s", 1, 10_000_000_000_000_000_000, 10_000_000_000_000_000_000);
     let check = |text, expected: &str| assert_eq!(error(rate(text)), expected, "{text}");
     check("200", "the unit is missing: add /ms, /s, /m or /h");
-    check("0/s", "a rate is more than zero");
-    check("0.00/s", "a rate is more than zero");
-    check("1000000001/s", "a rate is at most one event in a nanosecond");
+    check("0/s", "a rate must be above zero");
+    check("0.00/s", "a rate must be above zero");
+    check("1000000001/s", "a rate must be at most one event per nanosecond");
     check("0.00000000001/s", "too many decimal places");
-    check("99999999999999999999999999999999999/s", "a rate is at most one event in a nanosecond");
+    check("99999999999999999999999999999999999/s", "a rate must be at most one event per nanosecond");
     check("0.0000000000000000000000000000000000000000000001/h", "too many decimal places");
 }
 
@@ -111,7 +111,7 @@ fn ratios_are_parts_per_billion() {
     check("1e-9", 1);
     check("5E-1", 500_000_000);
     check("0.1e1", BILLION);
-    assert_eq!(error(ratio("1.000000001")), "a ratio is at most 1, that is 100%");
+    assert_eq!(error(ratio("1.000000001")), "a ratio must be at most 1, that is 100%");
     assert_eq!(error(ratio("1e300")), "it is too large for 64 bits");
     assert_eq!(error(ratio("-0.1")), "it cannot be negative");
     assert_eq!(error(ratio("0.0000000001")), "it is finer than a part per billion, the smallest step");
@@ -122,7 +122,7 @@ fn ratios_are_parts_per_billion() {
     check("99.9%", 999_000_000);
     check("0.0000001%", 1);
     check("100%", BILLION);
-    assert_eq!(error(percentage("100.1%")), "a ratio is at most 1, that is 100%");
+    assert_eq!(error(percentage("100.1%")), "a ratio must be at most 1, that is 100%");
     assert_eq!(error(percentage("20")), "the unit is missing: add %");
 }
 
@@ -140,8 +140,8 @@ fn sizes_and_bandwidths_are_bytes() {
     check("10Mbit/s", 1_250_000);
     check("1MiB/s", 1 << 20);
     check("8bit/s", 1);
-    assert_eq!(error(bandwidth("10bit/s")), "a bandwidth is a whole number of bytes a second");
-    assert_eq!(error(bandwidth("0B/s")), "a bandwidth is more than zero");
+    assert_eq!(error(bandwidth("10bit/s")), "a bandwidth must be a whole number of bytes per second");
+    assert_eq!(error(bandwidth("0B/s")), "a bandwidth must be above zero");
 }
 
 #[test]
