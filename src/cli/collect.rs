@@ -1,4 +1,4 @@
-//! `partita collect`: shards of one sweep, put together.
+//! `partita collect`: merges the shards of one sweep.
 
 use std::path::PathBuf;
 

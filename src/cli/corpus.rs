@@ -1,4 +1,4 @@
-//! `partita corpus`: runs that are kept, in files with a line for each.
+//! `partita corpus`: stored runs, one per line of a file.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};

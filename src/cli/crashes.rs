@@ -1,4 +1,4 @@
-//! `partita crashes`: what happens if the process crashes right now?
+//! `partita crashes`: the effect of a crash at each step of one request.
 
 use std::sync::atomic::Ordering;
 

@@ -1,4 +1,4 @@
-//! Problems of a scenario file for a terminal: the line, a caret, and what to do.
+//! Terminal output for the problems of a scenario file: the line, a caret, and the fix.
 
 use std::ops::Range;
 

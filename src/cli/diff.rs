@@ -1,4 +1,4 @@
-//! `partita diff`: where two traces part.
+//! `partita diff`: the point at which two traces diverge.
 
 use std::path::PathBuf;
 

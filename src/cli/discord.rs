@@ -1,4 +1,4 @@
-//! Two runs of one scenario and seed that differ: what the commands say that come upon them.
+//! The report on nondeterminism: two runs of one scenario and seed that differ.
 
 use serde_json::json;
 

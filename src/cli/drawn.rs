@@ -1,4 +1,4 @@
-//! What is drawn of a sweep: its plots, and its page.
+//! The plots and the page of a sweep.
 
 use serde_json::Value;
 

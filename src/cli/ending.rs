@@ -1,5 +1,5 @@
-//! When a command of many runs has to come to its end: when the process is interrupted, or the command's time is up. No run begins after
-//! that; what is under way may take a moment longer, and is given up then.
+//! Early termination of a command with many runs, on an interrupt or at its time limit. No run begins after that; runs in progress
+//! may take a moment longer and are then abandoned.
 
 use std::sync::Once;
 use std::sync::atomic::{AtomicBool, Ordering};

@@ -1,4 +1,4 @@
-//! The grid of a sweep: what the file says is varied, and what the command line says.
+//! The grid of a sweep: the varied values from the file and from the command line.
 
 use std::collections::BTreeSet;
 use std::ops::Range;

@@ -1,4 +1,4 @@
-//! The rows of a sweep on disk: written one by one as they come, so that an interruption loses nothing that was finished.
+//! The rows of a sweep on disk, each written when its run ends, so that an interruption loses no finished run.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::Write;

@@ -1,4 +1,5 @@
-//! What earlier commands left in a folder of results. The next one does not write all of it, and the rest would pass for its own.
+//! Stale files of earlier commands in a results folder. The next command does not overwrite all of them, and the rest would look
+//! like its own output.
 
 use std::fs;
 use std::io;

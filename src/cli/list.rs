@@ -1,4 +1,4 @@
-//! `partita list`: what is inside the binary.
+//! `partita list`: the contents of the binary.
 
 use clap::Args;
 

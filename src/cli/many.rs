@@ -1,4 +1,4 @@
-//! What the commands that make many runs share: their options, progress, interruption, exit codes.
+//! Shared parts of the commands that make many runs: options, progress, interruption, exit codes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU64;

@@ -1,4 +1,4 @@
-//! Where results go, and how a command fails.
+//! The output streams and the errors of commands.
 
 use std::ffi::OsString;
 use std::io::{self, ErrorKind, Write};

@@ -1,4 +1,4 @@
-//! The rows of several folders as those of one sweep.
+//! Merging the rows of several folders into one sweep.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! `partita shrink`: from a failing run to its cause.
+//! `partita shrink`: reduction of a failing run to its cause.
 
 use std::cell::Cell;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! A run with its time, or the failure of the command.
+//! A run with its elapsed time, or the error of the command.
 
 use std::time::Duration;
 

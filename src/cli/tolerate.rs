@@ -1,4 +1,4 @@
-//! `partita tolerate`: how much a system takes before its hypothesis fails.
+//! `partita tolerate`: the threshold at which a system's hypothesis fails.
 
 use std::collections::BTreeSet;
 use std::ops::{ControlFlow, Range};

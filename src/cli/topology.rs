@@ -1,4 +1,4 @@
-//! `partita topology`: the calls of a scenario, and what follows from them.
+//! `partita topology`: the call graph of a scenario and its analysis.
 
 use std::fmt::Write as _;
 

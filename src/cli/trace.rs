@@ -1,4 +1,4 @@
-//! `partita trace`: what a saved trace says.
+//! `partita trace`: the contents of a saved trace.
 
 use std::path::{Path, PathBuf};
 

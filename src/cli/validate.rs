@@ -1,4 +1,4 @@
-//! `partita validate`: whether scenario files are right, and nothing else.
+//! `partita validate`: validation of scenario files without a run.
 
 use clap::Args;
 

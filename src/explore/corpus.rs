@@ -1,4 +1,4 @@
-//! Runs that are kept: what is needed to run each again, and what it came to.
+//! Stored runs: the inputs needed to replay each one, and its result.
 //!
 //! An entry stands alone. It holds the scenario itself, with every default filled in, so that a file that is edited later takes no failure
 //! away; and it says by which version it was kept, because another may play other notes. A corpus is a set of entries, one for each scenario

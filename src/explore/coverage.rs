@@ -1,4 +1,4 @@
-//! What many runs have covered together, and what none of them has.
+//! The combined coverage of many runs, and its gaps.
 
 use std::collections::{BTreeMap, BTreeSet};
 

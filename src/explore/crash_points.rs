@@ -1,4 +1,4 @@
-//! "What happens if the process crashes right now?", asked at every step of one request.
+//! Crash points: the effect of a process crash at every step of one request.
 
 use std::collections::{BTreeMap, BTreeSet};
 

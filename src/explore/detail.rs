@@ -1,4 +1,4 @@
-//! What a sweep keeps of a run besides its figures, on request: how it went over time, and every request.
+//! Optional data that a sweep keeps of a run besides its figures: time series, and every request.
 
 use serde::{Deserialize, Serialize};
 

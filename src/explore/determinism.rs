@@ -1,4 +1,4 @@
-//! Whether the same scenario and seed give the same run: it is run twice, and the two are compared in full.
+//! The determinism check: runs a scenario twice with the same seed and compares both runs in full.
 
 use partita_kernel::Trace;
 use partita_scenario::{Run, RunError, RunOptions, Scenario};

@@ -1,4 +1,5 @@
-//! Every run of a small scenario that differs from its own by few deviations: a search that can end with "there is none".
+//! Bounded exhaustive search: every run of a small scenario within a few deviations from its default run. It can show that none of
+//! them fails.
 //!
 //! Delay-bounded scheduling (Emmi, Qadeer and Rakamaric, Delay-Bounded Scheduling, POPL 2011): there is one run without
 //! deviations, the scenario's own. A deviation lets a message come after what happens next at its receiver, or a fault

@@ -1,4 +1,4 @@
-//! What was measured of many runs: the mean of each figure.
+//! The mean of each figure over many runs.
 
 use super::row::{Row, Unit, figure_columns};
 use super::statistics::{Estimate, deviation, mean, observations_for_width};

@@ -1,4 +1,4 @@
-//! Layer 7: runs beside other runs, and the only layer with threads below the command line.
+//! Layer 7: experiments with many runs. It is the only layer with threads below the command line.
 //!
 //! Absent here: another way to run a scenario. Everything goes through [`partita_scenario::Scenario::run`]. Files and
 //! progress are the command line's.

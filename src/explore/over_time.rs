@@ -1,4 +1,4 @@
-//! How many runs went over time.
+//! Time series aggregated over many runs.
 
 use partita_kernel::Span;
 

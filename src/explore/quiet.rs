@@ -1,4 +1,4 @@
-//! Runs without a word on the terminal: a node's panic is a result, and a panic message for each of many runs would be noise.
+//! Suppression of panic messages: a node's panic is a result, and a message for each of many runs would be noise.
 //!
 //! What a panic prints is up to the process's panic hook, which belongs to the program and not to a library. So the first
 //! quiet run puts a hook before it that does nothing but hold back the panics of threads that ask for it, and hands on all others.

@@ -1,4 +1,4 @@
-//! What a sweep keeps of a run.
+//! The row that a sweep keeps for each run.
 
 use std::collections::BTreeSet;
 use std::fmt;

@@ -1,4 +1,4 @@
-//! How sure many runs make us: intervals for rates and means.
+//! Confidence intervals for rates and means over many runs.
 
 use partita_kernel::normal_quantile;
 

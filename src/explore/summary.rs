@@ -1,4 +1,4 @@
-//! What many rows say together.
+//! The summary of many rows.
 
 use std::collections::BTreeMap;
 

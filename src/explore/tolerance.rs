@@ -1,4 +1,4 @@
-//! How much of something a system takes before its hypothesis fails: a sequential test at each point, and a bisection.
+//! The search for the threshold at which a hypothesis fails: a sequential test at each point, and a bisection.
 //!
 //! The system tolerates a value if its hypothesis holds in a wanted share of runs; it is broken there if that share is lower
 //! by more than a margin. Between the two either answer is right. Each point is tested seed by seed, no longer than is needed.

@@ -1,4 +1,4 @@
-//! The description of a family of faults. Those of one sort stand in one file, beside their effects.
+//! The description of a family of faults. Related families are in one file, beside their effects.
 
 /// The description of a family of faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

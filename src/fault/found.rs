@@ -1,4 +1,4 @@
-//! The state of a fault's targets when it hits them: it tells the crash of a leader from that of a follower.
+//! The state of a fault's targets when it hits them: it distinguishes the crash of a leader from that of a follower.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! What a plan is held against: the nodes, zones and services that its selectors name.
+//! The context in which a plan is validated: the nodes, zones and services that its selectors name.
 
 use partita_host::{NodeId, Simulation};
 

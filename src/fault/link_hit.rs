@@ -1,4 +1,4 @@
-//! A fault of links while it lasts.
+//! The state of an active link fault.
 
 use partita_host::{Cut, FaultId, LinkFault, Links, MessageFault, NodeId, NodeSet, Simulation};
 use partita_kernel::{Arrange, Draw, Span, Time};

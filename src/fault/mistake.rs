@@ -1,4 +1,4 @@
-//! What can be wrong with a plan.
+//! The errors of a plan.
 
 use std::fmt;
 

@@ -1,4 +1,4 @@
-//! Faults that are generated: a nemesis makes one after the other, before the run starts.
+//! Generated faults: a nemesis creates one after the other, before the run starts.
 //!
 //! Starts and lengths are drawn at the start of the run, from streams of the nemesis's name. Targets are chosen at the start of
 //! each fault, from the stream of its id, as for every fault. So the explicit plan needs no generator, and the removal of one fault

@@ -1,4 +1,4 @@
-//! Changes to a plan during the run: another start of a fault, a message that is held back.
+//! Changes to a plan during the run: a different start of a fault, or a delayed message.
 //!
 //! [`Injector::resolved`] has the changed plan, which replays to the same run.
 

@@ -1,4 +1,4 @@
-//! Partitions: which links they cut, by sides, one by one, or by a random pattern.
+//! Partitions and the links that they cut: by sides, one by one, or by a random pattern.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! The profile of an effect: what budgets, nemeses, verdicts and the scenario format have to know of it.
+//! The profile of an effect: the properties that budgets, nemeses, verdicts and the scenario format need.
 
 use partita_kernel::Span;
 

@@ -1,4 +1,4 @@
-//! Selectors that name what there is not.
+//! Validation of selectors: targets that do not exist.
 
 use partita_host::NodeId;
 

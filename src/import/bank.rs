@@ -1,4 +1,4 @@
-//! What the events of Jepsen's bank test mean: transfers between accounts, and reads of all of them.
+//! The meaning of the events of Jepsen's bank test: transfers between accounts, and reads of all accounts.
 //!
 //! A transfer is a transaction that adds to one account what it takes from another. A read is one that reads each
 //! account that it tells: `{0 90, 1 110}`, `[90 110]` or, as other transactions are written, `[[:r 0 90] [:r 1

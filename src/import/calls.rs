@@ -1,4 +1,4 @@
-//! From events to calls: each invocation with its end.
+//! Pairing of events into calls: each invocation with its completion.
 //!
 //! A process runs one operation at a time, and none after an `info`. Three kinds of recording say less, or say it
 //! otherwise:

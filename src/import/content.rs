@@ -1,4 +1,4 @@
-//! What a file is, by its first bytes or its first value.
+//! Detection of a file's type by its first bytes or its first value.
 
 use super::edn::{Edn, EdnForm};
 use super::event::events;

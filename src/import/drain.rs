@@ -1,4 +1,4 @@
-//! Drains of queues as what they are: takings of one process, one after the other, until it finds nothing.
+//! Expansion of a queue drain into consecutive dequeues of one process, until one finds the queue empty.
 //!
 //! The takings of a drain share its session and its interval, since the time of each within it is unknown, and count
 //! up from 0 under a client of their own; so [`Operation::is_in_series_with`] knows them.

@@ -1,4 +1,4 @@
-//! What is wrong with bytes, before it has a line and a column.
+//! An input error, before its line and column are computed.
 
 /// What is wrong, and at which byte.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -1,4 +1,4 @@
-//! EDN and JSON as text: one form after the other, with its place, without recursion.
+//! A non-recursive parser for EDN and JSON: one form after the other, each with its position.
 
 use super::edn::{Edn, EdnForm};
 use super::flaw::Flaw;

@@ -1,4 +1,4 @@
-//! What was read, and why bytes are no history.
+//! The result of an import, and its errors.
 
 use std::collections::BTreeMap;
 use std::fmt;

@@ -1,4 +1,4 @@
-//! From calls, as Jepsen's events tell them, to operations.
+//! Conversion of Jepsen's calls to operations.
 //!
 //! Each call ended `ok` (it took effect), `fail` (it certainly did not) or `info` (it may have, or may at any later time). What
 //! is open at the end is `info`.

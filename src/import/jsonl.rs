@@ -1,4 +1,4 @@
-//! Our own lines, as a run writes them into `history.jsonl`.
+//! Partita's own format: the lines that a run writes to `history.jsonl`.
 
 use std::collections::BTreeMap;
 

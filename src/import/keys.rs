@@ -1,4 +1,4 @@
-//! The objects that Jepsen's operations are about, and what their events have in common.
+//! The objects of Jepsen's operations, and the parts common to their events.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Layer 6: histories recorded by other programs, or by an earlier run of ours.
+//! Layer 6: histories recorded by other programs, or by an earlier run of Partita.
 //!
 //! Bytes in, history out. Absent here: files, judgement. Three formats are read: the lines of our own
 //! `history.jsonl`, Jepsen's events in EDN or JSON (one map per event, in a vector or one after the other), and the

@@ -1,5 +1,5 @@
-//! Lines that Jepsen logs: `INFO  jepsen.util - 0<tab>:invoke<tab>:read<tab>nil`, among others that say nothing of
-//! operations; and the same without what the logger puts before them, as in its `history.txt`.
+//! Jepsen's log lines: `INFO  jepsen.util - 0<tab>:invoke<tab>:read<tab>nil`, among lines unrelated to operations; and the same
+//! lines without the logger's prefix, as in its `history.txt`.
 //!
 //! Behind the verdict of a test that failed, its log has events once more, as a part of the explanation and without the
 //! logger's words. So the first event tells of which form the history is.

@@ -1,4 +1,4 @@
-//! What the functions and values of Jepsen's events mean for each kind of object.
+//! The meaning of the functions and values of Jepsen's events for each kind of object.
 
 use super::edn::{Edn, EdnForm};
 use super::event::ImportedEvent;

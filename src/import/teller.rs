@@ -1,4 +1,4 @@
-//! From the calls of a history to its operations.
+//! Conversion of a history's calls to its operations.
 
 use std::collections::BTreeMap;
 

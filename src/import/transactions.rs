@@ -1,4 +1,4 @@
-//! What transactions of Elle mean: vectors of micro-operations, `[[:append 8 1] [:r 8 [1]] [:w 9 3]]`.
+//! The meaning of Elle's transactions: vectors of micro-operations, `[[:append 8 1] [:r 8 [1]] [:w 9 3]]`.
 
 use super::edn::{Edn, EdnForm};
 use super::event::ImportedEvent;

@@ -1,4 +1,4 @@
-//! Values that are no integers, as integers: checkers compare values and look no further.
+//! Encoding of non-integer values as integers: checkers only compare values.
 //!
 //! A variant of `Value` with a text in it would cost every store and every checker a case and a copy.
 

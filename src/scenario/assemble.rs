@@ -1,4 +1,4 @@
-//! From the parts of a file to a scenario: gives names their meaning.
+//! Assembly of a scenario from the parts of a file, including name resolution.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! The choice of replicas, as scenario files have it.
+//! The load balancing settings in scenario files.
 
 use partita_call::{Balance, BalanceBy, OutlierDetection, SuccessRate};
 

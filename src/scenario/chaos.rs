@@ -1,4 +1,4 @@
-//! Faults of many families by one word: `chaos` uses all that a service tolerates, `swarm` draws some of them.
+//! Presets with faults of many families: `chaos` uses all that a service tolerates, `swarm` draws some of them.
 //!
 //! Swarm testing: Groce, Zhang, Eide, Chen and Regehr, Swarm Testing, ISSTA 2012. A configuration without some
 //! features finds bugs that one with all of them hides, because faults also suppress each other.

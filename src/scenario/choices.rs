@@ -1,4 +1,4 @@
-//! A run that can be stopped where it could have gone on otherwise, cloned there, and sent another way.
+//! A run that stops at choice points, where it can be cloned and continued differently.
 //!
 //! Every way that it can be sent is one that a scenario file can say: a message is held back by a fault of the family
 //! `message`, a fault has another `at`. So whatever a run has become, its resolved scenario replays it from the start.

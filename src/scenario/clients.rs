@@ -1,4 +1,4 @@
-//! The `clients` part of a scenario: who calls which service, when, with what.
+//! The `clients` part of a scenario: the service that each client calls, its arrivals and its operations.
 
 use std::num::{NonZeroU32, NonZeroU64};
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! Writes that lost against older ones, because the clocks that order them disagree: the two readings that decided.
+//! Explanations for writes that lost to older ones because the clocks that order them disagree: the two deciding clock readings.
 
 use partita_check::{Check, Class, Verdict};
 use partita_host::{Request, Simulation, Stamp, WALL_EPOCH_NANOS};

@@ -1,4 +1,5 @@
-//! What a file lets a reader turn: `"controls": { "Replicas": { "at": "/services/store/raft/replicas", "values": [3, 5, 7] } }`.
+//! The controls that a file offers a reader:
+//! `"controls": { "Replicas": { "at": "/services/store/raft/replicas", "values": [3, 5, 7] } }`.
 
 use serde_json::Value;
 

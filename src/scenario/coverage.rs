@@ -1,4 +1,4 @@
-//! What a run covered, and what the runs of a scenario could cover: rare paths, roles, and the states of nodes hit by faults.
+//! The coverage of a run and the possible coverage of a scenario: rare paths, roles, and the states of nodes hit by faults.
 
 use std::collections::BTreeSet;
 use std::fmt;

@@ -1,4 +1,4 @@
-//! Doses: how often, how long and how hard `chaos` and `swarm` use a family of faults, and for which services.
+//! Doses: the frequency, length and strength with which `chaos` and `swarm` use a family of faults, and the eligible services.
 
 use serde_json::{Value, json};
 

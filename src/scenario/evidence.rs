@@ -1,5 +1,5 @@
-//! What each service is judged by. Services share no objects, even where their keys have the same numbers; so each
-//! has a history and a final state of its own.
+//! The evidence by which each service is judged. Services share no objects, even where their keys have the same numbers, so each
+//! has its own history and final state.
 
 use std::borrow::Cow;
 use std::cell::OnceCell;

@@ -1,4 +1,4 @@
-//! From the text of a scenario file to a checked scenario.
+//! Conversion of a scenario file's text to a checked scenario.
 
 use serde_json::Value;
 

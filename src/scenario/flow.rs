@@ -1,4 +1,4 @@
-//! Where requests go in a file: round in circles, into queues that no handler works on, and to services that do not have such an operation.
+//! Checks of the request flow in a file: cycles, queues that no handler consumes, and operations that a service does not have.
 
 use std::collections::{BTreeMap, BTreeSet};
 

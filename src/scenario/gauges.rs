@@ -1,4 +1,4 @@
-//! What services and clients have shown of themselves over time, for the charts of a run.
+//! The gauges of services and clients over time, for the charts of a run.
 
 use partita_host::{FOR_CORE, MESSAGES, NodeId, REQUESTS, Simulation, WAITING};
 use partita_kernel::{Arrange, Time};

@@ -1,4 +1,4 @@
-//! What the replicas of a run show of themselves at chosen instants.
+//! The state that the replicas of a run report at chosen instants.
 
 use partita_host::{Key, NodeId, Simulation, View};
 use partita_kernel::Time;

@@ -1,4 +1,4 @@
-//! What a file says of runs of it with other values: `"sweep": { "grid": { "/network/loss": [0, 0.1] }, "repeat": 30 }`.
+//! The `sweep` part of a scenario, for runs with other values: `"sweep": { "grid": { "/network/loss": [0, 0.1] }, "repeat": 30 }`.
 
 use serde_json::{Value, json};
 

@@ -1,4 +1,4 @@
-//! The guards of calls, as scenario files have them.
+//! The guards of calls in scenario files.
 
 use std::num::NonZeroU64;
 use std::sync::Arc;

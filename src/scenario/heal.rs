@@ -1,4 +1,4 @@
-//! What heals when the load has ended.
+//! The field `heal`: the faults that heal when the load has ended.
 
 use super::input::{Fields, one_of};
 

@@ -1,4 +1,4 @@
-//! The history of a service that other services call: what all its callers asked, as the host saw it.
+//! The history of a service that other services call: the requests of all its callers, as the host saw them.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! The `hypothesis` part of a scenario: what is expected to hold, and when.
+//! The `hypothesis` part of a scenario: the expectations and their phases.
 
 use partita_check::transactions::{Criterion, IsolationLevel, Level, Order};
 use partita_check::{Consistency, Expectation, Guarantees, Phase, QueueAnomaly, QueueLimits, RoleLimit, Together};

@@ -1,4 +1,4 @@
-//! From what happened to a verdict: the hypothesis, and whether it was put to the test.
+//! The verdict of a run: checks of the hypothesis, and of whether it was put to the test.
 
 use std::collections::{BTreeMap, BTreeSet};
 

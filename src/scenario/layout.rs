@@ -1,4 +1,4 @@
-//! Who is where: the names of a scenario's nodes and their numbers, known before anything is built.
+//! The layout of a scenario: the names and numbers of its nodes, known before anything is built.
 
 use std::collections::BTreeMap;
 use std::ops::Range;

@@ -1,4 +1,4 @@
-//! A scenario, read and checked, and what follows from it alone.
+//! A parsed and checked scenario, and the properties derived from it without a run.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

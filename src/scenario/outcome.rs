@@ -1,4 +1,4 @@
-//! A finished run, or why there is none.
+//! A finished run, or the error that prevented it.
 
 use std::fmt;
 

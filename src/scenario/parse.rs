@@ -1,4 +1,4 @@
-//! Text to spanned tree: JSON as RFC 8259 has it, no more and no less, with errors for people.
+//! The parser from text to spanned tree: strict RFC 8259 JSON, with readable errors.
 //!
 //! A syntax error ends the parse and is reported alone; keys that occur twice are reported together. Nesting
 //! is limited, so no text overflows the stack.

@@ -1,4 +1,4 @@
-//! Points in the code of nodes where a rare thing may happen: which a scenario switches on, and which there are.
+//! Points in the code of nodes where a rare behaviour may occur: those that exist, and those that a scenario switches on.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;

@@ -1,4 +1,4 @@
-//! What is wrong with a scenario file: every problem with its position, gathered before any is shown.
+//! The problems of a scenario file, each with its position, all gathered before any is shown.
 //!
 //! The rendering here is plain text without a dependency, for users of the library; `cli` draws the same
 //! problems with source lines and carets.

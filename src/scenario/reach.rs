@@ -1,4 +1,4 @@
-//! Which nodes could reach each other, and when: what decides whether an unanswered operation was unavailable by design.
+//! Reachability between nodes over time. It decides whether an unanswered operation was unavailable by design.
 //!
 //! Computed from the faults alone, never from what a store says.
 

@@ -1,4 +1,4 @@
-//! After the load: what heals, and whether clients get on then.
+//! Recovery after the load: healing, and the check that clients then make progress.
 
 use partita_call::Policy;
 use partita_check::{Expectation, Recovery, probes};

@@ -1,4 +1,4 @@
-//! The registry of kinds: which kinds of service a scenario file can name.
+//! The registry of the kinds of service that a scenario file can name.
 //!
 //! A kind is one entry: its name, what it is, how its settings are read, and the [`Protocol`] that they make. The
 //! built-in kinds have nothing that a user's cannot have.

@@ -1,5 +1,4 @@
-//! The resolved scenario: what a run used, in the format of the file, without anything left to chance but what
-//! the seed decides.
+//! The resolved scenario: the inputs of a run in the format of the file, with no randomness left except what the seed decides.
 
 use serde_json::{Value, json};
 

@@ -1,4 +1,4 @@
-//! One run of a scenario: builds the simulation, lets faults and clients act on it, and gathers what happened.
+//! One run of a scenario: builds the simulation, lets faults and clients act on it, and gathers the results.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! The `scheduling` part of a scenario: who goes first, besides the order of time.
+//! The `scheduling` part of a scenario: the order of events, beyond their order in time.
 
 use partita_host::PrioritySettings;
 

@@ -1,4 +1,4 @@
-//! The end of a run: what is under way comes to rest, and, where the scenario asks for it, every key is read once more.
+//! The end of a run: work in flight finishes and, if the scenario asks for it, every key is read once more.
 
 use std::collections::BTreeSet;
 

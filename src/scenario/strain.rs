@@ -1,4 +1,4 @@
-//! How callers were served by one client or service, and how hard services worked for it.
+//! Load measurements for one client or service: the quality of service that callers got, and the work that it cost.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;

@@ -1,4 +1,4 @@
-//! The calls between the clients and services of a scenario, and what follows from them without a run.
+//! The call graph of a scenario's clients and services, and its static analysis.
 
 use std::collections::{BTreeMap, BTreeSet};
 

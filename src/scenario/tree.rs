@@ -1,4 +1,4 @@
-//! The spanned tree: a JSON value each of whose parts knows its bytes in the text.
+//! The spanned tree: a JSON value in which each part knows its byte range in the text.
 
 use std::ops::Range;
 

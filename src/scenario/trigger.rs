@@ -1,4 +1,4 @@
-//! When a fault starts, as written: an instant, or what triggers it.
+//! The start of a fault as written: an instant or a trigger.
 
 use partita_fault::{Start, Trigger};
 use partita_host::Sign;

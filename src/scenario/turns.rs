@@ -1,4 +1,4 @@
-//! The turning points of a run: where the load, a queue, a guard or a protocol begins to behave otherwise than before.
+//! The turning points of a run: instants at which the load, a queue, a guard or a protocol changes its behaviour.
 
 use std::collections::{BTreeMap, BTreeSet};
 

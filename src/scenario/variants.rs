@@ -1,4 +1,4 @@
-//! Scenarios of a file with other values: those of its grid, tried one by one, and those that a seed draws.
+//! Variants of a scenario file with other values: those of its grid, tried one by one, and those that a seed draws.
 
 use std::fmt::Write as _;
 use std::sync::Arc;

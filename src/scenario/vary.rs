@@ -1,4 +1,4 @@
-//! What a swarm draws besides faults: any value of the scenario file, by its JSON Pointer.
+//! The values that a swarm draws besides faults: any value of the scenario file, by its JSON Pointer.
 //!
 //! A drawn value is set in the text, as `--set` does, and the file is read again. So whatever can be written can be drawn.
 

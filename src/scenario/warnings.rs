@@ -1,5 +1,4 @@
-//! What is right in a file and may not be what its author means: homes that follow from the order of keys, and chaos that has
-//! nothing to hit.
+//! Warnings about valid but possibly unintended settings: zones that follow from the order of keys, and chaos without a target.
 
 use serde_json::{Value, json};
 

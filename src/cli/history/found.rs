@@ -1,4 +1,4 @@
-//! Which files are histories, among those that tests and runs leave behind.
+//! Discovery of history files among the output of tests and runs.
 
 use std::fs::{self, File};
 use std::io::Read;

@@ -1,4 +1,4 @@
-//! The isolation of transactions, as `partita history` says it.
+//! The report of `partita history` on the isolation of transactions.
 
 use std::fmt::Write;
 

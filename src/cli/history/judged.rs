@@ -1,4 +1,4 @@
-//! What was found of one file.
+//! The result of judging one file.
 
 use serde_json::Value as Json;
 

@@ -1,4 +1,4 @@
-//! What `partita history` says of a file, in words and as JSON.
+//! The report of `partita history` on one file, as text and as JSON.
 
 use std::path::Path;
 

@@ -1,4 +1,4 @@
-//! Judges files side by side, for as long as there is time.
+//! Worker threads that judge files in parallel until the time limit.
 
 use std::num::NonZero;
 use std::path::{Path, PathBuf};

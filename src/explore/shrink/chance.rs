@@ -1,4 +1,4 @@
-//! Scenarios in which chance decides how messages fare.
+//! Scenarios in which the fate of messages is random.
 
 use serde_json::Value;
 

@@ -1,4 +1,4 @@
-//! The parts of a scenario as a text, and changes to them.
+//! The parts of a scenario as text, and edits to them.
 
 use serde_json::{Map, Value, json};
 

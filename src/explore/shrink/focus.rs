@@ -1,5 +1,4 @@
-//! A guess that saves most of the search: that a failure needs no more than the operations that the check names, or those around
-//! them.
+//! A heuristic that saves most of the search: a failure often needs only the operations that the check names, or those around them.
 
 use std::collections::BTreeSet;
 use std::ops::ControlFlow::{self, Continue};

@@ -1,5 +1,5 @@
-//! Takes chance out of the network: every message takes the same time and none is lost, except for those that matter, and
-//! these are named one by one.
+//! Removal of randomness from the network: every message takes the same time and none is lost, except for those that matter, which
+//! are listed one by one.
 //!
 //! Before that a message's fate hangs on how many were sent before it on its link, and so removing an operation changes
 //! the fates of messages that have nothing to do with it. After that a fate belongs to its message, and stays with it when

@@ -1,4 +1,4 @@
-//! What turned out not to matter: what the original scenario has and the smaller one has not.
+//! The irrelevant parts of a scenario: those that the original has and the shrunk one lacks.
 
 use std::collections::BTreeSet;
 

@@ -1,5 +1,5 @@
-//! Fewer messages that are late: one that is very late does what several do that are a little, and a request that is late may
-//! as well be made later.
+//! Reduction of the number of late messages: one long delay can replace several short ones, and a late request can be sent later
+//! instead.
 
 use std::ops::ControlFlow::{self, Continue};
 

@@ -1,4 +1,5 @@
-//! Which operation each message of a run comes of, if it comes of one. So the faults of single messages stay with them when operations go.
+//! The operation, if any, that caused each message of a run. It keeps the faults of single messages attached to them when
+//! operations are removed.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! How much a scenario is. Shrinking keeps nothing but what is less, and no natural number falls for ever: so it ends.
+//! The size of a scenario. Shrinking keeps only smaller scenarios, and a natural number cannot decrease forever, so it terminates.
 
 use serde_json::Value;
 

@@ -1,4 +1,4 @@
-//! One in place of two: of faults of one family, where a failure needs the time of both, and of clients.
+//! Merging two into one: faults of one family, where a failure needs the time of both, and clients.
 
 use std::ops::ControlFlow::{self, Continue};
 

@@ -1,4 +1,4 @@
-//! From a failing run to its cause: a standalone scenario, as small as can be found, that fails alike.
+//! Reduction of a failing run to its cause: the smallest standalone scenario found that fails in the same way.
 //!
 //! It works on the resolved scenario, as a text that a person could have written: faults are explicit, operations are
 //! listed one by one. Every step proposes a smaller scenario; it is kept if its run fails by the same check, class and anomaly.

@@ -1,4 +1,4 @@
-//! Leaves out what a scenario has several of: faults, operations, clients, services, replicas.
+//! Removal of a scenario's parts: faults, operations, clients, services, replicas.
 
 use std::ops::ControlFlow::{self, Continue};
 

@@ -1,5 +1,4 @@
-//! The order of the steps that make a scenario smaller, from the coarse to the fine. Each of them breaks off when the budget or the
-//! time is spent.
+//! The order of the shrinking passes, from coarse to fine. Each stops when the budget or the time is spent.
 
 use std::ops::ControlFlow::{self, Continue};
 

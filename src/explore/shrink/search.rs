@@ -1,4 +1,4 @@
-//! A search under way: proposes scenarios, runs them, and keeps those that are less and fail alike.
+//! The state of a search: it proposes scenarios, runs them, and keeps those that are smaller and fail in the same way.
 
 use std::collections::BTreeSet;
 use std::ops::ControlFlow::{self, Break, Continue};

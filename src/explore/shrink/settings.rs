@@ -1,4 +1,4 @@
-//! Leaves out what is said besides: expectations, and settings that have defaults.
+//! Removal of expectations, and of settings that have defaults.
 
 use std::ops::ControlFlow::{self, Continue};
 

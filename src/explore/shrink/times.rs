@@ -1,4 +1,4 @@
-//! Makes runs shorter, faults briefer, and all times rounder.
+//! Shrinking of times: shorter runs, shorter faults, rounder numbers.
 
 use std::ops::ControlFlow::{self, Continue};
 

@@ -1,4 +1,4 @@
-//! Which fault was at work where a request ended.
+//! The fault that was active where a request ended.
 
 use std::collections::BTreeSet;
 

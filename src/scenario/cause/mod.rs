@@ -1,4 +1,4 @@
-//! Why requests were not answered, or late: who was asked and was down, cut off, halted or overloaded; who refused; when there was no leader.
+//! Causes of unanswered or late requests: nodes that were down, cut off, halted or overloaded; refusals; periods without a leader.
 //!
 //! Everything said here was observed: the last stop of each request, the faults at work there, and the load. Where that leaves the cause open,
 //! the sentence says only what is known.

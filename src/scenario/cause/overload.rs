@@ -1,4 +1,4 @@
-//! Services that had more to do than time for it.
+//! Overloaded services.
 
 use std::collections::BTreeSet;
 

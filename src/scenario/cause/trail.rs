@@ -1,4 +1,4 @@
-//! The way of a request that went wrong, from call to call, up to the node that refused it or held it up.
+//! The path of a failed request, from call to call, to the node that refused or delayed it.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;

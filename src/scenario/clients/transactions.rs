@@ -1,4 +1,4 @@
-//! Transactions of clients: those that are drawn, and what those of a script consist of.
+//! Transactions of clients: random ones, and the operations of scripted ones.
 
 use partita_check::BILLION;
 use partita_host::{Key, Request, Value};

@@ -1,4 +1,4 @@
-//! Faults that bring other settings of a service: a wrong configuration, and what an upgrade shares with it.
+//! Faults that replace the settings of a service: a wrong configuration, and the parts that it shares with an upgrade.
 
 use std::sync::Arc;
 

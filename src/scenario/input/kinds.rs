@@ -1,4 +1,4 @@
-//! Kinds: a value whose key says what it is, from a list that is put together when the program runs.
+//! Kinds: values tagged by their key, from a list that is built at run time.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! How parts of a scenario file are read: one description is parser, defaults, resolved form and JSON Schema.
+//! The reader for parts of a scenario file: one description provides parser, defaults, resolved form and JSON Schema.
 //!
 //! A [`Shape<T>`] knows how to read a `T` from JSON and how to describe itself. Shapes are small values, built
 //! by the functions of this module when the program runs, so a user's binary composes them from its own kinds:

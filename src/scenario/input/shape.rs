@@ -1,4 +1,4 @@
-//! What every shape is and does.
+//! The type `Shape` and the behaviour common to all shapes.
 
 use std::sync::Arc;
 

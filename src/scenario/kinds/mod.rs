@@ -1,4 +1,4 @@
-//! The built-in kinds of service, and how their settings are read: a file for each.
+//! The built-in kinds of service and the readers of their settings, one file for each.
 
 mod cache;
 mod handler;

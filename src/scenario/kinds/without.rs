@@ -1,4 +1,4 @@
-//! The field `without`, which takes safeguards away.
+//! The field `without`, which removes safeguards.
 
 use std::collections::BTreeSet;
 
