@@ -115,8 +115,8 @@ struct Terminal {
     is_interactive: bool,
 }
 
-/// Runs a command line; `arguments` begin with the program's path, whose file stem names it in what is printed. Answers
-/// the exit code. `colour` says whether `--color auto` means colours.
+/// Runs a command line and returns the exit code. `arguments` begin with the program's path, whose file stem names the program in
+/// the output. `colour` says whether `--color auto` means colours.
 pub fn run_with(
     registry: &Registry,
     arguments: impl IntoIterator<Item = OsString>,

@@ -21,12 +21,12 @@ use super::row::{Failure, Row};
 pub struct CorpusEntry {
     /// The version of this form: [`CorpusEntry::VERSION`].
     pub version: u32,
-    /// What its scenario is called: for people, and for the order of entries.
+    /// The name of its scenario: for display, and for the order of entries.
     pub name: String,
     /// Its seed.
     #[serde(serialize_with = "write_exactly", deserialize_with = "read_exactly")]
     pub seed: u64,
-    /// By what it fails; `None` if it holds.
+    /// Its failure; `None` if it holds.
     pub failure: Option<Failure>,
     /// A hash of the scenario, whatever the seed.
     #[serde(serialize_with = "write_hex", deserialize_with = "read_hex")]
@@ -160,29 +160,29 @@ impl CorpusEntry {
     }
 }
 
-/// What a kept run comes to now.
+/// The result of replaying a stored run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Replay {
-    /// By what it fails now.
+    /// The failure of the replay.
     pub failure: Option<Failure>,
     /// Its digest now.
     pub digest: u64,
-    /// What that means.
+    /// The comparison with the stored run.
     pub outcome: ReplayOutcome,
 }
 
-/// How a kept run compares with what it comes to now.
+/// The comparison of a stored run with its replay.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ReplayOutcome {
     /// Event for event the same.
     Same,
-    /// It fails alike. Its digest differs, as it may: another version made it.
+    /// It fails in the same way. Its digest differs, which is allowed because another version stored it.
     AlikeByAnotherVersion,
     /// It does not fail as it did.
     OtherFailure,
-    /// The same version made another run of it.
+    /// The same version produced a different run.
     OtherRun {
-        /// Whether the run is now the same twice: then it is no chance, but the program that is another.
+        /// Whether two replays agree. If so, the program has changed, and the difference is not due to nondeterminism.
         is_repeatable: bool,
     },
 }

@@ -16,7 +16,7 @@ pub struct Sight {
     pub first_seed: u64,
 }
 
-/// What runs have covered, and what they never have.
+/// The items that runs have covered, and those that they never have.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Coverage {
     seen: BTreeMap<(Aspect, String), Sight>,
@@ -24,7 +24,7 @@ pub struct Coverage {
 }
 
 impl Coverage {
-    /// Of these rows, against what their runs could cover.
+    /// The coverage of these rows, compared with the possible coverage of their runs.
     #[must_use]
     pub fn of<'a>(rows: impl Iterator<Item = &'a Row>, coverable: &Covered) -> Self {
         let mut seen = BTreeMap::<(Aspect, String), Sight>::new();
@@ -40,12 +40,12 @@ impl Coverage {
         Self { seen, never }
     }
 
-    /// What was covered of an aspect, by name.
+    /// The covered items of an aspect, by name.
     pub fn seen(&self, aspect: Aspect) -> impl Iterator<Item = (&str, Sight)> {
         self.seen.iter().filter(move |((of, _), _)| *of == aspect).map(|((_, name), sight)| (name.as_str(), *sight))
     }
 
-    /// What could have been covered of an aspect, and was not, by name.
+    /// The coverable items of an aspect that no run covered, by name.
     pub fn never(&self, aspect: Aspect) -> impl Iterator<Item = &str> {
         self.never.iter().filter(move |(of, _)| *of == aspect).map(|(_, name)| name.as_str())
     }

@@ -10,7 +10,7 @@ use partita_scenario::Run;
 use super::latencies::{Counts, counted};
 use super::statistics::batch_means;
 
-/// What else is kept of each run.
+/// Optional data to keep of each run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Detail {
     /// The width of the buckets of its time series, in nanoseconds; `None`: no series.
@@ -68,9 +68,9 @@ pub struct Asked {
     pub id: String,
     /// The session that ran it.
     pub session: u64,
-    /// What was asked: `read`, `write` ...
+    /// The kind of operation: `read`, `write` ...
     pub operation: String,
-    /// Of which object.
+    /// Its object.
     pub key: Option<u64>,
     /// When it was meant to start, in nanoseconds.
     pub intended_ns: u64,

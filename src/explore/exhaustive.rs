@@ -19,7 +19,7 @@ use partita_scenario::{Choice, Run, RunError, RunInProgress, Scenario};
 use super::quiet::quietly;
 use super::row::Failure;
 
-/// What is to be explored.
+/// The settings of an exhaustive search.
 #[derive(Clone, Debug)]
 pub struct Exhaustive<'a> {
     /// The seed of all runs.
@@ -28,30 +28,31 @@ pub struct Exhaustive<'a> {
     pub bound: u32,
     /// How many runs are made at most.
     pub budget: u64,
-    /// A message may come after what happens at its receiver no later than this after it; zero: at the same instant.
+    /// The longest time by which a message may be delayed so that it arrives after another event at its receiver; zero: only events
+    /// of the same instant are reordered.
     pub within: Span,
     /// The ids of the faults that may start at other instants.
     pub moved: &'a [String],
 }
 
-/// What the runs came to.
+/// The results of an exploration.
 #[derive(Clone, Debug, Default)]
 pub struct Exploration {
     /// In how many places the scenario's own run could have gone on otherwise.
     pub choices: u64,
     /// By number of deviations, from none on; the last one may be incomplete.
     pub levels: Vec<DeviationLevel>,
-    /// How many runs came to each verdict.
+    /// The number of runs with each verdict.
     pub verdicts: BTreeMap<String, u64>,
     /// How many runs differ in their digest.
     pub digests: u64,
-    /// How many differ in what clients asked for and were answered, whatever the time.
+    /// The number of runs that differ in clients' requests and answers, ignoring times.
     pub outcomes: u64,
-    /// How many differ in what nodes and disks hold at the end.
+    /// The number of runs that differ in the final state of nodes and disks.
     pub final_states: u64,
     /// The ways to fail, in the order in which they were found.
     pub failures: Vec<FoundFailure>,
-    /// How much was looked at.
+    /// The extent of the search.
     pub extent: Extent,
 }
 
@@ -66,7 +67,7 @@ pub struct DeviationLevel {
     pub is_complete: bool,
 }
 
-/// How much of what was to be explored was looked at.
+/// The part of the search space that was explored.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Extent {
     /// Every run within the bound.
@@ -78,14 +79,14 @@ pub enum Extent {
     Interrupted,
 }
 
-/// Runs that failed alike.
+/// Runs that failed in the same way.
 #[derive(Clone, Debug)]
 pub struct FoundFailure {
-    /// By what they failed.
+    /// Their failure.
     pub failure: Failure,
     /// How many there are.
     pub runs: u64,
-    /// How many deviations the first of them has, which has the fewest.
+    /// The number of deviations of the first run, which has the fewest.
     pub deviations: u32,
     /// The first of them; its resolved scenario replays it.
     pub first: Box<Run>,
@@ -113,7 +114,7 @@ impl Exploration {
         self.choices == 0 && self.levels.len() > 1
     }
 
-    /// How many runs came to a verdict of this name.
+    /// The number of runs with a verdict of this name.
     #[must_use]
     pub fn count(&self, verdict: &str) -> u64 {
         self.verdicts.get(verdict).copied().unwrap_or(0)
@@ -121,8 +122,8 @@ impl Exploration {
 }
 
 impl Exhaustive<'_> {
-    /// Makes the runs, and shows each to `see`. Before each, and at each choice, `is_over` says whether enough time has gone
-    /// by. A run that is [cancelled](Scenario::cancelled_by) ends the search, too.
+    /// Makes the runs, and passes each to `see`. Before each run, and at each choice, `is_over` says whether time is up. A run that
+    /// is [cancelled](Scenario::cancelled_by) ends the search, too.
     ///
     /// # Errors
     /// If the scenario cannot be run, or a fault cannot be moved.

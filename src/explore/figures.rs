@@ -8,11 +8,11 @@ use super::statistics::{Estimate, deviation, mean, observations_for_width};
 pub struct FigureMean {
     /// Its column.
     pub column: String,
-    /// What its numbers are.
+    /// The unit of its values.
     pub unit: Unit,
-    /// How many runs have a number.
+    /// The number of runs that have a value.
     pub runs: u64,
-    /// How many have none: it never came to an end, say.
+    /// The number of runs without a value, for example because the measured period never ended.
     pub without: u64,
     /// The mean over the runs that have one, with Student's interval.
     pub mean: Estimate,

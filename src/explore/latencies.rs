@@ -8,7 +8,7 @@ use hdrhistogram::serialization::interval_log::{IntervalLogWriterBuilder, Tag};
 
 use partita_kernel::Span;
 
-/// Answered operations by latency: each value, in nanoseconds to three digits, and how often it came.
+/// Answered operations by latency: each value, in nanoseconds to three digits, with its count.
 pub type Counts = Vec<(u64, u64)>;
 
 /// Latencies put together. Quantiles of many runs come from here; those of single runs are never averaged: that would be no
@@ -64,7 +64,7 @@ impl Latencies {
         (self.operations() > 0).then(nanos)
     }
 
-    /// The share of the operations that were answered within each latency that came, ascending.
+    /// The share of the operations that were answered within each observed latency, ascending.
     #[must_use]
     pub fn distribution(&self) -> Vec<(u64, f64)> {
         let (mut sum, all) = (0, self.operations() as f64);

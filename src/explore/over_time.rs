@@ -20,7 +20,7 @@ pub struct Moment {
     pub is_warm_up: bool,
 }
 
-/// How runs whose series have buckets of this width went over time, with intervals of this confidence.
+/// The time series of runs whose buckets have this width, with intervals of this confidence.
 #[must_use]
 pub fn over_time<'a>(rows: impl Iterator<Item = &'a Row> + Clone, width: Span, confidence: f64) -> Vec<Moment> {
     let buckets = rows.clone().map(|row| row.series.len()).max().unwrap_or(0);

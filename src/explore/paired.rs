@@ -10,14 +10,14 @@ use partita_kernel::Gather;
 use super::row::{Row, Unit, figure_columns};
 use super::statistics::{Estimate, PairedCounts, mean};
 
-/// What two scenarios come to under the same seeds.
+/// The results of two scenarios under the same seeds.
 #[derive(Clone, Debug)]
 pub struct Paired {
     /// How many seeds both have run.
     pub seeds: u64,
     /// Whose hypothesis held.
     pub holding: PairedCounts,
-    /// The verdicts under the first and the second, and the seeds that came to them, ascending.
+    /// The verdicts of the first and the second scenario, with the seeds that gave them, ascending.
     pub verdicts: BTreeMap<(String, String), Vec<u64>>,
     /// The figures that differ under some seed.
     pub figures: Vec<PairedFigure>,
@@ -32,11 +32,12 @@ pub struct Paired {
 pub struct PairedFigure {
     /// Its column.
     pub column: String,
-    /// What its numbers are.
+    /// The unit of its values.
     pub unit: Unit,
     /// Under how many seeds both runs have a number.
     pub pairs: u64,
-    /// Under how many seeds the first has none (it never came to an end, say), and the second.
+    /// The number of seeds without a value (for example because the measured period never ended), for the first and the second
+    /// scenario.
     pub without: [u64; 2],
     /// The mean of each over the pairs.
     pub means: [f64; 2],

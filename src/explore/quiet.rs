@@ -12,8 +12,8 @@ thread_local! {
     static HELD_BACK: RefCell<Option<String>> = const { RefCell::new(None) };
 }
 
-/// Does something in which nodes may panic, and prints nothing of panics that end within it. One that leaves it is no
-/// node's: it is printed, and goes on. Threads that `act` starts are as loud as ever.
+/// Calls `act`, in which nodes may panic, and prints nothing for panics that are caught within it. A panic that escapes is not a
+/// node's: it is printed and propagates. Threads that `act` starts print their panics as usual.
 pub fn quietly<T>(act: impl FnOnce() -> T) -> T {
     static HOOK: Once = Once::new();
     HOOK.call_once(|| {

@@ -28,7 +28,7 @@ pub struct Row {
     pub verdict: String,
     /// The class of a refutation.
     pub class: Option<String>,
-    /// By what it failed; none if it held.
+    /// Its failure; none if it held.
     pub failure: Option<Failure>,
     /// The digest of everything that happened.
     pub digest: u64,
@@ -44,7 +44,7 @@ pub struct Row {
     pub invoked: u64,
     /// Those of them that were answered.
     pub answered: u64,
-    /// What was measured, by its column in a table.
+    /// The measured figures, by their column in a table.
     pub figures: Vec<(String, Measure)>,
     /// The mean latency within the run, in nanoseconds.
     pub latency: Option<WithinRun>,
@@ -52,11 +52,11 @@ pub struct Row {
     pub served: Option<WithinRun>,
     /// Latencies of answered operations.
     pub latencies: Counts,
-    /// Until when it warmed up, in nanoseconds: the figures leave out what was meant to start before, the series and the requests do
-    /// not. `None` in what was kept without saying so.
+    /// The end of the warm-up, in nanoseconds. The figures leave out operations that were due before it; the series and the
+    /// requests do not. `None` in stored rows that lack this field.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub warm_up_ns: Option<u64>,
-    /// How the run went over time, if that was asked for.
+    /// The time series of the run, if requested.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub series: Vec<Bucket>,
     /// Every request, if that was asked for.
@@ -66,7 +66,7 @@ pub struct Row {
     pub covered: Covered,
 }
 
-/// How much of something a run had.
+/// The value of a figure in one run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Measure {
@@ -82,10 +82,10 @@ pub enum Measure {
     Nothing,
 }
 
-/// What the numbers of a figure are.
+/// The unit of a figure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Unit {
-    /// How many.
+    /// A count.
     Count,
     /// A share from 0 to 1.
     Share,
@@ -94,7 +94,7 @@ pub enum Unit {
 }
 
 impl Measure {
-    /// Its number, by its unit: a count, a share from 0 to 1, nanoseconds. What did not end, or was not there, has none.
+    /// Its value in its unit: a count, a share from 0 to 1, or nanoseconds. An unfinished or absent measure has none.
     #[must_use]
     pub fn number(self) -> Option<(f64, Unit)> {
         match self {
@@ -128,7 +128,7 @@ fn column(figure: &Figure) -> String {
     }
 }
 
-/// By what a run failed. Runs that fail alike are one failure.
+/// The way in which a run failed. Runs that fail in the same way share one failure.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub struct Failure {
     /// The name of the check, without the service that it is about.
@@ -144,13 +144,13 @@ pub struct Failure {
 }
 
 impl Failure {
-    /// What decides the verdict of a run that does not hold.
+    /// The failure that decides the verdict of a run that does not hold.
     #[must_use]
     pub fn of_run(run: &Run) -> Option<Self> {
         Self::of(run.verdict, &run.checks)
     }
 
-    /// What decides a verdict that is not "holds".
+    /// The failure that decides a verdict other than "holds".
     #[must_use]
     pub fn of(verdict: Verdict, checks: &[Check]) -> Option<Self> {
         let class = match verdict {
@@ -232,7 +232,7 @@ impl Row {
         self.verdict == Verdict::Holds.name()
     }
 
-    /// What was measured under a column's name.
+    /// The measure in the column of this name.
     #[must_use]
     pub fn measure(&self, column: &str) -> Measure {
         self.figures.iter().find(|(name, _)| name == column).map_or(Measure::Nothing, |&(_, measure)| measure)

@@ -20,8 +20,8 @@ impl Estimate {
         self.high - self.low
     }
 
-    /// The interval without what lies outside these ends, where the true value cannot be. An end at infinity stays there: it
-    /// says that nothing is known.
+    /// The interval clamped to these bounds, outside which the true value cannot lie. An infinite end stays infinite: it means that
+    /// nothing is known.
     #[must_use]
     pub fn within(self, low: f64, high: f64) -> Self {
         let end = |end: f64| if end.is_finite() { end.clamp(low, high) } else { end };

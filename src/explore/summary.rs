@@ -10,14 +10,14 @@ use super::latencies::Latencies;
 use super::row::{Failure, Row};
 use super::statistics::{Estimate, mean, rate};
 
-/// What the runs at one point of a grid come to.
+/// The results of the runs at one point of a grid.
 #[derive(Clone, Debug)]
 pub struct Summary {
     /// How many runs.
     pub runs: u64,
-    /// How many came to each verdict.
+    /// The number of runs with each verdict.
     pub verdicts: BTreeMap<String, u64>,
-    /// How many of them were made twice, and came to the same.
+    /// The number of runs that were made twice, with the same result.
     pub rechecked: u64,
     /// The rate of runs whose hypothesis held, among all of them: an inconclusive one did not.
     pub holding: Option<Estimate>,
@@ -36,10 +36,10 @@ pub struct Summary {
     pub reached: BTreeMap<String, u64>,
 }
 
-/// Runs that failed alike.
+/// Runs that failed in the same way.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FailureGroup {
-    /// By what they failed.
+    /// Their failure.
     pub failure: Failure,
     /// How many there are.
     pub runs: u64,

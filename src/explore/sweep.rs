@@ -37,7 +37,7 @@ pub struct Shard {
 }
 
 impl Shard {
-    /// All of it.
+    /// The whole sweep.
     pub const WHOLE: Self = Self { number: NonZeroU64::MIN, of: NonZeroU64::MIN };
 
     /// Part `number` of `of`; `None` unless 1 <= `number` <= `of`.
@@ -70,7 +70,7 @@ pub struct Sweep {
     /// Every n-th run is run twice, and the two are compared in full, as is the first run of each point; `None`: none.
     /// A short sweep has at least these.
     pub recheck_one_in: Option<NonZeroU64>,
-    /// What is kept of each run besides its figures.
+    /// The data to keep of each run besides its figures.
     pub detail: Detail,
 }
 
@@ -97,7 +97,7 @@ pub struct Discord {
 }
 
 impl Sweep {
-    /// How many runs the whole sweep has, all shards together; [`u64::MAX`] if no number says how many.
+    /// The number of runs in the whole sweep, over all shards; [`u64::MAX`] on overflow.
     #[must_use]
     pub fn len(&self) -> u64 {
         (self.points.len() as u64).saturating_mul(self.seeds_per_point())
@@ -125,10 +125,10 @@ impl Sweep {
         (0..self.len()).filter(|&index| self.shard.has(index))
     }
 
-    /// Makes every run of the shard that is not in `done`, on `jobs` threads (at least one), and hands out the rows as
-    /// they come: seed by seed, each at every point, so that what is there after an interruption can be compared. Stops
-    /// early if `cancel` is set, or `row` says so: runs under way then still come to their end and are handed out, unless
-    /// their scenario is [cancelled](Scenario::cancelled_by).
+    /// Makes every run of the shard that is not in `done`, on `jobs` threads (at least one), and delivers the rows as they finish:
+    /// seed by seed, each at every point, so that the rows after an interruption can be compared. Stops early if `cancel` is set,
+    /// or `row` says so: runs in progress still finish and are delivered, unless their scenario is
+    /// [cancelled](Scenario::cancelled_by).
     ///
     /// # Errors
     /// If a scenario cannot be run, or two runs of one seed differ.

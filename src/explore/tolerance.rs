@@ -38,7 +38,7 @@ impl SequentialTest {
         (self.evidence.abs() >= self.bound).then_some(self.evidence > 0.0)
     }
 
-    /// How many successes in a row decide.
+    /// The number of consecutive successes that decide the test.
     #[must_use]
     pub fn straight_successes(&self) -> u64 {
         libm::ceil(self.bound / self.weights[0]) as u64
@@ -91,8 +91,8 @@ impl Trial {
         Self { test, conclusive: 0, inconclusive: 0 }
     }
 
-    /// Hears of the next run. An inconclusive one says nothing; if there are as many of them, and no other, as would have
-    /// sufficed, the point is given up.
+    /// Adds the next run. An inconclusive run gives no evidence; if all runs are inconclusive, and they would have sufficed to
+    /// decide, the point is abandoned.
     pub fn add(&mut self, row: &Row) -> Option<Endurance> {
         if row.verdict == Verdict::Inconclusive.name() {
             self.inconclusive += 1;
@@ -163,7 +163,7 @@ impl Search {
     }
 }
 
-/// What a system takes.
+/// The result of a search for a system's threshold.
 #[derive(Clone, Debug)]
 pub struct ToleranceResult {
     /// What was varied, as a JSON Pointer.
@@ -189,7 +189,7 @@ pub struct TestedPoint {
     pub endurance: Endurance,
     /// Of the conclusive runs, the rate of those whose hypothesis held.
     pub holding: Option<Estimate>,
-    /// What its runs came to.
+    /// The summary of its runs.
     pub summary: Summary,
 }
 
@@ -206,7 +206,7 @@ impl TestedPoint {
         Self { value, endurance, holding: summary.holding_of_conclusive, summary }
     }
 
-    /// By what most of its runs are refuted, if any is.
+    /// The most frequent failure among its refuted runs, if any.
     #[must_use]
     pub fn gives_way(&self) -> Option<&FailureGroup> {
         self.summary.failures.iter().find(|group| group.failure.class != Verdict::Inconclusive.name())

@@ -15,7 +15,7 @@
 use partita_host::{Cut, Links, NodeId, NodeSet, Simulation};
 use partita_kernel::Draw;
 
-/// How many replicas of every service are never out at once.
+/// The number of replicas of every service that faults must leave available.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Keep {
     /// More than half.

@@ -112,8 +112,8 @@ impl Injector {
         Self { horizon, ..self }
     }
 
-    /// Asks the simulation for a token at the start of every fault, or at what triggers it. Once, before the run. Faults
-    /// of single messages need none: they wait for theirs from the beginning.
+    /// Asks the simulation for a token at the start or trigger of every fault. Call it once, before the run. Faults of single
+    /// messages need no token: they wait for their message from the beginning.
     pub fn schedule(&mut self, simulation: &mut Simulation) {
         for number in 0..self.faults.len() {
             let tracked = &mut self.faults[number];
@@ -178,8 +178,8 @@ impl Injector {
 
     /// Backs up all disks that a fault may restore.
     fn back_up(&self, simulation: &mut Simulation, number: usize) {
-        let Some((_, whom)) = self.faults[number].fault.what.on_nodes() else { return };
-        whom.candidates(simulation).into_iter().for_each(|node| simulation.back_up_disk(node));
+        let Some((_, selector)) = self.faults[number].fault.what.on_nodes() else { return };
+        selector.candidates(simulation).into_iter().for_each(|node| simulation.back_up_disk(node));
     }
 
     /// Takes the next step of a fault that has started.
@@ -236,8 +236,8 @@ impl Injector {
                 let hit = LinkHit::begin(effect, lasts, whose, simulation, stream, found);
                 tracked.hit = Some(Hit::Disturbed(hit));
             }
-            Effect::Nodes { whom, what } => {
-                let chosen = whom.resolve(simulation, &mut tracked.stream);
+            Effect::Nodes { whom: selector, what } => {
+                let chosen = selector.resolve(simulation, &mut tracked.stream);
                 let nodes = affected(&chosen, *what, simulation);
                 let nodes = within(budget.as_ref(), nodes, simulation, &mut tracked.stream);
                 note_states(&nodes, simulation, &mut tracked.found);
@@ -346,7 +346,7 @@ impl Injector {
             }
             match (&tracked.hit, &mut fault.what) {
                 (Some(Hit::Links(cut)), Effect::Partition { shape, .. }) => *shape = PartitionShape::explicit(cut),
-                (Some(Hit::Nodes(nodes)), Effect::Nodes { whom, .. }) => *whom = Selector::listed(nodes),
+                (Some(Hit::Nodes(nodes)), Effect::Nodes { whom: selector, .. }) => *selector = Selector::listed(nodes),
                 (Some(Hit::Disturbed(hit)), Effect::Links(effect)) => *effect = hit.explicit.clone(),
                 (Some(Hit::Staged(hit)), Effect::Staged { stages, .. }) => {
                     *stages = Stages::Explicit(hit.stages.clone())

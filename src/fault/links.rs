@@ -39,7 +39,7 @@ pub enum LinkEffect {
         links: LinkSelector,
         /// How long they are cut each time; above zero.
         down: Span,
-        /// How long they are whole each time; above zero.
+        /// How long they are connected each time; above zero.
         up: Span,
     },
     /// Nodes are clogged one by one, and released one by one in another order (as in FoundationDB's tests).

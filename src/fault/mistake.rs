@@ -14,7 +14,7 @@ pub struct PlanError {
     pub mistake: PlanMistake,
 }
 
-/// What can be wrong with a fault.
+/// An error in a fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum PlanMistake {

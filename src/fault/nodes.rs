@@ -55,7 +55,7 @@ pub enum NodeEffect {
         /// The bound.
         bound: Span,
     },
-    /// The process panics at some of what it handles while the fault lasts.
+    /// The process panics at some of the events that it handles while the fault lasts.
     Panic(PlantedPanic),
     /// The process is killed when it holds too much, while the fault lasts.
     MemoryLimit(MemoryLimit),
@@ -64,7 +64,7 @@ pub enum NodeEffect {
         /// Which ([`partita_host::Birth::settings`]).
         settings: u32,
     },
-    /// The process is down while the fault lasts, and has other settings of its service from then on, for good.
+    /// The process is down while the fault lasts, and then permanently has other settings of its service.
     Upgrade {
         /// How it dies.
         how: CrashSettings,

@@ -64,7 +64,7 @@ impl Injector {
     #[must_use]
     pub fn targets_among(&self, number: usize, active: &[NodeId], simulation: &Simulation) -> Vec<Option<NodeId>> {
         let targets = match &self.faults[number].fault.what {
-            Effect::Nodes { whom, .. } => whom.clone(),
+            Effect::Nodes { whom: selector, .. } => selector.clone(),
             Effect::Staged { stages, .. } => stages.targets(),
             // It may touch the messages of any node.
             Effect::Partition { .. } | Effect::Links(_) => Selector::Nodes(simulation.nodes().collect()),
@@ -78,11 +78,11 @@ impl Injector {
 
     /// Starts a postponed fault at an instant that has not passed, at the target if one is given. It may touch nothing
     /// there.
-    pub fn start_at(&mut self, simulation: &mut Simulation, number: usize, at: Time, whom: Option<NodeId>) {
+    pub fn start_at(&mut self, simulation: &mut Simulation, number: usize, at: Time, target: Option<NodeId>) {
         let tracked = &mut self.faults[number];
         tracked.fault.start = Start::At(at);
         tracked.fault.may_miss = true;
-        if let (Effect::Nodes { whom: selector, .. }, Some(node)) = (&mut tracked.fault.what, whom) {
+        if let (Effect::Nodes { whom: selector, .. }, Some(node)) = (&mut tracked.fault.what, target) {
             *selector = Selector::Nodes(vec![node]);
         }
         let class = tracked.class();

@@ -142,7 +142,7 @@ impl Effect {
     /// The effect on nodes and its targets, if it acts on nodes.
     pub(super) fn on_nodes(&self) -> Option<(NodeEffect, Selector)> {
         match self {
-            Self::Nodes { whom, what } => Some((*what, whom.clone())),
+            Self::Nodes { whom: selector, what } => Some((*what, selector.clone())),
             Self::Staged { stages, program } => Some((program.effect(), stages.targets())),
             Self::Partition { .. } | Self::Links(_) => None,
         }
@@ -161,7 +161,7 @@ impl Effect {
     pub fn may_hit(&self, simulation: &Simulation) -> NodeSet {
         let of = |selector: &Selector| selector.candidates(simulation).into_iter().collect::<NodeSet>();
         match self {
-            Self::Nodes { whom, what } => affected(&of(whom), *what, simulation),
+            Self::Nodes { whom: selector, what } => affected(&of(selector), *what, simulation),
             Self::Staged { stages, program } => affected(&of(&stages.targets()), program.effect(), simulation),
             Self::Partition { shape, .. } => shape.may_hit(simulation),
             Self::Links(LinkEffect::Disturb { links, .. } | LinkEffect::Flap { links, .. }) => {

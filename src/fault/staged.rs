@@ -182,7 +182,7 @@ impl Stages {
 /// The shortest time between two turns of one node, so that a timetable has an end.
 const LEAST_CYCLE: Span = Span::from_micros(100);
 
-/// How many turns one node has at most in a fault: where a distribution gives less time than that, its cycles are longer.
+/// The largest number of turns of one node in a fault. Cycles are lengthened where a distribution would give more turns.
 pub const MOST_TURNS: u64 = 100_000;
 
 /// The shortest turn.

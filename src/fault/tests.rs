@@ -119,8 +119,8 @@ fn fault(id: &str, what: Effect, from: u64, lasts: Option<u64>) -> Fault {
     Fault::new(id.into(), what, at(from), lasts.map(ms))
 }
 
-fn on(whom: Selector, what: NodeEffect) -> Effect {
-    Effect::Nodes { whom, what }
+fn on(selector: Selector, what: NodeEffect) -> Effect {
+    Effect::Nodes { whom: selector, what }
 }
 
 fn groups(groups: Vec<Group>) -> Effect {
@@ -204,8 +204,8 @@ fn hit(what: Effect, seed: u64) -> (Vec<u32>, Effect) {
 
 #[test]
 fn selectors_are_resolved_and_reported() {
-    let check = |whom: Selector, expected: &[u32]| {
-        let (targets, resolved) = hit(on(whom, NodeEffect::Crash(DIES)), 1);
+    let check = |selector: Selector, expected: &[u32]| {
+        let (targets, resolved) = hit(on(selector, NodeEffect::Crash(DIES)), 1);
         assert_eq!(targets, expected);
         assert_eq!(resolved, on(nodes(expected), NodeEffect::Crash(DIES)));
     };
@@ -238,8 +238,8 @@ fn the_rest_is_the_rest_of_the_services_that_are_named() {
     // The first group that chooses a node keeps it.
     check(vec![of(replicas(Which::Leader)), of(replicas(Which::All))], &[&[0], &[1, 2, 3, 4]]);
     // "m" has no leader, so no replica is cut off from the rest of it.
-    let nobody = Selector::Replicas { of: "m".into(), which: Which::Leader };
-    check(vec![of(nobody), Group::Rest], &[&[], &[5, 6]]);
+    let no_leader = Selector::Replicas { of: "m".into(), which: Which::Leader };
+    check(vec![of(no_leader), Group::Rest], &[&[], &[5, 6]]);
 }
 
 #[test]
@@ -302,7 +302,7 @@ fn what_cannot_be_carried_out_is_refused() {
         assert_eq!(error.to_string(), format!("fault \"f\": {expected}"));
     };
     let check = |what: Effect, lasts, expected: &str| refuse(vec![fault("f", what, 1, lasts)], expected);
-    let pause = |whom| on(whom, NodeEffect::Pause);
+    let pause = |selector| on(selector, NodeEffect::Pause);
     let split = |sides: &[&[u32]]| groups(sides.iter().map(|side| Group::Of(nodes(side))).collect());
     refuse(
         vec![fault("f", pause(nodes(&[1])), 1, None), fault("f", pause(nodes(&[2])), 2, None)],
@@ -366,7 +366,7 @@ fn any_effect() -> impl Strategy<Value = Effect> {
             if one_way { PartitionShape::OneWay { from, to } } else { PartitionShape::Groups(vec![from, to]) };
         Effect::Partition { shape, cut_at }
     });
-    let on_nodes = (any_selector(), on_nodes).prop_map(|(whom, what)| on(whom, what));
+    let on_nodes = (any_selector(), on_nodes).prop_map(|(selector, what)| on(selector, what));
     prop_oneof![2 => cut, 5 => on_nodes, 5 => links::any_effect()]
 }
 

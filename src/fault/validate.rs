@@ -56,7 +56,7 @@ pub fn check(fault: &Fault, ground: &dyn Ground) -> Result<(), PlanMistake> {
             Err(PlanMistake::CountsFromStart)
         }
         Effect::Links(effect) => check_links(effect, ground),
-        Effect::Nodes { whom, what } => check_nodes(*what, whom, ground),
+        Effect::Nodes { whom: selector, what } => check_nodes(*what, selector, ground),
         Effect::Staged { stages: Stages::Explicit(stages), .. } if stages.iter().any(|it| it.from >= it.until) => {
             Err(PlanMistake::NoTurn)
         }
@@ -64,12 +64,12 @@ pub fn check(fault: &Fault, ground: &dyn Ground) -> Result<(), PlanMistake> {
     }
 }
 
-fn check_nodes(what: NodeEffect, whom: &Selector, ground: &dyn Ground) -> Result<(), PlanMistake> {
+fn check_nodes(what: NodeEffect, selector: &Selector, ground: &dyn Ground) -> Result<(), PlanMistake> {
     if what == (NodeEffect::ClockOffset { nanos: i64::MIN }) {
         return Err(PlanMistake::OffsetTooLarge);
     }
-    check_selector(whom, ground)?;
-    match whom {
+    check_selector(selector, ground)?;
+    match selector {
         Selector::Nodes(nodes) if what.needs_process() => check_processes(nodes, ground),
         Selector::Nodes(_) | Selector::Replicas { .. } => Ok(()),
     }

@@ -8,7 +8,7 @@ use partita_load::History;
 
 use super::words::Words;
 
-/// What the operations of a history are about: some names mean different things for different objects.
+/// The kind of object in a history: some operation names mean different things for different objects.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum ObjectKind {
     /// `read`, `write`, `cas`.
@@ -31,7 +31,7 @@ pub enum ObjectKind {
     TransactionalRegister,
     /// `generate`, answered with a new id.
     UniqueIds,
-    /// Texts by their keys: `get`, `put`, and `append` to what is there.
+    /// Strings by key: `get`, `put`, and `append` to the current value.
     KeyValue,
     /// Registers that transactions read and write together, whatever the values: `[[:read :x nil] [:write :y 2]]`.
     MultiRegister,
@@ -52,7 +52,7 @@ pub enum Format {
     Log,
 }
 
-/// What a read that found nil says.
+/// The meaning of a read that returned nil.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Nil {
     /// That the object held nil, a value like any other.
@@ -70,15 +70,15 @@ pub struct Imported {
     pub format: Format,
     /// Whether its times are those of the file.
     pub is_timed: bool,
-    /// What the file calls its objects, if they have other names than small integers.
+    /// The file's names for its objects, if they are not small integers.
     pub names: BTreeMap<Key, String>,
-    /// What the file calls its values, if there are others than integers: in `history` each such value is a number.
+    /// The file's non-integer values, if any: `history` represents each by a number.
     pub words: Words,
-    /// What the file does not say, in sentences: what its operations are taken for there.
+    /// The assumptions made where the file lacks information, in sentences.
     pub notes: Vec<String>,
 }
 
-/// Why bytes are no history.
+/// The reason why the input is not a history.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ReadError {
     /// From 1.

@@ -32,7 +32,7 @@ pub use content::begins_as_events;
 pub use imported::{Format, Imported, Nil, ObjectKind, ReadError};
 pub use words::Words;
 
-/// Reads a history of such objects; without `format` the content tells which one it is.
+/// Reads a history of such objects; without `format`, the format is detected from the content.
 ///
 /// ```
 /// # mod partita { pub use partita_import as import; }

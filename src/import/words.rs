@@ -12,8 +12,8 @@ use super::forms::Forms;
 /// A number of fewer digits than this stands for no word.
 const DIGITS: usize = 19;
 
-/// The words of a history: what it calls values that are no integers of 64 bits, each with a number that no integer of
-/// the history has. Two values have one number if and only if they are equal.
+/// The values of a history that are not 64-bit integers, each with a number that differs from all integers of the history. Two
+/// values have the same number if and only if they are equal.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Words {
     numbers: BTreeMap<String, i64>,

@@ -16,14 +16,14 @@ use super::run::{ActiveRun, RunStage};
 /// Where a run could go on otherwise.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Choice {
-    /// A message is to arrive, and could come after what happens next at its receiver.
+    /// A message is about to arrive, and could be delayed until after the next event at its receiver.
     Delivery {
         /// The message.
         delivery: Delivery,
         /// How much later it would arrive.
         by: Span,
     },
-    /// A fault that was put off could start now, before what else happens at this instant.
+    /// A postponed fault could start now, before the other events of this instant.
     Start {
         /// Its id.
         fault: String,
@@ -39,7 +39,7 @@ pub enum Choice {
 /// The smallest delay that puts one event after another.
 const AFTER: Span = Span::from_nanos(1);
 
-/// A run under way that stops at choices. A clone goes on as the original would.
+/// A run in progress that stops at choices. A clone continues as the original would.
 #[derive(Clone)]
 pub struct RunInProgress<'a> {
     driver: ActiveRun<'a>,
@@ -65,8 +65,8 @@ impl Scenario {
         Ok(self.draw(seed)?.map_or_else(|| self.clone(), |(scenario, _)| scenario))
     }
 
-    /// A run at its start that stops at choices. A delivery is one if something else happens at its receiver no more than
-    /// `within` later; with a span of zero, at the same instant. Of a scenario as it stands ([`Self::drawn`]).
+    /// Begins a run that stops at choices. A delivery is a choice if another event happens at its receiver no more than `within`
+    /// later; with a span of zero, at the same instant. It uses the scenario as it stands ([`Self::drawn`]).
     ///
     /// # Errors
     /// As [`Self::run`].
@@ -98,7 +98,7 @@ impl RunInProgress<'_> {
         Ok(())
     }
 
-    /// How many faults are put off and have not started.
+    /// The number of postponed faults that have not started.
     #[must_use]
     pub fn put_off_count(&self) -> usize {
         self.put_off.len()

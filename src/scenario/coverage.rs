@@ -117,8 +117,8 @@ fn hit(kind: &str, service: Option<&str>, found: &str) -> String {
 }
 
 impl Scenario {
-    /// What its runs could cover, by what the kinds of its services declare and its faults may hit. A run may cover more: what the
-    /// seed draws of other values of the file is not looked at, and a kind need not declare anything.
+    /// The possible coverage of its runs, from the declarations of its services' kinds and the targets of its faults. A run may
+    /// cover more: other values that the seed draws are ignored, and a kind need not declare anything.
     #[must_use]
     pub fn coverable(&self) -> Covered {
         let mut coverable = Covered::default();

@@ -105,8 +105,8 @@ impl Document {
         Ok(Self { is_changed: true, ..changed })
     }
 
-    /// Sets several values, given as pointers and JSON texts, in their order. What `null` takes away goes last, and the end of a list
-    /// goes first, so that the pointers of all changes mean places in the file as it stands.
+    /// Sets several values, given as pointers and JSON texts, in their order. Removals by `null` come last, starting from the end
+    /// of a list, so that all pointers refer to the unchanged file.
     ///
     /// # Errors
     /// The first change that cannot be made, as `/pointer=JSON`, and why.

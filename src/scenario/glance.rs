@@ -7,7 +7,7 @@ use super::deploy::RunOptions;
 use super::model::Scenario;
 use super::outcome::RunError;
 
-/// What a replica shows at an instant.
+/// The state that a replica reports at an instant.
 #[derive(Clone, Debug)]
 #[doc(hidden)]
 pub struct Glance {

@@ -50,7 +50,7 @@ pub(super) fn grid() -> Shape<WrittenGrid> {
     })
 }
 
-/// Refuses to vary what a sweep decides by itself.
+/// Refuses to vary a value that the sweep itself sets.
 ///
 /// # Errors
 /// Says why the value at this pointer is none of a grid.

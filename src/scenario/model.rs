@@ -37,7 +37,7 @@ pub struct Scenario {
     pub story: String,
     /// What a reader may predict before it runs.
     pub question: String,
-    /// What comes out, for readers who have predicted.
+    /// The answer to the question, shown after the reader's prediction.
     pub answer: String,
     /// The seed unless another is asked for.
     pub seed: u64,
@@ -55,9 +55,9 @@ pub struct Scenario {
     pub resolved: Value,
     /// The values and seeds with which the file asks to be run, besides as it stands.
     pub grid: Option<Grid>,
-    /// What the file lets a reader turn, in its order.
+    /// The controls that the file offers a reader, in its order.
     pub controls: Vec<Control>,
-    /// What is right in the file and may not be what its author means.
+    /// Warnings about valid but possibly unintended settings.
     pub warnings: Problems,
     pub(super) shuffle_ties: bool,
     /// How messages are scheduled, if not by their latencies alone.
@@ -126,8 +126,8 @@ pub struct Home {
 }
 
 impl Scenario {
-    /// The same scenario, whose runs are given up soon after this flag is set: they end with [`RunError::Cancelled`](super::RunError::Cancelled). What
-    /// other runs come to does not depend on it.
+    /// The same scenario, whose runs are aborted soon after this flag is set: they end with
+    /// [`RunError::Cancelled`](super::RunError::Cancelled). The results of other runs do not depend on it.
     #[must_use]
     pub const fn cancelled_by(mut self, flag: &'static AtomicBool) -> Self {
         self.cancelled = Some(flag);

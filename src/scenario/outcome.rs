@@ -24,8 +24,8 @@ pub struct Run {
     pub checks: Vec<Check>,
     /// What is worth knowing about the verdict, in sentences.
     pub notes: Vec<String>,
-    /// Which families of faults took part by `chaos` or `swarm`, how intense they were, and what else the seed has drawn,
-    /// in words.
+    /// A description of the families of faults that `chaos` or `swarm` used, their intensity, and the other values that the seed
+    /// drew.
     pub chaos: Option<String>,
     /// What the clients did and saw.
     pub recording: Recording,
@@ -68,7 +68,7 @@ pub struct Run {
     pub messages: Vec<SentMessage>,
     /// If records were asked for, and services call others: every call, by its number.
     pub exchanges: Vec<Exchange>,
-    /// If records were asked for: what services and clients have shown of themselves over time.
+    /// The gauges of services and clients over time, if records were requested.
     pub gauges: Vec<Gauge>,
     /// The work of each guard.
     pub guards: Vec<GuardUse>,
@@ -89,7 +89,7 @@ impl Run {
         Metrics::of(self.history(), &self.windows, phase).availability()
     }
 
-    /// How many clients it has, those of the final reads apart: the first ones of its history.
+    /// The number of clients, without those of the final reads. They come first in the history.
     #[must_use]
     pub fn clients(&self) -> usize {
         self.homes.iter().filter(|home| home.service.is_none()).count()
@@ -125,7 +125,7 @@ pub enum RunError {
     Load(LoadError),
     /// Its faults make no sense.
     Plan(PlanError),
-    /// What the seed has drawn of it is refused, in words.
+    /// The values that the seed drew are invalid; the text says why.
     Drawn(String),
     /// It was [cancelled](super::Scenario::cancelled_by).
     Cancelled,

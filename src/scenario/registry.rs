@@ -14,10 +14,10 @@ use partita_store::{Dependency, Promise, Protocol, RarePoint, Tolerance};
 
 use super::input::{Fields, Kind, count, kind, object};
 
-/// What is watched of a service while it runs.
+/// The properties of a service that are monitored while it runs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Watched {
-    /// What must never be true of its replicas. See [`Protocol::invariants`].
+    /// Whether the invariants of its replicas are checked. See [`Protocol::invariants`].
     pub invariants: bool,
     /// In which order requests take effect. See [`Protocol::order`].
     pub order: bool,
@@ -31,8 +31,8 @@ pub trait Deployable: Send + Sync {
     fn as_any(&self) -> &dyn Any;
     /// Whether another is of the same kind.
     fn is_like(&self, other: &dyn Deployable) -> bool;
-    /// Adds its replicas to a simulation, one for each zone in `placement`, and answers their numbers. What is `watched` is
-    /// looked at after every event. Faults may bring the replicas `others` of the same kind.
+    /// Adds its replicas to a simulation, one for each zone in `placement`, and returns their numbers. The `watched` properties are
+    /// checked after every event. Faults may give the replicas the settings in `others`, which are of the same kind.
     fn deploy(
         &self,
         name: &str,
@@ -276,9 +276,9 @@ impl Registry {
         Self::default()
     }
 
-    /// Adds a kind: `name` is its key in scenario files and `doc` one sentence about it; a service has as many
-    /// `replicas` as its file says within this range, by default its start; `read` asks for the kind's own
-    /// settings and makes the protocol. A kind of the same name is replaced.
+    /// Adds a kind: `name` is its key in scenario files and `doc` one sentence about it; `replicas` is the allowed range for the
+    /// number of replicas, and its start the default; `read` asks for the kind's own settings and makes the protocol. A kind of the
+    /// same name is replaced.
     #[must_use]
     pub fn with<P: Protocol>(
         self,
@@ -324,9 +324,9 @@ impl Registry {
         })
     }
 
-    /// As [`Registry::with`], for a kind whose objects are none of those that Partita knows: `model` says what they are, and
-    /// by it the expectation `linearizable` judges them. With [`Model::object`] they may be asked for by custom requests.
-    /// The model stands beside the protocol, since layer 3 knows no checkers.
+    /// As [`Registry::with`], for a kind whose objects Partita does not know: `model` describes them, and the expectation
+    /// `linearizable` judges them by it. With [`Model::object`], custom requests can address them. The model is separate from the
+    /// protocol, since layer 3 knows no checkers.
     #[must_use]
     pub fn with_model<P: Protocol>(
         self,

@@ -85,7 +85,7 @@ fn message_entry(fault: &Fault, name: &impl Fn(NodeId) -> String) -> Option<Valu
     Some(json!({ "id": fault.id, "message": message }))
 }
 
-/// The resolved scenario of a run, with clients that follow a script: what they were asked to do, one by one, and the replica that they asked
+/// The resolved scenario of a run, with clients that follow a script: each of their operations, and the replica that they asked
 /// first.
 #[must_use]
 pub fn scripted(run: &Run) -> Value {

@@ -135,8 +135,9 @@ impl Scenario {
         }
     }
 
-    /// How likely each client is served, by its name and the kind of request, if each replica is up with the probability that `replica`
-    /// answers for its service, independently of all others. Services of more than 20 replicas count as if enough were always up.
+    /// The probability that each client is served, by its name and the kind of request, if each replica is up with the probability
+    /// that `replica` returns for its service, independently of all others. Services of more than 20 replicas count as if enough
+    /// were always up.
     #[must_use]
     pub fn expected_availability(&self, replica: impl Fn(&str) -> f64) -> Vec<(String, &'static str, f64)> {
         let mut expected = Vec::new();

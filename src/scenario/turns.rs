@@ -39,7 +39,7 @@ pub struct Turn {
     pub change: TurnEvent,
 }
 
-/// What happens at a turning point. Operations are places in the history.
+/// The event at a turning point. Operations are indices into the history.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[doc(hidden)]
 pub enum TurnEvent {

@@ -104,7 +104,7 @@ mod tests {
 
     #[test]
     fn a_fault_takes_over_the_time_of_another_of_its_family() {
-        let fault = |family: &str, whom: &str, at: &str, length: &str| json!({ "id": whom, family: { "where": [whom], "at": at, "for": length } });
+        let fault = |family: &str, target: &str, at: &str, length: &str| json!({ "id": target, family: { "where": [target], "at": at, "for": length } });
         let pause = fault("pause", "a", "200ms", "100ms");
         let check = |other, expected: Option<Value>| assert_eq!(spanning(&pause, &other), expected);
         check(fault("pause", "b", "250ms", "1s"), Some(fault("pause", "a", "200ms", "1.05s")));

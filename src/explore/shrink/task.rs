@@ -8,14 +8,14 @@ use partita_scenario::{Problems, Registry, Run, RunError};
 
 use super::super::row::Failure;
 
-/// How a failing run is shrunk.
+/// The settings for shrinking a failing run.
 #[derive(Clone, Copy)]
 pub struct Shrinking<'a> {
     /// The kinds of service that its scenario may name.
     pub registry: &'a Registry,
     /// How many runs it may take.
     pub budget: u64,
-    /// By what a run fails, if it does.
+    /// Returns the failure of a run, if any.
     pub judge: &'a dyn Fn(&Run) -> Option<Failure>,
     /// Whether time is up: asked before each run.
     pub is_over: &'a dyn Fn() -> bool,
@@ -24,7 +24,7 @@ pub struct Shrinking<'a> {
 }
 
 impl<'a> Shrinking<'a> {
-    /// With a limit on runs and none on time; by what decides the verdict.
+    /// Settings with a limit on runs and none on time, for the failure that decides the verdict.
     #[must_use]
     pub const fn new(registry: &'a Registry, budget: u64) -> Self {
         Self { registry, budget, judge: &Failure::of_run, is_over: &|| false, watch: &|_, _| {} }
@@ -65,11 +65,11 @@ impl fmt::Display for Size {
 pub struct Shrunk {
     /// The scenario, complete and without generators.
     pub scenario: Value,
-    /// By what it fails, as the original does; it names no service if no other is left that is called.
+    /// Its failure, the same as the original's; it names no service if no other called service is left.
     pub failure: Failure,
     /// Its run, with its trace.
     pub run: Run,
-    /// How large the original was, its operations listed.
+    /// The size of the original, with its operations listed.
     pub before: Size,
     /// How large the scenario is.
     pub after: Size,
@@ -77,7 +77,7 @@ pub struct Shrunk {
     pub runs: u64,
     /// Whether the budget ended before no step made it smaller.
     pub is_exhausted: bool,
-    /// What turned out not to matter, in a few words each.
+    /// The parts that proved irrelevant, in a few words each.
     pub irrelevant: Vec<String>,
 }
 
@@ -90,7 +90,7 @@ pub enum ShrinkError {
     Run(RunError),
     /// Its resolved form is refused: a defect of the simulator.
     Resolved(Box<Problems>),
-    /// Its resolved form does not fail alike: a defect of the simulator, or a node that uses something outside its
+    /// Its resolved form does not fail in the same way: a defect of the simulator, or a node that uses something outside its
     /// context.
     NotReplayed,
 }

@@ -15,8 +15,8 @@ const BUSIER: Play = |rounds, heard, cx| {
 
 const WHOLE: u64 = 1_000_000_000;
 
-fn staged(whom: Selector, program: Program) -> Effect {
-    Effect::Staged { stages: Stages::Drawn(whom), program }
+fn staged(selector: Selector, program: Program) -> Effect {
+    Effect::Staged { stages: Stages::Drawn(selector), program }
 }
 
 fn mean(milliseconds: u64) -> Sampler {
@@ -138,8 +138,8 @@ fn a_rolling_restart_takes_one_after_the_other_and_ends() {
 #[test]
 fn timetables_follow_their_distributions() {
     let program = Program::Pauses { gap: mean(40), length: mean(10) };
-    let whom = staged(replicas(Which::All), program);
-    let plan = Plan { faults: vec![fault("gc", whom, 0, Some(20_000))] };
+    let effect = staged(replicas(Which::All), program);
+    let plan = Plan { faults: vec![fault("gc", effect, 0, Some(20_000))] };
     let (_, injector) = carried_out(cluster(1, false, IDLE), plan, 1);
     let Effect::Staged { stages: Stages::Explicit(stages), .. } = &injector.resolved().faults[0].what else {
         panic!("it is resolved")
@@ -158,7 +158,7 @@ fn what_cannot_be_carried_out_is_refused() {
         let error = Injector::new(Plan { faults: vec![fault("f", what, 10, lasts)] }, 1, &simulation);
         assert_eq!(error.expect_err("a bad plan").to_string(), format!("fault \"f\": {expected}"));
     };
-    let pauses = |whom| staged(whom, Program::Pauses { gap: mean(1), length: mean(1) });
+    let pauses = |selector| staged(selector, Program::Pauses { gap: mean(1), length: mean(1) });
     let rolling = Program::RollingRestart { how: DIES, down: ms(1), gap: ms(1) };
     let turn = |node, from, until| Stage { node: NodeId(node), from: ms(from), until: ms(until) };
     let explicit = |turn| Effect::Staged { stages: Stages::Explicit(vec![turn]), program: rolling.clone() };
@@ -265,8 +265,8 @@ fn any_new_effect() -> impl Strategy<Value = Effect> {
             .prop_map(|(nanos, period)| Program::ClockStrobe { nanos, period: ms(period) }),
     ];
     prop_oneof![
-        2 => (any_selector(), on_nodes).prop_map(|(whom, what)| on(whom, what)),
-        1 => (any_selector(), programs).prop_map(|(whom, program)| staged(whom, program)),
+        2 => (any_selector(), on_nodes).prop_map(|(selector, what)| on(selector, what)),
+        1 => (any_selector(), programs).prop_map(|(selector, program)| staged(selector, program)),
         1 => any_effect(),
     ]
 }

@@ -31,7 +31,7 @@ pub(crate) fn explicit(effect: &Effect, name: &dyn Fn(NodeId) -> String) -> Vec<
         json!({ "node": name(node), "from": from.to_string(), "until": until.to_string() })
     };
     let mut fields = match effect {
-        Effect::Nodes { whom, .. } => vec![("where", Some(list(whom)))],
+        Effect::Nodes { whom: selector, .. } => vec![("where", Some(list(selector)))],
         Effect::Staged { stages: Stages::Explicit(stages), .. }
         | Effect::Links(LinkEffect::SwizzleClog(Swizzle::Explicit(stages))) => {
             vec![("where", None), ("steps", Some(stages.iter().map(step).collect()))]

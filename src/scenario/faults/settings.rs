@@ -24,9 +24,9 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[FamilyEntry {
         let (targets, to) = (targets?, to?);
         let wrong = Unresolved::new(move |names| {
             // The targets do not depend on the number of the settings.
-            let whom = names.targets(&targets, NodeEffect::Settings { settings: 0 });
-            let nodes = names.layout.meant_by(&whom);
-            Effect::Nodes { whom, what: NodeEffect::Settings { settings: number(&nodes, &to, names) } }
+            let selector = names.targets(&targets, NodeEffect::Settings { settings: 0 });
+            let nodes = names.layout.meant_by(&selector);
+            Effect::Nodes { whom: selector, what: NodeEffect::Settings { settings: number(&nodes, &to, names) } }
         });
         Some((wrong, when?))
     },

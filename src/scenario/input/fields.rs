@@ -153,9 +153,8 @@ impl Fields<'_> {
         index.is_none()
     }
 
-    /// The one key that says of which kind this is, beside the other fields: `"crash"` in
-    /// `{ "id": "fifth", "crash": { … } }`. `noun` names in messages what there are kinds of. An object has at
-    /// most one such key.
+    /// The one key that gives the object's kind, beside the other fields: `"crash"` in `{ "id": "fifth", "crash": { … } }`. `noun`
+    /// names the object in messages. An object has at most one such key.
     pub fn kind<T: 'static>(&mut self, noun: &str, kinds: Vec<Kind<T>>) -> Option<T> {
         self.kind_among(noun, &kinds)
     }

@@ -155,7 +155,7 @@ impl Types {
 
 /// One kind of something: `"crash"` with the shape of its settings.
 pub struct Kind<T> {
-    /// The key that says it.
+    /// The key that selects this kind.
     pub name: String,
     /// What it is, for the schema: a sentence.
     pub doc: String,
