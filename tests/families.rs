@@ -370,10 +370,13 @@ fn what_cannot_be_meant_is_refused() {
     );
     check(r#""slow": { "where": ["store-0"], "at": "1s" }"#, "this slows nothing down");
     check(r#""slow": { "where": ["store-0"], "cpu": 0.5, "at": "1s" }"#, "from 1");
-    check(r#""disk_slow": { "where": ["store-0"], "factor": 1, "at": "1s" }"#, "is not slow");
+    check(r#""disk_slow": { "where": ["store-0"], "factor": 1, "at": "1s" }"#, "does not slow the disk down");
     check(r#""latency": { "at": "1s" }"#, "this adds no latency");
     for family in ["clock_offset", "clock_step"] {
-        check(&format!(r#""{family}": {{ "where": ["store-0"], "by": "0s", "at": "1s" }}"#), "shifting a clock by zero");
+        check(
+            &format!(r#""{family}": {{ "where": ["store-0"], "by": "0s", "at": "1s" }}"#),
+            "shifting a clock by zero",
+        );
     }
     check(
         r#""clock_strobe": { "where": ["store-0"], "by": "0s", "period": "1s", "at": "1s", "for": "1s" }"#,

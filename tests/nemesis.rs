@@ -195,7 +195,11 @@ fn what_makes_no_sense_is_refused() {
     };
     let pause = json!({ "where": { "all": { "of": "store" } } });
     let none = json!([]);
-    check(json!({ "pause": { "pause": pause, "every": "1s" } }), none.clone(), "\"pause\" is the name of a fault family");
+    check(
+        json!({ "pause": { "pause": pause, "every": "1s" } }),
+        none.clone(),
+        "\"pause\" is the name of a fault family",
+    );
     check(
         json!({ "x": { "pause": pause, "every": "1s", "gap": "1s" } }),
         none.clone(),

@@ -311,7 +311,7 @@ fn names_are_checked_where_every_kind_declares_its_points() {
     check(json!({ "raft.step_down": { "start": "1s" } }), "ratio");
     check(
         json!({ "raft.step_down": { "ratio": 0.1, "start": "2s", "stop": "2s" } }),
-        "it ends at 2s, and begins at 2s",
+        "it must end after it begins: it ends at 2s and begins at 2s",
     );
     // A service with broken settings may have had them.
     let broken = read(&scenario(&json!({ "raft": { "heartbeat": 3 } }), &json!({ "nonsense": 0.1 })));

@@ -131,7 +131,7 @@ mod tests {
             assert_eq!(render(&problems, 60, false), expected);
         };
         check(b"", "error: the file is empty: a JSON value is expected\n --> x:1:1\n  |\n1 |\n  | ^\n");
-        check(b"{\n", "error: the file ends inside the object that line 1 opens\n --> x:2:1\n  |\n2 |\n  | ^\n");
+        check(b"{\n", "error: the file ends inside the object opened on line 1\n --> x:2:1\n  |\n2 |\n  | ^\n");
         check(
             b"{\"a\": \"\xff\xfe\"}",
             "error: the file is not UTF-8 text: byte 7 is 0xff\n --> x:1:8\n  |\n1 | {\"a\": \"\u{fffd}\u{fffd}\"}\n  |        ^ save the file as UTF-8\n",

@@ -32,8 +32,9 @@ pub(super) fn points(
         let dimension = dimension(varied)?;
         if !said.insert(dimension.pointer.clone()) {
             let pointer = &dimension.pointer;
-            let says =
-                format!("error: --vary {pointer} is given twice: put all values into one list, as in {pointer}=[1,2]");
+            let says = format!(
+                "error: --vary {pointer} is given twice: put all values into one list, as in {pointer}=[1,2]"
+            );
             return Err(CommandError::usage(says));
         }
         match dimensions.iter_mut().find(|found| found.pointer == dimension.pointer) {

@@ -185,8 +185,12 @@ enum Inquiry {
 }
 
 fn consistency(text: &str) -> Result<Consistency, String> {
-    let number =
-        |text: &str| text.parse().ok().filter(|&versions| versions > 0).ok_or("K must be a whole number, at least 1 and below 2^32");
+    let number = |text: &str| {
+        text.parse()
+            .ok()
+            .filter(|&versions| versions > 0)
+            .ok_or("K must be a whole number, at least 1 and below 2^32")
+    };
     Ok(match text.split_once('=') {
         Some(("k-atomic", versions)) => Consistency::KAtomic(number(versions)?),
         Some(("delta-atomic", delay)) => Consistency::DeltaAtomic(crate::scenario::duration(delay)?),
@@ -270,9 +274,7 @@ impl ModelName {
             Self::FifoQueue | Self::Kv | Self::MultiRegister => "linearizable, sequential",
             Self::Lock | Self::Mutex => "linearizable, sequential, mutual-exclusion",
             Self::SetFull => "linearizable (no stale element either)",
-            Self::Queue | Self::UniqueIds | Self::Bank | Self::LongFork => {
-                "its own rules: leave out --consistency"
-            }
+            Self::Queue | Self::UniqueIds | Self::Bank | Self::LongFork => "its own rules: leave out --consistency",
             Self::ListAppend | Self::RwRegister => {
                 "serializable, repeatable-read, snapshot-isolation, read-committed, read-uncommitted, each also \
                  with the prefixes strong-session- and strong-, strict-serializable, causal and read-atomic"
@@ -354,7 +356,9 @@ impl HistoryArguments {
             return Err(CommandError::usage("error: --allow names a kind of anomaly twice"));
         }
         if self.model != ModelName::Queue && !self.allowed.is_empty() {
-            return Err(CommandError::usage("error: --allow applies only to --model queue; other models allow no anomaly"));
+            return Err(CommandError::usage(
+                "error: --allow applies only to --model queue; other models allow no anomaly",
+            ));
         }
         if (self.model.is_of_transactions() || self.model == ModelName::LongFork) && self.nil == NilName::Unknown {
             return Err(CommandError::usage(

@@ -184,8 +184,9 @@ pub(super) fn lowest_of_groups(
         }
     }
     if is_over() {
-        output
-            .hint(&format!("interrupted: {left} failures were not shrunk, and the last one may be only partly shrunk"));
+        output.hint(&format!(
+            "interrupted: {left} failures were not shrunk, and the last one may be only partly shrunk"
+        ));
     }
     Ok(reduced)
 }

@@ -45,5 +45,8 @@ pub(super) const DISK_KEEPS: Parameter = parameter(
      the process dies. `wiped` and `backup` also lose synced writes: the disk is empty, or restored from a backup.",
 );
 
-pub(super) const TO: Parameter =
-    parameter("to", "service", "The replacement settings: the same kind of service with the same number of replicas.");
+pub(super) const TO: Parameter = parameter(
+    "to",
+    "service",
+    "The replacement settings: the same kind of service with the same number of replicas.",
+);

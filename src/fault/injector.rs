@@ -346,7 +346,9 @@ impl Injector {
             }
             match (&tracked.hit, &mut fault.what) {
                 (Some(Hit::Links(cut)), Effect::Partition { shape, .. }) => *shape = PartitionShape::explicit(cut),
-                (Some(Hit::Nodes(nodes)), Effect::Nodes { whom: selector, .. }) => *selector = Selector::listed(nodes),
+                (Some(Hit::Nodes(nodes)), Effect::Nodes { whom: selector, .. }) => {
+                    *selector = Selector::listed(nodes)
+                }
                 (Some(Hit::Disturbed(hit)), Effect::Links(effect)) => *effect = hit.explicit.clone(),
                 (Some(Hit::Staged(hit)), Effect::Staged { stages, .. }) => {
                     *stages = Stages::Explicit(hit.stages.clone())

@@ -87,7 +87,9 @@ impl fmt::Display for PlanMistake {
             Self::NoSuchService(name) => write!(f, "no service is named \"{name}\""),
             Self::NoSuchNode(node) => write!(f, "there is no node number {}", node.0),
             Self::NoProcess => f.write_str("it acts on replicas' processes, which clients do not have"),
-            Self::TooMany { wanted, replicas } => write!(f, "it selects {wanted} replicas, but there are only {replicas}"),
+            Self::TooMany { wanted, replicas } => {
+                write!(f, "it selects {wanted} replicas, but there are only {replicas}")
+            }
             Self::ShareAboveOne(ppb) => write!(f, "a share of {ppb} parts per billion is above 100%"),
             Self::TooFewGroups => f.write_str("a partition needs at least two groups"),
             Self::TwoRests => f.write_str("only one group can be the rest"),
@@ -108,9 +110,9 @@ impl fmt::Display for PlanMistake {
             Self::NothingToKeep => f.write_str("a budget applies only to faults that stop nodes or cut them off"),
             Self::NoTurn => f.write_str("a turn must end after it begins"),
             Self::BackupTooLate => f.write_str("the backup must be taken before the fault starts"),
-            Self::BackupOfTriggered => {
-                f.write_str("a fault that restores a backup must start at an instant: a trigger may fire before the backup")
-            }
+            Self::BackupOfTriggered => f.write_str(
+                "a fault that restores a backup must start at an instant: a trigger may fire before the backup",
+            ),
             Self::OffsetTooLarge => f.write_str("the offset is too large to be undone"),
         }
     }

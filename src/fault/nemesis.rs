@@ -137,6 +137,9 @@ mod tests {
     #[test]
     fn a_nemesis_without_end_is_refused() {
         let error = nemesis(every(0), Some(1), None).faults(&mut Streams::new(1)).expect_err("too many");
-        assert!(error.to_string().starts_with("fault \"sleep\": it would generate more than 10000 faults"), "{error}");
+        assert!(
+            error.to_string().starts_with("fault \"sleep\": it would generate more than 10000 faults"),
+            "{error}"
+        );
     }
 }

@@ -37,8 +37,7 @@ pub(super) struct ImportedCalls {
     pub(super) notes: Vec<String>,
 }
 
-pub(super) const ONLY_ENDS: &str =
-    "Only completions are recorded: each operation is assumed to begin after the previous completion of its \
+pub(super) const ONLY_ENDS: &str = "Only completions are recorded: each operation is assumed to begin after the previous completion of its \
      process.";
 pub(super) const NO_PROCESS: &str = "No event has a process, so each operation has a process of its own.";
 
@@ -72,13 +71,17 @@ impl ProcessState {
         let function = event.function.as_str();
         let fault = |says: String| Err(Flaw::new(event.at, says));
         if self.is_retired {
-            return fault(format!("process {process} continues, although the outcome of its last operation is unknown"));
+            return fault(format!(
+                "process {process} continues, although the outcome of its last operation is unknown"
+            ));
         }
         match (&self.open, &self.drain) {
             (Some(open), None) if open.asked.function == DRAIN && function == DEQUEUE => {
                 self.drain = self.open.take()
             }
-            (Some(_), _) => return fault(format!("process {process} invokes :{function} before its previous operation ended")),
+            (Some(_), _) => {
+                return fault(format!("process {process} invokes :{function} before its previous operation ended"));
+            }
             // A drain that says between its takings that it goes on.
             (None, Some(_)) if function == DRAIN => return Ok(()),
             (None, Some(_)) if function != DEQUEUE => {
@@ -196,7 +199,10 @@ impl Pairing {
         let ended = match session.end(process, place, &event)? {
             Some(open) => open,
             None => {
-                self.ends_unasked(Flaw::new(event.at, format!("process {process} completes an operation that it never invoked")))?;
+                self.ends_unasked(Flaw::new(
+                    event.at,
+                    format!("process {process} completes an operation that it never invoked"),
+                ))?;
                 OpenInvocation { number: place, from: last_end, asked: event.clone() }
             }
         };
@@ -227,8 +233,7 @@ impl Pairing {
             ([], [_]) => self.unnamed.remove(0),
             ([], _) => return Err(Flaw::new(event.at, "this event matches none of the open invocations")),
             ([first, .., last], _) if !is_answered_by(&first.asked.value, &last.asked.value) => {
-                let says =
-                    "several open invocations match: without a :process it is unclear which one this event \
+                let says = "several open invocations match: without a :process it is unclear which one this event \
                      completes";
                 return Err(Flaw::new(event.at, says));
             }

@@ -130,8 +130,9 @@ impl ImportedEvent {
             Edn::Keyword(name) | Edn::Text(name) => EventStage::of(name),
             _ => None,
         };
-        let stage = stage
-            .ok_or_else(|| Flaw::new(kind.at, format!("{kind} is not one of the types :invoke, :ok, :fail, :info")))?;
+        let stage = stage.ok_or_else(|| {
+            Flaw::new(kind.at, format!("{kind} is not one of the types :invoke, :ok, :fail, :info"))
+        })?;
         let function = match fields.take("f").map(|form| form.value) {
             Some(Edn::Keyword(name) | Edn::Text(name)) => name,
             None | Some(Edn::Nil) => String::new(),

@@ -115,7 +115,10 @@ fn one_at_a_time(operations: &[(usize, Operation)]) -> Result<(), Flaw> {
             return Err(Flaw::new(*at, says));
         }
         if before.completed > operation.invoked && !before.is_in_series_with(operation) {
-            return Err(Flaw::new(*at, format!("session {session} invokes this operation before its previous one ended")));
+            return Err(Flaw::new(
+                *at,
+                format!("session {session} invokes this operation before its previous one ended"),
+            ));
         }
     }
     Ok(())
@@ -283,7 +286,9 @@ fn form(json: &Json) -> Result<EdnForm, String> {
         Json::String(text) => Edn::Text(text.clone()),
         // The text of a float is that of another one as well, if it has too many digits.
         Json::Number(number) if number.as_f64().is_some_and(|float| number.is_f64() && float.abs() >= EXACT) => {
-            return Err(format!("{json} has too many digits to be compared exactly: write it as a string, in quotes"));
+            return Err(format!(
+                "{json} has too many digits to be compared exactly: write it as a string, in quotes"
+            ));
         }
         Json::Number(number) => number.as_i64().map_or_else(|| Edn::Other(number.to_string()), Edn::Integer),
         Json::Array(elements) => Edn::Sequence(elements.iter().map(form).collect::<Result<_, _>>()?),

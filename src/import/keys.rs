@@ -44,7 +44,8 @@ impl Keying {
         if !self.is_keyed {
             return Ok((Key(0), value));
         }
-        let (name, inner) = value.pair().ok_or_else(|| Flaw::new(value.at, format!("{value} is not a [key value] pair")))?;
+        let (name, inner) =
+            value.pair().ok_or_else(|| Flaw::new(value.at, format!("{value} is not a [key value] pair")))?;
         Ok((self.of_name(name)?, inner))
     }
 

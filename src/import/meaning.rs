@@ -68,7 +68,8 @@ impl Meaning {
             (Log | KeyValue, "append") => Request::Append { key, element: self.words.element(value) },
             (KeyValue, "put" | "write" | "w") => Request::Write { key, value: Value::Int(self.words.element(value)) },
             (Queue, "enqueue") if value.value == Edn::Nil => {
-                let says = "nil cannot be put into a queue: a dequeue that returns nil means that the queue was empty";
+                let says =
+                    "nil cannot be put into a queue: a dequeue that returns nil means that the queue was empty";
                 return Err(Flaw::new(value.at, says));
             }
             (Queue, "enqueue") => Request::Enqueue { key, element: self.words.element(value) },
@@ -165,7 +166,10 @@ impl Meaning {
             _ => self.keys.split(&end.value)?,
         };
         if request.key().is_some_and(|asked| asked != key) {
-            return Err(Flaw::new(end.value.at, format!("this answer is for a different object than {}", asked.value)));
+            return Err(Flaw::new(
+                end.value.at,
+                format!("this answer is for a different object than {}", asked.value),
+            ));
         }
         Ok(found)
     }

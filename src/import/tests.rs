@@ -90,7 +90,11 @@ INFO  jepsen.util - 2\t:fail\t:read\tnil\t:timed-out\r
     ];
     check(log, ObjectKind::Register, Format::Log, &expected);
     refused("no history\n", ObjectKind::Register, "1:1: no line of this text contains a Jepsen event");
-    refused("x - 0 :invoke read nil", ObjectKind::Register, "1:7: a function is expected here, as in \":invoke :read\"");
+    refused(
+        "x - 0 :invoke read nil",
+        ObjectKind::Register,
+        "1:7: a function is expected here, as in \":invoke :read\"",
+    );
 }
 
 #[test]
@@ -450,8 +454,8 @@ fn a_history_is_the_same_in_utf_16() {
 #[test]
 fn broken_text_is_refused_with_its_place() {
     let check = |text: &str, expected: &str| refused(text, ObjectKind::Register, expected);
-    check("[{:process 0", "1:13: the text ends inside the map that line 1 opens");
-    check("[\n(", "2:2: the text ends inside the list that line 2 opens");
+    check("[{:process 0", "1:13: the text ends inside the map opened on line 1");
+    check("[\n(", "2:2: the text ends inside the list opened on line 2");
     check("[{:process 0]}", "1:13: ] cannot close a map: } is expected");
     check("{} }", "1:1: this is not a history event, which needs a :type and an :f");
     check("#_ {} }", "1:7: } closes nothing");

@@ -71,8 +71,12 @@ fn outlier_detection(fields: &mut Fields<'_>) -> Option<OutlierDetection> {
         ratio(),
         0.1,
     );
-    let panic_below =
-        fields.optional("panic_below", "The share of usable replicas below which requests go to all replicas.", ratio(), 0.5);
+    let panic_below = fields.optional(
+        "panic_below",
+        "The share of usable replicas below which requests go to all replicas.",
+        ratio(),
+        0.5,
+    );
     Some(OutlierDetection {
         consecutive_failures: consecutive_failures?,
         success_rate: success_rate?,

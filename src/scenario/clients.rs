@@ -213,7 +213,10 @@ fn workload(
 ) -> Option<(Workload, Vec<Option<Spanned<String>>>)> {
     let has_transactions = weights.iter().any(|&(kind, weight)| kind == OperationKind::Transaction && weight > 0);
     if transactions.is_some() && !has_transactions {
-        fields.refuse("transactions", "this client has no transactions: \"operations\" has no weight for \"transaction\"");
+        fields.refuse(
+            "transactions",
+            "this client has no transactions: \"operations\" has no weight for \"transaction\"",
+        );
         return None;
     }
     let process = match (arrivals, script) {

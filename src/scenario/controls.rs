@@ -166,14 +166,19 @@ impl WrittenControl {
         let here = found(&at[0].value);
         if let Some(other) = at.iter().find(|at| found(&at.value) != here) {
             let (other_value, first) = (found(&other.value), &at[0].value);
-            let says = format!("the file has {other_value} here and {here} at {first}: a control needs the same \
-             value in both places");
+            let says = format!(
+                "the file has {other_value} here and {here} at {first}: a control needs the same \
+             value in both places"
+            );
             return Err(Problem::new(&other.place, says));
         }
         let (kind, settings, mut ends) = turns.settings(&here, place)?;
         ends.retain(|(_, value)| *value != here);
         if ends.is_empty() {
-            return Err(Problem::new(&title.place, format!("this control can only set {here}, which the file already has")));
+            return Err(Problem::new(
+                &title.place,
+                format!("this control can only set {here}, which the file already has"),
+            ));
         }
         let now = settings.iter().position(|(_, value)| *value == here).unwrap_or_default();
         let settings = settings
@@ -200,7 +205,8 @@ impl Turns {
             Self::Range(from, to, range) => {
                 let amount = range.amount(here);
                 if amount.is_none() && !here.is_null() {
-                    let says = format!("the file has {here} there: write it and both ends of the slider in the same unit");
+                    let says =
+                        format!("the file has {here} there: write it and both ends of the slider in the same unit");
                     return Err(Problem::new(&from.place, says));
                 }
                 let (mut stops, above): (Vec<_>, Vec<_>) =
@@ -383,7 +389,10 @@ mod tests {
             "the file has \"2s\" here and 0.1 at /network/loss",
         );
         check(r#"{ "at": "/network/loss", "from": 0 }"#, "either \"values\", or \"from\" and \"to\", or \"switch\"");
-        check(r#"{ "at": "/network/loss", "values": [0.1] }"#, "this control can only set 0.1, which the file already has");
+        check(
+            r#"{ "at": "/network/loss", "values": [0.1] }"#,
+            "this control can only set 0.1, which the file already has",
+        );
         check(r#"{ "at": "/network/loss" }"#, "either \"values\"");
         check(r#"{ "at": "/network/loss", "from": 0.5, "to": 0.1 }"#, "0.1 is less than 0.5");
     }

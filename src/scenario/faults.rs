@@ -174,7 +174,10 @@ pub(super) fn check(fault: &Fault, place: &Place, layout: &Layout, problems: &mu
 pub(super) fn budget(keep: Option<&Spanned<Keep>>, what: &Effect, problems: &mut Problems) -> Option<Keep> {
     let keep = keep?;
     if !what.takes_out() {
-        let says = format!("\"keep\" applies only to faults that stop nodes or cut them off; \"{}\" does neither", what.kind());
+        let says = format!(
+            "\"keep\" applies only to faults that stop nodes or cut them off; \"{}\" does neither",
+            what.kind()
+        );
         problems.add(Problem::new(&keep.place, says));
     }
     Some(keep.value)

@@ -76,7 +76,10 @@ impl<'a> Flow<'a> {
                 problems.add(Problem::new(&first.place, says).help(help));
             } else {
                 let says = format!("calls of {name} form a cycle");
-                warnings.add(Problem::new(&first.place, says).help("a request is refused after it has passed through 100 services"));
+                warnings.add(
+                    Problem::new(&first.place, says)
+                        .help("a request is refused after it has passed through 100 services"),
+                );
             }
         }
     }
@@ -257,7 +260,7 @@ mod tests {
         let front = json!({ "cache": { "ttl": "1s", "of": "store" } });
         let wrong = "\"a\" names \"cache\" as the cache of a call, which stands in front of a service";
         check(&json!({ "a": with("cache"), "store": store, "cache": front }), &read, &[wrong]);
-        check(&json!({ "a": beside }), &read, &["\"c\" asks \"a\", a cache without a service behind it."]);
+        check(&json!({ "a": beside }), &read, &["\"c\" calls \"a\", a cache without a service behind it."]);
     }
 
     #[test]
@@ -265,8 +268,8 @@ mod tests {
         let store = json!({ "raft": { "replicas": 3 } });
         let queued = json!({ "a": { "queue": {} }, "clerks": works("a", "store"), "store": store });
         check(&queued, &json!({ "append": 1 }), &[]);
-        let refused = "\"c\" asks for `compare_and_set`, and \"a\" has no such operation.";
+        let refused = "\"c\" requests `compare_and_set`, but \"a\" has no such operation.";
         check(&queued, &json!({ "compare_and_set": 1 }), &[refused]);
-        check(&queued, &json!({ "add": 1 }), &["\"c\" asks for `add`, and \"store\" has no such operation."]);
+        check(&queued, &json!({ "add": 1 }), &["\"c\" requests `add`, but \"store\" has no such operation."]);
     }
 }

@@ -184,8 +184,12 @@ fn backoff(fields: &mut Fields<'_>) -> Option<Backoff> {
     let usual = Backoff::default();
     let initial = fields.optional("initial", "The first wait.", positive_duration(), usual.initial.to_string());
     let max = fields.optional("max", "The longest wait.", positive_duration(), usual.max.to_string());
-    let growth =
-        fields.optional("multiplier", "The factor by which the wait grows after each attempt.", number(1.0..=100.0), 2);
+    let growth = fields.optional(
+        "multiplier",
+        "The factor by which the wait grows after each attempt.",
+        number(1.0..=100.0),
+        2,
+    );
     let jitter = fields.optional(
         "jitter",
         "The random part of a wait w, after `max` has capped it: `none` is w, `full` anything from 0 to w, `equal` from w/2 to w, \
@@ -209,15 +213,19 @@ fn backoff(fields: &mut Fields<'_>) -> Option<Backoff> {
 /// A share, or more of it.
 fn budget(fields: &mut Fields<'_>) -> Option<Option<RetryBudget>> {
     let in_full = object(|fields| {
-        let share =
-            fields.optional("share", "The share of the requests that may be retried.", ratio(), 0.2);
+        let share = fields.optional("share", "The share of the requests that may be retried.", ratio(), 0.2);
         let at_least = fields.optional(
             "at_least",
             "The number of retries per second that are always allowed.",
             count(0..=1_000_000),
             10,
         );
-        let over = fields.optional("over", "The window over which requests and retries are counted.", positive_duration(), "10s");
+        let over = fields.optional(
+            "over",
+            "The window over which requests and retries are counted.",
+            positive_duration(),
+            "10s",
+        );
         Some(RetryBudget::new(share?, at_least?, over?))
     });
     fields.maybe(
@@ -372,7 +380,8 @@ fn adaptive_limit(fields: &mut Fields<'_>) -> Option<AdaptiveLimit> {
         one_of([("gradient", Algorithm::Gradient), ("vegas", Algorithm::Vegas), ("aimd", Algorithm::Aimd)]),
         "gradient",
     );
-    let min = fields.optional("min", "The smallest limit, which is also the initial one.", count(1..=1_000_000), usual.min);
+    let min =
+        fields.optional("min", "The smallest limit, which is also the initial one.", count(1..=1_000_000), usual.min);
     let max = fields.optional("max", "The largest limit.", count(1..=1_000_000), usual.max);
     let (min, max) = (min?, max?);
     if min > max {

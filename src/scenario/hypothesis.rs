@@ -336,7 +336,8 @@ fn consistency_kinds() -> Vec<Kind<Expectation>> {
             "delta_atomic",
             "Every object would be linearizable if each read had begun earlier.",
             object(|fields| {
-                let at_most = fields.required("at_most", "The longest time by which a read may be moved earlier.", duration());
+                let at_most =
+                    fields.required("at_most", "The longest time by which a read may be moved earlier.", duration());
                 Some(Expectation::Consistent(Consistency::DeltaAtomic(at_most?)))
             }),
         ),

@@ -88,7 +88,10 @@ pub(super) fn generators(
     let mut generators = Vec::new();
     for (name, written) in written {
         if entries(Timing::Nemesis).any(|entry| entry.family.name == name.value) {
-            let says = format!("\"{}\" is the name of a fault family, which is used for its faults without an id", name.value);
+            let says = format!(
+                "\"{}\" is the name of a fault family, which is used for its faults without an id",
+                name.value
+            );
             problems.add(Problem::new(&name.place, says).help("give the nemesis another name"));
         }
         let Some(written) = written else { continue };

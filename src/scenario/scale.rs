@@ -74,7 +74,8 @@ pub(super) fn scale(fields: &mut Fields<'_>) -> Option<ScaleSpec> {
         tagged("target", targets),
         serde_json::json!({ "busy": 0.7 }),
     );
-    let every = fields.optional("every", "The interval between measurements of the load.", positive_duration(), "15s");
+    let every =
+        fields.optional("every", "The interval between measurements of the load.", positive_duration(), "15s");
     let tolerance = fields.optional(
         "tolerance",
         "The deviation from the target that causes no scaling, as a share of the target.",

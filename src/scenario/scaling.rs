@@ -119,8 +119,7 @@ impl Scaling {
         let note = |scaled: &Scaled| {
             let name = &scenario.services[scaled.service].name;
             let (first, later) = scaled.decided.split_first()?;
-            let changes: Vec<_> =
-                later.iter().take(LISTED).map(|(at, count)| format!("{count} from {at}")).collect();
+            let changes: Vec<_> = later.iter().take(LISTED).map(|(at, count)| format!("{count} from {at}")).collect();
             let more = match later.len().saturating_sub(LISTED) {
                 0 => String::new(),
                 more => format!(", and {more} more changes"),

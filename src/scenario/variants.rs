@@ -55,10 +55,7 @@ impl WrittenControl {
                 false => with(document, registry, changes).map(drop),
             };
             if let Err(says) = tried {
-                return Err(Problem::new(
-                    &place,
-                    format!("{value} is invalid at {}: {says}", control.at.join(", ")),
-                ));
+                return Err(Problem::new(&place, format!("{value} is invalid at {}: {says}", control.at.join(", "))));
             }
         }
         Ok(control)

@@ -193,9 +193,6 @@ mod tests {
         let scenario =
             read(r#"{ "/services/store/quorum/replicas": [3], "/services/store/quorum/n": [4] }"#).expect("alone");
         let error = scenario.run(RunOptions { seed: 1, keep_trace: false }).map(|_| ()).expect_err("not together");
-        assert!(
-            error.to_string().contains("conflict (Drawn: /services/store/quorum/replicas = 3"),
-            "{error}"
-        );
+        assert!(error.to_string().contains("conflict (Drawn: /services/store/quorum/replicas = 3"), "{error}");
     }
 }

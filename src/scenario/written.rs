@@ -140,11 +140,8 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
     let hypothesis =
         fields.optional("hypothesis", "The expectations on which the verdict rests.", hypothesis(), empty());
     let grid = fields.maybe("sweep", "The values and seeds of `partita sweep`; `partita run` ignores them.", grid());
-    let controls = fields.maybe(
-        "controls",
-        "The controls that a reader can adjust, by title; a run ignores them.",
-        controls(),
-    );
+    let controls =
+        fields.maybe("controls", "The controls that a reader can adjust, by title; a run ignores them.", controls());
     if let (Some(warm_up), Some(length)) = (warm_up, length)
         && warm_up >= length
     {

@@ -69,7 +69,7 @@ fn what_is_no_scenario_is_refused() {
     check(b"", "error: the file is empty: a JSON value is expected\n --> bad.json:1:1\n");
     check(b" \n\n", "error: the file is empty");
     check(&SMALL.as_bytes()[..SMALL.len() / 2], "the end of the file");
-    check(&SMALL.as_bytes()[..SMALL.len() - 3], "error: the file ends inside the object that line 1 opens");
+    check(&SMALL.as_bytes()[..SMALL.len() - 3], "error: the file ends inside the object opened on line 1");
     check(b"\xef\xbb\xbf{}", "the field \"version\" is missing");
     check(&[b"Split brain\n\n", SMALL.as_bytes()].concat(), "remove everything above line 3");
     check(b"{ \"title\": \"\xff\" }", "error: the file is not UTF-8 text: byte 12 is 0xff");

@@ -63,7 +63,7 @@ fn a_run_that_is_under_way_is_given_up() {
     check("compare endless.json endless.json --seeds 0..9", "interrupted: 0 of 9 seeds have run under both");
     check("tolerate endless.json --vary /network/loss=0%..2%", "Interrupted; the results so far");
     check("explore endless.json", "not even the scenario's own: interrupted");
-    check("shrink endless.json --out x.json", "interrupted before the first run of endless.json had ended");
+    check("shrink endless.json --out x.json", "interrupted before the first run of endless.json ended");
     folder.write("corpus.jsonl", corpus());
     check("corpus run corpus.jsonl", " of 2 runs were replayed");
     assert!(!folder.files(".").contains(&"x.json".to_owned()));

@@ -86,7 +86,7 @@ fn an_interrupted_sweep_goes_on() {
     assert!(says.contains("--resume"), "{says}");
     for other in ["sweep small.json --seeds 0..6", &sweep.replace("0..6", "0..7")] {
         let says = folder.run(&format!("{other} --out part --resume"), 2).stderr;
-        assert!(says.contains("another sweep"), "{says}");
+        assert!(says.contains("a different sweep"), "{says}");
     }
     folder.run(&format!("{sweep} --out part --resume"), 0);
     same(&folder, "whole", "part");

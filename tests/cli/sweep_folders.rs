@@ -53,7 +53,7 @@ fn rows_that_are_in_no_sweep_are_refused() {
     folder.run("sweep small.json --seeds 3..5 --out out", 0);
     let check = |field: &str| {
         folder.write("wrong/rows.jsonl", tampered(&folder, "out/rows.jsonl", 1, |row| row[field] = json!(9)));
-        folder.check("collect wrong --out x", 2, "", "wrong/rows.jsonl:3: this is not a row of a sweep: place ");
+        folder.check("collect wrong --out x", 2, "", "wrong/rows.jsonl:3: this is not a row of a sweep: index ");
     };
     check("index");
     check("point");

@@ -94,7 +94,10 @@ fn what_cannot_be_shown_is_refused() {
     check("trace t --node stoer-1", "error: no node in this trace is called stoer-1; did you mean store-1?");
     check("trace t --as dot --node store-1", "error: --as dot: only --from and --until apply");
     check("run small.json --from 1s", "--trace <KIND=PATH>");
-    check("run small.json --trace binary=x --until 1s", "error: --from and --until: a binary trace always covers the whole run");
+    check(
+        "run small.json --trace binary=x --until 1s",
+        "error: --from and --until: a binary trace always covers the whole run",
+    );
     check("trace t --why 1000000", "error: --why 1000000: the trace has ");
     check("trace t --why 1 --as dot", "cannot be used with");
     check("trace t --as svg", "it must be one of jsonl, chrome, otlp, shiviz, dot");

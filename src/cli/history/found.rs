@@ -46,8 +46,7 @@ pub(super) fn histories(path: &Path) -> Result<Vec<PathBuf>, CommandError> {
     files.arrange();
     match files.is_empty() {
         true => {
-            let endings =
-                "no file that ends in .edn, .jsonl, .log or .txt, and no .json file with Jepsen events";
+            let endings = "no file that ends in .edn, .jsonl, .log or .txt, and no .json file with Jepsen events";
             Err(CommandError::usage(format!("error: the folder {} has {endings}", path.display())))
         }
         false => Ok(files),

@@ -99,11 +99,11 @@ fn scales_are_exact() {
         assert!(error.contains(says), "{text}: {error}");
     };
     refused("5", "write FROM..TO");
-    refused("..5", "no number");
-    refused("a..b", "no number");
-    refused("1-2..5", "no number");
-    refused("1.2.3..5", "no number");
-    refused("0..99999999999999999999", "no number");
+    refused("..5", "not a number");
+    refused("a..b", "not a number");
+    refused("1-2..5", "not a number");
+    refused("1.2.3..5", "not a number");
+    refused("0..99999999999999999999", "not a number");
     refused("10ms..2s", "write both in the same unit");
     refused("1..1", "the same");
 }

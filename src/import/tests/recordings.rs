@@ -214,10 +214,7 @@ fn long_values_are_cut_in_messages() {
     let value = format!("[{}]", "1 ".repeat(1_000));
     let text = format!("{{:process 0 :type :invoke :f :read}} {{:process 0 :type :ok :f :read :value {value}}}");
     let error = import(&text, ObjectKind::Counter).expect_err("no integer");
-    assert!(
-        error.starts_with("1:75: a 64-bit integer is expected here, not [1 1") && error.len() < 450,
-        "{error}"
-    );
+    assert!(error.starts_with("1:75: a 64-bit integer is expected here, not [1 1") && error.len() < 450, "{error}");
     let text = text.replace(":read", ":write");
     let imported = import(&text.replace(":invoke", &format!(":invoke :value \"{}\"", "é".repeat(200))), REGISTERS);
     let words = imported.expect_err("another value was asked for");

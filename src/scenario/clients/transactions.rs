@@ -37,7 +37,10 @@ pub(super) fn transactions(fields: &mut Fields<'_>) -> Option<Transactions> {
     );
     let (least, most, reads, updates) = (least?, most?, reads?, updates?);
     if least > most {
-        fields.refuse("at_most", format!("the maximum of {most} operations per transaction is below the minimum of {least}"));
+        fields.refuse(
+            "at_most",
+            format!("the maximum of {most} operations per transaction is below the minimum of {least}"),
+        );
         return None;
     }
     if reads + updates > BILLION {

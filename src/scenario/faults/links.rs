@@ -315,7 +315,10 @@ fn message(fault: &mut FaultFields<'_, '_>) -> Option<Timed> {
         (Some(()), None, None) => MessageDeed::Drop,
         (None, Some(span), None) => MessageDeed::Delay(span),
         (None, None, Some(span)) => MessageDeed::Duplicate(span),
-        _ => return fault.refuse("drop", "a message fault needs exactly one of \"drop\", \"delay\" and \"duplicate\""),
+        _ => {
+            return fault
+                .refuse("drop", "a message fault needs exactly one of \"drop\", \"delay\" and \"duplicate\"");
+        }
     };
     if from.value == to.value {
         return fault.refuse("to", "a message from a node to itself crosses no link");

@@ -275,7 +275,11 @@ impl Members<'_> {
         };
         for &(index, other) in others {
             let place = self.place.child(&other.name, self.members[index].key_span.clone());
-            let says = format!("each {noun} has exactly one kind: {} conflicts with {}", quoted(&other.name), quoted(&kind.name));
+            let says = format!(
+                "each {noun} has exactly one kind: {} conflicts with {}",
+                quoted(&other.name),
+                quoted(&kind.name)
+            );
             self.problems.add(Problem::new(&place, says));
             self.read(index, &mut Field::of(&other.settings));
         }

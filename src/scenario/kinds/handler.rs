@@ -53,8 +53,7 @@ pub(super) fn handler(fields: &mut Fields<'_>) -> Option<Handler> {
     let (max_concurrent, max_waiting, line) = (max_concurrent?, max_waiting?, line?);
     let Some(max_concurrent) = max_concurrent else {
         if max_waiting.is_some() || line != Bulkhead::default() {
-            fields
-                .refuse("max_waiting", "requests wait only if \"max_concurrent\" limits the concurrent requests");
+            fields.refuse("max_waiting", "requests wait only if \"max_concurrent\" limits the concurrent requests");
             return None;
         }
         return Some(Handler { guards: guards?, deadlines: deadlines?, steps: steps?, work: work? });
@@ -74,14 +73,13 @@ pub(super) fn handler(fields: &mut Fields<'_>) -> Option<Handler> {
 
 fn work(fields: &mut Fields<'_>) -> Option<Work> {
     let from = fields.required("queue", "The queue.", service_name());
-    let at_once =
-        fields.optional(
-            "at_once",
-            "The number of messages that a replica holds at once. Those beyond `max_concurrent` are prefetched: \
+    let at_once = fields.optional(
+        "at_once",
+        "The number of messages that a replica holds at once. Those beyond `max_concurrent` are prefetched: \
              they wait there while their `visibility_timeout` runs.",
-            count(1..=10_000),
-            1,
-        );
+        count(1..=10_000),
+        1,
+    );
     let acknowledges_before = fields.optional(
         "acknowledge",
         "When a message is acknowledged: `after` the work, so that it may be done twice, or `before`, so that it may be lost.",

@@ -13,7 +13,11 @@ pub(super) fn transactional(fields: &mut Fields<'_>) -> Option<Transactional> {
             "The data that was committed when it began; its reads must still be current at its commit.",
             Isolation::Serializable,
         ),
-        bare("snapshot", "The data that was committed when it began; the first to commit a write wins.", Isolation::Snapshot),
+        bare(
+            "snapshot",
+            "The data that was committed when it began; the first to commit a write wins.",
+            Isolation::Snapshot,
+        ),
         bare("read_committed", "The data that is committed at the time of each read.", Isolation::ReadCommitted),
         bare("read_uncommitted", "Uncommitted data too, which may never be committed.", Isolation::ReadUncommitted),
     ];

@@ -27,8 +27,8 @@ fn syntax_errors_say_what_and_where() {
     check("{\"a\" 1}", 5..6, "expected `:` after the key, found '1'");
     check("{\"a\"", 4..4, "expected `:` after the key, found the end of the file");
     check("{\"a\":", 5..5, "expected a value, found the end of the file");
-    check("{\n\"a\": [1,\n2", 12..12, "the file ends inside the list that line 2 opens");
-    check("{\n\"a\": 1,\n", 10..10, "the file ends inside the object that line 1 opens");
+    check("{\n\"a\": [1,\n2", 12..12, "the file ends inside the list opened on line 2");
+    check("{\n\"a\": 1,\n", 10..10, "the file ends inside the object opened on line 1");
     check("{} {}", 3..4, "expected the end of the file, found '{'");
     check("{} // why", 3..4, "expected the end of the file, found '/'");
     check("['a']", 1..2, "expected a value, found '\\''");

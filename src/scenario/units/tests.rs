@@ -68,7 +68,11 @@ fn signed_durations_and_drifts_keep_their_sign() {
     check("-99.9999999%", -999_999_999);
     check("1000%", 10_000_000_000);
     for text in ["-100%", "1000.0000001%", "9999999999%"] {
-        assert_eq!(error(drift(text)), "a clock runs forwards: its drift must be above -100% and at most 1000%", "{text}");
+        assert_eq!(
+            error(drift(text)),
+            "a clock runs forwards: its drift must be above -100% and at most 1000%",
+            "{text}"
+        );
     }
     assert_eq!(error(drift("0.5ppb")), "it is finer than a part per billion, the smallest step");
     assert_eq!(error(drift("5")), "the unit is missing: add ppb, ppm or %");
