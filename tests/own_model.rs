@@ -215,7 +215,14 @@ fn own_objects_are_judged_by_their_own_model() {
     let own = Some(HighWater::default());
     check(own, "nothing", 2, 0, ["holds", "holds"], "12 answered operations have an order");
     check(own, "all", 2, 1, ["refuted", "refuted"], "On k7: ");
-    check(own, "nothing", 1, 3, ["inconclusive", "holds"], "No operation could have seen another session's.");
+    check(
+        own,
+        "nothing",
+        1,
+        3,
+        ["inconclusive", "holds"],
+        "No operation could have seen the effect of another session.",
+    );
     check(None, "nothing", 2, 3, ["inconclusive", "holds"], "is not an operation of the model");
 }
 
@@ -237,7 +244,7 @@ fn a_checker_that_is_wrong_is_told_by_the_order_of_the_service() {
         assert!(told.contains(says), "{checks:#}");
     };
     for expects in [&["linearizable"][..], &["linearizable", "invariants"]] {
-        check("nothing", expects, "inconclusive", "This is a bug of Partita, not of the service");
+        check("nothing", expects, "inconclusive", "This is a bug in Partita, not in the service");
         check("all", expects, "refuted", "On k7: ");
     }
 }

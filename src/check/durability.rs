@@ -296,7 +296,8 @@ impl LostWrites {
             let shown = later.find(|(_, overlapping)| overlapping.iter().all(is_older));
             if let Some((read, value)) = shown.and_then(|&(read, _)| Some((read, object.seen(read)?))) {
                 let (history, origin) = (object.history, object.origin(value, write));
-                let evidence = format!("{}, but at last {}{origin}", clause(history, write), clause(history, read));
+                let evidence =
+                    format!("{}, but in the last read {}{origin}", clause(history, write), clause(history, read));
                 self.lost.push(LostWrite { write, shown_by: Some(read), evidence });
             }
         }

@@ -424,7 +424,7 @@ impl Evidence<'_> {
     /// Why the phase's metrics say nothing, if they do not.
     fn nothing_to_measure(&self, phase: Phase, metrics: &Metrics) -> Option<Finding> {
         let why = if self.windows.of(phase).is_empty() {
-            format!("The window \"{phase}\" is empty: no time of the run lies {}.", phase.words())
+            format!("The window \"{phase}\" is empty: the run has no time {}.", phase.words())
         } else if metrics.invoked == 0 {
             format!("The window \"{phase}\" is empty: no operation was due {}.", phase.words())
         } else {
@@ -525,9 +525,9 @@ impl Evidence<'_> {
         stale.retain(|stale| self.counts(phase, stale.read));
         stale.arrange_by_key(|stale| (std::cmp::Reverse(stale.by), stale.read));
         let story = match stale.first() {
-            None => "Every read returned what was acknowledged before it began, or something newer.".into(),
+            None => "Every read returned the last value acknowledged before it began, or a newer one.".into(),
             Some(worst) => format!(
-                "The worst: {}, {} after what it read had been overwritten: {}.",
+                "The worst: {}, {} after that value was overwritten: {}.",
                 clause(self.history, worst.read),
                 worst.by,
                 clause(self.history, worst.overwritten_by)
@@ -573,7 +573,7 @@ impl Evidence<'_> {
         let worst = match stale.first() {
             None => String::new(),
             Some(worst) => format!(
-                "; the worst: {}, {} after what it read had been overwritten: {}",
+                "; the worst: {}, {} after that value was overwritten: {}",
                 clause(self.history, worst.read),
                 worst.by,
                 clause(self.history, worst.overwritten_by)
@@ -581,7 +581,7 @@ impl Evidence<'_> {
         };
         let story = format!(
             "Of {} that began {after} or more after a write of their object was acknowledged, {} returned that \
-             or something newer{worst}.",
+             value or a newer one{worst}.",
             count(reads.len(), "read"),
             all - bad
         );
@@ -609,14 +609,14 @@ impl Evidence<'_> {
         edges.extend(answer.lost.iter().take(NAMED).map(|lost| lost.edge(self.history)));
         let explanation = match answer.lost.first() {
             None => {
-                format!("Each of {} was still there, or covered by a newer one.", count(writes, "acknowledged write"))
+                format!("Each of {} was still there or had been overwritten.", count(writes, "acknowledged write"))
             }
             Some(lost) => {
                 let is_blank = self.replicas.iter().all(|replica| replica.entries.is_empty());
                 let hint =
-                    " No live replica shows any object. Nodes that do not hold them say so: `View::hides_objects`.";
+                    " No live replica shows any object. A node that stores none must call `View::hides_objects`.";
                 let hint = if is_blank && !self.replicas.is_empty() { hint } else { "" };
-                format!("Of {}, the first lost: {}{hint}", count(writes, "acknowledged write"), lost.evidence)
+                format!("Of {}, the first lost one: {}{hint}", count(writes, "acknowledged write"), lost.evidence)
             }
         };
         let named = answer.lost.iter().flat_map(|lost| [Some(lost.write), lost.shown_by]).flatten();
@@ -680,7 +680,7 @@ impl Evidence<'_> {
             let says = "No read could have seen another session's write.";
             let (most, all) = busiest_session(self.history);
             let by_one = format!(
-                "{says} One session did {most} of {all} operations: with more arrivals, others do some, too."
+                "{says} One session did {most} of {all} operations; raise the arrival rate to use more sessions."
             );
             return Finding::inconclusive(
                 observed,

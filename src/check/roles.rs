@@ -87,16 +87,16 @@ impl InRole<'_> {
         let epoch = self.replicas.last().map_or(0, |last| last.epoch);
         let took = |declared: &&Declared| match per {
             Together::Epoch => format!("{} at {}", declared.node, declared.at),
-            Together::Instant => format!("{} from {} on (epoch {})", declared.node, declared.at, declared.epoch),
+            Together::Instant => format!("{} since {} (epoch {})", declared.node, declared.at, declared.epoch),
         };
         let took: Vec<String> = self.replicas.iter().map(took).collect();
         let (number, took) = (self.replicas.len(), list(&took, NAMED));
         match per {
             Together::Epoch => {
-                format!("In epoch {epoch}, {number} replicas took on the role {role}, and {at_most} may: {took}.")
+                format!("In epoch {epoch}, {number} replicas took on the role {role} (limit: {at_most}): {took}.")
             }
             Together::Instant => {
-                format!("At {}, {number} replicas were in the role {role}, and {at_most} may be: {took}.", self.at())
+                format!("At {}, {number} replicas were in the role {role} (limit: {at_most}): {took}.", self.at())
             }
         }
     }

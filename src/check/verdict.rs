@@ -144,13 +144,17 @@ impl Prefix {
             [] if linearized.is_empty() => {
                 return vec!["The budget was spent before a longest valid order was found.".to_owned()];
             }
-            [] => return vec![format!("In order: at least {order}. The budget was spent before more was found.")],
+            [] => {
+                return vec![format!(
+                    "Valid prefix: at least {order}. The budget was spent before a longer one was found."
+                )];
+            }
             [_] => "This cannot follow:".to_owned(),
             all => format!("These {} cannot follow:", all.len()),
         };
         let well = match linearized.len() {
-            0 => format!("No operation comes before, and the object holds {left}. {cannot}"),
-            _ => format!("In order up to there: {order}. {cannot}"),
+            0 => format!("The valid prefix is empty, and the object holds {left}. {cannot}"),
+            _ => format!("Valid prefix: {order}. {cannot}"),
         };
         let named = stuck.iter().take(NAMED).map(|(operation, _)| clause(history, *operation));
         let more = stuck.len().saturating_sub(NAMED);
@@ -271,13 +275,15 @@ mod tests {
             1,
             &[],
             "1",
-            &["In order: at least 1 operation, which leaves 1. The budget was spent before more was found."],
+            &[
+                "Valid prefix: at least 1 operation, which leaves 1. The budget was spent before a longer one was found.",
+            ],
         );
         let first = "s-1 reads 5 (2s to 3s)";
-        check(0, &[1], "nil", &["No operation comes before, and the object holds nil. This cannot follow:", first]);
-        check(1, &[1], "1", &["In order up to there: 1 operation, which leaves 1. This cannot follow:", first]);
+        check(0, &[1], "nil", &["The valid prefix is empty, and the object holds nil. This cannot follow:", first]);
+        check(1, &[1], "1", &["Valid prefix: 1 operation, which leaves 1. This cannot follow:", first]);
         let all = [
-            "In order up to there: 2 operations, which leave 1. These 5 cannot follow:",
+            "Valid prefix: 2 operations, which leave 1. These 5 cannot follow:",
             first,
             "s-2 reads 6 (4s to 5s)",
             "s-3 reads 7 (6s to 7s)",
@@ -285,8 +291,7 @@ mod tests {
         ];
         check(2, &[1, 2, 3, 4, 5], "1", &all);
         let long = "é".repeat(61);
-        let shown =
-            format!("In order up to there: 1 operation, which leaves {}.... This cannot follow:", "é".repeat(60));
+        let shown = format!("Valid prefix: 1 operation, which leaves {}.... This cannot follow:", "é".repeat(60));
         check(1, &[1], &long, &[&shown, first]);
     }
 

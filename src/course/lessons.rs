@@ -76,7 +76,7 @@ pub(crate) const LESSONS: &[Lesson] = &[
         scenario: "first/read-write-back",
         tries: &[
             Try {
-                says: "Readers write back what they have read. Does any value go back now?",
+                says: "Readers write back what they have read. Does any value go back in time now?",
                 command: &[
                     "compare",
                     "first/read-write-back",
@@ -89,13 +89,13 @@ pub(crate) const LESSONS: &[Lesson] = &[
                 command: &["run", "first/read-write-back", "--report", "back-in-time.html"],
             },
         ],
-        discuss: "Which users of yours would notice a value that goes back, and what would they conclude?",
+        discuss: "Which of your users would notice a value that goes back in time, and what would they conclude?",
         words: &[
             (
                 "linearizable",
                 "every operation takes effect at one instant between its call and its answer, as on one machine",
             ),
-            ("stale read", "an answer that was true before, and is not now"),
+            ("stale read", "a read that returns a value that had already been overwritten"),
         ],
     },
     Lesson {
@@ -115,7 +115,7 @@ pub(crate) const LESSONS: &[Lesson] = &[
         ],
         discuss: "A shopping cart, a bank account, a seat on a plane: which of the two stores for which?",
         words: &[
-            ("partition", "a failure of the network that keeps groups of machines from each other"),
+            ("partition", "a network failure that cuts groups of machines off from each other"),
             (
                 "CAP",
                 "during a partition a store is either consistent or available, not both (Gilbert and Lynch, 2002)",
@@ -145,7 +145,7 @@ pub(crate) const LESSONS: &[Lesson] = &[
     Lesson {
         title: "Messages get lost, and requests arrive twice",
         minutes: 9,
-        about: "A client without an answer does not know whether the request was carried out. Trying again is right only if a second time changes nothing.",
+        about: "A client without an answer does not know whether the request was carried out. A retry is safe only if a second execution changes nothing.",
         scenario: "fallacies/1-reliable",
         tries: &[
             Try {
@@ -164,7 +164,7 @@ pub(crate) const LESSONS: &[Lesson] = &[
         discuss: "Which requests of your system may be sent twice? How does the receiver know?",
         words: &[
             ("timeout", "the time after which a caller stops waiting for an answer"),
-            ("idempotent", "that may be carried out twice with the effect of once"),
+            ("idempotent", "of a request: carrying it out twice has the same effect as once"),
         ],
     },
     Lesson {
@@ -187,11 +187,11 @@ pub(crate) const LESSONS: &[Lesson] = &[
                 command: &["compare", "patterns/hanging-dependency", "patterns/circuit-breaker"],
             },
             Try {
-                says: "Another shop, whose readers do not need the service that hangs. A bulkhead keeps places for them.",
+                says: "Another shop, whose readers do not need the service that hangs. A bulkhead reserves capacity for them.",
                 command: &["compare", "patterns/no-bulkhead", "patterns/bulkhead"],
             },
             Try {
-                says: "What needs what? The list names single points of failure.",
+                says: "Which service needs which? The list names single points of failure.",
                 command: &["topology", "patterns/bulkhead"],
             },
         ],
@@ -199,9 +199,9 @@ pub(crate) const LESSONS: &[Lesson] = &[
         words: &[
             (
                 "circuit breaker",
-                "refuses calls to a service that fails, and tries from time to time whether it is back",
+                "refuses calls to a service that fails, and checks from time to time whether it has recovered",
             ),
-            ("bulkhead", "a separate limit for one kind of work, so that it cannot take the places of others"),
+            ("bulkhead", "a separate limit for one kind of work, so that it cannot use up the capacity of others"),
             ("fallback", "an answer in place of the one that failed"),
         ],
     },
@@ -227,13 +227,13 @@ pub(crate) const LESSONS: &[Lesson] = &[
         discuss: "What do you tell a customer whose order is in the queue?",
         words: &[
             ("at least once", "of deliveries: none is lost, and some come twice"),
-            ("visibility timeout", "the time after which a queue gives an unacknowledged message out again"),
+            ("visibility timeout", "the time after which a queue delivers an unacknowledged message again"),
         ],
     },
     Lesson {
         title: "A cache in front of a slow service",
         minutes: 6,
-        about: "A cache takes load from a service, as long as it has the value that everyone asks for.",
+        about: "A cache takes load off a service, as long as it holds the value that all clients ask for.",
         scenario: "patterns/stampede",
         tries: &[
             Try {
@@ -272,13 +272,13 @@ pub(crate) const LESSONS: &[Lesson] = &[
         about: "For ten seconds the network holds requests back. Users who have waited for too long try again.",
         scenario: "patterns/metastable",
         tries: &[Try {
-            says: "Users may repeat a fifth of their requests.",
+            says: "Users may retry a fifth of their requests.",
             command: &["compare", "patterns/metastable", "--set-b", "/clients/users/guards/0/retry/budget=\"20%\""],
         }],
         discuss: "How many times does your system send one request at most, over all its layers?",
         words: &[
             ("metastable failure", "an overload that goes on after its cause has ended (Bronson et al., 2021)"),
-            ("retry budget", "the share of requests that may be repeated"),
+            ("retry budget", "the share of requests that may be retried"),
         ],
     },
     Lesson {
@@ -292,7 +292,7 @@ pub(crate) const LESSONS: &[Lesson] = &[
                 command: &["new", "experiment", "--from", "patterns/slow-tail"],
             },
             Try {
-                says: "Was that luck? A hundred seeds tell.",
+                says: "Was that luck? Try a hundred seeds.",
                 command: &["sweep", "experiment.json", "--seeds", "0..100"],
             },
         ],

@@ -356,5 +356,5 @@ impl<'a, N: Node> Context<'a, N> {
 
 #[cold]
 fn no_replica(to: NodeId) -> ! {
-    panic!("{to:?} is no replica of the sender's service")
+    panic!("{to:?} is not a replica of the sender's service")
 }

@@ -135,7 +135,7 @@ impl Sampler {
         let complete = matches!(ends, (Some((0, _)), Some((1_000_000_000, _))));
         require(complete, "an empirical distribution must give its quantiles 0 (minimum) and 1 (maximum)")?;
         let rising = quantiles.windows(2).all(|pair| pair[0].0 < pair[1].0);
-        require(rising, "the quantiles of an empirical distribution must rise, each given once")?;
+        require(rising, "the quantiles of an empirical distribution must be strictly increasing")?;
         let ordered = quantiles.windows(2).all(|pair| pair[0].1 <= pair[1].1);
         require(ordered, "a higher quantile of an empirical distribution must not have a shorter span")?;
         let point = |&(parts, span): &(u64, Span)| Knot { share: parts as f64 / 1e9, span: span.as_nanos() as f64 };

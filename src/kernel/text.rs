@@ -37,10 +37,10 @@ pub fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, NotText> {
 
 /// How packed files begin, and what to do with them.
 const PACKED: [(&[u8], &str); 5] = [
-    (b"\x1f\x8b", "this is compressed by gzip; unpack it first, as with `gunzip -k FILE`"),
-    (b"\x28\xb5\x2f\xfd", "this is compressed by zstd; unpack it first, as with `unzstd FILE`"),
-    (b"\xfd7zXZ\0", "this is compressed by xz; unpack it first, as with `unxz -k FILE`"),
-    (b"BZh", "this is compressed by bzip2; unpack it first, as with `bunzip2 -k FILE`"),
+    (b"\x1f\x8b", "this is compressed with gzip; unpack it first, as with `gunzip -k FILE`"),
+    (b"\x28\xb5\x2f\xfd", "this is compressed with zstd; unpack it first, as with `unzstd FILE`"),
+    (b"\xfd7zXZ\0", "this is compressed with xz; unpack it first, as with `unxz -k FILE`"),
+    (b"BZh", "this is compressed with bzip2; unpack it first, as with `bunzip2 -k FILE`"),
     (b"PK\x03\x04", "this is a zip archive; unpack it first, as with `unzip FILE`"),
 ];
 
@@ -74,7 +74,11 @@ fn utf_16(bytes: &[u8], skipped: usize, unit: fn([u8; 2]) -> u16) -> Result<Stri
         text.push(char::REPLACEMENT_CHARACTER);
     }
     let Some((at, byte)) = flaw else { return Ok(text) };
-    Err(NotText { text, at, says: format!("the file is not UTF-16 text: byte {byte} is no character") })
+    Err(NotText {
+        text,
+        at,
+        says: format!("the file is not UTF-16 text: byte {byte} does not start a valid character"),
+    })
 }
 
 #[cfg(test)]
@@ -123,7 +127,7 @@ mod tests {
         };
         check(b"ab\xe9", "ab\u{fffd}", "UTF-8 text: byte 2 is 0xe9");
         check(b"\xef\xbb\xbfab\xe9c", "ab\u{fffd}c", "UTF-8 text: byte 5 is 0xe9");
-        check(b"\xff\xfea\0\0\xd8b\0", "a\u{fffd}b", "UTF-16 text: byte 4 is no character");
-        check(b"a\0b\0c", "ab\u{fffd}", "UTF-16 text: byte 4 is no character");
+        check(b"\xff\xfea\0\0\xd8b\0", "a\u{fffd}b", "UTF-16 text: byte 4 does not start a valid character");
+        check(b"a\0b\0c", "ab\u{fffd}", "UTF-16 text: byte 4 does not start a valid character");
     }
 }

@@ -25,12 +25,12 @@ impl Environment {
     pub(super) fn read(variable: impl Fn(&str) -> Option<String>) -> Result<Self, String> {
         let cases = variable("PARTITA_CASES").map(|text| {
             text.parse()
-                .map_err(|_| format!("PARTITA_CASES={text}: it is a number of runs, as in PARTITA_CASES=1000"))
+                .map_err(|_| format!("PARTITA_CASES={text}: expected a number of runs, as in PARTITA_CASES=1000"))
         });
         let checks_determinism = match variable("PARTITA_CHECK_DETERMINISM").as_deref() {
             None | Some("0" | "false") => false,
             Some("1" | "true") => true,
-            Some(other) => return Err(format!("PARTITA_CHECK_DETERMINISM={other}: it is 1 or 0")),
+            Some(other) => return Err(format!("PARTITA_CHECK_DETERMINISM={other}: expected 1 or 0")),
         };
         Ok(Self {
             seed: variable("PARTITA_SEED").map(|text| seed(&text)),

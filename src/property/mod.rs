@@ -217,7 +217,7 @@ impl Property {
         }
         match inconclusive {
             Some(run) if held == 0 => Err(format!(
-                "No run put the hypothesis to the test; the first is of seed {}:\n\n{}",
+                "No run put the hypothesis to the test; the first has seed {}:\n\n{}",
                 run.seed,
                 failed_story(&run)
             )),
@@ -229,8 +229,7 @@ impl Property {
     /// The test's name: its own, or that of the thread, which the test harness names after the test.
     fn name(&self) -> Result<String, String> {
         let of_thread = || std::thread::current().name().filter(|&name| name != "main").map(str::to_owned);
-        let nameless =
-            "This test runs in a thread without a name of its own: name it, `Property::new(..).named(\"..\")`.";
+        let nameless = "This test runs in an unnamed thread; name the test with `Property::new(..).named(\"..\")`.";
         self.name.clone().or_else(of_thread).ok_or_else(|| nameless.to_owned())
     }
 }
@@ -282,7 +281,7 @@ impl Tester<'_> {
             }
             if run.verdict == Verdict::Inconclusive {
                 warnings.push(format!(
-                    "{}: the failure that was kept in {path} is inconclusive now: it puts nothing to the test any more",
+                    "{}: the failure that was kept in {path} is inconclusive now: it no longer tests anything",
                     self.name
                 ));
             }

@@ -53,7 +53,7 @@ impl Regressions {
         let orphaned = paths.iter().filter(|path| owner(path).is_some_and(|owner| !is_found(owner)));
         let says = |path: &PathBuf| {
             format!(
-                "no test replays {}: none is called {} any more. Rename the file after its test, or remove it",
+                "no test replays {}: no test is called {} any more. Rename the file after its test, or remove it",
                 path.display(),
                 owner(path).unwrap_or_default()
             )
@@ -173,7 +173,7 @@ mod tests {
         let orphans = Regressions::new(kept.clone(), "tests::other").orphans(&folder);
         assert_eq!(orphans.len(), 2, "{orphans:?}");
         assert!(
-            orphans[0].contains("tests-it-0123456789abcdef.json: none is called tests-it any more"),
+            orphans[0].contains("tests-it-0123456789abcdef.json: no test is called tests-it any more"),
             "{orphans:?}"
         );
         assert!(orphans[1].contains("tests-renamed"), "{orphans:?}");

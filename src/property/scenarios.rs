@@ -99,7 +99,7 @@ impl AnyScenario {
         self.families = families.into_iter().collect();
         let unknown = self.families.iter().find(|family| !Self::FAMILIES.contains(family));
         assert!(unknown.is_none(), "{unknown:?} cannot be drawn; these can: {:?}", Self::FAMILIES);
-        assert!(!self.families.is_empty() || *count.end() == 0, "faults of no family cannot be drawn");
+        assert!(!self.families.is_empty() || *count.end() == 0, "drawing faults needs at least one family");
         self.faults = count;
         self
     }

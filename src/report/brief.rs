@@ -241,7 +241,7 @@ fn others(run: &Run, failed: &[&Check], first: Option<&Check>, (width, paint): (
     }
     let mut named = String::new();
     if !others.is_empty() {
-        wrap(&mut named, &format!("Not met either: {}", names.join(", ")), "  ", width);
+        wrap(&mut named, &format!("Also not met: {}", names.join(", ")), "  ", width);
     }
     forms.push(named);
     forms.extend((!others.is_empty()).then(|| format!("  and {} more do not hold\n", others.len())));

@@ -40,7 +40,7 @@ impl Replayed {
             ReplayOutcome::OtherFailure => format!("The kept run {was}; now it {is}."),
             ReplayOutcome::OtherRun { is_repeatable } => {
                 let why = if is_repeatable {
-                    "The new digest is repeatable, so the program has changed without a new version: Partita, or a kind of service."
+                    "The new digest is repeatable, so the program (Partita or a kind of service) changed without a new version."
                 } else {
                     "The run is not repeatable: a node uses something outside its context. `run --check-determinism` shows the first \
                      event that differs."

@@ -55,7 +55,7 @@ pub fn exploration_story(
 
 fn level(level: &DeviationLevel) -> String {
     let DeviationLevel { deviations, runs, is_complete } = level;
-    format!("{deviations}: {runs}{}", if *is_complete { "" } else { " of more" })
+    format!("{deviations}: {runs}{}", if *is_complete { "" } else { " (incomplete)" })
 }
 
 /// What was looked at and what was not, in words.
@@ -63,8 +63,8 @@ fn extent(found: &Exploration) -> String {
     let last = found.levels.last().map_or(0, |level| level.deviations);
     let complete = found.levels.iter().filter(|level| level.is_complete).map(|level| level.deviations).max();
     let not = match complete {
-        Some(deviations) => format!("not all with more than {deviations}"),
-        None => "not even the scenario's own".to_owned(),
+        Some(deviations) => format!("incomplete above {deviations} {}", deviations_of(deviations.into())),
+        None => "not even the scenario's own run".to_owned(),
     };
     match found.extent {
         Extent::Exhausted if found.is_without_choice() => {

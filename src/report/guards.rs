@@ -75,7 +75,7 @@ fn summary(replicas: &[&GuardUse]) -> Option<String> {
         says.push(format!("{} {deeds} of {requests} requests", first.deeds.0.replace('_', " ")));
     }
     if failed > 0 {
-        says.push(format!("{failed} failed behind it"));
+        says.push(format!("{failed} failed downstream"));
     }
     let up_to = if replicas.len() > 1 { "up to " } else { "" };
     let mut states: Vec<(&str, Span, u64)> = Vec::new();

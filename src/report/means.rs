@@ -19,7 +19,7 @@ pub(super) fn write_means(text: &mut String, subject: SummarySubject<'_>, figure
         let in_words = |value: f64| words(value, *unit);
         let interval =
             if low.is_finite() { format!(" ({} to {})", in_words(*low), in_words(*high)) } else { String::new() };
-        let without = if *without > 0 { format!(", of {runs} runs; {without} have none") } else { String::new() };
+        let without = if *without > 0 { format!(", of {runs} runs; {without} have no value") } else { String::new() };
         let _ = writeln!(text, "    {column:<width$}  {}{interval}{without}", in_words(*value));
     }
     let _ = writeln!(text, "    confidence of each interval: {}%", subject.confidence * 1e2);

@@ -40,7 +40,7 @@ pub(crate) fn paired_changed(pair: Pair<'_>, changes_b: &[String], paired: &Pair
     let mut text = String::new();
     let [one, other] = pair.names;
     let with = with(changes_b);
-    let _ = writeln!(text, "A  {one}\nB  {other}{with}\n{} seeds, each under both\n", paired.seeds);
+    let _ = writeln!(text, "A  {one}\nB  {other}{with}\n{} seeds, each run with both\n", paired.seeds);
     holding(&mut text, pair, paired);
     figures(&mut text, pair, paired);
     let _ = write!(text, "the same under every seed: {} figures", paired.same);
@@ -113,7 +113,7 @@ fn cells(figure: &PairedFigure) -> [String; 5] {
         interval += " *";
     }
     if *without != [0, 0] {
-        let _ = write!(interval, " ({pairs} pairs; without a number: A {}, B {})", without[0], without[1]);
+        let _ = write!(interval, " ({pairs} pairs; no value: A {}, B {})", without[0], without[1]);
     }
     [column.clone(), in_words(means[0]), in_words(means[1]), in_words(value), interval]
 }

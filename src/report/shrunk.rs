@@ -153,7 +153,7 @@ fn hit(run: &Run, fault: &FaultReport) -> String {
         let word = |field: &str| settings[field].as_str().unwrap_or("message");
         let deed = match (settings["delay"].as_str(), settings["duplicate"].as_str()) {
             (Some(delay), _) => format!("takes {delay} longer"),
-            (_, Some(after)) => format!("arrives once more after {after}"),
+            (_, Some(after)) => format!("arrives again after {after}"),
             _ => "is lost".to_owned(),
         };
         let nth = settings["nth"].as_u64().unwrap_or_default();

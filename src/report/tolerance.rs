@@ -72,27 +72,27 @@ fn sentence(tolerance: &ToleranceResult) -> String {
     let text = match (cliff.map(|(below, above)| (&points[below], &points[above])), points.first(), points.last()) {
         (Some((below, above)), ..) => {
             let before = match below.endurance {
-                Endurance::Untested => format!("up to {} nothing was put to the test", plain(below)),
+                Endurance::Untested => format!("nothing was tested up to {}", plain(below)),
                 _ => format!("up to {} is tolerated", plain(below)),
             };
             let behind = match above.endurance {
                 Endurance::Undecided => {
-                    format!("at {} {} runs are not enough", plain(above), above.summary.runs)
+                    format!("at {}, {} runs are too few to decide", plain(above), above.summary.runs)
                 }
                 _ => format!("{} is not", plain(above)),
             };
-            format!("The cliff: of {pointer}, {before}, {behind}.")
+            format!("The cliff: for {pointer}, {before}, {behind}.")
         }
         (None, Some(first), _) if first.endurance == Endurance::Broken => {
             format!("No cliff: {pointer} = {} is not tolerated.", plain(first))
         }
         (None, Some(first), _) if first.endurance == Endurance::Undecided => {
-            format!("No cliff: at {pointer} = {} {} runs are not enough.", plain(first), first.summary.runs)
+            format!("No cliff: at {pointer} = {}, {} runs are too few to decide.", plain(first), first.summary.runs)
         }
         (None, _, Some(last)) if last.endurance == Endurance::Tolerated => {
             format!("No cliff: {pointer} = {} is still tolerated.", plain(last))
         }
-        (None, _, Some(last)) => format!("No cliff: at {pointer} = {} nothing was put to the test.", plain(last)),
+        (None, _, Some(last)) => format!("No cliff: nothing was tested at {pointer} = {}.", plain(last)),
         (None, ..) => "No point was decided.".to_owned(),
     };
     let mut text = format!("{so_far}{text}");

@@ -309,7 +309,7 @@ mod tests {
     #[test]
     fn packed_files_are_named() {
         let problems = Document::parse("a.json.gz", b"\x1f\x8b\x08\0\0").expect_err("it is packed").to_string();
-        assert!(problems.contains("this is compressed by gzip; unpack it first"), "{problems}");
+        assert!(problems.contains("this is compressed with gzip; unpack it first"), "{problems}");
     }
 
     #[test]

@@ -84,8 +84,8 @@ export const learner = {
 
     async 'services are told in steps, too'({ browser, folder }) {
         const told = {
-            'patterns/stampede': [/cache has no k0: \d+ requests go on to prices before the first answer/, /without an answer/],
-            'patterns/metastable': [/requests wait for a processor of api/, /the trigger has gone, and the failure stays/],
+            'patterns/stampede': [/cache has no k0: \d+ requests go to prices before the first answer/, /without an answer/],
+            'patterns/metastable': [/requests wait for a processor of api/, /the trigger is gone, but the failure persists/],
             'patterns/circuit-breaker': [/breaker of shop-0 opens/, /half open/, /closes/],
         };
         for (const [name, sentences] of Object.entries(told)) {

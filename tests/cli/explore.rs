@@ -24,8 +24,8 @@ fn the_exit_code_says_how_much_was_looked_at() {
     let folder = Folder::new("explore-codes");
     let intact = format!("{LATE} --set /services/store/majority_register/without=[]");
     folder.check(&intact, 0, "every run with up to 2 deviations", "");
-    folder.check(&format!("{intact} --budget 5"), 3, "not all with more than 0: the budget is spent", "");
-    folder.check(&format!("{LATE} --budget 9"), 1, "not all with more than 1: the budget is spent", "");
+    folder.check(&format!("{intact} --budget 5"), 3, "incomplete above 0 deviations: the budget is spent", "");
+    folder.check(&format!("{LATE} --budget 9"), 1, "incomplete above 1 deviation: the budget is spent", "");
     folder.check("explore schedules/crash-point --move power", 1, "1 refuted", "");
     folder.check("explore schedules/crash-point --move nobody", 2, "", "there are: power");
     // All messages of this one arrive at instants of their own.

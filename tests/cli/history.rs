@@ -99,11 +99,11 @@ fn objects_are_what_they_are_said_to_be() {
     check("--model queue", 1, again, "1 element redelivered; the first: p0-4 dequeue");
     check("--model queue --allow redelivered=1 --allow lost=0", 0, again, "holds (4 operations): 1 redelivered");
     check("--model queue", 1, &[("enqueue", "1"), ("dequeue", "nil")], "1 element lost");
-    check("--model queue", 3, &[("enqueue", "1")], "1 acknowledged element may be lost or still inside");
+    check("--model queue", 3, &[("enqueue", "1")], "1 acknowledged element may be lost or still queued");
     check("--model unique-ids", 0, &[("generate", "t7"), ("generate", "t8")], "holds");
-    check("--model unique-ids", 1, &[("generate", "t7"), ("generate", "t7")], "was given what another had");
+    check("--model unique-ids", 1, &[("generate", "t7"), ("generate", "t7")], "got an id that was already issued");
     check("--model counter --consistency bounds --initial 5", 0, &[("add", "1"), ("read", "6")], "holds");
-    check("--model counter --consistency bounds", 1, &[("add", "1"), ("read", "3")], "it lies between 1 and 1");
+    check("--model counter --consistency bounds", 1, &[("add", "1"), ("read", "3")], "put the sum between 1 and 1");
 }
 
 #[test]
@@ -128,7 +128,7 @@ fn a_line_shows_how_far_it_went_well_and_what_cannot_follow() {
     let lines: Vec<&str> = printed.stdout.lines().collect();
     let [line, prefix, stuck, nil] = lines.as_slice() else { panic!("{}", printed.stdout) };
     assert!(line.starts_with("stale.edn: refuted (2 operations): On "), "{line}");
-    assert_eq!(*prefix, "  In order up to there: 1 operation, which leaves 3. This cannot follow:");
+    assert_eq!(*prefix, "  Valid prefix: 1 operation, which leaves 3. This cannot follow:");
     assert!(stuck.starts_with("    p1-2 reads nil ("), "{stuck}");
     assert!(nil.ends_with("if nil means an unknown value, as in Knossos, add --nil unknown."), "{nil}");
     let printed = folder.run("history stale.edn --nil unknown", 0);
@@ -225,13 +225,13 @@ fn workloads_of_jepsen_are_judged() {
     queue(&["queue"], 1, &[(1, "drain", "nil", "ok", "[:b :a]")], "1 element reordered; the first: p1-6-1 dequeue");
     queue(&["queue"], 1, &[(1, "drain", "nil", "ok", "[:a :b :a]")], "1 element redelivered");
     queue(&["queue"], 1, &[(1, "drain", "nil", "ok", "[:a :b :c]")], "1 element unexpected; the first: p1-6-2");
-    queue(&["queue"], 3, &[], "2 acknowledged elements may be lost or still inside");
+    queue(&["queue"], 3, &[], "2 acknowledged elements may be lost or still queued");
     queue(&["fifo-queue"], 1, &[(1, "drain", "nil", "ok", "[:a]")], "but the queue was never empty meanwhile");
     queue(
         &["fifo-queue"],
         1,
         &[(1, "drain", "nil", "ok", "[:b :a]")],
-        "and after it another element that was put in before",
+        "followed by an element that was enqueued earlier",
     );
     queue(
         &["fifo-queue"],
@@ -247,12 +247,13 @@ fn workloads_of_jepsen_are_judged() {
         check(&options, 0, mutex, "holds");
         check(&options, 1, &[mutex[0], mutex[2]], "");
     }
-    let two = "Two held it at once: p0-0 acquire k0 (1us, acknowledged at 3us), and had not asked to give it back: p1-3 acquire k0";
+    let two =
+        "Two holders at once: p0-0 acquire k0 (1us, acknowledged at 3us), and before its release, p1-3 acquire k0";
     check("--model mutex --consistency mutual-exclusion", 1, &[mutex[0], mutex[2]], two);
     let lock: Operations<'_> =
         &[(0, "acquire", "nil", "ok", "7"), (0, "release", "7", "ok", "7"), (1, "acquire", "nil", "ok", "5")];
     check("--model lock --consistency mutual-exclusion", 0, &lock[..2], "holds (2 operations): 1 acquisition");
-    check("--model lock --consistency mutual-exclusion", 1, lock, "The token did not grow");
+    check("--model lock --consistency mutual-exclusion", 1, lock, "The fencing token did not increase");
     // Ids, and transactions.
     check(
         "--model unique-ids",

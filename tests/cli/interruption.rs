@@ -62,7 +62,7 @@ fn a_run_that_is_under_way_is_given_up() {
     check("sweep endless.json --seeds 0..9 --jobs 1", "interrupted: 0 runs are done, 9 are not");
     check("compare endless.json endless.json --seeds 0..9", "interrupted: 0 of 9 seeds have run under both");
     check("tolerate endless.json --vary /network/loss=0%..2%", "Interrupted; the results so far");
-    check("explore endless.json", "not even the scenario's own: interrupted");
+    check("explore endless.json", "not even the scenario's own run: interrupted");
     check("shrink endless.json --out x.json", "interrupted before the first run of endless.json ended");
     folder.write("corpus.jsonl", corpus());
     check("corpus run corpus.jsonl", " of 2 runs were replayed");
@@ -140,7 +140,7 @@ fn an_interrupted_comparison_says_what_it_knows() {
     folder.write("small.json", SMALL);
     let printed = interrupted(&folder, &format!("compare small.json small.json --seeds {MANY} --jobs 1"), hears);
     assert!(printed.stderr.contains("of 2000000000 seeds have run under both"), "{}", printed.stderr);
-    assert!(printed.stdout.contains(" seeds, each under both"), "{}", printed.stdout);
+    assert!(printed.stdout.contains(" seeds, each run with both"), "{}", printed.stdout);
 }
 
 #[test]

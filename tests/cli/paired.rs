@@ -28,7 +28,7 @@ fn what_differs_is_measured_seed_by_seed() {
         [1, 2].map(|jobs| folder.run(&format!("compare small.json slow.json --seeds 0..8 --jobs {jobs}"), 0).stdout);
     assert_eq!(printed[0], printed[1]);
     for part in [
-        "A  small.json\nB  slow.json\n8 seeds, each under both\n",
+        "A  small.json\nB  slow.json\n8 seeds, each run with both\n",
         "\nlatency_p50_ns ",
         " *\n",
         "\nlook:  partita compare small.json slow.json --seed 0\n",

@@ -159,7 +159,7 @@ fn workloads_of_public_test_suites_are_judged() {
         "--model kv",
         1,
         get("two,one,"),
-        "p2-4 reads \"two,one,\" (4ns to 5ns), but no writes and appends make this text.",
+        "p2-4 reads \"two,one,\" (4ns to 5ns), but no sequence of writes and appends produces this text.",
     );
     // Several registers at once, as Knossos has them.
     let both = |x: u8, y: u8| {
@@ -177,13 +177,8 @@ fn workloads_of_public_test_suites_are_judged() {
         reads("{0 60, 1 40}", "{0 55, 1 45}"),
         "holds (2 operations): a total of 100 in 2 reads",
     );
-    check("--model bank", 1, reads("{0 60, 1 40}", "{0 55, 1 40}"), "which is 95 in total, where there is 100");
-    check(
-        "--model bank --total-amount 95",
-        1,
-        reads("{0 60, 1 40}", "{0 55, 1 40}"),
-        "which is 100 in total, where there is 95",
-    );
+    check("--model bank", 1, reads("{0 60, 1 40}", "{0 55, 1 40}"), "a total of 95 instead of 100");
+    check("--model bank --total-amount 95", 1, reads("{0 60, 1 40}", "{0 55, 1 40}"), "a total of 100 instead of 95");
     let overdrawn = || reads("{0 60, 1 40}", "{0 -5, 1 105}");
     let negative = check("--model bank", 1, overdrawn(), "1 read of 2 with a negative balance");
     assert_eq!((&negative["anomaly"], &negative["shown_by"]), (&json!("negative balance"), &json!(["p1-2"])));

@@ -41,7 +41,7 @@ fn the_cliff_is_found_and_explained() {
 
     let printed = folder.run(&command, 0).stdout;
     for part in [
-        &format!("The cliff: of {WHERE}, up to 1 is tolerated, 2 is not."),
+        &format!("The cliff: for {WHERE}, up to 1 is tolerated, 2 is not."),
         "Failure at 2: availability by availability",
         &format!("look:  partita run crash.json --seed 0 --set {WHERE}=2"),
     ] {
@@ -59,7 +59,7 @@ fn what_was_not_put_to_the_test_is_not_called_tolerated() {
         assert!(printed.contains(says), "{arguments}: no {says:?} in:\n{printed}");
     };
     check(&format!("crash.json --vary {WHERE}=2..3"), 1, "= 2 is not tolerated");
-    check(&format!("crash.json --vary {WHERE}=1..2 --seeds 0..3"), 3, "3 runs are not enough");
+    check(&format!("crash.json --vary {WHERE}=1..2 --seeds 0..3"), 3, "3 runs are too few to decide");
     check(
         "small.json --vary /network/loss=0%..2% --steps 1 --holding 0.8 --margin 0.5",
         0,
@@ -69,7 +69,7 @@ fn what_was_not_put_to_the_test_is_not_called_tolerated() {
     check(
         "small.json --set /clients/shoppers/operations={\"read\":1} --vary /network/loss=0%..1% --steps 1",
         3,
-        "nothing was put to the test",
+        "nothing was tested",
     );
 }
 

@@ -110,19 +110,19 @@ pub fn least_delay<M: Model>(model: &M, history: &History, budget: Budget) -> Re
 pub(super) fn within(register: &Register, history: &History, at_most: Span, budget: Budget) -> Consistent {
     let least = match least_delay(register, history, budget) {
         Ok(Some(least)) if least <= at_most => {
-            return Consistent::Yes(Some(format!("the least delay that explains it is {least}")));
+            return Consistent::Yes(Some(format!("the smallest delay that explains every read is {least}")));
         }
         Ok(least) => least,
         Err(why) => return Consistent::Unknown { why },
     };
     let late = match least {
-        Some(least) => format!("Only a delay of {least} explains every read."),
+        Some(least) => format!("It takes a delay of {least} to explain every read."),
         None => "No delay explains every read.".to_owned(),
     };
     match Consistent::from(linearizable(register, &begun_earlier(history, at_most), budget)) {
         Consistent::No { anomaly, explanation, operations } => {
             // The times in the explanation are those of reads that began earlier.
-            let earlier = if at_most.is_zero() { "" } else { " With reads that much earlier:" };
+            let earlier = if at_most.is_zero() { "" } else { " With reads moved back by the allowed delay:" };
             let explanation = format!("{late}{earlier} {explanation}");
             Consistent::No { anomaly, explanation, operations }
         }

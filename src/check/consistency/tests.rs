@@ -100,28 +100,28 @@ fn a_refutation_is_told_edge_by_edge() {
     check(
         Consistency::Causal,
         "1 w1 ok 0 1\n1 r ok0 2 3",
-        "This breaks read your writes. s-1 reads nil (2s to 3s), but has to see s-0 writes 1 (0s, acknowledged at 1s) of \
-         its own session.",
+        "This breaks read your writes. s-1 reads nil (2s to 3s), but must see s-0 writes 1 (0s, acknowledged at 1s) \
+         from its own session.",
     );
     check(
         Consistency::Causal,
         "1 w1@1 ok 0 1\n2 r@1 ok1 2 3\n2 w1@2 ok 4 5\n3 r@2 ok1 6 7\n3 r@1 ok0 8 9",
-        "This breaks monotonic reads and writes follow reads. s-4 reads nil (8s to 9s), but has to see s-0 writes 1 (0s, \
-         acknowledged at 1s) by way of s-3 reads 1 (6s to 7s), s-2 writes 1 (4s, acknowledged at 5s) and s-1 reads 1 (2s \
+        "This breaks monotonic reads and writes follow reads. s-4 reads nil (8s to 9s), but must see s-0 writes 1 (0s, \
+         acknowledged at 1s) through s-3 reads 1 (6s to 7s), s-2 writes 1 (4s, acknowledged at 5s) and s-1 reads 1 (2s \
          to 3s).",
     );
     check(
         Consistency::Sequential,
         "1 w1 ok 0 1\n1 w2 ok 2 3\n2 r ok2 4 5\n2 r ok1 6 7",
         "This breaks monotonic reads and monotonic writes. No order of the writes explains the reads: s-0 writes 1 (0s, \
-         acknowledged at 1s) has to come before s-1 writes 2 (2s, acknowledged at 3s), since one session wrote both; and \
-         s-1 writes 2 (2s, acknowledged at 3s) has to come before s-0 writes 1 (0s, acknowledged at 1s), since s-3 reads 1 \
-         (6s to 7s) and has to see the former by way of s-2 reads 2 (4s to 5s).",
+         acknowledged at 1s) must precede s-1 writes 2 (2s, acknowledged at 3s), since one session wrote both; and \
+         s-1 writes 2 (2s, acknowledged at 3s) must precede s-0 writes 1 (0s, acknowledged at 1s), since s-3 reads 1 \
+         (6s to 7s) and must see the first write through s-2 reads 2 (4s to 5s).",
     );
     check(
         Consistency::Sequential,
         "1 w1@1 ok 0 1\n1 r@2 ok0 2 3\n2 w1@2 ok 0 1\n2 r@1 ok0 2 3\n3 r@1 ok0 0 1",
-        "No order that keeps each session's own explains 4 operations: s-0 writes 1 (0s, acknowledged at 1s), s-2 writes 1 \
+        "No order that respects session order explains 4 operations: s-0 writes 1 (0s, acknowledged at 1s), s-2 writes 1 \
          (0s, acknowledged at 1s), s-1 reads nil (2s to 3s) and s-3 reads nil (2s to 3s).",
     );
     check(
@@ -133,7 +133,7 @@ fn a_refutation_is_told_edge_by_edge() {
     check(
         Consistency::DeltaAtomic(Span::from_secs(4)),
         "1 w1 ok 0 1\n1 w2 ok 2 3\n2 r ok1 8 9",
-        "Only a delay of 5s explains every read. With reads that much earlier: On k0: s-2 reads 1 (4s to 9s), \
+        "It takes a delay of 5s to explain every read. With reads moved back by the allowed delay: On k0: s-2 reads 1 (4s to 9s), \
          but 2 was written and acknowledged before it began: s-1 writes 2 (2s, acknowledged at 3s); 1 is older: s-0 writes \
          1 (0s, acknowledged at 1s).",
     );

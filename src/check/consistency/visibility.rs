@@ -285,8 +285,7 @@ impl VisibilityRule<'_> {
     /// A read of the initial value that has to see a write.
     fn overlooked(&self, reader: usize, write: usize) -> Consistent {
         let way = self.way(reader, write);
-        let explanation =
-            format!("{}, but has to see {}{}.", self.clause(reader), self.clause(write), self.told(&way));
+        let explanation = format!("{}, but must see {}{}.", self.clause(reader), self.clause(write), self.told(&way));
         let operations = self.operations([reader, write].into_iter().chain(way));
         Consistent::No { anomaly: None, explanation, operations }
     }
@@ -309,16 +308,16 @@ impl VisibilityRule<'_> {
                     let told = self.told(&way);
                     shown.push(reader);
                     shown.extend(way);
-                    format!("{} and has to see the former{told}", self.clause(reader))
+                    format!("{} and must see the first write{told}", self.clause(reader))
                 }
                 (Some(chain), _) if chain >= 2 * count => {
                     shown.push(chain - 2 * count);
-                    format!("its session had read it: {}", self.clause(chain - 2 * count))
+                    format!("the second write's session had read the first: {}", self.clause(chain - 2 * count))
                 }
                 (Some(_), _) => "one session wrote both".to_owned(),
-                (None, None) => "the latter read it".to_owned(),
+                (None, None) => "the second read the first".to_owned(),
             };
-            sentences.push(format!("{} has to come before {}, since {why}", self.clause(before), self.clause(after)));
+            sentences.push(format!("{} must precede {}, since {why}", self.clause(before), self.clause(after)));
         }
         let explanation = format!("No order of the writes explains the reads: {}.", sentences.join("; and "));
         Consistent::No { anomaly: None, explanation, operations: self.operations(shown.into_iter()) }
@@ -366,10 +365,10 @@ impl VisibilityRule<'_> {
 
     fn told(&self, way: &[usize]) -> String {
         match way {
-            [] => " of its own session".to_owned(),
+            [] => " from its own session".to_owned(),
             way => {
                 let told: Vec<String> = way.iter().map(|&node| self.clause(node)).collect();
-                format!(" by way of {}", list(&told, TOLD))
+                format!(" through {}", list(&told, TOLD))
             }
         }
     }

@@ -111,14 +111,14 @@ impl BankReport {
         let told = clause(history, first);
         let story = match kind {
             BankAnomaly::UnexpectedAccount => {
-                format!("{told}, and no transfer and no read before it has such accounts")
+                format!("{told}, with accounts that appear in no transfer and no earlier read")
             }
             BankAnomaly::NilBalance => format!("{told}, so an account has no balance"),
             BankAnomaly::WrongTotal => {
                 let totals = || wrong(kind).map(|&(.., total)| total);
                 let (least, most) = (totals().min().unwrap_or(total), totals().max().unwrap_or(total));
                 let range = if least == most { String::new() } else { format!(" (totals from {least} to {most})") };
-                format!("{told}, which is {total} in total, where there is {}{range}", self.total.unwrap_or(total))
+                format!("{told}, a total of {total} instead of {}{range}", self.total.unwrap_or(total))
             }
             BankAnomaly::NegativeBalance => format!("{told}, so an account is overdrawn"),
         };
@@ -173,7 +173,7 @@ mod tests {
             history(&[&[(0, Some(5)), (1, Some(5))], &[(0, Some(11)), (1, Some(-1))], &[(0, Some(4)), (1, Some(5))]]);
         let report = bank(&history, None);
         let story = |counts: fn(BankAnomaly) -> bool| report.worst(&history, counts).map(|(_, story, _)| story);
-        let total = "1 read of 3 with a wrong total; the first: t-2 reads k0 = 4, k1 = 5 (4ns to 5ns), which is 9 in total, where there is 10.";
+        let total = "1 read of 3 with a wrong total; the first: t-2 reads k0 = 4, k1 = 5 (4ns to 5ns), a total of 9 instead of 10.";
         assert_eq!(story(|_| true).as_deref(), Some(total));
         let negative = "1 read of 3 with a negative balance; the first: t-1 reads k0 = 11, k1 = -1 (2ns to 3ns), so an account is overdrawn.";
         assert_eq!(story(|anomaly| anomaly == BankAnomaly::NegativeBalance).as_deref(), Some(negative));

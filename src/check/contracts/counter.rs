@@ -45,8 +45,8 @@ impl OutOfBounds {
         let (least, greatest) = self.possible;
         let told = clause(history, self.operation);
         match self.is_possible() {
-            true => format!("{told}: that is outside of what is allowed."),
-            false => format!("{told}, but by what was added it lies between {least} and {greatest}."),
+            true => format!("{told}, which is outside the allowed range."),
+            false => format!("{told}, but the additions put the sum between {least} and {greatest}."),
         }
     }
 }

@@ -123,12 +123,11 @@ impl MutualExclusion {
     pub fn worst(&self, history: &History) -> Option<(&'static str, String, [usize; 2])> {
         let told = |operation: usize| clause(history, operation);
         if let Some(&(late, early)) = self.together.first() {
-            let story =
-                format!("Two held it at once: {}, and had not asked to give it back: {}.", told(early), told(late));
+            let story = format!("Two holders at once: {}, and before its release, {}.", told(early), told(late));
             return Some(("two holders", story, [early, late]));
         }
         let &(late, early) = self.tokens.first()?;
-        let story = format!("The token did not grow: {}; {}.", told(early), told(late));
+        let story = format!("The fencing token did not increase: {}; {}.", told(early), told(late));
         Some(("token that does not grow", story, [early, late]))
     }
 }

@@ -104,18 +104,18 @@ fn sums_lie_between_what_was_certainly_added_and_what_may_have_been() {
     check(
         "1 a5 ok 0 1\n2 r ok10 2 3",
         any,
-        &["s-1 reads 10 (2s to 3s), but by what was added it lies between 15 and 15."],
+        &["s-1 reads 10 (2s to 3s), but the additions put the sum between 15 and 15."],
     );
     check(
         "1 a5 fail 0 1\n2 r ok15 2 3",
         any,
-        &["s-1 reads 15 (2s to 3s), but by what was added it lies between 10 and 10."],
+        &["s-1 reads 15 (2s to 3s), but the additions put the sum between 10 and 10."],
     );
     // Nil is 0, and no sum where nothing was added.
     check(
         "1 a5 ok 0 1\n2 r ok 2 3",
         any,
-        &["s-1 reads nil (2s to 3s), but by what was added it lies between 15 and 15."],
+        &["s-1 reads nil (2s to 3s), but the additions put the sum between 15 and 15."],
     );
     check("2 r ok 2 3", any, &[]);
     // Who is told the sum with the answer to an addition has added that.
@@ -123,11 +123,11 @@ fn sums_lie_between_what_was_certainly_added_and_what_may_have_been() {
     check(
         "1 a5 ok10 0 1",
         any,
-        &["s-0 add 5 to k0 -> 10 (0s, acknowledged at 1s), but by what was added it lies between 15 and 15."],
+        &["s-0 add 5 to k0 -> 10 (0s, acknowledged at 1s), but the additions put the sum between 15 and 15."],
     );
     // Limits that it must not leave, such as what is in stock.
     let stock = (Some(0), Some(20));
-    check("1 a-11 ok 0 1\n2 r ok-1 2 3", stock, &["s-1 reads -1 (2s to 3s): that is outside of what is allowed."]);
+    check("1 a-11 ok 0 1\n2 r ok-1 2 3", stock, &["s-1 reads -1 (2s to 3s), which is outside the allowed range."]);
     check("1 a10 ok 0 1\n2 r ok20 2 3", stock, &[]);
     // Registers are no counters.
     check("1 w5 ok 0 1\n2 r ok5 2 3", any, &[]);
@@ -146,7 +146,7 @@ fn no_id_is_given_out_twice() {
         "1 g ok7 0 1\n2 g ok8 0 1\n2 g ok7 2 3",
         3,
         Some(
-            "s-2 generate -> 7 (2s, acknowledged at 3s) was given what another had: s-0 generate -> 7 (0s, acknowledged at 1s).",
+            "s-2 generate -> 7 (2s, acknowledged at 3s) got an id that was already issued: s-0 generate -> 7 (0s, acknowledged at 1s).",
         ),
     );
 }

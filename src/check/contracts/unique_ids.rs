@@ -23,7 +23,7 @@ impl UniqueIds {
     #[must_use]
     pub fn story(&self, history: &History) -> Option<String> {
         let &(again, first) = self.repeated.first()?;
-        Some(format!("{} was given what another had: {}.", clause(history, again), clause(history, first)))
+        Some(format!("{} got an id that was already issued: {}.", clause(history, again), clause(history, first)))
     }
 }
 

@@ -64,11 +64,11 @@ impl LostWrites {
         {
             missing -= size(delta(write));
             let found = match shown_by {
-                Some(read) => format!("at last {}", clause(object.history, read)),
+                Some(read) => format!("in the last read {}", clause(object.history, read)),
                 None => format!("at the end {}", holdings(&end.nodes, &values, key)),
             };
             let evidence =
-                format!("{}, which makes {} in all, but {found}.", clause(object.history, write), size(sum));
+                format!("{}, which brings the total to {}, but {found}.", clause(object.history, write), size(sum));
             self.lost.push(LostWrite { write, shown_by, evidence });
         }
     }

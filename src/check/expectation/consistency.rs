@@ -11,8 +11,8 @@ impl Evidence<'_> {
     /// A refutation that the service's own order of events belies.
     pub(super) fn our_own_bug(&self, what: &str, explanation: &str) -> Finding {
         let says = format!(
-            "This is a bug of Partita, not of the service: its checker says that {what}, but the order in which the \
-             service let the operations take effect explains every answer. Please report it, with the scenario and the \
+            "This is a bug in Partita, not in the service: its checker says that {what}, but the order in which the \
+             service applied the operations explains every answer. Please report it, with the scenario and the \
              seed. The checker says: {explanation}"
         );
         Finding::inconclusive("the checker is wrong", says)
@@ -33,7 +33,7 @@ impl Evidence<'_> {
                 }
                 let others = match also.as_slice() {
                     [] => String::new(),
-                    also => format!(" Not linearizable either: {}.", list(also, NAMED)),
+                    also => format!(" Also not linearizable: {}.", list(also, NAMED)),
                 };
                 let observed = format!("{} is not linearizable", refutation.key);
                 let explanation = format!("On {}: {}{others}", refutation.key, refutation.explanation);
@@ -49,9 +49,10 @@ impl Evidence<'_> {
                 if let Some(model) = self.model {
                     return match model.could_see_another(self.history) {
                         true => Finding::holds("linearizable", story),
-                        false => {
-                            Finding::inconclusive("linearizable", "No operation could have seen another session's.")
-                        }
+                        false => Finding::inconclusive(
+                            "linearizable",
+                            "No operation could have seen the effect of another session.",
+                        ),
                     };
                 }
                 self.unless_vacuous(Verdict::Holds, "linearizable".into(), story, Vec::new())
@@ -62,7 +63,7 @@ impl Evidence<'_> {
     pub(super) fn consistent(&self, consistency: Consistency, answer: Consistent) -> Finding {
         match answer {
             Consistent::Yes(said) => {
-                let story = said.unwrap_or_else(|| format!("What was read is {consistency}."));
+                let story = said.unwrap_or_else(|| format!("The history is {consistency}."));
                 self.unless_vacuous(Verdict::Holds, consistency.to_string(), story, Vec::new())
             }
             // A linearization of all objects is an order as every weaker model has it.

@@ -27,15 +27,15 @@ impl Evidence<'_> {
             return Finding::refuted(Class::Safety, observed, explanation, operations).named(anomaly.name());
         }
         if report.deliveries == 0 {
-            return Finding::inconclusive(observed, "Nothing came out of a queue, so nothing could go wrong.");
+            return Finding::inconclusive(observed, "No element was dequeued, so there was nothing to check.");
         }
         if report.left > limits.lost {
             let left = count(usize::try_from(report.left).unwrap_or(usize::MAX), "acknowledged element");
-            let why = format!("{left} may be lost or still inside: the queue was never found empty.");
+            let why = format!("{left} may be lost or still queued: the queue was never found empty.");
             return Finding::inconclusive(observed, why);
         }
-        let takings = count(usize::try_from(report.deliveries).unwrap_or(usize::MAX), "taking");
-        let explanation = format!("In {takings}: {observed}.");
+        let dequeues = count(usize::try_from(report.deliveries).unwrap_or(usize::MAX), "dequeue");
+        let explanation = format!("In {dequeues}: {observed}.");
         Finding::holds(observed, explanation)
     }
 
@@ -53,7 +53,7 @@ impl Evidence<'_> {
             None if report.sums == 0 => Finding::inconclusive(observed, "No counter was read."),
             None => {
                 let sums = count(usize::try_from(report.sums).unwrap_or(usize::MAX), "sum");
-                let says = format!("Each of {sums} lies between the certain and the possible sum of the additions.");
+                let says = format!("Each of {sums} lies within the bounds that the additions allow.");
                 Finding::holds(observed, says)
             }
         }
@@ -73,7 +73,7 @@ impl Evidence<'_> {
             return Finding::refuted(Class::Safety, observed, explanation, operations.to_vec()).named(anomaly);
         }
         if !locks.is_shared {
-            return Finding::inconclusive(observed, "No two sessions took one lock.");
+            return Finding::inconclusive(observed, "No two sessions took the same lock.");
         }
         let taken = count(usize::try_from(locks.acquisitions).unwrap_or(usize::MAX), "time");
         Finding::holds(
@@ -93,10 +93,10 @@ impl Evidence<'_> {
         if ids.given < 2 {
             return Finding::inconclusive(
                 observed,
-                "Fewer than two ids were given out, so none could be given twice.",
+                "Fewer than two ids were issued, so there could be no duplicate.",
             );
         }
-        let explanation = format!("{} ids were given out, each once.", ids.given);
+        let explanation = format!("{} ids were issued, all distinct.", ids.given);
         Finding::holds(observed, explanation)
     }
 
@@ -107,7 +107,7 @@ impl Evidence<'_> {
         let observed = format!("{} with two leaders", count(epochs, "epoch"));
         if let Some([.., before, leader]) = shared.first().map(|it| it.replicas.as_slice()) {
             let explanation = format!(
-                "{} led epoch {} from {} on, and {} took the lead of the same epoch at {}.",
+                "{} became leader of epoch {} at {}, and {} became leader of the same epoch at {}.",
                 before.node, leader.epoch, before.at, leader.node, leader.at
             );
             return Finding::refuted(Class::Safety, observed, explanation, Vec::new());

@@ -107,12 +107,12 @@ impl Evidence<'_> {
         let operations: Vec<usize> = doubled.iter().filter_map(append).take(NAMED).collect();
         let observed = format!("{} doubled", doubled.len());
         let story = match (operations.first(), doubled.first()) {
-            (Some(&first), _) => format!("The first that is there more than once: {}.", clause(self.history, first)),
-            (None, Some((key, element))) => format!("Element {element} is there more than once in {key}."),
+            (Some(&first), _) => format!("The first duplicate: {}.", clause(self.history, first)),
+            (None, Some((key, element))) => format!("Element {element} appears more than once in {key}."),
             (None, None) if elements == 0 => {
                 return Finding::inconclusive("nothing", "No replica shows a log with elements.");
             }
-            (None, None) => "Every element is there once.".to_owned(),
+            (None, None) => "Every element appears once.".to_owned(),
         };
         match doubled.len() as u64 > at_most {
             true => Finding::refuted(Class::Safety, observed, story, operations),
@@ -151,7 +151,7 @@ impl Strain {
             }
             (Self::Busy { computed, cores }, Expectation::Busy { at_most }) => {
                 let (holds, share) = share(computed.as_nanos(), cores.as_nanos(), *at_most)?;
-                (holds, percent(share), format!("{computed} of computing in {cores} of all cores."))
+                (holds, percent(share), format!("The cores were busy for {computed} of {cores} in total."))
             }
             (Self::Wasted { too_late, twice, unanswered, answers }, Expectation::Wasted { at_most }) => {
                 let (wasted, served) = (too_late + twice + unanswered, answers + unanswered);
@@ -159,16 +159,16 @@ impl Strain {
                 let causes = [
                     (too_late, "were answered after the caller had given up"),
                     (twice, "were answered after another attempt"),
-                    (unanswered, "were given up while they were worked on"),
+                    (unanswered, "were abandoned while in progress"),
                 ];
                 let causes = causes.into_iter().filter(|(count, _)| **count > 0);
                 let causes: Vec<_> = causes.map(|(count, cause)| format!("{count} {cause}")).collect();
-                let causes = if causes.is_empty() { "all were of use".to_owned() } else { causes.join(", ") };
-                (holds, percent(share), format!("Of {served} requests {causes}."))
+                let causes = if causes.is_empty() { "none was wasted".to_owned() } else { causes.join(", ") };
+                (holds, percent(share), format!("Of {served} requests, {causes}."))
             }
             (Self::Hits { hits, reads }, Expectation::Hits { at_least }) => {
                 let ratio = share_of(*hits, Some(*reads).filter(|&reads| reads > 0)?);
-                (ratio >= *at_least, percent(ratio), format!("Of {reads} reads {hits} were answered from memory."))
+                (ratio >= *at_least, percent(ratio), format!("Of {reads} reads, {hits} were answered from memory."))
             }
             (Self::Waiting(most, at), Expectation::Waiting { at_most }) => {
                 let story = format!("At most {most} waited at one replica{}.", place(at.as_ref()));

@@ -78,7 +78,7 @@ fn an_empty_window_is_named() {
     let windows = Windows::new(second(1), second(30), &[], Span::ZERO);
     let history = many(1, 0);
     let check = Expectation::Availability { at_least: 1 }.judge(Phase::During, &evidence(&history, &windows, &[]));
-    assert_eq!(check.explanation, "The window \"during\" is empty: no time of the run lies during the faults.");
+    assert_eq!(check.explanation, "The window \"during\" is empty: the run has no time during the faults.");
 }
 
 #[test]
@@ -93,7 +93,7 @@ fn consistency_is_judged_and_never_vacuously() {
     let vacuous = "No read could have seen another session's write.";
     check(&Expectation::Linearizable, alone, &[], Verdict::Inconclusive, vacuous);
     let mostly_alone = "1 w1 ok 2 3\n1 r ok1 4 5\n1 r ok1 6 7\n1 r ok1 8 9\n2 w2 ok 10 11";
-    let why = format!("{vacuous} One session did 4 of 5 operations: with more arrivals, others do some, too.");
+    let why = format!("{vacuous} One session did 4 of 5 operations; raise the arrival rate to use more sessions.");
     check(&Expectation::Linearizable, mostly_alone, &[], Verdict::Inconclusive, &why);
     let story = "2 answered operations have an order that explains them.";
     check(&Expectation::Linearizable, seen, &[], Verdict::Holds, story);
@@ -103,9 +103,9 @@ fn consistency_is_judged_and_never_vacuously() {
 
     let none = Expectation::StaleReads { at_most: 0 };
     check(&none, alone, &[], Verdict::Inconclusive, vacuous);
-    let story = "Every read returned what was acknowledged before it began, or something newer.";
+    let story = "Every read returned the last value acknowledged before it began, or a newer one.";
     check(&none, seen, &[], Verdict::Holds, story);
-    let story = "The worst: s-1 reads nil (4s to 5s), 1s after what it read had been overwritten: \
+    let story = "The worst: s-1 reads nil (4s to 5s), 1s after that value was overwritten: \
                  s-0 writes 1 (2s, acknowledged at 3s).";
     check(&none, stale, &[], refuted, story);
     check(&Expectation::StaleReads { at_most: 1 }, stale, &[], Verdict::Holds, story);
@@ -123,18 +123,18 @@ fn consistency_is_judged_and_never_vacuously() {
         Verdict::Holds,
         "The first: s-2 reads 1 | 2 (4s to 5s).",
     );
-    let story = "On k0: s-2 reads 1 | 2 (4s to 5s): siblings, where a linearizable object has one value.";
+    let story = "On k0: s-2 reads 1 | 2 (4s to 5s): these are siblings, but a linearizable object has one value.";
     check(&Expectation::Linearizable, siblings, &[], refuted, story);
 
     let visible = |after, at_least| Expectation::TVisibility { after: Span::from_secs(after), at_least };
     let half = "1 w1 ok 2 3\n1 w2 ok 4 5\n2 r ok2 6 7\n2 r ok1 8 9";
-    let story = "Of 2 reads that began 1s or more after a write of their object was acknowledged, 1 returned that or something \
-                 newer; the worst: s-3 reads 1 (8s to 9s), 3s after what it read had been overwritten: \
+    let story = "Of 2 reads that began 1s or more after a write of their object was acknowledged, 1 returned that value or \
+                 a newer one; the worst: s-3 reads 1 (8s to 9s), 3s after that value was overwritten: \
                  s-1 writes 2 (4s, acknowledged at 5s).";
     check(&visible(1, 500_000_000), half, &[], Verdict::Holds, story);
     check(&visible(1, 1_000_000_000), half, &[], refuted, story);
-    let story = "Of 1 read that began 4s or more after a write of their object was acknowledged, 1 returned that or something \
-                 newer.";
+    let story = "Of 1 read that began 4s or more after a write of their object was acknowledged, 1 returned that value or \
+                 a newer one.";
     check(&visible(4, 1_000_000_000), half, &[], Verdict::Holds, story);
     let few = "Too few operations: at least 10 are needed. ";
     check(&visible(4, 900_000_000), half, &[], Verdict::Inconclusive, &format!("{few}{story}"));
@@ -148,9 +148,9 @@ fn consistency_is_judged_and_never_vacuously() {
     check(&none, "2 r ok0 4 5", &[0], Verdict::Inconclusive, "No write was acknowledged, so none could be lost.");
     let story = "No replica was alive at the end, and no read began after a write was acknowledged.";
     check(&none, "1 w1 ok 2 3", &[], Verdict::Inconclusive, story);
-    let story = "Each of 1 acknowledged write was still there, or covered by a newer one.";
+    let story = "Each of 1 acknowledged write was still there or had been overwritten.";
     check(&none, "1 w1 ok 2 3", &[1], Verdict::Holds, story);
-    let story = "Of 1 acknowledged write, the first lost: s-0 writes 1 (2s, acknowledged at 3s), \
+    let story = "Of 1 acknowledged write, the first lost one: s-0 writes 1 (2s, acknowledged at 3s), \
                  but at the end store-0 holds nil for k0, and nil is the initial value.";
     check(&none, "1 w1 ok 2 3", &[0], refuted, story);
 
@@ -224,7 +224,7 @@ fn a_refutation_that_the_service_belies_is_our_own_bug() {
                 false => (Verdict::Refuted(Class::Safety), "k0 is not linearizable"),
             };
             assert!(model.is_some() || (finding.verdict, finding.observed.as_str()) == (verdict, observed), "{text}");
-            let is_ours = finding.explanation.starts_with("This is a bug of Partita");
+            let is_ours = finding.explanation.starts_with("This is a bug in Partita");
             assert_eq!(is_ours, verdict == Verdict::Inconclusive, "{text}: {}", finding.explanation);
         }
         // The converse is no bug of ours: what clients saw may have another order.
@@ -257,7 +257,7 @@ fn refutations_of_other_models_are_held_against_the_order_too() {
         for finding in findings {
             let expected = if is_ours { Verdict::Inconclusive } else { Verdict::Refuted(Class::Safety) };
             assert_eq!(finding.verdict, expected, "{}", finding.explanation);
-            assert_eq!(finding.explanation.starts_with("This is a bug of Partita"), is_ours);
+            assert_eq!(finding.explanation.starts_with("This is a bug in Partita"), is_ours);
         }
     }
 }
@@ -320,7 +320,7 @@ fn an_epoch_has_one_leader() {
     check(
         &[first, declared(2, "b", "follower", 1), declared(3, "b", "leader", 1)],
         Verdict::Refuted(Class::Safety),
-        "a led epoch 1 from 1s on, and b took the lead of the same epoch at 3s.",
+        "a became leader of epoch 1 at 1s, and b became leader of the same epoch at 3s.",
     );
 }
 
@@ -344,7 +344,7 @@ fn a_role_has_so_many() {
     };
     use Together::{Epoch, Instant};
     const NOBODY: &str = "No replica took on the role primary. Nodes declare their roles with `Context::role`.";
-    let together = "At 12s, 2 replicas were in the role primary, and 1 may be: a from 3s on (epoch 1) and b from 12s on \
+    let together = "At 12s, 2 replicas were in the role primary (limit: 1): a since 3s (epoch 1) and b since 12s \
                     (epoch 2).";
     check(&roles, Phase::Always, 1, Instant, (refuted, "up to 3 at once", together));
     check(
@@ -354,10 +354,10 @@ fn a_role_has_so_many() {
         Instant,
         (Verdict::Holds, "up to 1 at once", "Replicas took on the role primary 1 time, never too many at once."),
     );
-    let three = "At 25s, 3 replicas were in the role primary, and 2 may be: a from 3s on (epoch 1), c from 15s on (epoch 2) \
-                 and d from 25s on (epoch 2).";
+    let three = "At 25s, 3 replicas were in the role primary (limit: 2): a since 3s (epoch 1), c since 15s (epoch 2) \
+                 and d since 25s (epoch 2).";
     check(&roles, Phase::Always, 2, Instant, (refuted, "up to 3 at once", three));
-    let shared = "In epoch 2, 3 replicas took on the role primary, and 2 may: b at 12s, c at 15s and d at 25s.";
+    let shared = "In epoch 2, 3 replicas took on the role primary (limit: 2): b at 12s, c at 15s and d at 25s.";
     check(&roles, Phase::Always, 2, Epoch, (refuted, "up to 3 per epoch", shared));
     check(
         &roles[..3],

@@ -27,7 +27,7 @@ impl Evidence<'_> {
                 "Every read returned the last version that was acknowledged before it began, or a newer one.".into()
             }
             Some((read, stale)) => format!(
-                "The furthest behind: {}, {} after what it read had been overwritten: {}; {} had been acknowledged by then.",
+                "The furthest behind: {}, {} after that value was overwritten: {}; {} had been acknowledged by then.",
                 clause(self.history, read),
                 stale.by,
                 clause(self.history, stale.overwritten_by),
@@ -46,9 +46,9 @@ impl Evidence<'_> {
         let oldest = reads.iter().filter_map(|read| read.stale).max_by_key(|stale| (stale.by, Reverse(stale.read)));
         let age = oldest.map_or(Span::ZERO, |stale| stale.by);
         let story = match oldest {
-            None => "Every read returned what was there when it began.".into(),
+            None => "No read returned a value that was overwritten before it began.".into(),
             Some(stale) => format!(
-                "The oldest answer: {}, {} after what it read had been overwritten: {}.",
+                "The oldest answer: {}, {} after that value was overwritten: {}.",
                 clause(self.history, stale.read),
                 stale.by,
                 clause(self.history, stale.overwritten_by)
@@ -65,11 +65,14 @@ impl Evidence<'_> {
         let observed = format!("{} resurrected", answer.found.len());
         let verdict = Finding::of_number(answer.found.len(), at_most);
         if verdict == Verdict::Holds && answer.examined == 0 {
-            let why = "No write failed and none was read, or no replica was alive at the end: nothing could have come back.";
+            let why = "No write failed and none was read, or no replica was alive at the end: nothing could be resurrected.";
             return Finding::inconclusive(observed, why);
         }
         let explanation = match answer.found.first() {
-            None => format!("Of {} that failed or were read, nothing came back.", count(answer.examined, "write")),
+            None => format!(
+                "Of {} that failed or were read, none led to a resurrected value.",
+                count(answer.examined, "write")
+            ),
             Some(first) => format!("The first: {}", first.evidence),
         };
         let named = answer.found.iter().flat_map(|found| [Some(found.write), found.seen_by]).flatten();

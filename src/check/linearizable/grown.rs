@@ -113,8 +113,8 @@ impl<'h> Grown<'h> {
         let (says, put_in) = (self.clause(read), self.put_in());
         let Some(found) = elements(found) else {
             let why = match found {
-                Value::Siblings(_) => "siblings, where a linearizable object has one value",
-                _ => "that is no list of elements",
+                Value::Siblings(_) => "these are siblings, but a linearizable object has one value",
+                _ => "that is not a list of elements",
             };
             return Some(pattern(CONTRADICTORY_ANSWER, [read], format!("{says}: {why}.")));
         };
@@ -145,8 +145,13 @@ impl<'h> Grown<'h> {
             }
         }
         let is_disordered = self.kind == InferredKind::Set && sorted != found;
-        is_disordered
-            .then(|| pattern(CONTRADICTORY_ANSWER, [read], format!("{says}: a set answers in ascending order.")))
+        is_disordered.then(|| {
+            pattern(
+                CONTRADICTORY_ANSWER,
+                [read],
+                format!("{says}: the elements of a set must be in ascending order."),
+            )
+        })
     }
 
     /// A failed operation that would have put in the element.
@@ -168,8 +173,8 @@ impl<'h> Grown<'h> {
         for ((one, shorter), (other, longer)) in pairs {
             if is_fork(elements(shorter)?, elements(longer)?) {
                 let why = match self.kind {
-                    InferredKind::Set => "neither has all that the other has",
-                    _ => "neither continues the other",
+                    InferredKind::Set => "neither is a subset of the other",
+                    _ => "neither is a prefix of the other",
                 };
                 let (one, other) = (one.min(other), one.max(other));
                 let sentence = format!("{} and {}: {why}.", self.clause(one), self.clause(other));
@@ -273,7 +278,7 @@ impl<'h> Grown<'h> {
                 pattern(NO_ORDER, read.into_iter().chain([earlier, later]), format!("{says}{why}."))
             }
             _ => {
-                let sentence = format!("{other}, but more had been seen before it began: {one}.");
+                let sentence = format!("{other}, but more elements had been seen before it began: {one}.");
                 pattern(NO_ORDER, [earlier, later], sentence)
             }
         }

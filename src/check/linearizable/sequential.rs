@@ -327,7 +327,7 @@ where
     let explanation = match told.as_slice() {
         [only] => format!("{only}: nothing explains this answer."),
         _ => format!(
-            "No order that keeps each session's own explains {}: {}.",
+            "No order that respects session order explains {}: {}.",
             count(told.len(), "operation"),
             list(&told, TOLD)
         ),

@@ -125,7 +125,7 @@ fn a_refutation_names_the_classical_anomaly() {
         "1 w1 ok 0 9\n2 w2 ok 0 9\n3 r ok1 1 2\n3 r ok2 3 4\n3 r ok1 5 6",
         &[0, 1, 2, 3, 4],
         "s-3 reads 2 (3s to 4s) after s-2 reads 1 (1s to 2s), and s-4 reads 1 (5s to 6s) after s-3 reads 2 (3s to 4s): \
-         it would have had to hold 1 and 2 at once, each written only once.",
+         the register would have to hold both 1 and 2, as each was written only once.",
     );
     check(
         "no order",
@@ -147,7 +147,7 @@ fn a_refutation_shows_the_longest_prefix_and_what_cannot_follow() {
     let history = history("1 w1 ok 0 1\n1 w2 ok 2 3\n2 r ok2 4 5\n2 r ok1 6 8\n3 r ok0 7 9\n1 w3 ok 10 11");
     let refutation = refutation(&history);
     assert_eq!((refutation.linearized, refutation.state_after.as_str()), (vec![0, 1, 2], "2"));
-    let held = "but what came before leaves 2 (s-1 writes 2 (2s, acknowledged at 3s))";
+    let held = "but the preceding operations leave 2 (s-1 writes 2 (2s, acknowledged at 3s))";
     let expected =
         vec![(3, format!("s-3 reads 1 (6s to 8s), {held}")), (4, format!("s-4 reads nil (7s to 9s), {held}"))];
     assert_eq!(refutation.stuck, expected);

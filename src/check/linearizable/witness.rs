@@ -197,7 +197,8 @@ impl PrefixBounds {
             missing.retain(|entry| object.step(self.state, entry).is_none());
         }
         let reason = |entry: ObjectEntry| {
-            let why = format!("{}, but what came before leaves {holds}", clause(object.history, entry.operation));
+            let why =
+                format!("{}, but the preceding operations leave {holds}", clause(object.history, entry.operation));
             (entry.operation, why)
         };
         missing.into_iter().map(reason).collect()

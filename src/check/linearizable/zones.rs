@@ -163,7 +163,7 @@ where
         let entry = self.entries.iter().find(|entry| entry.action == Action::Never)?;
         let why = match self.object.history.operations[entry.operation].outcome {
             Outcome::Ok(Value::Siblings(_)) | Outcome::No(Value::Siblings(_)) => {
-                "siblings, where a linearizable object has one value"
+                "these are siblings, but a linearizable object has one value"
             }
             _ => "it found the expected value and changed nothing",
         };
@@ -316,7 +316,7 @@ where
             Some((_, operation)) => self.clause(operation),
         };
         let sentence = format!(
-            "{} after {}, and {} after {}: it would have had to hold {} and {} at once, each written only once.",
+            "{} after {}, and {} after {}: the register would have to hold both {} and {}, as each was written only once.",
             self.clause(other.last.1),
             first(one),
             self.clause(one.last.1),

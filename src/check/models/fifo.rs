@@ -113,11 +113,15 @@ impl<'h> Fifo<'h> {
         for (element, taking) in takings {
             let told = clause(history, taking);
             let Some(Element { put, taken }) = fifo.elements.get_mut(&element) else {
-                return Err(refuted(GARBAGE_READ, vec![taking], format!("{told}, but {element} was never put in.")));
+                return Err(refuted(
+                    GARBAGE_READ,
+                    vec![taking],
+                    format!("{told}, but {element} was never enqueued."),
+                ));
             };
             if precedes(&history.operations[taking], &history.operations[*put]) {
                 let later = clause(history, *put);
-                let sentence = format!("{told}, but {element} was put in only later: {later}.");
+                let sentence = format!("{told}, but {element} was enqueued only later: {later}.");
                 return Err(refuted(FUTURE_READ, vec![*put, taking], sentence));
             }
             if let Some(first) = taken.replace(taking) {
@@ -125,7 +129,7 @@ impl<'h> Fifo<'h> {
                 return Err(refuted(
                     DUPLICATE_ELEMENT,
                     vec![first, taking],
-                    format!("{element} was taken twice: {first_told}; {told}."),
+                    format!("{element} was dequeued twice: {first_told}; {told}."),
                 ));
             }
         }
@@ -191,7 +195,7 @@ impl<'h> Fifo<'h> {
             if self.deadline(taken) < *until {
                 let after = early.taken.map(|taken| self.clause(taken)).unwrap_or_default();
                 let sentence = format!(
-                    "{}, but another element was put in before {name}, and taken later: {}; {}; {after}.",
+                    "{}, but another element was enqueued before {name} and dequeued later: {}; {}; {after}.",
                     self.clause(taken),
                     self.clause(early.put),
                     self.clause(late.put)
@@ -212,7 +216,7 @@ impl<'h> Fifo<'h> {
                 if let Some((other, other_put)) = last.filter(|&(_, other)| self.deadline(put) < self.invoked(other))
                 {
                     let sentence = format!(
-                        "{}, and after it another element that was put in before it: {}; {}; {}.",
+                        "{}, followed by an element that was enqueued earlier: {}; {}; {}.",
                         self.clause(other),
                         self.clause(put),
                         self.clause(other_put),
@@ -281,14 +285,14 @@ impl<'h> Fifo<'h> {
             let puts: Vec<String> = left.iter().map(|&put| self.clause(put)).collect();
             let sentence = match before {
                 0 => format!(
-                    "{told}, but another element was put in before {name}, and taken later: {}; {late}; that one was never taken.",
+                    "{told}, but another element was enqueued before {name} and never dequeued: {}; {late}.",
                     puts[0]
                 ),
                 _ => {
                     let unknown: Vec<String> = takings.iter().map(|&taking| self.clause(taking)).collect();
                     format!(
-                        "{told}, but {} without a known taking were put in before {name}, and no more than {} \
-                         can have taken one by then: {}; {late}; {}.",
+                        "{told}, but {} with no known dequeue were enqueued before {name}, and no more than {} \
+                         could have dequeued one by then: {}; {late}; {}.",
                         count(left.len(), "element"),
                         count(takings.len(), "operation"),
                         list(&puts, TOLD),

@@ -131,11 +131,13 @@ impl Model for KeyValue {
             match (&operation.request, &operation.outcome) {
                 (Request::Read { .. }, Outcome::Ok(found)) => match self.found(&operation.request, found) {
                     Some(FoundText::Node(_)) => None,
-                    Some(FoundText::Aborted) => {
-                        Some((index, ABORTED_READ, "that takes a write or an append that certainly did not happen"))
-                    }
+                    Some(FoundText::Aborted) => Some((
+                        index,
+                        ABORTED_READ,
+                        "that requires a write or an append that certainly did not happen",
+                    )),
                     Some(FoundText::Garbage) | None => {
-                        Some((index, GARBAGE_READ, "no writes and appends make this text"))
+                        Some((index, GARBAGE_READ, "no sequence of writes and appends produces this text"))
                     }
                 },
                 _ => None,

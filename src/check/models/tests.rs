@@ -174,7 +174,7 @@ fn a_refutation_shows_the_longest_prefix_and_what_cannot_follow() {
     let history = history("1 e1 ok 0 1\n1 e2 ok 2 3\n2 d ok2 4 5\n2 d ok1 6 7");
     let found = refutation(linearizable(&QueueModel, &history, Budget::default()));
     assert_eq!((found.linearized, found.state_after.as_str()), (vec![0, 1], "[1, 2]"));
-    let why = "s-2 dequeue from k0 -> 2 (4s, acknowledged at 5s), but what came before leaves [1, 2] (s-1 enqueue 2 into k0 (2s, \
+    let why = "s-2 dequeue from k0 -> 2 (4s, acknowledged at 5s), but the preceding operations leave [1, 2] (s-1 enqueue 2 into k0 (2s, \
                acknowledged at 3s))";
     assert_eq!(found.stuck, [(2, why.to_owned())]);
     let history = crate::testing::history("1 l ok1 0 1\n2 l ok2 2 3");
@@ -215,7 +215,7 @@ fn long_queues_are_decided_and_a_planted_violation_is_found() {
     let (last, next) = (2 * last.number as usize, 2 * last.number as usize + 3);
     unknown.operations[last + 1].outcome = Outcome::Fail("refused".into());
     match QueueModel.decide(&unknown, &all) {
-        // The first 400 are left, and 399 takings can have taken one.
+        // The first 400 are left, and 399 takings could have dequeued one.
         Decision::Refuted { core, sentence, .. } => {
             assert_eq!(core.len(), 2 + 400 + 399, "{sentence}");
             assert!(core.contains(&last) && core.contains(&next), "{sentence}");
@@ -239,16 +239,16 @@ fn a_queue_tells_how_it_went_wrong() {
         Decision::Refuted { sentence, .. } => assert_eq!(sentence, expected),
         decision => panic!("{decision:?}"),
     };
-    check("1 d ok1 0 1", "s-0 dequeue from k0 -> 1 (0s, acknowledged at 1s), but 1 was never put in.");
+    check("1 d ok1 0 1", "s-0 dequeue from k0 -> 1 (0s, acknowledged at 1s), but 1 was never enqueued.");
     check(
         "1 e1 ok 0 1\n1 e2 ok 2 3\n2 d ok2 4 5",
-        "s-2 dequeue from k0 -> 2 (4s, acknowledged at 5s), but another element was put in before 2, and taken later: s-0 \
-         enqueue 1 into k0 (0s, acknowledged at 1s); s-1 enqueue 2 into k0 (2s, acknowledged at 3s); that one was never taken.",
+        "s-2 dequeue from k0 -> 2 (4s, acknowledged at 5s), but another element was enqueued before 2 and never dequeued: s-0 \
+         enqueue 1 into k0 (0s, acknowledged at 1s); s-1 enqueue 2 into k0 (2s, acknowledged at 3s).",
     );
     check(
         "1 e1 ok 0 1\n1 e2 ok 0 1\n3 d info 0 1\n4 e3 ok 2 3\n2 d ok3 4 5",
-        "s-4 dequeue from k0 -> 3 (4s, acknowledged at 5s), but 2 elements without a known taking were put in before \
-         3, and no more than 1 operation can have taken one by then: s-0 enqueue 1 into k0 (0s, acknowledged at 1s) and s-1 \
+        "s-4 dequeue from k0 -> 3 (4s, acknowledged at 5s), but 2 elements with no known dequeue were enqueued before \
+         3, and no more than 1 operation could have dequeued one by then: s-0 enqueue 1 into k0 (0s, acknowledged at 1s) and s-1 \
          enqueue 2 into k0 (0s, acknowledged at 1s); s-3 enqueue 3 into k0 (2s, acknowledged at 3s); s-2 dequeue from k0 (0s, \
          outcome unknown: timeout).",
     );

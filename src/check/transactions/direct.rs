@@ -108,7 +108,7 @@ impl Direct<'_> {
                 ReadResult::Register(value) => value.filter(is_later),
             };
             if let Some(value) = early {
-                let story = || format!("{name} reads {value} from {key} before it writes it itself.");
+                let story = || format!("{name} reads {value} from {key} before its own write of that value.");
                 // Elle's future read, a cycle of one transaction.
                 self.add(AnomalyKind::G1c, vec![index], story);
             } else if !known.allows(found) {
@@ -199,7 +199,7 @@ impl Direct<'_> {
                     let place = elements.iter().zip(longest).take_while(|(one, two)| one == two).count();
                     let (one, two) = (around(elements, place), around(longest, place));
                     format!(
-                        "{name} reads {one} from {}, and {other_name} reads {two}; neither continues the other.",
+                        "{name} reads {one} from {}, and {other_name} reads {two}; neither is a prefix of the other.",
                         object.key
                     )
                 });
@@ -317,8 +317,8 @@ fn expectation(known: &OwnView<'_>, found: ReadResult<'_>) -> String {
         (None, _) => format!("although it has just appended {:?}", known.appended),
         (Some(ReadResult::List(held)), _) => {
             let expected = Value::List([held, &known.appended].concat()).in_brief();
-            format!("although by its own operations it holds {expected}")
+            format!("although its own operations imply {expected}")
         }
-        (Some(held), _) => format!("although by its own operations it holds {}", shown(held)),
+        (Some(held), _) => format!("although its own operations imply {}", shown(held)),
     }
 }

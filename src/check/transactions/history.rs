@@ -119,14 +119,14 @@ impl fmt::Display for TransactionError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::MixedTypes(key) => {
-                write!(f, "{key} is used as a list and as a register; give each type of object keys of its own")
+                write!(f, "{key} is used as a list and as a register; use separate keys for each type of object")
             }
             Self::Unsupported(id, request) => write!(
                 f,
-                "{id} ({request}) is no transaction; transactions consist of reads, writes of registers and appends to lists"
+                "{id} ({request}) is not a transaction; transactions consist of reads, writes of registers and appends to lists"
             ),
             Self::Answers(id, reads, values) => {
-                write!(f, "{id} has reads: {reads}, answers: {values}; there must be one for each read")
+                write!(f, "{id} has reads: {reads}, answers: {values}; each read needs exactly one answer")
             }
             Self::WrongValue(id, key, value) => write!(
                 f,

@@ -33,7 +33,7 @@ fn sentence(history: &TransactionHistory, step: &CycleStep) -> String {
     match (step.link, step.fact) {
         (EdgeKind::Depends { dependency, by, .. }, Some(fact)) => dependence(a, b, dependency, by, &fact),
         (EdgeKind::Precedes(Order::Realtime), _) => {
-            format!("{a} was over at {}, before {b} began at {}.", one.completed, two.invoked)
+            format!("{a} ended at {}, before {b} began at {}.", one.completed, two.invoked)
         }
         (EdgeKind::Precedes(_) | EdgeKind::Depends { .. }, _) => {
             format!("{a} comes before {b} in session {}.", one.session)
@@ -55,12 +55,12 @@ fn dependence(a: &str, b: &str, dependency: DependencyKind, by: Order, fact: &Ed
             Some(_) => format!("{a} reads {key} up to {from}, without {to}, which {b} appends."),
         },
         (_, false) => match by {
-            Order::Any => format!("{a} reads {key} = {from}, which {b} replaces by {to}."),
+            Order::Any => format!("{a} reads {key} = {from}, which {b} replaces with {to}."),
             Order::Session => {
-                format!("{a} reads {key} = {from}, and {b} writes {to}; in one session {from} was there before {to}.")
+                format!("{a} reads {key} = {from}, and {b} writes {to}; in one session {from} preceded {to}.")
             }
             Order::Realtime => {
-                format!("{a} reads {key} = {from}, and {b} writes {to}; in real time {from} was there before {to}.")
+                format!("{a} reads {key} = {from}, and {b} writes {to}; in real time {from} preceded {to}.")
             }
         },
     }

@@ -271,19 +271,16 @@ fn a_cycle_is_told_edge_by_edge() {
     );
     check(
         "0-1 x=1\n2-3 x=2\n4-5 x:1",
-        &[
-            "t2 reads k1 = 1, and t1 writes 2; in real time 1 was there before 2.",
-            "t1 was over at 3s, before t2 began at 4s.",
-        ],
+        &["t2 reads k1 = 1, and t1 writes 2; in real time 1 preceded 2.", "t1 ended at 3s, before t2 began at 4s."],
     );
     check(
         "#1 0-1 x:nil x=1\n#1 2-3 x:nil",
-        &["t1 reads k1 = nil, which t0 replaces by 1.", "t0 comes before t1 in session 1."],
+        &["t1 reads k1 = nil, which t0 replaces with 1.", "t0 comes before t1 in session 1."],
     );
     check("x=1 y:2 y=3\nx:1 x=2 y=2", &["t0 writes k1 = 1, which t1 reads.", "t1 writes k2 = 2, which t0 reads."]);
-    check("x+1\nx+2\nx[1]\nx[2]", &["t3 reads [2] from k1, and t2 reads [1]; neither continues the other."]);
+    check("x+1\nx+2\nx[1]\nx[2]", &["t3 reads [2] from k1, and t2 reads [1]; neither is a prefix of the other."]);
     check("x[] x+1\nx[] x+2", &["t0 and t1 all read k1 before its first write, and all write it."]);
-    check("x+1\nx[1] x+2 x[1]", &["t1 reads [1] from k1, although by its own operations it holds [1, 2]."]);
+    check("x+1\nx[1] x+2 x[1]", &["t1 reads [1] from k1, although its own operations imply [1, 2]."]);
 }
 
 #[test]
@@ -401,17 +398,17 @@ fn what_is_no_transaction_is_refused_with_a_reason() {
     refuse(
         transaction(Request::Write { key: Key(1), value: Value::Int(3) }),
         vec![],
-        "k1 is used as a list and as a register; give each type of object keys of its own",
+        "k1 is used as a list and as a register; use separate keys for each type of object",
     );
     refuse(
         transaction(Request::Add { key: Key(2), delta: 3 }),
         vec![],
-        "s-1 (add 3 to k2) is no transaction; transactions consist of reads, writes of registers and appends to lists",
+        "s-1 (add 3 to k2) is not a transaction; transactions consist of reads, writes of registers and appends to lists",
     );
     refuse(
         transaction(Request::Read { key: Key(2) }),
         vec![],
-        "s-1 has reads: 1, answers: 0; there must be one for each read",
+        "s-1 has reads: 1, answers: 0; each read needs exactly one answer",
     );
     refuse(
         transaction(Request::Read { key: Key(1) }),

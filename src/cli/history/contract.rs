@@ -121,7 +121,7 @@ fn queue(history: &History, limits: QueueLimits) -> Consistent {
     }
     if report.left > limits.lost {
         let why = format!(
-            "{} may be lost or still inside: the queue was never found empty",
+            "{} may be lost or still queued: the queue was never found empty",
             count(report.left, "acknowledged element")
         );
         return Consistent::Unknown { why };

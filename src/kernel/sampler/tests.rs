@@ -174,7 +174,7 @@ fn what_cannot_be_is_an_error_that_says_why() {
     [0.0, -1.0, f64::NAN, f64::INFINITY].into_iter().for_each(|shape| check(Sampler::pareto(MS, shape), "shape"));
     check(Sampler::empirical(&[]), "minimum");
     check(Sampler::empirical(&[(0, MS), (5, MS)]), "maximum");
-    check(Sampler::empirical(&[(0, MS), (5, MS), (5, MS), (1_000_000_000, MS)]), "must rise");
+    check(Sampler::empirical(&[(0, MS), (5, MS), (5, MS), (1_000_000_000, MS)]), "must be strictly increasing");
     check(Sampler::empirical(&[(0, ms(2)), (1_000_000_000, MS)]), "shorter span");
     check(Sampler::mixture(vec![]), "above zero");
     check(Sampler::mixture(vec![(0, Sampler::constant(MS))]), "above zero");

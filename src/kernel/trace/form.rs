@@ -75,13 +75,13 @@ impl DecodedTrace {
         let hashed = bytes.len() - reader.0.len();
         let checksum = reader.u64()?;
         if !reader.0.is_empty() {
-            return Err(TraceError::Corrupted("something follows its end"));
+            return Err(TraceError::Corrupted("data follows its end"));
         }
         if checksum != checksum_of(&bytes[..hashed]) {
-            return Err(TraceError::Corrupted("its checksum differs from its content"));
+            return Err(TraceError::Corrupted("its checksum does not match its content"));
         }
         if digest != digest_of(&records) {
-            return Err(TraceError::Corrupted("its digest differs from its records"));
+            return Err(TraceError::Corrupted("its digest does not match its records"));
         }
         Ok(Self { header, records, digest, labels })
     }

@@ -109,12 +109,12 @@ fn wrong_bytes_are_named() {
     check(b"{\"version\": 1}", TraceError::NotATrace);
     check(&changed(8, 7), TraceError::Version(7));
     (8..good.len()).for_each(|length| check(&good[..length], TraceError::Truncated));
-    check(&[&good[..], b"x"].concat(), TraceError::Corrupted("something follows its end"));
-    check(&changed(20, b'W'), TraceError::Corrupted("its checksum differs from its content"));
+    check(&[&good[..], b"x"].concat(), TraceError::Corrupted("data follows its end"));
+    check(&changed(20, b'W'), TraceError::Corrupted("its checksum does not match its content"));
 
     // Sealed again with a true checksum: magic 8, version 4, header 8 + 12, labels 8 + 8 + 13 + 12, count 8.
     let first = 81;
-    check(&resealed(changed(first, 6)), TraceError::Corrupted("its digest differs from its records"));
+    check(&resealed(changed(first, 6)), TraceError::Corrupted("its digest does not match its records"));
     check(&resealed(changed(first + 40, 0)), TraceError::Corrupted("a record is not caused by an earlier one"));
     check(&resealed(changed(first + 45 + 33, 1)), TraceError::Corrupted("a record is not caused by an earlier one"));
     check(&resealed(changed(first + 41, 3)), TraceError::Corrupted("a record has no label"));

@@ -144,7 +144,7 @@ fn anomaly(run: &Run, check: &Check, shown: &[usize]) -> Vec<Scene> {
             missed.and_then(|it| Some((run.history().operations.get(it.overwritten_by)?, it.by)))
         {
             let (writer, before) = (run.history().id(newer), duration(by));
-            says = format!("{}, which {writer} had overwritten {before} before.", says.trim_end_matches('.'));
+            says = format!("{}, which {writer} had overwritten {before} earlier.", says.trim_end_matches('.'));
         }
         let moment = Scene::around((operation.invoked, operation.completed), says, place(index, shown)?);
         Some(Scene { key: operation.request.key(), is_stale: missed.is_some(), ..moment })
@@ -159,7 +159,7 @@ fn faults(run: &Run, is_about_leaders: bool) -> Vec<Scene> {
     let last = run.load_operations().last().map_or(run.simulated, |operation| operation.invoked);
     for (index, fault) in run.faults.iter().enumerate().filter(|(_, fault)| fault.started).take(FAULTS) {
         let Some(start) = fault.start else { continue };
-        let begins = if start == Time::ZERO { "is there from the beginning" } else { "begins" };
+        let begins = if start == Time::ZERO { "is active from the start" } else { "begins" };
         let says = format!("{} \"{}\" {begins}: {}.", capital(fault.kind), fault.id, targets(run, fault));
         moments.push(Scene::around((start, start), says, json!({ "kind": "fault", "index": index })));
         if let Some(end) = fault.end.filter(|&end| end > start && end < last) {
@@ -214,7 +214,7 @@ fn conclusion(run: &Run, refuted: Option<&Check>) -> String {
             shortened(&format!("So \"{}\" is refuted: {}. {}", check.name, check.observed, check.explanation))
         }
         None if run.verdict == Verdict::Holds => format!("At {} all expectations have held.", brief(run.simulated)),
-        None => "Nothing was refuted, and not everything was put to the test.".to_owned(),
+        None => "Nothing was refuted, but not everything was tested.".to_owned(),
     }
 }
 

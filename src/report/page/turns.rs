@@ -23,7 +23,7 @@ pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
         }
         TurnEvent::Herd { cache, behind, key, calls } => {
             let calls = count(*calls);
-            format!("{cache} has no {key}: {calls} requests go on to {behind} before the first answer is back.")
+            format!("{cache} has no {key}: {calls} requests go to {behind} before the first answer arrives.")
         }
         TurnEvent::Single(index) => operation(*index).map_or_else(String::new, |it| about(run, it)),
         TurnEvent::Load { before, now } => {
@@ -35,7 +35,7 @@ pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
                 run.name(*node),
                 match state.as_str() {
                     "open" => "opens: calls fail at once, without waiting",
-                    "half open" => "is half open: a few calls may try",
+                    "half open" => "is half open: a few trial calls pass",
                     _ => "closes: calls pass again",
                 },
             );
@@ -50,29 +50,31 @@ pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
             )
         }
         TurnEvent::Unanswered(index) => operation(*index)
-            .map_or_else(String::new, |it| format!("The first without an answer: {}", about(run, it))),
+            .map_or_else(String::new, |it| format!("The first request without an answer: {}", about(run, it))),
         TurnEvent::Longest { queue, of, length } => match *queue {
-            MESSAGES => format!("{} messages wait in {of}, the most of the run.", count(*length)),
-            FOR_CORE => format!("{} requests wait for a processor of {of}, the most of the run.", count(*length)),
-            _ => format!("{} requests wait to be let in at {of}, the most of the run.", count(*length)),
+            MESSAGES => format!("{} messages wait in {of}, the peak of the run.", count(*length)),
+            FOR_CORE => format!("{} requests wait for a processor of {of}, the peak of the run.", count(*length)),
+            _ => format!("{} requests wait for admission at {of}, the peak of the run.", count(*length)),
         },
         TurnEvent::Worst { answered, of } => {
             format!("The worst moment: {} of {} requests are answered.", count(*answered), count(*of))
         }
         TurnEvent::Lasting { healed, answered, of } => format!(
-            "{} after the fault has ended, {} of {} requests are answered: the trigger has gone, and the failure stays.",
+            "{} after the fault has ended, {} of {} requests are answered: the trigger is gone, but the failure persists.",
             duration(*healed),
             count(*answered),
             count(*of)
         ),
         TurnEvent::Recovered => "From here on everything is answered again.".to_owned(),
-        TurnEvent::Again(index) => operation(*index).map_or_else(String::new, |it| {
-            format!("{} is the first request to be sent again.", run.history().id(it))
-        }),
+        TurnEvent::Again(index) => operation(*index)
+            .map_or_else(String::new, |it| format!("{} is the first request to be retried.", run.history().id(it))),
         TurnEvent::Started(node) => format!("{} starts.", run.name(*node)),
         TurnEvent::Slowest { operation: index, usually } => operation(*index).map_or_else(String::new, |it| {
             let (id, took) = (run.history().id(it), duration(it.completed.since(it.invoked)));
-            format!("The longest wait for an answer: {id} waits for {took}. Usual are {}.", duration(*usually))
+            format!(
+                "The longest wait for an answer: {id} waits for {took}. The usual wait is {}.",
+                duration(*usually)
+            )
         }),
         TurnEvent::Tail { slow, of } => {
             format!(
@@ -83,11 +85,10 @@ pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
         }
         TurnEvent::Usual(index) => operation(*index).map_or_else(String::new, |it| {
             let took = duration(it.completed.since(it.invoked));
-            format!("One request on its way: {} is answered after {took}.", run.history().id(it))
+            format!("A typical request: {} is answered after {took}.", run.history().id(it))
         }),
         TurnEvent::Rare { node, path, times } => {
-            let often =
-                if *times == 1 { "once".to_owned() } else { format!("for the first of {} times", count(*times)) };
+            let often = if *times == 1 { "once".to_owned() } else { format!("the first of {} times", count(*times)) };
             format!("{}: {}, {often}.", run.name(*node), rare(path))
         }
     }
@@ -96,11 +97,11 @@ pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
 /// A rare path in words; those of the stores are words already.
 fn rare(path: &str) -> &str {
     match path {
-        "handler.answered_too_late" => "a request is answered whose caller has given up",
-        "handler.expired_while_waiting" => "a request is dropped that has waited for too long",
+        "handler.answered_too_late" => "a request is answered after its caller has given up",
+        "handler.expired_while_waiting" => "a request is dropped after waiting too long",
         "handler.refused" => "a request is refused at the entry",
         "queue.message_came_back" => "an unacknowledged message is delivered again",
-        "queue.dead_letter" => "a message that failed too often is put aside",
+        "queue.dead_letter" => "a message that failed too often becomes a dead letter",
         "queue.sent_twice" => "a message that arrives twice is recognised",
         words => words,
     }

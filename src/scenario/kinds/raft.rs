@@ -153,7 +153,7 @@ mod tests {
         let patience = |settings: &str| format!(r#"{{ "election_timeout": {settings} }}"#);
         check(&patience(r#"{ "min": "2s", "max": "1s" }"#), "the longest timeout (1s) is below the shortest (2s)");
         check(&patience(r#"{ "min": "50ms" }"#), "start an election after 50ms, before they hear a heartbeat");
-        check(r#"{ "members": 4 }"#, "there cannot be 3 replicas: 4 of them are to be members at first");
+        check(r#"{ "members": 4 }"#, "there cannot be 3 replicas: 4 of them are set to be initial members");
         check(r#"{ "reads": { "lease": {} } }"#, "clock_drift_bound");
         check(r#"{ "snapshot_after": 0 }"#, "snapshot_after");
     }

@@ -23,7 +23,7 @@ pub const TORN_TAIL: &str = "cut the torn tail of a log";
 /// A point of every kind of service that keeps such a log.
 pub const SHORT_GROUP: RarePoint = RarePoint {
     name: "log.short_group",
-    doc: "Of several records that wait for the disk one is written alone, and the others wait for the next group.",
+    doc: "Only one of several pending records is written; the others wait for the next group commit.",
 };
 
 /// What most records take at most.
@@ -195,7 +195,7 @@ impl<R: LogRecord> Log<R> {
     pub const fn waits_for(&self) -> Option<&'static str> {
         match self.state {
             LogState::Closed | LogState::Reading(..) => Some("its log to be read"),
-            LogState::Cutting(_) | LogState::Opening(_) => Some("its log to be mended"),
+            LogState::Cutting(_) | LogState::Opening(_) => Some("its log to be repaired"),
             LogState::Broken => Some("a restart, because its disk has failed"),
             LogState::Idle | LogState::Appending(..) | LogState::Syncing(_) | LogState::Replacing(..) => None,
         }

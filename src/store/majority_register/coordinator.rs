@@ -224,7 +224,7 @@ impl RegisterOperation {
             RegisterGoal::Write(_) => "write",
         };
         let what = match self.phase {
-            RegisterPhase::Query { .. } => "say what they hold",
+            RegisterPhase::Query { .. } => "report their values",
             RegisterPhase::Store { .. } => "store it",
         };
         format!("{goal} {} waits for {missing} of replicas {} to {what}", self.key, silent.join(", "))

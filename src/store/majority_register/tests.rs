@@ -52,7 +52,7 @@ fn without_a_majority_nothing_is_done_or_it_is_unknown() {
     store.run_for(Span::from_millis(100));
     let waits = store.view(0).waits_for;
     for operation in ["read", "write"] {
-        let expected = format!("{operation} k3 waits for 1 of replicas 1, 2 to say what they hold");
+        let expected = format!("{operation} k3 waits for 1 of replicas 1, 2 to report their values");
         assert!(waits.contains(&expected), "{waits:?}");
     }
     store.run_for(Span::from_millis(500));

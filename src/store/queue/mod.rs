@@ -101,7 +101,7 @@ impl Protocol for Queue {
 
     fn refuses(&self, replicas: u32) -> Option<String> {
         (replicas > 1 && !self.durable)
-            .then(|| "they keep the messages on their disks, so it is `durable`".to_owned())
+            .then(|| "replicas keep the messages on their disks, so the queue must be `durable`".to_owned())
     }
 
     fn rare_paths(&self) -> &'static [&'static str] {

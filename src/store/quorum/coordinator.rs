@@ -346,7 +346,7 @@ impl QuorumOperation {
         let silent: Vec<_> = silent.iter().map(u32::to_string).collect();
         let missing = self.needed.saturating_sub(self.answered.len());
         let (goal, what) = match self.goal {
-            QuorumGoal::Read { .. } => ("read", "say what they hold"),
+            QuorumGoal::Read { .. } => ("read", "report their values"),
             QuorumGoal::Write { .. } => ("write", "store it"),
         };
         Some(format!("{goal} {} waits for {missing} of replicas {} to {what}", self.key, silent.join(", ")))

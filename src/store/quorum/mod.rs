@@ -235,7 +235,7 @@ impl Protocol for Quorum {
 
     fn refuses(&self, replicas: u32) -> Option<String> {
         (self.n > replicas)
-            .then(|| format!("each object is held by n = {} of them, so there must be as many", self.n))
+            .then(|| format!("each object is held by n = {} of them, so there must be at least that many", self.n))
     }
 
     fn holds(&self, key: Key, replica: NodeId, replicas: &[NodeId]) -> bool {

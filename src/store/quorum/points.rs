@@ -9,20 +9,20 @@ pub(super) const ASK_ONE_MORE: RarePoint = RarePoint {
 };
 pub(super) const COMPARE_NOW: RarePoint = RarePoint {
     name: "quorum.compare_now",
-    doc: "When an operation has ended, its coordinator compares what it holds with another replica at once.",
+    doc: "Right after an operation, its coordinator compares its data with another replica.",
 };
 pub(super) const HAND_OFF_AGAIN: RarePoint = RarePoint {
     name: "quorum.hand_off_again",
-    doc: "A hint that its owner has taken is kept, and handed off once more.",
+    doc: "A hint is kept after its owner has accepted it, and is handed off again.",
 };
 pub(super) const SKIP_READ_REPAIR: RarePoint = RarePoint {
     name: "quorum.skip_read_repair",
-    doc: "A read leaves replicas that it finds behind to anti-entropy.",
+    doc: "A read skips read repair and leaves stale replicas to anti-entropy.",
 };
 pub(super) const STAND_IN_EARLY: RarePoint = RarePoint {
     name: "quorum.stand_in_early",
-    doc: "Another replica stands in for one of the preference list, or keeps its copy for it, although nothing is \
-          known against that one.",
+    doc: "Another replica stands in for a member of the preference list, or keeps a hint for it, although that \
+          member is not suspected.",
 };
 
 pub(super) const ALL: [RarePoint; 6] =

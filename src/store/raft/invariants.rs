@@ -187,8 +187,9 @@ impl RaftInvariants {
             match self.committed.get(index as usize - 1) {
                 Some(entry) if entry.fingerprint == fingerprint => {}
                 Some(_) => {
-                    let explanation =
-                        format!("replica {number} applies another entry {index} than was applied before elsewhere");
+                    let explanation = format!(
+                        "replica {number} applies an entry {index} that differs from the one applied earlier elsewhere"
+                    );
                     found.push(Breach { invariant: "state_machine_safety", explanation });
                     break;
                 }

@@ -166,7 +166,7 @@ impl Protocol for Raft {
 
     fn refuses(&self, replicas: u32) -> Option<String> {
         let members = self.members.filter(|&members| members > replicas)?;
-        Some(format!("{members} of them are to be members at first"))
+        Some(format!("{members} of them are set to be initial members"))
     }
 
     /// A replica that reaches a majority can be elected. Where members come and go, they are not known here: then a

@@ -8,16 +8,16 @@ use crate::log::SHORT_GROUP;
 
 pub(super) const COMPACT_NOW: RarePoint = RarePoint {
     name: "raft.compact_now",
-    doc: "A replica takes a snapshot before it has to, and keeps no entry in memory that the snapshot stands for.",
+    doc: "A replica takes a snapshot early, and drops from memory all entries that the snapshot covers.",
 };
 pub(super) const HAND_OVER: RarePoint = RarePoint {
     name: "raft.hand_over",
-    doc: "A leader lets another member take over, of its own accord, and takes no requests meanwhile.",
+    doc: "A leader transfers leadership to another member unasked, and accepts no requests meanwhile.",
 };
 pub(super) const IMPATIENT: RarePoint = RarePoint {
     name: "raft.impatient",
-    doc: "A replica stands for election at once; where reads go by leases, only when it has heard no leader for the shortest \
-          election timeout.",
+    doc: "A replica starts an election at once; with lease reads, only if it has heard from no leader for the \
+          shortest election timeout.",
 };
 pub(super) const REJECT_APPEND: RarePoint = RarePoint {
     name: "raft.reject_append",
@@ -25,9 +25,9 @@ pub(super) const REJECT_APPEND: RarePoint = RarePoint {
           agree.",
 };
 pub(super) const SHORT_APPEND: RarePoint =
-    RarePoint { name: "raft.short_append", doc: "A leader sends one entry alone where it could send several." };
+    RarePoint { name: "raft.short_append", doc: "A leader sends a single entry where it could send several." };
 pub(super) const STEP_DOWN: RarePoint =
-    RarePoint { name: "raft.step_down", doc: "A leader steps down instead of speaking up." };
+    RarePoint { name: "raft.step_down", doc: "A leader steps down instead of sending a heartbeat." };
 
 pub(super) const ALL: [RarePoint; 7] =
     [SHORT_GROUP, COMPACT_NOW, HAND_OVER, IMPATIENT, REJECT_APPEND, SHORT_APPEND, STEP_DOWN];

@@ -9,9 +9,9 @@ pub(super) const EARLY_SYNC: RarePoint = RarePoint {
 };
 pub(super) const HOLD_ANSWERS: RarePoint = RarePoint {
     name: "single.hold_answers",
-    doc: "Writes that are accepted are acknowledged 5 ms later, or with the next ones.",
+    doc: "Accepted writes are acknowledged 5 ms later, or with the next ones.",
 };
 pub(super) const REFUSE_WRITE: RarePoint =
-    RarePoint { name: "single.refuse_write", doc: "A write that could be taken is refused." };
+    RarePoint { name: "single.refuse_write", doc: "A write is refused although it could be accepted." };
 
 pub(super) const ALL: [RarePoint; 4] = [EARLY_SYNC, HOLD_ANSWERS, REFUSE_WRITE, SHORT_GROUP];

@@ -142,7 +142,7 @@ impl OpenTransaction {
                 format!("shards {} to prepare", missing.keys().map(number).collect::<Vec<_>>().join(", "))
             }
             CommitPhase::Stamping { .. } => "shard 0 to give a commit timestamp".to_owned(),
-            CommitPhase::Deciding { .. } => "its disk to keep the decision".to_owned(),
+            CommitPhase::Deciding { .. } => "its disk to store the decision".to_owned(),
         };
         format!("in transaction {}, {what}", id.0)
     }

@@ -5,11 +5,11 @@ use crate::log::SHORT_GROUP;
 
 pub(super) const DELIVER_LATE: RarePoint = RarePoint {
     name: "transactional.deliver_late",
-    doc: "A coordinator that has committed answers its client and tells the shards only when the time to ask again has come.",
+    doc: "A coordinator that has committed answers its client, but tells the shards only when the next retry is due.",
 };
 pub(super) const INQUIRE_EARLY: RarePoint = RarePoint {
     name: "transactional.inquire_early",
-    doc: "A shard asks at once what has become of the transaction that it prepares.",
+    doc: "A shard asks at once for the outcome of the transaction that it prepares.",
 };
 pub(super) const REFUSE_PREPARE: RarePoint = RarePoint {
     name: "transactional.refuse_prepare",

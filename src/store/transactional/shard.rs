@@ -137,7 +137,7 @@ impl ShardState {
             view.entry(*key, since.0, value);
         }
         for (id, Prepared { coordinator, .. }) in &self.prepared {
-            view.waits_for(format!("node {} to tell what becomes of transaction {}", coordinator.0, id.0));
+            view.waits_for(format!("node {} to report the outcome of transaction {}", coordinator.0, id.0));
         }
     }
 }

@@ -111,7 +111,7 @@ fn what_nobody_decided_is_aborted_when_its_coordinator_is_back() {
     store.run_for(Span::from_millis(200));
     assert_eq!(store.result(waiting), None, "it waits for what is prepared");
     let waits = store.view(0).waits_for;
-    assert!(waits.iter().any(|reason| reason.contains("node 1 to tell what becomes of transaction 1")), "{waits:?}");
+    assert!(waits.iter().any(|reason| reason.contains("node 1 to report the outcome of transaction 1")), "{waits:?}");
     store.restart(1);
     store.run_for(Span::from_millis(200));
     assert_eq!(store.result(waiting), Some(&Ok(Reply::Ok(Value::Nil))));

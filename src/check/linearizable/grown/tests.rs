@@ -40,23 +40,23 @@ fn a_refutation_of_a_log_or_a_set_is_a_few_operations_and_a_sentence() {
     check(
         "1 i2 ok 0 9\n2 i1 ok 0 9\n3 r ok[2,1] 2 3",
         &[2],
-        "s-2 reads [2, 1] (2s to 3s): a set answers in ascending order.",
+        "s-2 reads [2, 1] (2s to 3s): the elements of a set must be in ascending order.",
     );
-    check("1 +2 ok 0 1\n3 r ok5 2 3", &[1], "s-1 reads 5 (2s to 3s): that is no list of elements.");
+    check("1 +2 ok 0 1\n3 r ok5 2 3", &[1], "s-1 reads 5 (2s to 3s): that is not a list of elements.");
     check(
         "1 i2 ok 0 1\n3 r ok[2]|0 2 3",
         &[1],
-        "s-1 reads [2] | nil (2s to 3s): siblings, where a linearizable object has one value.",
+        "s-1 reads [2] | nil (2s to 3s): these are siblings, but a linearizable object has one value.",
     );
     check(
         "1 +1 ok 0 9\n2 +2 ok 0 9\n3 r ok[1] 2 3\n4 r ok[2,1] 2 3",
         &[2, 3],
-        "s-2 reads [1] (2s to 3s) and s-3 reads [2, 1] (2s to 3s): neither continues the other.",
+        "s-2 reads [1] (2s to 3s) and s-3 reads [2, 1] (2s to 3s): neither is a prefix of the other.",
     );
     check(
         "1 i1 ok 0 9\n2 i2 ok 0 9\n3 r ok[1] 2 3\n4 r ok[2] 2 3",
         &[2, 3],
-        "s-2 reads [1] (2s to 3s) and s-3 reads [2] (2s to 3s): neither has all that the other has.",
+        "s-2 reads [1] (2s to 3s) and s-3 reads [2] (2s to 3s): neither is a subset of the other.",
     );
     check(
         "1 +1 ok 0 1\n1 +2 ok 2 3\n3 r ok[1] 4 5",
@@ -78,7 +78,7 @@ fn a_refutation_of_a_log_or_a_set_is_a_few_operations_and_a_sentence() {
     check(
         "1 +1 ok 0 9\n3 r ok[1] 1 2\n4 r ok0 3 4",
         &[1, 2],
-        "s-2 reads nil (3s to 4s), but more had been seen before it began: s-1 reads [1] (1s to 2s).",
+        "s-2 reads nil (3s to 4s), but more elements had been seen before it began: s-1 reads [1] (1s to 2s).",
     );
 }
 
@@ -145,7 +145,7 @@ fn a_refutation_shows_the_longest_prefix_and_what_cannot_follow() {
         "[1, 2]",
         &[(
             3,
-            "s-3 reads [1] (6s to 7s), but what came before leaves [1, 2] (s-1 appends 2 (2s, acknowledged at 3s))",
+            "s-3 reads [1] (6s to 7s), but the preceding operations leave [1, 2] (s-1 appends 2 (2s, acknowledged at 3s))",
         )],
     );
     check(
@@ -154,7 +154,7 @@ fn a_refutation_shows_the_longest_prefix_and_what_cannot_follow() {
         "[1, 2]",
         &[(
             3,
-            "s-3 reads [2] (6s to 7s), but what came before leaves [1, 2] (s-1 inserts 1 (2s, outcome unknown: timeout))",
+            "s-3 reads [2] (6s to 7s), but the preceding operations leave [1, 2] (s-1 inserts 1 (2s, outcome unknown: timeout))",
         )],
     );
 }

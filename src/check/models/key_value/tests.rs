@@ -73,13 +73,13 @@ fn texts_are_put_and_appended_to() {
     );
     check(
         "1 +2 ok 0 1\n2 r ok6 2 3",
-        Err(("garbage read", "s-1 reads 6 (2s to 3s), but no writes and appends make this text.")),
+        Err(("garbage read", "s-1 reads 6 (2s to 3s), but no sequence of writes and appends produces this text.")),
     );
     check(
         "1 +2 ok 0 1\n1 +3 fail 2 3\n2 r ok5 4 5",
         Err((
             "aborted read",
-            "s-2 reads 5 (4s to 5s), but that takes a write or an append that certainly did not happen.",
+            "s-2 reads 5 (4s to 5s), but that requires a write or an append that certainly did not happen.",
         )),
     );
 }

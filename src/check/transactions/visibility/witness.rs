@@ -172,12 +172,12 @@ impl<'w> Witness<'w> {
             [_] => format!("comes after {first} in its session"),
             way => {
                 let between: Vec<&str> = way.iter().skip(1).map(|step| name(step.from)).collect();
-                format!("sees {first} by way of {}", list(&between, NAMED))
+                format!("sees {first} through {}", list(&between, NAMED))
             }
         };
         let key = fact.key;
         let words =
-            format!("{reader} {why}, and {key} = {newer} of {second}: so {first} wrote {key} = {older} before.");
+            format!("{reader} {why}, and {key} = {newer} of {second}: so {first} wrote {key} = {older} first.");
         Edge { from: step.from, to: Some(step.to), kind: "ww", key: Some(key), words }
     }
 
