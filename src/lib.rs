@@ -38,7 +38,7 @@
 //!   [`scenario::Registry`] gives that kind a name in scenario files. A binary that hands its registry to
 #![cfg_attr(feature = "cli", doc = "  [`cli::main`]")]
 #![cfg_attr(not(feature = "cli"), doc = "  `cli::main` (feature `cli`)")]
-//!   has the whole command line. [`prelude`] has what that takes, and `examples/register.rs` does it.
+//!   has the whole command line. [`prelude`] has the imports for that, and `examples/register.rs` is an example.
 //! - To test a protocol under `cargo test`: [`check_file`] with a scenario file, or `check` with random scenarios (feature `proptest`);
 //!   see [`property`].
 //! - To drive a simulation by hand: [`host::Builder`], [`host::Simulation`].
@@ -53,16 +53,16 @@
 //! | 9 | `cli` | the command line (feature `cli`, on by default) |
 //! | 9 | `playground` | requests and replies of the page that runs scenarios itself (feature `playground`) |
 //! | 8 | [`report`], [`property`] | a finished run as text, JSON, CSV and traces; property tests |
-//! | 7 | [`explore`] | runs beside other runs |
+//! | 7 | [`explore`] | many runs: sweeps, comparisons, shrinking, exploration |
 //! | 6 | [`scenario`] | the file, the registry of kinds, one run |
-//! | 6 | [`import`] | histories from elsewhere |
+//! | 6 | [`import`] | histories recorded by other tools |
 //! | 5 | [`mod@check`] | verdicts |
 //! | 4 | [`load`] | clients and the history that they record |
 //! | 4 | [`service`] | services in front of the data |
 //! | 3 | [`store`], [`call`] | replicated data systems; the client side of a call |
 //! | 2 | [`fault`] | the fault plan |
-//! | 1 | [`host`] | what a node lives in |
-//! | 0 | [`kernel`] | time, pending events, chance, trace |
+//! | 1 | [`host`] | the environment of a node: processor, network, clocks, disk |
+//! | 0 | [`kernel`] | time, pending events, randomness, trace |
 
 #[cfg(feature = "cli")]
 pub mod cli;

@@ -1,4 +1,4 @@
-//! What the author of a protocol needs, for `use partita::prelude::*`.
+//! The imports for writing a protocol: `use partita::prelude::*`.
 //!
 //! ```
 //! use partita::prelude::*;

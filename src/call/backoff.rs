@@ -1,4 +1,4 @@
-//! How long to wait before another attempt.
+//! Backoff: the wait before a retry.
 
 use partita_kernel::{Draw, Span};
 

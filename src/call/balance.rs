@@ -1,4 +1,4 @@
-//! The choice of a replica.
+//! Load balancing: the choice of a replica.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! A connection to a replicated service, as database drivers behave.
+//! A connection to a replicated service that behaves like a database driver.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! A model whose type is not known where its objects are judged: that of a user's own kind of service.
+//! A type-erased model, for the objects of a user's own kind of service.
 
 use std::fmt;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! Convergence: when all is over, do the replicas hold the same?
+//! Convergence: the comparison of the replicas' final states.
 
 use std::collections::{BTreeMap, BTreeSet};
 

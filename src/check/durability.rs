@@ -1,4 +1,4 @@
-//! Lost writes: acknowledged writes that nothing shows any more.
+//! Lost writes: acknowledged writes that are no longer visible.
 
 mod additions;
 

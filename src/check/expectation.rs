@@ -1,4 +1,4 @@
-//! Expectations: what a hypothesis can ask of a run, and how each is judged.
+//! Expectations: the conditions that a hypothesis can set for a run, and their checks.
 
 mod consistency;
 mod contracts;

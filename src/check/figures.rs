@@ -1,4 +1,4 @@
-//! Figures: what is measured of every run, whatever its hypothesis asks.
+//! Figures: the measurements of every run, whatever its hypothesis.
 
 use super::conflicts::conflicting_reads;
 use super::convergence::Replica;

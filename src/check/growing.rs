@@ -1,4 +1,4 @@
-//! What only grows: append logs and grow-only sets.
+//! Grow-only objects: append logs and sets.
 
 use super::linearizable::grown;
 use super::model::{Decision, Model, StateEffect};

@@ -1,4 +1,4 @@
-//! Layer 5: verdicts. What a run's history and its end say about each expectation, and why.
+//! Layer 5: verdicts on each expectation, with explanations, from a run's history and final state.
 //!
 //! Absent here: stores, JSON, the event loop. A checker sees what clients saw (the history) and what the
 //! replicas said of themselves at the end, nothing else; it never asks a store whether it did well.

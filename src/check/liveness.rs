@@ -1,4 +1,4 @@
-//! Liveness: once everything has healed, does every client get on?
+//! Liveness: the progress of every client after all faults have healed.
 
 use std::collections::{BTreeMap, BTreeSet};
 

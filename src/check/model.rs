@@ -1,4 +1,4 @@
-//! What an object is: which answers are legal in which state.
+//! The model of an object: the legal answers in each state.
 
 use std::fmt;
 

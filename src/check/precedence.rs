@@ -1,4 +1,4 @@
-//! Real-time order, as every checker here understands it.
+//! Real-time order, shared by all checkers.
 
 use std::collections::BTreeMap;
 

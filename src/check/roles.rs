@@ -1,4 +1,4 @@
-//! Roles that nodes declare, and how many nodes may be in one together.
+//! Roles that nodes declare, and limits on the number of nodes in a role.
 
 use std::collections::BTreeMap;
 use std::fmt;

@@ -1,4 +1,4 @@
-//! How a run went, slice by slice of its time: what charts show.
+//! Time series of a run, for charts.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Stale reads: reads that return what had been overwritten before they began.
+//! Stale reads: reads of a value that was overwritten before they began.
 
 use std::collections::{BTreeMap, BTreeSet};
 

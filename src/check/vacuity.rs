@@ -1,4 +1,4 @@
-//! When a consistency check that found nothing has proved nothing.
+//! Vacuity: histories in which a consistency check could not have found an anomaly.
 
 use std::collections::BTreeMap;
 

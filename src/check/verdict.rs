@@ -1,4 +1,4 @@
-//! Verdicts: one per expectation, one per run, and how many make one.
+//! Verdicts: one per expectation, one per run, and the rule that combines them.
 
 use std::fmt;
 

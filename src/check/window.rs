@@ -1,4 +1,4 @@
-//! When expectations hold: before, during and after the faults.
+//! The time windows of expectations: before, during and after the faults.
 
 use std::fmt;
 

@@ -1,4 +1,4 @@
-//! Who wrote what, and what kind of object that makes.
+//! The writers of each value, and the kind of object that the writes imply.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! The scenarios that are inside the binary.
+//! The scenarios bundled in the binary.
 
 /// A bundled scenario.
 pub(crate) struct Bundled {

@@ -1,4 +1,4 @@
-//! Layer 8: the scenarios inside the program, and the lessons of a course through them.
+//! Layer 8: the bundled scenarios, and the lessons of a course that uses them.
 
 pub(crate) mod bundled;
 pub(crate) mod lessons;

@@ -1,4 +1,4 @@
-//! The work of guards, process by process. It is no part of the trace.
+//! The work of guards, per process. It is not part of the trace.
 
 use partita_kernel::{Span, Time};
 

@@ -1,4 +1,4 @@
-//! What faults do to a node's process and its processor: slowness, planted panics, limits of memory, other settings.
+//! Faults of a node's process and processor: slowness, injected panics, memory limits, changed settings.
 //!
 //! A process that panics, or is killed for its memory, dies at the end of the handler in which that happens: what the
 //! handler sent does not leave. Its host lives, so the page cache keeps what was not synced, and a supervisor starts it

@@ -1,4 +1,4 @@
-//! Putting a simulation together.
+//! The builder of a simulation.
 
 use std::collections::BTreeMap;
 use std::fmt;

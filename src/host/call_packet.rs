@@ -1,4 +1,4 @@
-//! The parts of a call that travel: what they weigh, and what a forger makes of them.
+//! The packets of a call: their sizes, and their tampered forms.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! Where a run could have gone on otherwise: what is next, and a delivery that something else could overtake.
+//! Choice points of a run: the next event, and deliveries that another event could overtake.
 //!
 //! Nothing here is used by a run that goes on as it does. An exploration stops a simulation before an event, clones it,
 //! and lets the clone take another way ([`Simulation::hold_back`]), which is the way that the run would have taken with a

@@ -1,4 +1,4 @@
-//! Which faults a node's clocks are wrong for, while they are at work and afterwards.
+//! The faults to blame for a node's wrong clocks, while they are active and afterwards.
 
 use super::FaultId;
 use super::NodeId;

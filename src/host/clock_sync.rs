@@ -1,4 +1,4 @@
-//! Clocks that drift by nature, and hosts that keep them right as NTP does.
+//! Natural clock drift, and NTP-like synchronisation by hosts.
 //!
 //! Every so often a host polls a server that knows the true time, and learns by how much its wall clock is wrong, but for
 //! an error of the measurement. It steps the wall clock if that is much, and otherwise slews it: both clocks run a little

@@ -1,4 +1,4 @@
-//! A node's world.
+//! The context of a handler: a node's only access to time, randomness, disk and network.
 
 use partita_kernel::{Draw, Purpose, Span, Stream};
 

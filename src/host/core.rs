@@ -1,4 +1,4 @@
-//! Everything of a simulation except the nodes' own values: what handlers act on through their context.
+//! The state of a simulation except the nodes' own values; handlers act on it through their context.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

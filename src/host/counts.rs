@@ -1,4 +1,4 @@
-//! What nodes and clients count of themselves. It is no part of the trace, so counting costs little and changes no run.
+//! Counters of nodes and clients. They are not part of the trace, so counting costs little and changes no run.
 
 use partita_kernel::Span;
 

@@ -1,4 +1,4 @@
-//! What operators and the outside world change while services run: the load of clients, and switches in the code of nodes.
+//! Controls that change while services run: the load of clients, and switches in the code of nodes.
 
 use partita_kernel::{Span, Time, stable_hash_str};
 

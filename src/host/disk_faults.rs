@@ -1,4 +1,4 @@
-//! What faults do to a disk at work.
+//! Faults of a running disk.
 //!
 //! Each fault draws by a key of its own, for each operation anew, so that faults are independent of each other and of how
 //! long operations take.

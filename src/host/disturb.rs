@@ -1,4 +1,4 @@
-//! What can be done to links from outside, and the fate of messages that do not simply arrive.
+//! External control of links, and the fate of messages that are not delivered normally.
 
 use partita_kernel::{Span, Table, Time, stable_hash};
 

@@ -1,4 +1,4 @@
-//! A node's disk at work: operations take time and happen one after the other.
+//! A node's disk drive: operations take time and run one after the other.
 
 use std::collections::VecDeque;
 

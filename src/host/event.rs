@@ -1,4 +1,4 @@
-//! What is pending in a simulation, and the classes that order what happens at one instant.
+//! The pending events of a simulation, and the classes that order the events of one instant.
 
 use partita_kernel::{EventClass, Span};
 

@@ -1,4 +1,4 @@
-//! Layer 1: what a node lives in: run queue, network, clock, disk, life and death; the [`Node`] trait.
+//! Layer 1: the environment of a node: run queue, network, clock, disk, crash and restart; the [`Node`] trait.
 //!
 //! What a node's author may rely on:
 //!

@@ -1,5 +1,4 @@
-//! What can be done to hosts from outside: crash, restart, pause, change clocks. What can be done to links is in
-//! `disturb`.
+//! External control of hosts: crash, restart, pause, change clocks. Control of links is in `disturb`.
 //!
 //! Every change belongs to a fault and ends with it: overlapping faults are independent, and ending one
 //! removes only its own. A node is up when no fault keeps it down, and runs when no fault pauses it.

@@ -1,4 +1,4 @@
-//! The faults that are at work on links, and what they do to a message; priorities, too, which hold messages back.
+//! The active faults of links and their effects on a message; also priorities, which hold messages back.
 //!
 //! Each fault draws by a key of its own, and for each message anew, as a function of the link and the message's
 //! ordinal on it. So faults are independent of each other and of what links do by themselves, and a fault shifts

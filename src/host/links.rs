@@ -1,4 +1,4 @@
-//! What a fault can do to links: the words in which the layers above ask for it.
+//! The effects of faults on links: the types with which higher layers request them.
 
 use partita_kernel::{Sampler, Span};
 

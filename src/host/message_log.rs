@@ -1,5 +1,5 @@
-//! What was sent, message by message, and how long it took: what a run with random links needs to be said again without
-//! chance. It is kept together with the trace, and changes nothing.
+//! A log of every message sent and its delay, from which a run with random links can be restated without
+//! randomness. It is kept together with the trace, and changes nothing.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! The `Node` trait: what a protocol is written against.
+//! The `Node` trait, which a protocol implements.
 
 use std::convert::Infallible;
 use std::fmt::Debug;

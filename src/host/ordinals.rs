@@ -1,4 +1,4 @@
-//! How many messages a sender has sent to each receiver: a counter for every link in use, kept with the sender
+//! The number of messages from a sender to each receiver: a counter for every link in use, kept with the sender
 //! so that a busy node's counters stay together in the cache.
 
 use std::hint::black_box;

@@ -1,4 +1,4 @@
-//! Replicas that are not needed at the moment, and the callers that know how many there are.
+//! Parked replicas, which are not needed at the moment, and the callers that know the number of replicas.
 
 use super::{Context, CrashKeeps, CrashSettings, FaultId, Node, NodeId, Simulation};
 

@@ -1,4 +1,4 @@
-//! What the simulation keeps of each node besides the node's own value.
+//! The simulation's state for each node, besides the node's own value.
 
 use std::collections::BTreeMap;
 

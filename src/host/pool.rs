@@ -1,4 +1,4 @@
-//! A pool of values that are on their way: each has exactly one owner, the packet that carries its slot.
+//! A pool of values in flight: each has exactly one owner, the packet that carries its slot.
 
 use std::mem::replace;
 

@@ -1,4 +1,4 @@
-//! Priorities of messages: a random schedule that finds what takes few, but rare, orders of messages.
+//! Priorities of messages: a random schedule that finds bugs that need a few rare message orderings.
 //!
 //! Probabilistic concurrency testing (Burckhardt, Kothari, Musuvathi and Nagarakatte, A Randomized Scheduler with
 //! Probabilistic Guarantees of Finding Bugs, ASPLOS 2010) gives each thread a random priority, lets the highest go on

@@ -1,4 +1,4 @@
-//! What nodes measure of themselves over time. A run keeps it only together with its calls.
+//! Gauge readings of nodes over time. A run keeps them only if it keeps its calls.
 
 use std::collections::{BTreeMap, BTreeSet};
 

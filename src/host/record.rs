@@ -1,4 +1,4 @@
-//! What the trace says about a run, and the census of its messages.
+//! The trace records of a run, and the census of its messages.
 //!
 //! Each tag gives the fields of a [`partita_kernel::Record`] their meaning. Tags, like the order of the fields,
 //! are part of the trace's version.

@@ -1,4 +1,4 @@
-//! What travels between services and from clients: requests, replies and the values in them.
+//! Requests, replies and their values, as sent between services and from clients.
 //!
 //! Messages stay inside one service and are the service's own; these few types are what services share, so
 //! that any store gets load, history and checkers without writing them.

@@ -1,4 +1,4 @@
-//! A node's processor: what runs, what waits, and what the running handlers will send when they end.
+//! A node's processor: running and waiting handlers, and the output that running handlers send when they end.
 //!
 //! Messages leave when the handler's work ends. So a slow node is slow to send as well as to receive, and a crash
 //! during the work takes its output back. The price: a handler cannot send first and work afterwards; it has to set a

@@ -1,4 +1,4 @@
-//! Erasing message types: a service keeps its replicas and the messages between them by their own types, and
+//! Type erasure for messages: a service keeps its replicas and the messages between them by their own types, and
 //! the simulation sees only this.
 //!
 //! Because messages stay inside one service, all of them can live in one typed pool: a packet carries a slot

@@ -1,4 +1,4 @@
-//! Waiting for signs of what nodes and clients do: what a triggered fault waits for.
+//! Signs: the actions of nodes and clients that a triggered fault waits for.
 
 use partita_kernel::{EventClass, Span, Time};
 

@@ -1,4 +1,4 @@
-//! One run: takes the next event, and lets it happen.
+//! The event loop of one run.
 
 mod looking;
 mod running;

@@ -1,4 +1,4 @@
-//! Readings of wall clocks by which a store orders its writes. They are no part of the trace, and change no run.
+//! Wall-clock readings by which a store orders its writes. They are not part of the trace, and change no run.
 
 use super::{Context, Key, Node, NodeId, Simulation, Value};
 use partita_kernel::Time;

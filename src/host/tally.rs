@@ -1,4 +1,4 @@
-//! What faults touch, by kind. Only a change counts, not the presence of a fault.
+//! Counts of the things that faults touch, by kind. Only a change counts, not the presence of a fault.
 
 use std::fmt;
 

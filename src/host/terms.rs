@@ -1,4 +1,4 @@
-//! What goes with a request besides what it asks for, as a header goes with a call.
+//! The terms of a request: metadata that travels with it, like the headers of a call.
 //!
 //! So a `Request` says only what an operation means, checkers see no header, and a store can ignore terms that it does not
 //! know. Like everything that a handler can see, terms are part of the digest.

@@ -1,4 +1,4 @@
-//! Invariants that are looked at during the run, not only at its end.
+//! Invariants that are checked during the run, not only at its end.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;

@@ -1,4 +1,4 @@
-//! Random words as a function of a count, for decisions that must not depend on how many others were taken.
+//! Counter-based random words, for decisions that must not depend on the number of other decisions.
 //!
 //! What happens to the n-th message from one place to another depends on the run's seed, the purpose, the two places and
 //! n alone: taking another message, fault or client away shifts nothing. A [`Stream`](super::Stream) could do that

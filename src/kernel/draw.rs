@@ -1,4 +1,4 @@
-//! What can be drawn from a source of random 64-bit words.
+//! Random values drawn from a source of 64-bit words.
 
 use std::ops::RangeInclusive;
 

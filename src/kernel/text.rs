@@ -1,4 +1,4 @@
-//! The bytes of a file as text, whatever program has saved it: UTF-8, or UTF-16, with or without a byte order mark.
+//! Decoding of text files: UTF-8 or UTF-16, with or without a byte order mark.
 
 use std::borrow::Cow;
 

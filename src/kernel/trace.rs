@@ -1,4 +1,4 @@
-//! What happened in a run: always counted and hashed, kept on demand, with a canonical form in bytes.
+//! The trace of a run: always counted and hashed, kept on demand, with a canonical form in bytes.
 
 use super::digest::Digest;
 use super::time::Time;

@@ -1,4 +1,4 @@
-//! Ranks whose probability falls as a power: which key is asked for how often.
+//! The Zipf distribution: ranks whose probability falls as a power, for the popularity of keys.
 
 use super::draw::Draw;
 use super::sampler::{SamplerError, require};

@@ -1,4 +1,4 @@
-//! When operations are meant to start.
+//! Arrivals: the intended start times of operations.
 
 use std::num::{NonZeroU32, NonZeroU64};
 

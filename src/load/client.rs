@@ -1,4 +1,4 @@
-//! A client: its sessions, each with a connection, and what they know.
+//! A client: its sessions, each with a connection, and their state.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! Which object an operation concerns.
+//! The choice of the object for an operation.
 
 use std::num::NonZeroU64;
 

@@ -1,4 +1,4 @@
-//! What clients ask for.
+//! The operations that clients request.
 
 use partita_host::{Key, Request, Value};
 use partita_kernel::Draw;

@@ -1,4 +1,4 @@
-//! What a client will ask for: the next operation, drawn or listed.
+//! A client's plan: its next operation, drawn or listed.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! What a load leaves behind.
+//! The recorded results of a load.
 
 use std::collections::BTreeMap;
 

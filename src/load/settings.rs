@@ -1,4 +1,4 @@
-//! What a client is told to do.
+//! The settings of a client.
 
 use std::collections::BTreeSet;
 use std::fmt;

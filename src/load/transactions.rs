@@ -1,4 +1,4 @@
-//! Transactions that a client makes up.
+//! Transactions that a client generates.
 
 use partita_host::{Key, Request, Value};
 use partita_kernel::Draw;

@@ -1,4 +1,4 @@
-//! What the page knows before the first run: scenarios, lessons, the schema.
+//! The data that the page needs before the first run: scenarios, lessons, the schema.
 
 use serde_json::{Value, json};
 

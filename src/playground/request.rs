@@ -1,4 +1,4 @@
-//! What the page asks.
+//! The requests of the page.
 
 use serde::{Deserialize, Deserializer, de};
 use serde_json::Value;

@@ -1,4 +1,4 @@
-//! Texts of the editor: changes to them, and problems with their places.
+//! Texts of the editor: edits, and problems with their positions.
 
 use serde_json::{Value, json};
 

@@ -1,4 +1,4 @@
-//! The variables that change a test, and the program that it runs in.
+//! The environment variables that change a test, and the program that it runs in.
 
 use std::path::{Path, PathBuf};
 

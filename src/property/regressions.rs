@@ -1,4 +1,4 @@
-//! Failures that were kept: a folder of scenario files, those of a test by its name.
+//! Kept failures: a folder of scenario files, each named after its test.
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};

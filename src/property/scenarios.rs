@@ -1,4 +1,4 @@
-//! Random scenarios, as a proptest strategy. Nothing of them is shrunk by proptest: a failing run is shrunk as every run is.
+//! Random scenarios, as a proptest strategy. Proptest does not shrink them: a failing run is shrunk like any other.
 
 use std::ops::RangeInclusive;
 

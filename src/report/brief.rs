@@ -1,4 +1,4 @@
-//! The report of a run on one screen: what was asked, what came out, why, and what to do next. `--details` has the rest.
+//! The report of a run on one screen: the question, the result, its cause and the next commands. `--details` has the rest.
 
 use std::fmt::Write as _;
 

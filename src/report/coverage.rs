@@ -1,4 +1,4 @@
-//! What a sweep covered, as text and as JSON.
+//! The coverage of a sweep, as text and as JSON.
 
 use std::fmt::Write as _;
 

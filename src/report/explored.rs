@@ -1,4 +1,4 @@
-//! What an exhaustive exploration came to, as text and as JSON.
+//! The results of an exhaustive exploration, as text and as JSON.
 
 use std::fmt::Write as _;
 

@@ -1,4 +1,4 @@
-//! What summaries of many runs have in common.
+//! The shared parts of summaries of many runs.
 
 use serde_json::{Value, json};
 

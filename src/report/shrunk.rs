@@ -1,4 +1,4 @@
-//! A shrunk failure as text: what is left, what did not matter, and the story in steps.
+//! A shrunk failure as text: the remaining parts, the irrelevant ones, and the story in steps.
 
 use std::fmt::Write as _;
 

@@ -1,4 +1,4 @@
-//! Two runs beside each other: what each is about, and where they differ.
+//! Two runs side by side: their subjects and their differences.
 
 use std::fmt::Write as _;
 

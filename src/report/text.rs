@@ -1,5 +1,5 @@
-//! The whole text report: what was asked, what broke and what that touched, each expectation with what was observed, the operations that
-//! explain a refutation.
+//! The whole text report: the operations, the faults and their effects, each expectation with its observed value, and the
+//! operations that explain a refutation.
 
 use std::fmt::Write as _;
 

@@ -1,4 +1,4 @@
-//! How much a system takes, as text, as a table and as JSON.
+//! The results of a tolerance search, as text, as a table and as JSON.
 
 use std::fmt::Write as _;
 

@@ -1,4 +1,4 @@
-//! Texts of users for a terminal, which would obey their control characters.
+//! User-supplied texts made safe for a terminal, which would obey their control characters.
 
 use std::borrow::Cow;
 use std::fmt::Write as _;

@@ -1,4 +1,4 @@
-//! The circuit breakers of a replica, shown as its role: a trace, the page and triggers tell when it refuses to call.
+//! The circuit breakers of a replica, shown as its role, so that traces, the page and triggers see when it refuses to call.
 
 use std::collections::BTreeMap;
 

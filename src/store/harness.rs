@@ -1,4 +1,4 @@
-//! What the stores' tests share: a service with one client, scripts, chaos, and an oracle for linearizability.
+//! The harness of the stores' tests: a service with one client, scripts, chaos, and an oracle for linearizability.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! Layer 3: replicated data systems, written against the public `Node` trait that a user has, and nothing else.
+//! Layer 3: replicated data systems, written against the public `Node` trait alone, as a user's would be.
 //!
 //! Absent here: JSON, checkers, and any way to time, chance, disk or network but the `Context`.
 

@@ -1,5 +1,5 @@
-//! What a kind of service says of itself besides how it works: what it promises, what it tolerates, and when
-//! it could serve at all.
+//! The declarations of a kind of service: its promises, the faults that it tolerates, and the conditions under which it
+//! can serve.
 
 use partita_host::{Birth, Key, Node, NodeId, NodeSet, Request, Watch};
 use partita_kernel::Span;

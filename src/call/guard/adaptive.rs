@@ -1,4 +1,4 @@
-//! Limits on what is under way at once that follow the latency.
+//! Adaptive concurrency limits, which follow the latency.
 
 use partita_kernel::{Draw, Span, Time};
 

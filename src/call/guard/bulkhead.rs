@@ -1,4 +1,4 @@
-//! Bulkheads: limits on what is under way at once, and rules for those who wait.
+//! Bulkheads: limits on requests in flight, and queueing rules for the rest.
 
 use partita_kernel::{Draw, Span, Time};
 

@@ -1,4 +1,4 @@
-//! Hedges: another attempt beside a slow one.
+//! Hedged requests: another attempt in parallel with a slow one.
 
 use std::collections::VecDeque;
 

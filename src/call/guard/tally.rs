@@ -1,4 +1,4 @@
-//! The work of a guard, counted while it works.
+//! Counters of a guard's work.
 
 use partita_host::{GuardAccount, NodeId, StateTime};
 use partita_kernel::{Span, Time};

@@ -1,4 +1,4 @@
-//! What the guards of a call site remember from call to call, and what reports tell of them.
+//! The state that the guards of a call site keep between calls, and its summary for reports.
 
 use partita_host::GuardAccount;
 use partita_kernel::Time;

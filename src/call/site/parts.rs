@@ -1,4 +1,4 @@
-//! What a call site directs, and the calls under way.
+//! The parts that a call site controls, and its calls in flight.
 
 use partita_host::{Key, NodeId, Value};
 use partita_kernel::{Span, Time};

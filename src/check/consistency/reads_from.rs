@@ -1,4 +1,4 @@
-//! The write behind each read: what a history of registers says, if values tell their writers.
+//! The reads-from relation of a history of registers, if each value identifies its write.
 
 use std::collections::BTreeMap;
 

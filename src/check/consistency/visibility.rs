@@ -1,4 +1,4 @@
-//! Session guarantees and what they add up to.
+//! Session guarantees and the consistency models that they combine into.
 //!
 //! After Terry et al. 1994, "Session Guarantees for Weakly Consistent Replicated Data". A read sees the write that it
 //! read from. Each guarantee makes it see more: its session's own writes, what its session saw before, the writes that

@@ -1,5 +1,5 @@
-//! What can be asked of objects that are not linearizable, or need not be: queues, counters, locks, unique ids, sets,
-//! banks, and reads that agree in what came first.
+//! Contracts of objects that are not linearizable, or need not be: queues, counters, locks, unique ids, sets,
+//! banks, and reads that agree on the order of writes.
 //!
 //! Each contract is judged by counting, without a search, and names what broke it. No operation is accused of what an operation
 //! of unknown outcome may have done.

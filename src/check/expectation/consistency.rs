@@ -1,4 +1,4 @@
-//! What the answers of the checkers of linearizability and of the weaker models mean, held against the service's own order.
+//! Verdicts from the checkers of linearizability and of weaker models, cross-checked with the service's own order.
 
 use super::{Evidence, Finding, NAMED};
 use crate::consistency::{Consistency, Consistent};

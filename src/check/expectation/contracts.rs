@@ -1,4 +1,4 @@
-//! How the contracts of queues, counters and ids are judged, and who is in which role.
+//! Verdicts on the contracts of queues, counters and ids, and on roles.
 
 use super::{Evidence, Finding, NAMED};
 use crate::contracts::{QueueLimits, counter_bounds, mutual_exclusion, queue_contract, unique_ids};

@@ -1,4 +1,4 @@
-//! What was found of one expectation.
+//! The result of checking one expectation.
 
 use crate::metrics::Reached;
 use crate::verdict::{Class, Prefix, Verdict};

@@ -1,4 +1,4 @@
-//! How the isolation of transactions is judged.
+//! Verdicts on the isolation of transactions.
 
 use std::cell::OnceCell;
 

@@ -1,4 +1,4 @@
-//! What callers got in place of an answer, and how hard services worked for it.
+//! Verdicts on degraded answers and on the load of services.
 
 use super::super::metrics::{BILLION, percent, share_of};
 use super::super::sentence::clause;

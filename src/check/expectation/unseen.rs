@@ -1,5 +1,5 @@
-//! Services whose replicas do not show their objects ([`View::hides_objects`](partita_host::View::hides_objects)): what they hold
-//! at the end is known by what clients read.
+//! Services whose replicas do not show their objects ([`View::hides_objects`](partita_host::View::hides_objects)): their final
+//! state is inferred from the reads of clients.
 
 use super::{Evidence, Expectation};
 use crate::durability::{FinalState, lost_writes};

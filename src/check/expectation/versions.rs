@@ -1,4 +1,4 @@
-//! How reads that are behind, and what comes back, are judged.
+//! Verdicts on outdated reads and resurrected values.
 
 use std::cmp::Reverse;
 

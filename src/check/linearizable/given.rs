@@ -1,4 +1,4 @@
-//! Whether a given order is a linearization: a proof that needs no search, and judges the search.
+//! Validation of a given order as a linearization: a proof that needs no search, and cross-checks the search.
 //!
 //! Given are the requests that took effect, in that order. Operations that change nothing are placed as soon as they are
 //! legal and nothing unplaced precedes them, which is never too early: moved there from their place in any linearization

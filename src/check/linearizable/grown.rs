@@ -1,4 +1,4 @@
-//! Logs and grow-only sets whose elements are each put in by one operation: judged without a search.
+//! Linearizability without a search, for logs and grow-only sets in which one operation adds each element.
 //!
 //! A read shows all that was put in before it, so the reads put the elements into an order, and with it every operation
 //! ("recoverability" and "traceability" of Kingsbury and Alvaro, "Elle", VLDB 2020). An acknowledged operation

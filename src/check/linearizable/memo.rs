@@ -1,4 +1,4 @@
-//! The set of configurations that a search has been in: exact, compact, with a fixed hash.
+//! The set of configurations that a search has visited: exact, compact, with a fixed hash.
 
 /// Mixes 64 bits well (the finalizer of splitmix64; Steele, Lea, Flood 2014).
 const fn mix(mut bits: u64) -> u64 {

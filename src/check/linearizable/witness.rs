@@ -1,4 +1,4 @@
-//! Why an object has no linearization, in a form that a person can follow.
+//! A readable witness that an object has no linearization.
 //!
 //! Everything here stands on one fact. Take operations out of a history such that no remaining one requires a
 //! state that a removed one leads to: if the history has a linearization, so has what remains, because between

@@ -1,4 +1,4 @@
-//! Whether a queue is linearizable, in log-linear time, if its elements are unique.
+//! A log-linear linearizability check for queues with unique elements.
 //!
 //! Henzinger, Sezgin and Vafeiadis (2013, "Aspect-Oriented Linearizability Proofs", section 4): a complete history of a
 //! queue is linearizable unless an element is taken that was not put in before; or taken twice; or two elements come out

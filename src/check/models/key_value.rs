@@ -1,4 +1,4 @@
-//! A key-value store of texts, which are also appended to.
+//! A key-value store of texts, with appends.
 
 mod texts;
 

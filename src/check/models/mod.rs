@@ -1,4 +1,4 @@
-//! What objects other than registers are, one file each.
+//! Models of objects other than registers, one file each.
 
 mod counter;
 mod fifo;

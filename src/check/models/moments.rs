@@ -1,4 +1,4 @@
-//! What comes first within one instant.
+//! The order of events within one instant.
 //!
 //! Operations that touch at one instant are concurrent, unless they are of one session, which goes on there after the one and before the
 //! other. If only the beginning and the end of each operation are known, the instant is divided: what begins there begins first, what

@@ -1,4 +1,4 @@
-//! Choices between edges of a graph that must stay acyclic, and what is learnt from those that led into a cycle.
+//! Choices between edges of a graph that must stay acyclic, with learning from those that led to a cycle.
 //!
 //! A conflict-driven search (Marques-Silva and Sakallah 1999, "GRASP"; watched literals as by Moskewicz et al. 2001, "Chaff") modulo
 //! acyclicity (Bayless et al. 2015, "SAT Modulo Monotonic Theories"). Which choice is open, and what to try first, its user

@@ -1,4 +1,4 @@
-//! Whether the graph has a cycle at all, without a search for the shortest.
+//! Cycle detection, without a search for the shortest cycle.
 //!
 //! A strongly connected component has a cycle through each of its edges. One without two rw edges in succession is a walk in a graph
 //! of twice as many nodes, where a transaction that was come to by an rw edge stands apart and has no rw edge to leave by

@@ -1,4 +1,4 @@
-//! What a history of transactions can be held against: isolation levels, and the models that speak of visibility alone.
+//! Criteria for histories of transactions: isolation levels, and models defined by visibility alone.
 
 use std::fmt;
 

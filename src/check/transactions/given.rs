@@ -1,4 +1,4 @@
-//! Whether a given order is a serialization: all objects are one, which transactions change as a whole.
+//! Validation of a given order as a serialization: transactions change all objects as one state.
 
 use std::collections::BTreeMap;
 use std::fmt;

@@ -1,4 +1,4 @@
-//! Isolation levels, and which implies which.
+//! Isolation levels, and the implications between them.
 
 use std::fmt;
 

@@ -1,4 +1,4 @@
-//! The objects of a history: who wrote which of their versions, and who read them.
+//! The objects of a history, with the writer and the readers of each version.
 //!
 //! A version goes by the value that made it: a register's value, a list's last element, `None` before the first
 //! write. So a version tells its writer, as long as no value is written twice (Elle's traceability).

@@ -1,4 +1,4 @@
-//! What each transaction found in each object and left there, of those that take effect.
+//! The values that each transaction that takes effect read from and left in each object.
 
 use std::collections::BTreeMap;
 

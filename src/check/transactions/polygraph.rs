@@ -1,4 +1,4 @@
-//! What the reads of a history say about the order of beginnings and commits, and what they leave open.
+//! The polygraph: the order of starts and commits that the reads of a history force, and the choices left open.
 //!
 //! A polygraph (Papadimitriou 1979, "The Serializability of Concurrent Database Updates", section 4): a graph of what comes before
 //! what, and pairs of which one or the other comes first. Under snapshot isolation its nodes are beginnings and commits (Zhang et al.

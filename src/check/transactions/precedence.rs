@@ -1,4 +1,4 @@
-//! Which transactions precede which, in sessions and in real time: as little as the whole order follows from.
+//! Session order and real-time order of transactions, reduced to the edges that imply the rest.
 
 use std::collections::BTreeMap;
 use std::ops::Range;

@@ -1,4 +1,4 @@
-//! The exact answer: is there an execution of a level that explains all reads?
+//! The exact search for an execution of an isolation level that explains all reads.
 //!
 //! Under snapshot isolation (Berenson et al. 1995; generalized as by Elnikety et al. 2005, a snapshot may be old) a transaction
 //! reads what was committed when it began, and no two that write one object overlap. In a serial execution it begins and commits

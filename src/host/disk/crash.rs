@@ -1,4 +1,4 @@
-//! What a crash leaves on a disk.
+//! The contents of a disk after a crash.
 
 use std::collections::BTreeSet;
 

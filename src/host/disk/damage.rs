@@ -1,4 +1,4 @@
-//! What can go wrong with a disk besides a loss of power: rot, misdirection, failed syncs, replacement.
+//! Disk damage other than power loss: bit rot, misdirection, failed syncs, replacement.
 //!
 //! What the disk does unnoticed is left out of the pristine copy, so that [`Disk::lies`] tells it, and is
 //! remembered, so that [`Disk::damaged`] does.

@@ -1,4 +1,4 @@
-//! What a disk holds at one moment, and the changes that lead to the next.
+//! The contents of a disk at one moment, and the changes that lead to the next.
 
 use std::collections::BTreeMap;
 use std::ops::Range;

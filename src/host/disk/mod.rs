@@ -1,4 +1,4 @@
-//! A node's disk: named files whose changes are durable once synced, and what a crash leaves of the others.
+//! A node's disk: named files whose changes are durable once synced; a crash may lose unsynced changes.
 //!
 //! The process reads and writes through a page cache: it sees every change at once. A change becomes durable when
 //! its file is synced; until then a crash may take it. As on a journaling file system:

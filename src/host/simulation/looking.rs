@@ -1,4 +1,4 @@
-//! What can be seen of a simulation from outside: who is there, what they show, what happened so far.
+//! Inspection of a simulation: its nodes, their views, and the run so far.
 
 use std::borrow::Cow;
 

@@ -1,4 +1,4 @@
-//! Runs, up to something to tell or up to an instant.
+//! Methods that run a simulation until it has something to report, or until a given instant.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 

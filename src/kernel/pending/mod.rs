@@ -1,4 +1,4 @@
-//! The set of pending events: which key is the least?
+//! The set of pending events: a priority queue of keys.
 //!
 //! # What it optimises
 //!

@@ -1,4 +1,4 @@
-//! Sorts the keys of one slot of the wheel.
+//! The sort for the keys of one slot of the wheel.
 
 use crate::EventKey;
 

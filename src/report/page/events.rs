@@ -1,4 +1,4 @@
-//! The events of a run as columns, and which of them are shown when there are too many.
+//! The events of a run as columns, and the selection shown when there are too many.
 //!
 //! Messages, lanes, roles and chains of causes are found from them in the browser. A message is the record of its end, whose
 //! cause is the record of its sending.

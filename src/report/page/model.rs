@@ -1,4 +1,4 @@
-//! What a page knows: one JSON document about one run, or two.
+//! The data of a page: one JSON document about one run, or two.
 //!
 //! `web/model.js` reads it. Times are nanoseconds since the start of the run; what there may be much of stands in
 //! columns; texts that recur stand once, in a table (see [`TextPool`]). Every figure was computed below.

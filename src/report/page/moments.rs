@@ -1,4 +1,4 @@
-//! A run told in steps: the few moments that matter, each with a sentence and the part of the diagram that it is about.
+//! A run in steps: the few moments that matter, each with a sentence and its part of the diagram.
 
 use std::collections::BTreeSet;
 

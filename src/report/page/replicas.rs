@@ -1,4 +1,4 @@
-//! What the replicas hold at the moments of a run, as rows of a table.
+//! The state of the replicas at the moments of a run, as rows of a table.
 
 use std::collections::BTreeMap;
 

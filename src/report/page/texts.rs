@@ -1,4 +1,4 @@
-//! A table of texts that take little room: most texts of a trace differ in their numbers alone.
+//! A compact table of texts: most texts of a trace differ only in their numbers.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Where two traces part.
+//! The first difference between two traces.
 
 use std::fmt::Write as _;
 

@@ -1,4 +1,4 @@
-//! The file of a trace: the records as the kernel keeps them, behind a header that gives their numbers names.
+//! The file of a trace: a header that maps numbers to names, then the records as the kernel keeps them.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;

@@ -1,4 +1,4 @@
-//! Our own lines: a header, then one event a line. `docs/trace-format.md` describes them.
+//! Partita's own JSONL format: a header, then one event a line. `docs/trace-format.md` describes it.
 
 use std::fmt::Write as _;
 

@@ -1,5 +1,5 @@
 //! The parts of one operation: the client's calls, what the nodes did for them, the messages between replicas, their
-//! disks. What belongs to it is what its calls led to, by the causes of the records, until it ended.
+//! disks. It includes every record that its calls caused before it ended.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! Traces: their file, what it says in words, and the same for other tools.
+//! Traces: their file, their description in words, and exports for other tools.
 //!
 //! Everything starts from a [`TraceFile`], whether it was just written or is read again, so that a saved trace
 //! converts to exactly what `run --trace` would have written. `reading` puts the records together once (messages,

@@ -1,4 +1,4 @@
-//! What the records say, put together once for every format: lanes of events, messages from send to end, calls.
+//! The records, decoded once for all formats: lanes of events, messages from send to end, calls.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! ShiViz's log: two lines an event, what happened and then whose it is with its vector clock.
+//! ShiViz's log: two lines per event, its description and then its node with the vector clock.
 //!
 //! Vector clocks as Fidge and Mattern have them: an event's clock is the latest of those that led to it, entry by
 //! entry, and counts its own lane one further. So one event's clock is below another's exactly if it happened before.

@@ -1,4 +1,4 @@
-//! Why something happened: the chain of its causes, as text.
+//! The chain of causes of an event, as text.
 //!
 //! A call without an answer also has the fate of its request or answer, and a message that a partition dropped the fault.
 

@@ -1,4 +1,4 @@
-//! A part of a run in time, in every form of a trace.
+//! A time window of a run, in every trace format.
 
 use crate::kernel::Time;
 

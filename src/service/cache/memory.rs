@@ -1,4 +1,4 @@
-//! What a cache remembers.
+//! The contents of a cache.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Calls with a cache beside the store: readers ask the cache first and fill it, and writers let it forget.
+//! Cache-aside calls: readers ask the cache first and fill it, and writers invalidate it.
 
 use partita_host::{CallError, CallId, Context, Key, NodeId, Reply, Request, Terms, Value};
 use partita_kernel::{Span, stable_hash};

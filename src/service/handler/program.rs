@@ -1,5 +1,5 @@
-//! What a handler does with a request: steps as its author nests them, and the same as a program with jumps, which needs no
-//! stack where steps run side by side.
+//! A handler's steps for a request: nested as its author wrote them, and compiled to a program with jumps, which needs no
+//! stack where steps run in parallel.
 
 use std::sync::Arc;
 

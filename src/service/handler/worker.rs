@@ -1,4 +1,4 @@
-//! A handler as the worker of a queue: how it takes messages and acknowledges them.
+//! A handler as the worker of a queue, which takes and acknowledges messages.
 
 use partita_host::{CallError, Context, IdempotencyKey, NodeId, NotDone, QueuedRequest, Reply, Request, Trail};
 use partita_kernel::Span;

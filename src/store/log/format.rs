@@ -1,4 +1,4 @@
-//! The bytes of a record log, and what can still be read of them after a crash.
+//! The byte format of a record log, and the recovery of its readable part after a crash.
 //!
 //! A record is the length of its payload (4 bytes), a checksum (8 bytes) and the payload, numbers little-endian. The
 //! checksum covers the payload and the checksum of the record before it. So a record counts only behind the very

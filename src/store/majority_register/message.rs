@@ -1,4 +1,4 @@
-//! What the replicas of a majority register say to each other.
+//! The messages between the replicas of a majority register.
 
 use std::fmt;
 

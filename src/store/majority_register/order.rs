@@ -1,4 +1,4 @@
-//! In which order writes took effect, looked at from outside: that of their tags.
+//! An observer of the order in which writes took effect: the order of their tags.
 //!
 //! So Lynch and Shvartsman prove their register: writes take effect in the order of their tags, and a read after the write whose
 //! tag it found.

@@ -1,4 +1,4 @@
-//! The order in which messages are given out.
+//! The delivery order of messages.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! Replicas compare what they hold, and give each other what one lacks.
+//! Anti-entropy: replicas compare their data and exchange missing versions.
 //!
 //! `DeCandia` et al., Dynamo, SOSP 2007, section 4.7: hinted handoff is enough while nodes fail rarely and for a short time;
 //! where hints are lost before they are handed off, replicas compare [hash trees](super::merkle). The scheme is push-pull

@@ -1,4 +1,4 @@
-//! Which replicas a node believes to be out of reach.
+//! The failure detector: the replicas that a node suspects to be unreachable.
 //!
 //! `DeCandia` et al., Dynamo, SOSP 2007, section 4.8.3: a purely local notion is enough. A node considers another failed
 //! if that does not answer, even if it answers others, and finds out when it is back by asking it again. With requests

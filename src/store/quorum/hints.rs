@@ -1,4 +1,4 @@
-//! What a node keeps for others that could not be reached, until they can.
+//! Hinted handoff: writes that a node keeps for unreachable replicas until they are back.
 //!
 //! `DeCandia` et al., Dynamo, SOSP 2007, section 4.6: a version that its owner did not take is kept by another node with a
 //! hint whose it is, in a local database of its own that is looked through periodically; when the owner is back it is handed

@@ -1,4 +1,4 @@
-//! Hash trees over what a replica holds, to find where two replicas differ without telling each other everything.
+//! Merkle trees over a replica's data, to find where two replicas differ without exchanging everything.
 //!
 //! `DeCandia` et al., Dynamo, SOSP 2007, section 4.7, after Merkle, A Digital Signature Based on a Conventional Encryption
 //! Function, 1988: leaves are hashes of the objects in a range of keys, and a parent is the hash of its children. Two

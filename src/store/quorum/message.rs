@@ -1,4 +1,4 @@
-//! What the replicas of a quorum store say to each other.
+//! The messages between the replicas of a quorum store.
 
 use partita_host::{Key, Message, NodeId};
 

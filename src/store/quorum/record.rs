@@ -1,4 +1,4 @@
-//! What a replica's log records.
+//! The records of a replica's log.
 
 use crate::log::{LogRecord, RecordReader, put_number, put_value};
 use partita_host::{CausalContext, Key, NodeId};

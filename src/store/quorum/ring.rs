@@ -1,4 +1,4 @@
-//! Who stores which key: consistent hashing with virtual nodes.
+//! The placement of keys: consistent hashing with virtual nodes.
 //!
 //! `DeCandia` et al., Dynamo, SOSP 2007, section 4.2: the output range of a hash function is a ring; each node has several
 //! places on it (virtual nodes), and a key belongs to the nodes that follow its own place clockwise. Section 4.3: its

@@ -1,4 +1,4 @@
-//! Versions of an object, and which of two is the newer one.
+//! Versions of an object, and their order.
 //!
 //! `DeCandia` et al., Dynamo, SOSP 2007, section 4.4: a vector clock tells whether one version descends from another; if
 //! neither does they are siblings, both are kept, and the client that reads them reconciles them. A client that writes

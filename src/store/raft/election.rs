@@ -1,4 +1,4 @@
-//! Who leads (sections 3.3 and 3.4), with pre-vote (section 9.6).
+//! Leader election (sections 3.3 and 3.4), with pre-vote (section 9.6).
 
 use partita_host::{NodeId, NodeSet};
 use partita_kernel::{Draw, Span};

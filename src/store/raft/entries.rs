@@ -1,4 +1,4 @@
-//! A replica's log as it has it in memory.
+//! A replica's log in memory.
 
 use std::collections::VecDeque;
 

@@ -1,4 +1,4 @@
-//! Entries of the replicated log: what they say, and their form on a disk.
+//! Entries of the replicated log: their content, and their form on a disk.
 
 use std::sync::Arc;
 

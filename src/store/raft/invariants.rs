@@ -1,4 +1,4 @@
-//! The five properties of Raft (figure 3.2), looked at after every event.
+//! The five properties of Raft (figure 3.2), checked after every event.
 //!
 //! Two logs are compared by fingerprints: that of an index covers all entries up to there. A look costs a few comparisons
 //! unless the log, the commitment or the leadership of the replica has changed, and then as much as has changed.

@@ -1,4 +1,4 @@
-//! Who the members are, and how one joins or leaves (chapter 4).
+//! Membership, and changes of it (chapter 4).
 //!
 //! Members change one at a time, so that a majority of the old ones and one of the new ones always share a replica (section
 //! 4.1). A leader begins a change only when the last one is committed, and an entry of its own term: without the latter two

@@ -1,4 +1,4 @@
-//! What replicas say to each other.
+//! The messages between replicas.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! In which order entries were committed, looked at from outside: the order in which what clients asked for took effect.
+//! An observer of the commit order of entries: the order in which the requests of clients took effect.
 
 use std::borrow::Cow;
 

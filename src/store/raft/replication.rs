@@ -1,4 +1,4 @@
-//! How the leader's log gets to the others, and what is committed (sections 3.5 and 3.6.2).
+//! Log replication and commitment (sections 3.5 and 3.6.2).
 //!
 //! Messages are pipelined: the next one does not wait for the answer to the last (section 10.2.2). After a rejection the
 //! leader first finds out where the logs agree, one message at a time.

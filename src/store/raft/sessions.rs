@@ -1,4 +1,4 @@
-//! Which operation each client session did last, so that one that arrives again is not applied again (section 6.3).
+//! The last operation of each client session, so that a duplicate is not applied again (section 6.3).
 //!
 //! Sessions are part of the replicated state: every replica knows the same, and forgets the same. One is opened by its first
 //! operation, not by a request of its own as in the dissertation, and forgotten when as many others have been used since

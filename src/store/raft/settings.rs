@@ -1,4 +1,4 @@
-//! What a service of kind `raft` can be set to, and what can be taken from it.
+//! The settings and removable safeguards of a service of kind `raft`.
 
 use std::collections::BTreeSet;
 

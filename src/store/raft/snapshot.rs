@@ -1,4 +1,4 @@
-//! Snapshots: what a beginning of the log has led to, instead of that beginning (chapter 5).
+//! Snapshots: the state that replaces a prefix of the log (chapter 5).
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! What a replica has on its disk, and what waits until it is there (section 3.8).
+//! A replica's persistent state, and the actions that wait until it is durable (section 3.8).
 //!
 //! One [log](crate::log) of checksummed records holds everything. A record never changes: an entry that takes the
 //! place of another is written behind it, and what stands later counts when the disk is read. So a torn tail loses the

@@ -1,4 +1,4 @@
-//! Handing leadership over (section 3.10).
+//! Leadership transfer (section 3.10).
 
 use partita_host::{NodeId, NotDone, Reply, RequestId, Value};
 use partita_kernel::Draw;

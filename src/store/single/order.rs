@@ -1,4 +1,4 @@
-//! In which order requests took effect, looked at from outside: that of their records in the log.
+//! An observer of the order in which requests took effect: the order of their records in the log.
 
 use std::borrow::Cow;
 

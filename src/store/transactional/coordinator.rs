@@ -1,4 +1,4 @@
-//! The part of a node that carries out the transactions that it is asked for.
+//! The part of a node that coordinates the transactions that it receives.
 //!
 //! A transaction asks the oracle for its snapshot, reads one object after the other, keeps what it writes to itself, and is
 //! then committed: every shard prepares its share, the oracle gives a commit timestamp, and the coordinator writes down

@@ -1,4 +1,4 @@
-//! What the nodes of a transactional store say to each other, and what they write on their disks.
+//! The messages between the nodes of a transactional store, and their disk records.
 
 use crate::log::{LogRecord, RecordReader, put_number};
 use partita_host::{Key, Message, NodeId, Value};

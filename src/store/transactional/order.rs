@@ -1,5 +1,4 @@
-//! In which order transactions were committed, looked at from outside: that of their commit timestamps. Those that only read
-//! have none.
+//! An observer of the commit order of transactions: the order of their commit timestamps. Read-only transactions have none.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;

@@ -1,4 +1,4 @@
-//! The versions of objects: what each held at which time.
+//! The versions of objects: the value of each at each time.
 
 use crate::log::{RecordReader, put_number, put_value};
 use partita_host::Value;

@@ -1,4 +1,4 @@
-//! The texts of one key that were read, and how they can be made.
+//! The texts read from one key, and the writes and appends that can produce them.
 //!
 //! Only those texts count that lead to one that was read: they begin with what a write wrote, or with nothing, and go
 //! on append by append. They are the nodes of a graph, whose edges are the appends from one to the next. All other

@@ -1,4 +1,4 @@
-//! The transactions that one sees in a causal history: those that happened before it.
+//! The transactions visible to each transaction in a causal history: those that happened before it.
 //!
 //! Of each column ([`Columns`]) a transaction sees a beginning, and of the writes of an object in it the last tells as much as all. So the work
 //! is the number of transactions times that of sessions or of lists, whichever is less (Møldrup and Pavlogiannis, "AWDIT: An Optimal Weak

@@ -1,4 +1,4 @@
-//! The beginnings that a transaction sees: of each session, and of the appends to a list.
+//! The prefixes that a transaction sees: of each session, and of the appends to a list.
 //!
 //! A transaction that sees one of a session sees those before it. Whether it sees the one or the other of those who appended to a list does not
 //! matter, only whether one of them comes later than it has read. So of every such column a number tells all.

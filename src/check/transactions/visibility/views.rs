@@ -1,4 +1,4 @@
-//! What transactions read of others and write, and which ones they see directly.
+//! The external reads and the writes of each transaction, and the transactions that it sees directly.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Why a history is not read atomic, or not causal: a cycle, in words.
+//! The witness that a history is not read atomic, or not causal: a cycle, in words.
 
 use std::collections::{BTreeMap, VecDeque};
 
