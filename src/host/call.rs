@@ -97,7 +97,7 @@ impl fmt::Display for CallError {
     }
 }
 
-/// Who is told when the work for a request is done ([`Context::notify`](super::Context::notify)), and of which request of theirs.
+/// The client to notify when a request is done ([`Context::notify`](super::Context::notify)), and the key of that request.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct ReplyTo {
     /// A client.
@@ -106,10 +106,10 @@ pub struct ReplyTo {
     pub key: IdempotencyKey,
 }
 
-/// What a request has passed on its way, as headers tell it.
+/// The path of a request so far, as headers would carry it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Trail {
-    /// Who is told when the work is done.
+    /// The client to notify when the work is done.
     pub reply_to: Option<ReplyTo>,
     /// How many services have passed it on.
     pub hops: u32,
@@ -132,7 +132,7 @@ pub(crate) struct OpenCall {
     pub(crate) received: bool,
 }
 
-/// A call and what came of it, as [`Simulation::exchanges`](super::Simulation::exchanges) lists them.
+/// A call and its result, as [`Simulation::exchanges`](super::Simulation::exchanges) lists them.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Exchange {
     /// Who asked.

@@ -16,8 +16,8 @@ use super::{
     Reply, ReplyTo, Request, RequestId, RoleTaken, Terms, Trail, WallTime,
 };
 
-/// What a handler can do. What it sends, calls, replies and writes leaves when its work ends; timers are set at
-/// once.
+/// The actions available to a handler. Its messages, calls, replies and writes leave when its work ends; timers are set
+/// at once.
 pub struct Context<'a, N: Node> {
     pub(crate) core: &'a mut Core,
     pub(crate) messages: &'a mut Pool<N::Message>,
@@ -53,7 +53,7 @@ impl<'a, N: Node> Context<'a, N> {
         self.replicas().filter(move |&node| node != me)
     }
 
-    /// How many replicas are more than half.
+    /// The size of the smallest majority of the replicas.
     #[must_use]
     pub const fn majority(&self) -> usize {
         self.count as usize / 2 + 1
@@ -78,23 +78,23 @@ impl<'a, N: Node> Context<'a, N> {
         self.core.outbox.push(Outgoing::Send { to, body: Body::Message(slot) });
     }
 
-    /// Asks a node of another service. [`Node::answer`] hears the reply, or after `timeout` of this node's
-    /// monotonic clock that there is none.
+    /// Sends a request to a node of another service. [`Node::answer`] receives the reply, or an error after `timeout` on
+    /// this node's monotonic clock.
     pub fn call(&mut self, to: NodeId, request: Request, timeout: Span) -> CallId {
         self.call_on_terms(to, request, Terms::NONE, timeout)
     }
 
-    /// As [`Self::call`], with [`Terms`]. Who passes a request on passes its terms on, too ([`Terms::for_call`]), and gives back
-    /// with [`Self::reply_seen`] what the answer says to have seen: else a store that compares what clients have seen takes all
-    /// of them for one that has seen nothing.
+    /// As [`Self::call`], with [`Terms`]. A node that forwards a request must forward its terms too ([`Terms::for_call`]),
+    /// and return the causal context of the answer with [`Self::reply_seen`]. Otherwise a store that compares causal contexts
+    /// treats all clients as one that has seen nothing.
     pub fn call_on_terms(&mut self, to: NodeId, request: Request, terms: Terms, timeout: Span) -> CallId {
         let (call, body) = self.core.open_call(self.me, to, (request, terms), timeout, 0);
         self.core.outbox.push(Outgoing::Send { to, body });
         call
     }
 
-    /// As [`Self::call_on_terms`], in a version of the request's form that not every callee may understand; [`Self::version`] tells it. The
-    /// form of all others is version 0.
+    /// As [`Self::call_on_terms`], with a version of the request format that the callee may not understand. The callee reads it
+    /// with [`Self::version`]. All other calls use version 0.
     pub fn call_in_version(
         &mut self,
         to: NodeId,
@@ -110,22 +110,22 @@ impl<'a, N: Node> Context<'a, N> {
         call
     }
 
-    /// The version in which a request is asked.
+    /// The format version of a request.
     #[must_use]
     pub fn version(&self, id: RequestId) -> u32 {
         self.core.calls.version(id.call)
     }
 
-    /// How long the caller of the request that is handled still waits for the answer: nothing if it has given up by now.
-    /// `None` in other handlers than [`Node::request`]. The time travels with the request, so neither end needs the other's
-    /// clock; what it takes on the way is not in it.
+    /// The time until the deadline of the current request's caller; zero if it has passed. `None` outside
+    /// [`Node::request`]. The remaining time travels with the request, so neither end needs the other's clock; the
+    /// time in transit is not subtracted.
     pub fn time_left(&mut self) -> Option<Span> {
         let expires = self.expires?;
         Some(Span::from_nanos(expires.saturating_sub(self.monotonic(ClockInfluence::Rate))))
     }
 
-    /// On which terms the request is made that [`Node::request`] is called with; in [`Node::answer`] only what its reply says to
-    /// have seen ([`Terms::seen`]); none in other handlers.
+    /// In [`Node::request`], the terms of the request. In [`Node::answer`], only the causal context of the reply
+    /// ([`Terms::seen`]). Empty in other handlers.
     #[must_use]
     pub const fn terms(&self) -> &'a Terms {
         self.terms
@@ -136,22 +136,22 @@ impl<'a, N: Node> Context<'a, N> {
         self.answer(id, reply, None);
     }
 
-    /// Answers a request, and tells the client what it has seen of the object; the client shows that with its next
-    /// request on it ([`Terms::seen`]).
+    /// Answers a request, and gives the client a causal context for the object. The client sends it with its next
+    /// request on that object ([`Terms::seen`]).
     pub fn reply_seen(&mut self, id: RequestId, reply: Reply, seen: CausalContext) {
         self.answer(id, reply, Some(seen));
     }
 
-    /// Passes the request that is being handled on to a node of another service: on its terms, and for no longer than its caller
-    /// waits. When [`Node::answer`] hears the result, [`Self::pass_back`] gives it to the caller.
+    /// Forwards the current request to a node of another service, with the same terms and within its caller's
+    /// deadline. When [`Node::answer`] receives the result, [`Self::pass_back`] gives it to the caller.
     pub fn forward(&mut self, to: NodeId, request: &Request, timeout: Span) -> CallId {
         let timeout = self.time_left().map_or(timeout, |left| left.min(timeout));
         let terms = self.terms().for_call(0);
         self.call_on_terms(to, request.clone(), terms, timeout)
     }
 
-    /// Answers a request with the result of [`Self::forward`], which is being handled, together with what it says to have seen. Who was
-    /// refused there was not served: that another node is to be asked is no answer to this caller.
+    /// Answers a request with the result of [`Self::forward`], including its causal context; call it in [`Node::answer`].
+    /// A refusal or redirect becomes [`NotDone::Failed`], since this caller cannot act on it; [`NotDone::Unsupported`] stays.
     pub fn pass_back(&mut self, id: RequestId, result: Result<&Reply, CallError>) {
         let reply = match result {
             Ok(Reply::NotDone(NotDone::Unsupported)) => Reply::NotDone(NotDone::Unsupported),
@@ -162,19 +162,19 @@ impl<'a, N: Node> Context<'a, N> {
         self.answer(id, reply, self.terms().seen.clone());
     }
 
-    /// What the request that is handled has passed. One of a client has passed nothing, and the client is told when it is done.
+    /// The trail of a request. A request straight from a client has no hops, and names that client as the one to notify.
     #[must_use]
     pub fn trail(&self, id: RequestId) -> Trail {
         let reply_to = || self.terms.idempotency.map(|key| ReplyTo { client: id.from, key });
         self.core.calls.trail(id.call).unwrap_or_else(|| Trail { reply_to: reply_to(), hops: 0 })
     }
 
-    /// Says what the request of a call has passed, as a service does that passes it on.
+    /// Sets the trail of a call, as a service does when it forwards a request.
     pub fn leave_trail(&mut self, call: CallId, trail: Trail) {
         self.core.calls.leave_trail(call, trail);
     }
 
-    /// Tells a client that a request is done, after an earlier answer that it is under way. Nothing repeats a notice that gets lost.
+    /// Tells a client that a request is done, after an earlier answer that it is in progress. A lost notice is not resent.
     pub fn notify(&mut self, ReplyTo { client, key }: ReplyTo) {
         let body = Body::Call(self.core.posts.put(CallPacket::Notice { key }));
         self.core.outbox.push(Outgoing::Send { to: client, body });
@@ -191,7 +191,7 @@ impl<'a, N: Node> Context<'a, N> {
         self.core.outbox.push(Outgoing::Send { to: id.from, body });
     }
 
-    /// Sets a timer to fire after `after` of this node's monotonic clock, instead of any earlier setting of it.
+    /// Sets a timer to fire after `after` on this node's monotonic clock. It replaces a pending timer with that key.
     pub fn set_timer(&mut self, timer: N::Timer, after: Span) {
         let deadline = self.monotonic(ClockInfluence::Rate).saturating_add(after.as_nanos());
         self.set(timer, Deadline::Monotonic(deadline));
@@ -213,7 +213,7 @@ impl<'a, N: Node> Context<'a, N> {
         self.timers.attach(handle, at, event);
     }
 
-    /// Takes back a timer's setting, if it has one.
+    /// Cancels a timer, if it is pending.
     pub fn cancel_timer(&mut self, timer: N::Timer) {
         if let Some(event) = self.timers.remove(timer) {
             self.core.agenda.cancel(event);
@@ -237,7 +237,7 @@ impl<'a, N: Node> Context<'a, N> {
         shown
     }
 
-    /// What this node's wall clock shows, and how wrong it believes to be at most.
+    /// This node's wall-clock time, with the error bound that the clock claims.
     pub fn wall_now(&mut self) -> WallTime {
         self.core.touch_clocks(self.me, ClockInfluence::Wall, Touch::ClockReadings, 1);
         self.core.touch_bound(self.me);
@@ -249,7 +249,7 @@ impl<'a, N: Node> Context<'a, N> {
         self.core.stream(self.me)
     }
 
-    /// Starts a disk operation; [`Node::disk`] hears its result. One disk works in order.
+    /// Starts a disk operation; [`Node::disk`] receives its result. A disk runs its operations in order.
     pub fn disk(&mut self, what: DiskOperation) -> DiskId {
         let operation = self.core.part(self.me).drive.number();
         let slot = self.core.disk_operations.put(what);
@@ -257,8 +257,8 @@ impl<'a, N: Node> Context<'a, N> {
         operation
     }
 
-    /// Lets a core of this machine compute for so long, while the node goes on handling events; [`Node::computed`] hears of the
-    /// end. With all cores at work it waits behind those that were asked for before. Slow machines take longer, and a crash
+    /// Occupies a core of this machine for `work`, while the node goes on handling events; [`Node::computed`] is called at the
+    /// end. If all cores are busy, it waits behind earlier computations. Slow machines take longer, and a crash
     /// ends it.
     pub fn compute(&mut self, work: Span) -> ComputationId {
         let id = self.core.part(self.me).computations.number();
@@ -266,8 +266,8 @@ impl<'a, N: Node> Context<'a, N> {
         id
     }
 
-    /// The same for work that is of no use after a time of this node's monotonic clock: if it waits for a core until then, it takes no
-    /// time, and [`Node::computed`] hears of its end at once.
+    /// As [`Self::compute`], with a deadline on this node's monotonic clock. If the work waits for a core until then, it is
+    /// skipped: it takes no time, and [`Node::computed`] is called at once.
     pub fn compute_until(&mut self, work: Span, until: u64) -> ComputationId {
         let id = self.compute(work);
         self.core.part(self.me).computations.limit(id, until);
@@ -279,15 +279,15 @@ impl<'a, N: Node> Context<'a, N> {
         self.core.part(self.me).computations.was_skipped(computation)
     }
 
-    /// Takes back a computation that waits for a core; answers `false` if it has begun, and then it goes on.
+    /// Cancels a computation that waits for a core. Returns `false` if it has already begun; it then continues.
     pub fn take_back(&mut self, computation: ComputationId) -> bool {
         self.core.part(self.me).computations.take_back(computation)
     }
 
-    /// Random numbers for something that belongs to one operation, as how long it computes: `purpose` says for what, `place`
-    /// (below 2^32) tells apart what has one purpose. They depend on the run's seed, on this service, on the operation's key, and
+    /// Random numbers tied to one operation, such as its computing time. `purpose` names the use, and `place`
+    /// (below 2^32) separates draws of one purpose. They depend on the run's seed, on this service, on the operation's key, and
     /// on how often the service was asked before to do this for the operation; not on what else happens. So two scenarios that
-    /// differ in a guard have the same operations, and an operation that is tried again has new luck.
+    /// differ in a guard have the same operations, and an operation that is retried gets new numbers.
     pub fn chance(&mut self, purpose: Purpose, key: Option<IdempotencyKey>, place: u64) -> impl Draw + use<N> {
         self.core.chance(self.first, purpose, key, place)
     }
@@ -297,8 +297,8 @@ impl<'a, N: Node> Context<'a, N> {
         self.core.moment.work = self.core.moment.work + duration;
     }
 
-    /// Says how much this process holds in memory, in bytes, so that a limit can be set to that. Until it says it again,
-    /// that is what it holds; in the beginning it is nothing.
+    /// Declares the memory use of this process in bytes, for memory limits. The value starts at zero and stays until
+    /// the next call.
     pub fn holds(&mut self, bytes: u64) {
         self.core.hold(self.me, bytes);
     }
@@ -339,7 +339,7 @@ impl<'a, N: Node> Context<'a, N> {
         self.core.show(self.me, SeenSign::Note(text));
     }
 
-    /// Says that a rare path was reached, so that it can be known which runs put it to the test.
+    /// Records that a rare path was reached, so that coverage shows which runs tested it.
     pub fn reached(&mut self, name: &'static str) {
         *self.core.reached.entry(name).or_default() += 1;
         self.core.annotate(Tag::Reached, self.me, 0, name);

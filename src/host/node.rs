@@ -17,21 +17,19 @@ pub struct NodeId(pub u32);
 
 /// One replica of a protocol: a cloneable state machine behind callbacks.
 ///
-/// The [`Context`] is its world: no other way to time, randomness, disk or network exists. Nodes share nothing
+/// The [`Context`] is its only access to time, randomness, disk and network. Nodes share nothing
 /// (no `Rc`, no statics); what one handler computes must depend only on the node's state, its arguments and the
 /// context. A crash drops the value; a factory builds the next incarnation, which has only its disk.
 ///
-/// Callbacks run one at a time, in the order of section "Order" of [the kernel](partita_kernel). A callback that
-/// has nothing to say has an empty default.
+/// Callbacks run one at a time, in the order of section "Order" of [the kernel](partita_kernel). Optional
+/// callbacks have defaults.
 pub trait Node: Clone + 'static {
-    /// What replicas of this service say to each other. It never leaves the service; [`Infallible`] if they
-    /// say nothing.
+    /// The messages between replicas of this service. They never leave the service. Use [`Infallible`] if there are none.
     type Message: Message;
     /// The key of a timer. Setting a key again replaces its pending timer.
     type Timer: Copy + Ord + Debug + Hash + 'static;
 
-    /// Called once after every start and restart, before anything else. One that has nothing to prepare is ready at
-    /// once.
+    /// Called once after every start and restart, before anything else. By default the node is ready at once.
     fn start(&mut self, cx: &mut Context<'_, Self>) {
         cx.ready();
     }
@@ -41,8 +39,8 @@ pub trait Node: Clone + 'static {
         let _ = (from, message, cx);
     }
 
-    /// A client or another service asks; answer with [`Context::reply`], now or later, once. A service without
-    /// requests says so.
+    /// A request from a client or another service. Answer it once with [`Context::reply`], now or later. The default
+    /// replies that the request is unsupported.
     fn request(&mut self, id: RequestId, request: &Request, cx: &mut Context<'_, Self>) {
         let _ = request;
         cx.reply(id, Reply::NotDone(super::NotDone::Unsupported));
@@ -68,7 +66,7 @@ pub trait Node: Clone + 'static {
         let _ = (timer, cx);
     }
 
-    /// Shows what the node knows, for convergence, lost writes, final state and liveness. Must not depend on
+    /// Shows the node's state, for convergence, lost writes, final state and liveness. Must not depend on
     /// anything but the node's state. By default it shows nothing, and says so: [`View::hides_objects`].
     fn observe(&self, view: &mut View) {
         view.hides_objects();
@@ -86,21 +84,21 @@ pub trait Message: Clone + Debug + Hash + 'static {
     /// Its type's name, as reports, triggers and message faults use it: `"vote"`.
     fn kind(&self) -> &'static str;
 
-    /// Its size on the wire in bytes; matters where a link has a bandwidth. By default the size of the type in memory, which is another
-    /// on 32 bits: a protocol whose runs are to be the same there, as in a browser, states its sizes.
+    /// Its size on the wire in bytes, which matters on links with a bandwidth. The default is the size of the type in memory, which
+    /// differs on 32-bit targets: override it to get the same runs there, for example in a browser.
     fn size_bytes(&self) -> u32 {
         u32::try_from(size_of::<Self>()).unwrap_or(u32::MAX)
     }
 
-    /// Damages the message as a flipped bit would that no checksum catches; `draw` chooses where. Answers
-    /// whether it could: if not, the damaged message is dropped as if a checksum had caught it.
+    /// Damages the message like a bit flip that no checksum catches; `draw` chooses where. Returns whether it did.
+    /// If not, the message is dropped as if a checksum had caught it.
     fn corrupt(&mut self, draw: u64) -> bool {
         let _ = draw;
         false
     }
 }
 
-/// For services whose replicas say nothing to each other.
+/// For services whose replicas exchange no messages.
 impl Message for Infallible {
     fn kind(&self) -> &'static str {
         match *self {}
@@ -111,22 +109,22 @@ impl Message for Infallible {
     }
 }
 
-/// What a node shows of itself to [`Node::observe`]'s callers.
+/// The state that a node shows through [`Node::observe`].
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct View {
-    /// What it holds of every object: key, version (comparable between replicas of one service), value.
+    /// The objects that it holds: key, version (comparable between replicas of one service), value.
     pub entries: Vec<(Key, u64, Value)>,
     /// The version (log index, timestamp) up to which it has applied, if it has such a thing.
     pub applied: Option<u64>,
-    /// What it waits for, in words: the story of a liveness failure.
+    /// What it waits for, in words, to explain a liveness failure.
     pub waits_for: Vec<String>,
-    /// Whether it leaves its objects out of `entries`: what is missing there says nothing then.
+    /// Whether it leaves its objects out of `entries`: if so, a missing entry does not mean a missing object.
     pub hides_objects: bool,
     /// The requests that it has acknowledged and not passed on yet.
     pub captured: Vec<Request>,
-    /// What else is worth seeing, by name: a term, the end of a log.
+    /// Other state worth showing, by name: a term, the end of a log.
     pub facts: Vec<(&'static str, String)>,
-    /// Whether checks alone look, so that facts can be left out.
+    /// Whether only checks read this view, so that facts can be left out.
     pub is_for_checks: bool,
 }
 
@@ -141,12 +139,12 @@ impl View {
         self.applied = Some(version);
     }
 
-    /// Says that it shows none of the objects that it holds, or holds none, as a node in front of a store: checks do without them.
+    /// Declares that it shows no objects, or holds none, like a node in front of a store. Checks then do not expect any.
     pub const fn hides_objects(&mut self) {
         self.hides_objects = true;
     }
 
-    /// Shows a request that it has acknowledged and is still to pass on: what it changes is late, and not lost.
+    /// Shows a request that it has acknowledged but not yet passed on, so that its effect counts as late, not as lost.
     pub fn captured(&mut self, request: Request) {
         self.captured.push(request);
     }

@@ -26,7 +26,7 @@ pub enum Value {
     Answers(Vec<Value>),
 }
 
-/// What a client or another service asks for.
+/// A request from a client or another service.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(not(clippy), non_exhaustive)]
 pub enum Request {
@@ -113,7 +113,7 @@ pub enum Request {
         /// The receipt of the [`QueuedRequest`].
         receipt: u64,
     },
-    /// Put into a cache what its store has answered. The cache has given the lease with the "no" to a read ([`Reply::No`]); it answers
+    /// Fill a cache with the answer of its store. The lease comes from the cache's [`Reply::No`] to a read. The cache answers
     /// "no" if the object has changed since.
     Fill {
         /// The object.
@@ -123,7 +123,7 @@ pub enum Request {
         /// The lease.
         lease: i64,
     },
-    /// Let a cache forget an object, since it has another value.
+    /// Invalidate an object in a cache, because its value has changed.
     Forget {
         /// The object.
         key: Key,
@@ -161,7 +161,7 @@ pub struct QueuedRequest {
     pub terms: super::Terms,
     /// The version in which it was asked ([`Context::version`](super::Context::version)).
     pub version: u32,
-    /// How often the message was given out, this time included.
+    /// How often the message was delivered, this delivery included.
     pub deliveries: u32,
 }
 
@@ -177,7 +177,7 @@ pub enum NotDone {
     Overloaded,
     /// The service has no such operation.
     Unsupported,
-    /// The service could not do it because of another one that it needs; another replica would do no better.
+    /// A service that this one depends on has failed; another replica would do no better.
     Failed,
 }
 
@@ -225,7 +225,7 @@ impl Request {
         }
     }
 
-    /// Whether it changes nothing, so that asking twice is the same as asking once.
+    /// Whether it changes nothing, so that a retry is safe.
     #[must_use]
     pub fn is_read(&self) -> bool {
         match self {
@@ -240,7 +240,7 @@ impl Request {
 const LIST_SHOWN: usize = 8;
 
 impl Value {
-    /// As a person reads it: of a long list the first and the last elements.
+    /// The value for display: a long list shows only its first and last elements.
     #[must_use]
     pub fn in_brief(&self) -> String {
         match self {

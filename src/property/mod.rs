@@ -9,19 +9,19 @@
 //!
 //! A test replays the failures that were kept before, then runs its scenario under many seeds, or many scenarios. It
 //! panics at the first that is refuted: the failure is shrunk, kept as a scenario file, and told as a story that ends in
-//! the commands to type next. [`Property`] is for protocols of one's own.
+//! the commands to type next. [`Property`] is for your own protocols.
 //!
 //! A test's runs depend on its name and these variables, so a retry repeats them:
 //!
 //! | variable | |
 //! |---|---|
-//! | `PARTITA_SEED` | where the seeds begin: a number, or a commit hash for others on each commit |
+//! | `PARTITA_SEED` | where the seeds begin: a number, or a commit hash to get new seeds on each commit |
 //! | `PARTITA_CASES` | how many runs |
 //! | `PARTITA_CHECK_DETERMINISM` | `1`: every run is made twice and compared |
 //! | `PARTITA_REGRESSIONS` | the folder of kept failures instead of `tests/regressions`; `none`: none is replayed or kept |
 //! | `PARTITA_TRACE` | where the trace of a failing run is written, as lines of JSON |
 //!
-//! Absent here: a way to run, judge, shrink or tell of its own.
+//! This module has no code of its own to run, judge, shrink or report.
 
 mod environment;
 mod regressions;
@@ -111,7 +111,7 @@ impl Property {
         self
     }
 
-    /// The program that runs scenarios with this registry, as one types it: `cargo run --example mine --`. It is for the
+    /// The program that runs scenarios with this registry, as typed in a shell: `cargo run --example mine --`. It is for the
     /// commands at the end of a failure; without it, they are built from `cargo test` alone.
     #[must_use]
     pub fn program(mut self, program: impl Into<String>) -> Self {

@@ -6,7 +6,7 @@ use partita_kernel::Span;
 
 /// A kind of service with its settings: builds replicas, and declares what may be expected of them.
 ///
-/// Declarations are judged, never believed: a promise is what a checker tests. `can_serve` explains an unanswered
+/// Declarations are checked, not trusted: a promise is what a checker tests. `can_serve` explains an unanswered
 /// operation, and excuses it from `liveness`. Both are pure functions of their arguments. A kind that declares nothing
 /// promises nothing.
 pub trait Protocol: Send + Sync + 'static {
@@ -21,19 +21,19 @@ pub trait Protocol: Send + Sync + 'static {
         Vec::new()
     }
 
-    /// Under which faults it promises that; by default under none.
+    /// The faults under which its promises hold; by default none.
     fn tolerates(&self) -> Tolerance {
         Tolerance::NOTHING
     }
 
-    /// Whether its replicas ask what time it is ([`Context::wall_now`](partita_host::Context::wall_now)): if not, faults of wall
+    /// Whether its replicas read the wall clock ([`Context::wall_now`](partita_host::Context::wall_now)): if not, faults of wall
     /// clocks have nothing to act on, and `chaos` leaves them out. By default they may.
     fn reads_wall_clock(&self) -> bool {
         true
     }
 
-    /// About how much a replica holds in memory, by its own word ([`Context::holds`](partita_host::Context::holds)), in bytes, when
-    /// clients use this many objects: what `chaos` sets limits by. By default it says nothing of it, and `chaos` sets none.
+    /// The approximate memory use that a replica declares ([`Context::holds`](partita_host::Context::holds)), in bytes, when
+    /// clients use this many objects: `chaos` bases memory limits on it. By default `None`, and `chaos` sets no limit.
     /// A much lower limit would only be a crash loop, which is a family of its own: `chaos` goes down to half.
     fn memory_bytes(&self, objects: u64) -> Option<u64> {
         let _ = objects;
@@ -46,14 +46,13 @@ pub trait Protocol: Send + Sync + 'static {
         None
     }
 
-    /// What must never be true of its replicas, to be checked after every event where a scenario asks for it; by default nothing is
-    /// known.
+    /// The invariants of its replicas, checked after every event if a scenario asks for that; by default none.
     fn invariants(&self) -> Option<Box<dyn Watch<Self::Node>>> {
         None
     }
 
-    /// What finds out in which order its replicas let requests take effect ([`Watch::applied`]), to be compared
-    /// with the refutation of a checker; by default nothing does. It is asked for nothing else, and has to be cheap: it is the
+    /// A watch that records the order in which its replicas apply requests ([`Watch::applied`]), to cross-check a
+    /// checker's refutation; by default none. It has no other use, and must be cheap: it is the
     /// only watch of a service without checked invariants.
     fn order(&self) -> Option<Box<dyn Watch<Self::Node>>> {
         None
@@ -108,8 +107,8 @@ pub trait Protocol: Send + Sync + 'static {
         true
     }
 
-    /// Whether its replicas have such an operation, whatever an object holds; by default all. A scenario warns of clients who ask for
-    /// others.
+    /// Whether its replicas support this operation, whatever an object holds; by default they support all. A scenario warns
+    /// about clients that request unsupported ones.
     fn understands(&self, request: &Request) -> bool {
         let _ = request;
         true
@@ -121,7 +120,7 @@ pub trait Protocol: Send + Sync + 'static {
         Vec::new()
     }
 
-    /// Those that have to answer before this request can be; by default all that it calls.
+    /// The services that must answer before this request can be answered; by default all that it calls.
     fn needs(&self, request: &Request) -> Vec<Dependency> {
         let _ = request;
         self.calls()
@@ -132,8 +131,8 @@ pub trait Protocol: Send + Sync + 'static {
         self.needs(request)
     }
 
-    /// The service that holds the objects which its own clients ask for, if requests pass unchanged: what is left at the end
-    /// is looked for there. By default it holds them itself.
+    /// The service that stores the objects of its clients, if it forwards requests unchanged. Checks read the final
+    /// state there. By default it holds them itself.
     fn passes_on_to(&self) -> Option<String> {
         None
     }
@@ -173,7 +172,7 @@ pub trait Protocol: Send + Sync + 'static {
 pub struct Dependency {
     /// Its name.
     pub service: String,
-    /// How many requests it may get for one, since failures are tried again.
+    /// How many requests it may get for one request to its caller, because of retries.
     pub attempts: u64,
     /// How long its caller waits at most; `None`: as long as its own caller does.
     pub patience: Option<Span>,
@@ -183,13 +182,13 @@ pub struct Dependency {
 
 /// A point in the code of a kind's replicas where a rare thing may happen: [`Context::maybe`](partita_host::Context::maybe).
 ///
-/// The thing has to be legal: whatever a kind promises it keeps with any of its points switched on. Otherwise no run that switches
-/// them on says anything.
+/// The behaviour must be legal: a kind keeps its promises with any of its points switched on. Otherwise runs that switch
+/// them on prove nothing.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct RarePoint {
     /// Its name in scenario files: `raft.short_append`. It begins with `a-z` and goes on with `a-z`, `0-9`, `_`, `-` and `.`.
     pub name: &'static str,
-    /// What happens there then: a sentence.
+    /// One sentence that describes the rare behaviour.
     pub doc: &'static str,
 }
 
@@ -237,11 +236,11 @@ pub struct Tolerance {
     pub messages: bool,
     /// Pauses of any length.
     pub pauses: bool,
-    /// Wall clocks that are wrong, and claim not to be.
+    /// Wall clocks that are wrong beyond the error bound that they claim.
     pub clocks: bool,
     /// Clocks that run fast or slow by up to this many parts per billion.
     pub drift_ppb: u64,
-    /// Disks that do not keep what was synced: rot, and writes that go astray.
+    /// Disks that do not keep what was synced: bit rot and misdirected writes.
     pub damage: bool,
     /// Replicas that differ in these settings, each a span of time: their names in scenario files, as
     /// `"election_timeout/min"`.
@@ -264,7 +263,7 @@ impl Tolerance {
         timings: &[],
     };
 
-    /// What an asynchronous protocol bears, which trusts neither clocks nor the network; and as many crashes as given. Disks
+    /// The tolerance of an asynchronous protocol, which trusts neither clocks nor the network, with the given crashes. Disks
     /// keep what was synced, and settings agree.
     #[must_use]
     pub const fn asynchronous(crashes: Crashes) -> Self {
