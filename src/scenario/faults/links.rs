@@ -136,7 +136,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         },
         chaos: &[Dose {
             faults: [1, 4, 12],
-            strength: Some(([1, 10, 200], "is what 1 MB/s are divided by to get the rate")),
+            strength: Some(([1, 10, 200], "times slower than 1 MB/s")),
             ..dose("narrow", messages, |of, parts| {
                 let rate = format!("{}B/s", 1_000_000 / parts);
                 json!({ "links": { "of": of.one() }, "rate": rate, "queue": "200ms" })

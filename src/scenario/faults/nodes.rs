@@ -37,7 +37,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
                 faults: [1, 1, 3],
                 lasts_ms: Some([500, 1_500, 4_000]),
                 // The strength selects the zone.
-                strength: Some(([1, 2, 3], "is the place of the zone that crashes, among its own")),
+                strength: Some(([1, 2, 3], "as the index of the zone, modulo the number of the service's zones")),
                 keeps: Keeps::AsTolerated,
                 ..dose(
                     "zone",
@@ -61,7 +61,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         chaos: &[
             Dose {
                 faults: [1, 4, 16],
-                strength: Some(([1, 50, 500], "ms until it starts again")),
+                strength: Some(([1, 50, 500], "ms until the restart")),
                 ..at_once("restart", crashes, |of, ms| json!({ "where": of.one(), "after": format!("{ms}ms") }))
             },
             at_once(

@@ -18,7 +18,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         read: |fault| fault.on_nodes(slow),
         chaos: &[Dose {
             faults: [1, 3, 8],
-            strength: Some(([2, 5, 10], "times as slow: work and disk")),
+            strength: Some(([2, 5, 10], "times slower CPU and disk")),
             one_at_a_time: true,
             ..dose("gray", pauses, |of, factor| json!({ "where": of.one(), "cpu": factor, "disk": factor }))
         }],
@@ -55,7 +55,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         chaos: &[Dose {
             faults: [1, 2, 8],
             lasts_ms: Some([500, 1_000, 3_000]),
-            strength: Some(([1, 2, 5], "deaths, each at the 20th of what it handles")),
+            strength: Some(([1, 2, 5], "panics, one at every 20th event")),
             keeps: Keeps::AsTolerated,
             ..dose(
                 "panic",
@@ -76,10 +76,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         },
         chaos: &[Dose {
             lasts_ms: Some([500, 1_000, 3_000]),
-            strength: Some((
-                [1, 2, 4],
-                "is what twice the memory that a replica needs is divided by to get the limit",
-            )),
+            strength: Some(([1, 2, 4], "as n in: limit = 2 * needed memory / n")),
             keeps: Keeps::AsTolerated,
             ..dose(
                 "memory",

@@ -31,7 +31,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[FamilyEntry {
         Some((wrong, when?))
     },
     chaos: &[Dose {
-        strength: Some(([2, 4, 10], "times as long timings")),
+        strength: Some(([2, 4, 10], "times the configured timings")),
         keeps: Keeps::AsTolerated,
         ..dose("settings", slow_timings, |of, times| json!({ "where": of.one(), "to": of.slower(times) }))
     }],

@@ -26,7 +26,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         },
         chaos: &[Dose {
             lasts_ms: Some([500, 1_500, 4_000]),
-            strength: Some(([5, 20, 200], "ms each pause, every 100 ms")),
+            strength: Some(([5, 20, 200], "ms per pause, every 100 ms")),
             keeps: Keeps::UnlessHarsh,
             ..dose("pauses", pauses, |of, ms| {
                 let [every, length] = [100, ms].map(|ms| json!({ "exponential": { "mean": format!("{ms}ms") } }));
@@ -105,7 +105,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         chaos: &[Dose {
             faults: [1, 2, 4],
             lasts_ms: None,
-            strength: Some(([10, 100, 500], "ms until each starts again")),
+            strength: Some(([10, 100, 500], "ms until each restart")),
             keeps: Keeps::AsTolerated,
             ..dose(
                 "rolling",
@@ -134,7 +134,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         chaos: &[Dose {
             faults: [1, 1, 2],
             lasts_ms: None,
-            strength: Some(([1, 2, 4], "times as long timings, for good")),
+            strength: Some(([1, 2, 4], "times the configured timings, permanently")),
             keeps: Keeps::AsTolerated,
             ..dose(
                 "upgrade",
