@@ -1,36 +1,32 @@
 //! Expectations: the conditions that a hypothesis can set for a run, and their checks.
 
+mod availability;
 mod consistency;
 mod contracts;
 mod finding;
 mod isolation;
 mod load;
+mod state;
 mod unseen;
 mod versions;
 
-use std::collections::BTreeMap;
-
 use super::any_model::AnyModel;
-use super::conflicts::conflicting_reads;
 use super::consistency::Consistency;
 use super::contracts::QueueLimits;
-use super::convergence::{Divergence, Replica, diverged_as_asked};
-use super::durability::{FinalState, lost_writes};
+use super::convergence::Replica;
 use super::linearizable::{Budget, linearizable_as_asked};
-use super::liveness::{Liveness, Recovery};
-use super::metrics::{Metrics, percent, reaches, share_of};
+use super::liveness::Recovery;
+use super::metrics::percent;
 use super::roles::{Declared, LEADER, RoleLimit};
-use super::sentence::{clause, count, list};
-use super::staleness::{freshness, stale_reads};
+use super::sentence::count;
 use super::transactions::{IsolationReport, Level, TransactionError};
-use super::vacuity::{busiest_session, could_see_a_conflict, could_see_a_foreign_write};
-use super::verdict::{Check, Class, Edge, Verdict};
+use super::vacuity::{busiest_session, could_see_a_foreign_write};
+use super::verdict::{Check, Class, Verdict};
 use super::window::{Phase, Windows};
-use super::writes::can_be_lost;
 use finding::Finding;
 use partita_host::{Request, Value};
-use partita_kernel::{Arrange, Span};
-use partita_load::{History, Outcome};
+use partita_kernel::Span;
+use partita_load::History;
 use versions::limit;
 
 pub use load::Strain;
@@ -40,9 +36,6 @@ const NAMED: usize = 10;
 
 /// Bad operations that the least conclusive window lets pass: availability needs `1/(1-target)` operations.
 const AVAILABILITY_ALLOWANCE: u64 = 1;
-
-/// As above: a quantile needs `10/(1-q)` operations, so that it does not hang on a single one.
-const QUANTILE_ALLOWANCE: u64 = 10;
 
 /// One thing that is to hold.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -421,246 +414,9 @@ fn in_phase(phase: Phase, verdict: Verdict, explanation: String) -> (Verdict, St
 }
 
 impl Evidence<'_> {
-    /// Why the phase's metrics say nothing, if they do not.
-    fn nothing_to_measure(&self, phase: Phase, metrics: &Metrics) -> Option<Finding> {
-        let why = if self.windows.of(phase).is_empty() {
-            format!("The window \"{phase}\" is empty: the run has no time {}.", phase.words())
-        } else if metrics.invoked == 0 {
-            format!("The window \"{phase}\" is empty: no operation was due {}.", phase.words())
-        } else {
-            return None;
-        };
-        Some(Finding::inconclusive("nothing", why))
-    }
-
     fn operations_in(&self, phase: Phase) -> impl Iterator<Item = usize> {
         let operations = self.history.operations.iter().enumerate();
         operations.filter(move |(_, o)| self.windows.contains(phase, o.intended)).map(|(index, _)| index)
-    }
-
-    fn availability(&self, phase: Phase, at_least: u64) -> Finding {
-        let metrics = Metrics::of(self.history, self.windows, phase);
-        if let Some(finding) = self.nothing_to_measure(phase, &metrics) {
-            return finding;
-        }
-        let (answered, invoked) = (metrics.answered(), metrics.invoked);
-        let ratio = percent(metrics.availability().unwrap_or_default());
-        let reached = reaches(at_least, AVAILABILITY_ALLOWANCE, invoked, invoked - answered);
-        let is_unanswered = |&index: &usize| !self.history.operations[index].outcome.is_answered();
-        let bad: Vec<usize> = self.operations_in(phase).filter(is_unanswered).take(NAMED).collect();
-        let others = match bad.first() {
-            Some(&first) => {
-                let why = self.reasons(self.operations_in(phase).filter(is_unanswered));
-                format!(" The others: {why}. The first was {}.", clause(self.history, first))
-            }
-            None => String::new(),
-        };
-        let story = format!("Of {invoked} operations due {}, {answered} were answered.{others}", phase.words());
-        Finding::of_share(reached, Class::Availability, format!("{ratio} ({answered} of {invoked})"), bad, story)
-    }
-
-    /// Why operations were not answered, the most frequent reasons first: `680 times "the service is overloaded"`.
-    fn reasons(&self, operations: impl Iterator<Item = usize>) -> String {
-        const SHOWN: usize = 3;
-        let mut counts: BTreeMap<&str, u64> = BTreeMap::new();
-        for index in operations {
-            if let Outcome::Fail(why) | Outcome::Info(why) = &self.history.operations[index].outcome {
-                // How long each of them waited is another matter.
-                let kind = why.split_once(" in ").map_or(why.as_str(), |(kind, _)| kind);
-                *counts.entry(kind).or_default() += 1;
-            }
-        }
-        let mut reasons: Vec<_> = counts.into_iter().map(|(why, count)| (std::cmp::Reverse(count), why)).collect();
-        reasons.sort_unstable();
-        let told: Vec<_> = reasons.iter().map(|(count, why)| format!("{} times \"{why}\"", count.0)).collect();
-        list(&told, SHOWN)
-    }
-
-    fn latency(&self, phase: Phase, quantile: u64, at_most: Span) -> Finding {
-        let metrics = Metrics::of(self.history, self.windows, phase);
-        if let Some(finding) = self.nothing_to_measure(phase, &metrics) {
-            return finding;
-        }
-        let (slow, invoked) = (metrics.slower_than(at_most), metrics.invoked);
-        let latency = match metrics.latency(quantile) {
-            None | Some(Span::MAX) => "never".into(),
-            Some(latency) => format!("{} within {latency}", percent(quantile)),
-        };
-        let reached = reaches(quantile, QUANTILE_ALLOWANCE, invoked, slow);
-        let lasted = |index: usize| {
-            let operation = &self.history.operations[index];
-            let span = operation.completed.since(operation.intended);
-            if operation.outcome.is_answered() { span } else { Span::MAX }
-        };
-        let mut bad: Vec<usize> = self.operations_in(phase).filter(|&index| lasted(index) > at_most).collect();
-        bad.arrange_by_key(|&index| (std::cmp::Reverse(lasted(index)), index));
-        bad.truncate(NAMED);
-        let slowest = match bad.first() {
-            Some(&slowest) => format!("; the slowest: {}", clause(self.history, slowest)),
-            None => String::new(),
-        };
-        let story = format!(
-            "Of {invoked} operations due {}, {slow} took longer than {at_most} or were never answered{slowest}.",
-            phase.words()
-        );
-        Finding::of_share(reached, Class::Latency, latency, bad, story)
-    }
-
-    fn invariants(&self) -> Finding {
-        let Some(violations) = self.violations else {
-            let why = "This kind of service declares no invariants (`Protocol::invariants`).";
-            return Finding::inconclusive("nothing", why);
-        };
-        match violations {
-            [] => Finding::holds("no violation", "The invariants held after every event."),
-            [(invariant, first), ..] => {
-                let observed = format!("{}, the first of {invariant}", count(violations.len(), "violation"));
-                Finding::refuted(Class::Safety, observed, first.clone(), Vec::new()).named(*invariant)
-            }
-        }
-    }
-
-    fn stale_reads(&self, phase: Phase, at_most: u64) -> Finding {
-        let mut stale = stale_reads(self.history);
-        stale.retain(|stale| self.counts(phase, stale.read));
-        stale.arrange_by_key(|stale| (std::cmp::Reverse(stale.by), stale.read));
-        let story = match stale.first() {
-            None => "Every read returned the last value acknowledged before it began, or a newer one.".into(),
-            Some(worst) => format!(
-                "The worst: {}, {} after that value was overwritten: {}.",
-                clause(self.history, worst.read),
-                worst.by,
-                clause(self.history, worst.overwritten_by)
-            ),
-        };
-        let observed = count(stale.len(), "stale read");
-        let verdict = Finding::of_number(stale.len(), at_most);
-        let operations = stale.iter().flat_map(|stale| [stale.read, stale.overwritten_by]).take(NAMED).collect();
-        self.unless_vacuous(verdict, observed, story, operations)
-    }
-
-    fn conflicting_reads(&self, phase: Phase, at_most: u64) -> Finding {
-        let mut reads = conflicting_reads(self.history);
-        reads.retain(|&read| self.counts(phase, read));
-        let observed = count(reads.len(), "conflicting read");
-        let verdict = Finding::of_number(reads.len(), at_most);
-        let explanation = match reads.first() {
-            None if !could_see_a_conflict(self.history) => {
-                return Finding::inconclusive(observed, "No read could have seen writes of two sessions at once.");
-            }
-            None => "Every read found one value.".into(),
-            Some(&first) => format!("The first: {}.", clause(self.history, first)),
-        };
-        reads.truncate(NAMED);
-        Finding::new(verdict, observed, explanation, reads)
-    }
-
-    fn t_visibility(&self, phase: Phase, after: Span, at_least: u64) -> Finding {
-        let reads = freshness(self.history);
-        let reads: Vec<_> = reads
-            .iter()
-            .filter(|read| self.counts(phase, read.read) && read.first_write.is_some_and(|since| since >= after))
-            .collect();
-        if reads.is_empty() {
-            let why = format!("No answered read began {after} or more after a write of its object was acknowledged.");
-            return Finding::inconclusive("nothing", why);
-        }
-        let mut stale: Vec<_> =
-            reads.iter().filter_map(|read| read.stale).filter(|stale| stale.by >= after).collect();
-        stale.arrange_by_key(|stale| (std::cmp::Reverse(stale.by), stale.read));
-        let (all, bad) = (reads.len() as u64, stale.len() as u64);
-        let reached = reaches(at_least, AVAILABILITY_ALLOWANCE, all, bad);
-        let worst = match stale.first() {
-            None => String::new(),
-            Some(worst) => format!(
-                "; the worst: {}, {} after that value was overwritten: {}",
-                clause(self.history, worst.read),
-                worst.by,
-                clause(self.history, worst.overwritten_by)
-            ),
-        };
-        let story = format!(
-            "Of {} that began {after} or more after a write of their object was acknowledged, {} returned that \
-             value or a newer one{worst}.",
-            count(reads.len(), "read"),
-            all - bad
-        );
-        let observed = format!("{} ({} of {all})", percent(share_of(all - bad, all)), all - bad);
-        let operations = stale.iter().flat_map(|stale| [stale.read, stale.overwritten_by]).take(NAMED).collect();
-        let finding = Finding::of_share(reached, Class::Safety, observed, operations, story);
-        self.unless_vacuous(finding.verdict, finding.observed, finding.explanation, finding.operations)
-    }
-
-    fn lost_writes(&self, phase: Phase, at_most: u64, edges: &mut Vec<Edge>) -> Finding {
-        let mut answer = lost_writes(self.history, &FinalState::new(self.replicas));
-        answer.lost.retain(|lost| self.counts(phase, lost.write));
-        let observed = count(answer.lost.len(), "lost write");
-        let verdict = Finding::of_number(answer.lost.len(), at_most);
-        let is_write = |&index: &usize| can_be_lost(&self.history.operations[index]);
-        let writes = (0..self.history.operations.len()).filter(is_write).filter(|&index| self.counts(phase, index));
-        let writes = writes.count();
-        if verdict == Verdict::Holds && writes == 0 {
-            return Finding::inconclusive(observed, "No write was acknowledged, so none could be lost.");
-        }
-        if verdict == Verdict::Holds && answer.examined == 0 {
-            let why = "No replica was alive at the end, and no read began after a write was acknowledged.";
-            return Finding::inconclusive(observed, why);
-        }
-        edges.extend(answer.lost.iter().take(NAMED).map(|lost| lost.edge(self.history)));
-        let explanation = match answer.lost.first() {
-            None => {
-                format!("Each of {} was still there or had been overwritten.", count(writes, "acknowledged write"))
-            }
-            Some(lost) => {
-                let is_blank = self.replicas.iter().all(|replica| replica.entries.is_empty());
-                let hint =
-                    " No live replica shows any object. A node that stores none must call `View::hides_objects`.";
-                let hint = if is_blank && !self.replicas.is_empty() { hint } else { "" };
-                format!("Of {}, the first lost one: {}{hint}", count(writes, "acknowledged write"), lost.evidence)
-            }
-        };
-        let named = answer.lost.iter().flat_map(|lost| [Some(lost.write), lost.shown_by]).flatten();
-        Finding::new(verdict, observed, explanation, named.take(NAMED).collect())
-    }
-
-    fn liveness(&self, within: Span) -> Finding {
-        let Some(recovery) = self.recovery else {
-            return Finding::inconclusive("not tested", "The run ended before everything had healed.");
-        };
-        match recovery.within(within) {
-            Liveness::Vacuous => {
-                let why = "No client had used an object that it could read again.";
-                Finding::inconclusive("not tested", why)
-            }
-            Liveness::Live { probes, slowest } => {
-                let explanation = format!(
-                    "After everything had healed, each client completed an operation on each of its objects: {} in {slowest}.",
-                    count(probes, "operation")
-                );
-                Finding::holds(format!("all within {slowest}"), explanation)
-            }
-            Liveness::Stuck { observed, story } => Finding::refuted(Class::Liveness, observed, story, Vec::new()),
-        }
-    }
-
-    fn convergence(&self) -> Finding {
-        let diverged = diverged_as_asked(self.history, self.replicas);
-        if let Some(Divergence { key, held }) = diverged.first() {
-            let says = |(node, version, value): &(String, u64, partita_host::Value)| {
-                format!("{node} holds {value} (version {version})")
-            };
-            let held: Vec<String> = held.iter().map(says).collect();
-            let observed = format!("{} differ", count(diverged.len(), "object"));
-            let explanation = format!("At the end the replicas differ on {key}: {}.", list(&held, NAMED));
-            return Finding::refuted(Class::Safety, observed, explanation, Vec::new());
-        }
-        let objects = self.replicas.iter().map(|replica| replica.entries.len()).max().unwrap_or_default();
-        let replicas = count(self.replicas.len(), "live replica");
-        if self.replicas.len() < 2 || objects == 0 {
-            let why = format!("{replicas} and {}: nothing could differ.", count(objects, "object"));
-            return Finding::inconclusive("nothing to compare", why);
-        }
-        Finding::holds("all equal", format!("{replicas} agree on {}.", count(objects, "object")))
     }
 
     /// Whether an anomaly of the operation counts in the phase.

@@ -1,14 +1,17 @@
-//! Verdicts on outdated reads and resurrected values.
+//! Verdicts on outdated and conflicting reads, and on resurrected values.
 
 use std::cmp::Reverse;
 
-use super::{Evidence, Finding, NAMED};
+use super::{AVAILABILITY_ALLOWANCE, Evidence, Finding, NAMED};
+use crate::conflicts::conflicting_reads;
 use crate::durability::{FinalState, resurrected};
+use crate::metrics::{percent, reaches, share_of};
 use crate::sentence::{clause, count};
-use crate::staleness::freshness;
+use crate::staleness::{freshness, stale_reads};
+use crate::vacuity::could_see_a_conflict;
 use crate::verdict::{Class, Verdict};
 use crate::window::Phase;
-use partita_kernel::Span;
+use partita_kernel::{Arrange, Span};
 
 /// A number that is counted in a sentence.
 pub(super) fn limit(number: u64) -> usize {
@@ -16,6 +19,77 @@ pub(super) fn limit(number: u64) -> usize {
 }
 
 impl Evidence<'_> {
+    pub(super) fn stale_reads(&self, phase: Phase, at_most: u64) -> Finding {
+        let mut stale = stale_reads(self.history);
+        stale.retain(|stale| self.counts(phase, stale.read));
+        stale.arrange_by_key(|stale| (Reverse(stale.by), stale.read));
+        let story = match stale.first() {
+            None => "Every read returned the last value acknowledged before it began, or a newer one.".into(),
+            Some(worst) => format!(
+                "The worst: {}, {} after that value was overwritten: {}.",
+                clause(self.history, worst.read),
+                worst.by,
+                clause(self.history, worst.overwritten_by)
+            ),
+        };
+        let observed = count(stale.len(), "stale read");
+        let verdict = Finding::of_number(stale.len(), at_most);
+        let operations = stale.iter().flat_map(|stale| [stale.read, stale.overwritten_by]).take(NAMED).collect();
+        self.unless_vacuous(verdict, observed, story, operations)
+    }
+
+    pub(super) fn conflicting_reads(&self, phase: Phase, at_most: u64) -> Finding {
+        let mut reads = conflicting_reads(self.history);
+        reads.retain(|&read| self.counts(phase, read));
+        let observed = count(reads.len(), "conflicting read");
+        let verdict = Finding::of_number(reads.len(), at_most);
+        let explanation = match reads.first() {
+            None if !could_see_a_conflict(self.history) => {
+                return Finding::inconclusive(observed, "No read could have seen writes of two sessions at once.");
+            }
+            None => "Every read found one value.".into(),
+            Some(&first) => format!("The first: {}.", clause(self.history, first)),
+        };
+        reads.truncate(NAMED);
+        Finding::new(verdict, observed, explanation, reads)
+    }
+
+    pub(super) fn t_visibility(&self, phase: Phase, after: Span, at_least: u64) -> Finding {
+        let reads = freshness(self.history);
+        let reads: Vec<_> = reads
+            .iter()
+            .filter(|read| self.counts(phase, read.read) && read.first_write.is_some_and(|since| since >= after))
+            .collect();
+        if reads.is_empty() {
+            let why = format!("No answered read began {after} or more after a write of its object was acknowledged.");
+            return Finding::inconclusive("nothing", why);
+        }
+        let mut stale: Vec<_> =
+            reads.iter().filter_map(|read| read.stale).filter(|stale| stale.by >= after).collect();
+        stale.arrange_by_key(|stale| (Reverse(stale.by), stale.read));
+        let (all, bad) = (reads.len() as u64, stale.len() as u64);
+        let reached = reaches(at_least, AVAILABILITY_ALLOWANCE, all, bad);
+        let worst = match stale.first() {
+            None => String::new(),
+            Some(worst) => format!(
+                "; the worst: {}, {} after that value was overwritten: {}",
+                clause(self.history, worst.read),
+                worst.by,
+                clause(self.history, worst.overwritten_by)
+            ),
+        };
+        let story = format!(
+            "Of {} that began {after} or more after a write of their object was acknowledged, {} returned that \
+             value or a newer one{worst}.",
+            count(reads.len(), "read"),
+            all - bad
+        );
+        let observed = format!("{} ({} of {all})", percent(share_of(all - bad, all)), all - bad);
+        let operations = stale.iter().flat_map(|stale| [stale.read, stale.overwritten_by]).take(NAMED).collect();
+        let finding = Finding::of_share(reached, Class::Safety, observed, operations, story);
+        self.unless_vacuous(finding.verdict, finding.observed, finding.explanation, finding.operations)
+    }
+
     pub(super) fn versions_behind(&self, phase: Phase, at_most: u64) -> Finding {
         let mut reads = freshness(self.history);
         reads.retain(|read| self.counts(phase, read.read));

@@ -3,7 +3,8 @@
 use partita_host::{CallError, CallId, Context, Key, NodeId, Reply, Request, Terms, Value};
 use partita_kernel::{Span, stable_hash};
 
-use super::node::{Awaited, HandlerNode, PartialAnswer};
+use super::node::HandlerNode;
+use super::strand::{Awaited, PartialAnswer};
 
 /// The cache beside a call.
 #[derive(Clone, PartialEq, Eq, Debug)]

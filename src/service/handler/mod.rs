@@ -5,8 +5,11 @@
 //! for it may have had an effect.
 
 mod aside;
+mod calls;
+mod entry;
 mod node;
 mod program;
+mod strand;
 mod worker;
 
 use std::collections::BTreeSet;

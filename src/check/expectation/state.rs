@@ -1,0 +1,99 @@
+//! Verdicts on the state of replicas: invariants, lost writes, convergence, and recovery after healing.
+
+use super::{Evidence, Finding, NAMED};
+use crate::convergence::{Divergence, diverged_as_asked};
+use crate::durability::{FinalState, lost_writes};
+use crate::liveness::Liveness;
+use crate::sentence::{count, list};
+use crate::verdict::{Class, Edge, Verdict};
+use crate::window::Phase;
+use crate::writes::can_be_lost;
+use partita_kernel::Span;
+
+impl Evidence<'_> {
+    pub(super) fn invariants(&self) -> Finding {
+        let Some(violations) = self.violations else {
+            let why = "This kind of service declares no invariants (`Protocol::invariants`).";
+            return Finding::inconclusive("nothing", why);
+        };
+        match violations {
+            [] => Finding::holds("no violation", "The invariants held after every event."),
+            [(invariant, first), ..] => {
+                let observed = format!("{}, the first of {invariant}", count(violations.len(), "violation"));
+                Finding::refuted(Class::Safety, observed, first.clone(), Vec::new()).named(*invariant)
+            }
+        }
+    }
+
+    pub(super) fn lost_writes(&self, phase: Phase, at_most: u64, edges: &mut Vec<Edge>) -> Finding {
+        let mut answer = lost_writes(self.history, &FinalState::new(self.replicas));
+        answer.lost.retain(|lost| self.counts(phase, lost.write));
+        let observed = count(answer.lost.len(), "lost write");
+        let verdict = Finding::of_number(answer.lost.len(), at_most);
+        let is_write = |&index: &usize| can_be_lost(&self.history.operations[index]);
+        let writes = (0..self.history.operations.len()).filter(is_write).filter(|&index| self.counts(phase, index));
+        let writes = writes.count();
+        if verdict == Verdict::Holds && writes == 0 {
+            return Finding::inconclusive(observed, "No write was acknowledged, so none could be lost.");
+        }
+        if verdict == Verdict::Holds && answer.examined == 0 {
+            let why = "No replica was alive at the end, and no read began after a write was acknowledged.";
+            return Finding::inconclusive(observed, why);
+        }
+        edges.extend(answer.lost.iter().take(NAMED).map(|lost| lost.edge(self.history)));
+        let explanation = match answer.lost.first() {
+            None => {
+                format!("Each of {} was still there or had been overwritten.", count(writes, "acknowledged write"))
+            }
+            Some(lost) => {
+                let is_blank = self.replicas.iter().all(|replica| replica.entries.is_empty());
+                let hint =
+                    " No live replica shows any object. A node that stores none must call `View::hides_objects`.";
+                let hint = if is_blank && !self.replicas.is_empty() { hint } else { "" };
+                format!("Of {}, the first lost one: {}{hint}", count(writes, "acknowledged write"), lost.evidence)
+            }
+        };
+        let named = answer.lost.iter().flat_map(|lost| [Some(lost.write), lost.shown_by]).flatten();
+        Finding::new(verdict, observed, explanation, named.take(NAMED).collect())
+    }
+
+    pub(super) fn convergence(&self) -> Finding {
+        let diverged = diverged_as_asked(self.history, self.replicas);
+        if let Some(Divergence { key, held }) = diverged.first() {
+            let says = |(node, version, value): &(String, u64, partita_host::Value)| {
+                format!("{node} holds {value} (version {version})")
+            };
+            let held: Vec<String> = held.iter().map(says).collect();
+            let observed = format!("{} differ", count(diverged.len(), "object"));
+            let explanation = format!("At the end the replicas differ on {key}: {}.", list(&held, NAMED));
+            return Finding::refuted(Class::Safety, observed, explanation, Vec::new());
+        }
+        let objects = self.replicas.iter().map(|replica| replica.entries.len()).max().unwrap_or_default();
+        let replicas = count(self.replicas.len(), "live replica");
+        if self.replicas.len() < 2 || objects == 0 {
+            let why = format!("{replicas} and {}: nothing could differ.", count(objects, "object"));
+            return Finding::inconclusive("nothing to compare", why);
+        }
+        Finding::holds("all equal", format!("{replicas} agree on {}.", count(objects, "object")))
+    }
+
+    pub(super) fn liveness(&self, within: Span) -> Finding {
+        let Some(recovery) = self.recovery else {
+            return Finding::inconclusive("not tested", "The run ended before everything had healed.");
+        };
+        match recovery.within(within) {
+            Liveness::Vacuous => {
+                let why = "No client had used an object that it could read again.";
+                Finding::inconclusive("not tested", why)
+            }
+            Liveness::Live { probes, slowest } => {
+                let explanation = format!(
+                    "After everything had healed, each client completed an operation on each of its objects: {} in {slowest}.",
+                    count(probes, "operation")
+                );
+                Finding::holds(format!("all within {slowest}"), explanation)
+            }
+            Liveness::Stuck { observed, story } => Finding::refuted(Class::Liveness, observed, story, Vec::new()),
+        }
+    }
+}

@@ -1,0 +1,105 @@
+//! The calls of a handler to other services, through their guards.
+
+use partita_call::{CallSite, Directive, Done};
+use partita_host::{CausalContext, Context};
+use partita_kernel::{Span, Time};
+
+use super::super::call_site;
+use super::Deadlines;
+use super::node::{GUARDS, HandlerNode, HandlerTimer};
+use super::strand::{Awaited, PartialAnswer};
+
+/// The time of a call that nothing else limits: an answer may never come.
+const LONGEST: Span = Span::from_secs(60);
+
+/// What tells the chances of a call's guards from those of the guards at the entry.
+pub(super) const fn site_number(place: usize) -> u64 {
+    (1 << 16) + place as u64
+}
+
+impl HandlerNode {
+    pub(super) fn call(&mut self, number: u64, place: usize, cx: &mut Context<'_, Self>) {
+        let now = cx.monotonic_now();
+        let Some(strand) = self.strands.get_mut(number) else { return };
+        let Some(job) = self.jobs.get(strand.job) else { return };
+        let patience = match self.deadlines {
+            Deadlines::Propagate => Span::from_nanos(job.expires.saturating_sub(now)).min(LONGEST),
+            Deadlines::Ignore => LONGEST,
+        };
+        if self.sites[place].is_none() {
+            let (service, guards, balance) = &self.program.calls[place];
+            self.sites[place] = call_site((service, guards, balance), self.replica, cx);
+        }
+        let Some(site) = self.sites[place].as_mut().filter(|_| !patience.is_zero()) else {
+            return self.fail(number, "no time was left", cx);
+        };
+        cx.listed(&self.program.calls[place].0).into_iter().for_each(|count| site.list(count));
+        let mut draws = cx.chance(GUARDS, job.terms.idempotency, site_number(place));
+        let call = site.begin(&job.request, patience, None, Time::from_nanos(now), &mut draws);
+        strand.awaits = Some(Awaited::Call(place, call));
+        self.calling[place].insert(call, number);
+        self.follow(place, None, cx);
+    }
+
+    /// Does what the guards of a call direct. `seen` is what the answer says that has just come.
+    pub(super) fn follow(&mut self, place: usize, seen: Option<&CausalContext>, cx: &mut Context<'_, Self>) {
+        let timer = |ticket| HandlerTimer::Call(u32::try_from(place).unwrap_or(u32::MAX), ticket);
+        while let Some(directive) = self.sites[place].as_mut().and_then(CallSite::next_directive) {
+            match directive {
+                Directive::Send { call, ticket, to, timeout } => {
+                    let strand = self.calling[place].get(call).and_then(|&strand| self.strands.get(strand));
+                    let Some(job) = strand.and_then(|strand| self.jobs.get(strand.job)) else { continue };
+                    let terms = job.terms.for_call(place as u64);
+                    let version = self.program.versions[place].unwrap_or(job.version);
+                    let id = cx.call_in_version(to, (job.request.clone(), version), terms, timeout);
+                    cx.leave_trail(id, job.trail);
+                    self.asked.insert(id, (place, ticket));
+                }
+                Directive::Wake { ticket, after } => cx.set_timer(timer(ticket), after),
+                Directive::Forget { ticket } => cx.cancel_timer(timer(ticket)),
+                Directive::Refused { figure } => cx.count(figure),
+                Directive::Waited { figure, time } => cx.spend(figure, time),
+                Directive::Finish { call, done, is_degraded } => {
+                    if let Some(strand) = self.calling[place].remove(call) {
+                        self.take_answer(strand, done, is_degraded, seen, cx);
+                    }
+                }
+                #[cfg(not(clippy))]
+                _ => unreachable!("clippy checks that each variant has an arm"),
+            }
+        }
+        self.circuits.show(self.sites.iter().flatten(), cx);
+    }
+
+    fn take_answer(
+        &mut self,
+        number: u64,
+        done: Done,
+        is_degraded: bool,
+        seen: Option<&CausalContext>,
+        cx: &mut Context<'_, Self>,
+    ) {
+        let Some(strand) = self.strands.get_mut(number) else { return };
+        let called = strand.awaits.take();
+        let Some(job) = self.jobs.get_mut(strand.job) else { return };
+        let has_effect = !job.request.is_read() && matches!(done, Done::Ok(_) | Done::Unknown(_));
+        job.has_effect |= has_effect;
+        let (is_no, value) = match done {
+            Done::Ok(value) => (false, value),
+            Done::No(value) => (true, value),
+            Done::NotDone(reason) | Done::Unknown(reason) => {
+                if let Some(Awaited::Call(place, _)) = called.filter(|_| has_effect) {
+                    self.let_forget(number, place, cx);
+                }
+                return self.fail(number, &reason, cx);
+            }
+        };
+        strand.answer = PartialAnswer {
+            is_no,
+            is_degraded: is_degraded || strand.answer.is_degraded,
+            value,
+            seen: seen.cloned(),
+        };
+        self.go_on(number, cx);
+    }
+}
