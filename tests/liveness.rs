@@ -158,6 +158,22 @@ fn a_node_that_waits_for_ever_is_the_story() {
     assert_eq!(mended.verdict, Verdict::Holds, "{:?}", mended.checks);
 }
 
+/// Every reason of a built-in store ends the sentence "store-0 waits for …".
+#[test]
+fn built_in_stores_say_what_they_wait_for() {
+    let waits = |store: Json, expected: &str| {
+        let mut scenario = scenario(store, split());
+        // The limit is over before the first round trip between replicas.
+        scenario["network"] = json!({ "latency": "40ms" });
+        scenario["hypothesis"] = json!({ "always": [{ "liveness": { "within": "50ms" } }] });
+        let run = run(&scenario, 1);
+        let explanation = &liveness(&run).explanation;
+        assert!(explanation.contains(expected), "{explanation}");
+    };
+    waits(json!({ "raft": { "replicas": 3 } }), "store-0 waits for votes in term 1 (it has 1 of 3)");
+    waits(json!({ "majority_register": { "replicas": 3 } }), "store-0 waits for 1 of replicas 1, 2 to report");
+}
+
 #[test]
 fn what_no_client_asked_for_is_put_to_no_test() {
     let mut scenario = scenario(json!({ "roll_call": {} }), json!([]));

@@ -34,6 +34,9 @@ pub(super) enum Liveness {
 /// How many objects and nodes a story names.
 const NAMED: usize = 5;
 
+/// How many reasons of one node an explanation names.
+const REASONS: usize = 2;
+
 impl Recovery {
     /// Whether every client completed an operation on every object that it uses within this time.
     pub(super) fn within(&self, within: Span) -> Liveness {
@@ -60,8 +63,11 @@ impl Recovery {
             format!("{} on {}", client(index), list(&on, NAMED))
         });
         let sentences: Vec<_> = sentences.collect();
-        let pending: Vec<_> =
-            self.pending.iter().map(|(node, reasons)| format!("{node} waits for {}", list(reasons, NAMED))).collect();
+        let pending: Vec<_> = self
+            .pending
+            .iter()
+            .map(|(node, reasons)| format!("{node} waits for {}", list(reasons, REASONS)))
+            .collect();
         let pending = match pending.as_slice() {
             [] => "No node reports what it waits for.".to_owned(),
             nodes => format!("{}.", nodes.join("; ")),

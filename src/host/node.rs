@@ -154,7 +154,7 @@ impl View {
         self.facts.push((name, says.into()));
     }
 
-    /// Says what it waits for.
+    /// Says what it waits for, as the end of the sentence "store-0 waits for …": `"a majority of votes"`.
     pub fn waits_for(&mut self, reason: impl Into<String>) {
         self.waits_for.push(reason.into());
     }

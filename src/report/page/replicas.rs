@@ -51,9 +51,7 @@ fn row(glance: &Glance, key: Option<Key>) -> Value {
         tell(name, says.clone());
     }
     if let Some(reason) = view.waits_for.first() {
-        let (name, says) =
-            reason.strip_prefix("waits for ").map_or(("state", reason.as_str()), |what| ("waits for", what));
-        tell(name, says.to_owned());
+        tell("waits for", reason.clone());
     }
     json!([node.0, cells])
 }

@@ -388,7 +388,7 @@ impl Node for CacheNode {
             .iter()
             .for_each(|(&key, Behind { value, .. })| view.captured(Request::Write { key, value: value.clone() }));
         if !self.behind.is_empty() {
-            view.waits_for(format!("{} acknowledged values are not passed on yet", self.behind.len()));
+            view.waits_for(format!("its store to take {} acknowledged values", self.behind.len()));
         }
     }
 }

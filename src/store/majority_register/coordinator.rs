@@ -209,8 +209,8 @@ impl RegisterOperation {
         }
     }
 
-    /// What it waits for, among replicas given with their numbers in the service: `write k3 waits for 2 of replicas 1, 2
-    /// to store it`.
+    /// What it waits for, among replicas given with their numbers in the service: `2 of replicas 1, 2 to store it
+    /// (write k3)`.
     pub(super) fn waits_for(&self, replicas: &[(NodeId, u32)]) -> String {
         let heard = self.phase.heard();
         let silent: Vec<_> = replicas
@@ -227,6 +227,6 @@ impl RegisterOperation {
             RegisterPhase::Query { .. } => "report their values",
             RegisterPhase::Store { .. } => "store it",
         };
-        format!("{goal} {} waits for {missing} of replicas {} to {what}", self.key, silent.join(", "))
+        format!("{missing} of replicas {} to {what} ({goal} {})", silent.join(", "), self.key)
     }
 }

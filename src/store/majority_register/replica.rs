@@ -96,6 +96,6 @@ impl RegisterStorage {
         for (key, Tagged { tag, value }) in &self.registers {
             view.entry(*key, tag.counter, value.clone());
         }
-        view.waits_for.extend(self.log.waits_for().map(|what| format!("waits for {what}")));
+        view.waits_for.extend(self.log.waits_for().map(str::to_owned));
     }
 }

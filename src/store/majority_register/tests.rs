@@ -52,7 +52,7 @@ fn without_a_majority_nothing_is_done_or_it_is_unknown() {
     store.run_for(Span::from_millis(100));
     let waits = store.view(0).waits_for;
     for operation in ["read", "write"] {
-        let expected = format!("{operation} k3 waits for 1 of replicas 1, 2 to report their values");
+        let expected = format!("1 of replicas 1, 2 to report their values ({operation} k3)");
         assert!(waits.contains(&expected), "{waits:?}");
     }
     store.run_for(Span::from_millis(500));
@@ -65,7 +65,7 @@ fn without_a_majority_nothing_is_done_or_it_is_unknown() {
     store.run_for(Span::from_micros(3_500));
     store.part(&[0], &[1, 2]);
     store.run_for(Span::from_millis(100));
-    assert_eq!(store.view(0).waits_for, ["write k3 waits for 1 of replicas 1, 2 to store it"]);
+    assert_eq!(store.view(0).waits_for, ["1 of replicas 1, 2 to store it (write k3)"]);
     store.run_for(Span::from_millis(500));
     let unknown = Ok(Reply::Unknown("1 of 3 replicas stored it in time".to_owned()));
     assert_eq!(store.result(writing), Some(&unknown));

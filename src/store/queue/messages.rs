@@ -132,7 +132,7 @@ impl Messages {
         self.all.values().for_each(|kept| view.captured(kept.message.request.clone()));
         if !self.all.is_empty() {
             let (there, away) = (self.all.len() - self.away, self.away);
-            view.waits_for(format!("{there} messages wait for a worker, and {away} for an acknowledgement"));
+            view.waits_for(format!("workers to take {there} messages and to acknowledge {away}"));
         }
     }
 

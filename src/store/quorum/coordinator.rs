@@ -337,7 +337,7 @@ impl QuorumOperation {
         newest
     }
 
-    /// What its client waits for: `write k3 waits for 1 of replicas 1, 2 to store it`. Replicas are numbered from `first`.
+    /// What its client waits for: `1 of replicas 1, 2 to store it (write k3)`. Replicas are numbered from `first`.
     pub(super) fn waits_for(&self, first: NodeId) -> Option<String> {
         self.client?;
         let mut silent: Vec<_> = self.silent().into_iter().map(|(node, _)| node.0 - first.0).collect();
@@ -349,6 +349,6 @@ impl QuorumOperation {
             QuorumGoal::Read { .. } => ("read", "report their values"),
             QuorumGoal::Write { .. } => ("write", "store it"),
         };
-        Some(format!("{goal} {} waits for {missing} of replicas {} to {what}", self.key, silent.join(", ")))
+        Some(format!("{missing} of replicas {} to {what} ({goal} {})", silent.join(", "), self.key))
     }
 }

@@ -178,6 +178,6 @@ impl QuorumStorage {
         for (key, StoredObject { versions, .. }) in &self.held {
             view.entry(*key, versions.age(), versions.value());
         }
-        view.waits_for.extend(self.log.waits_for().map(|what| format!("waits for {what}")));
+        view.waits_for.extend(self.log.waits_for().map(str::to_owned));
     }
 }

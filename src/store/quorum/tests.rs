@@ -126,10 +126,8 @@ fn when_too_few_answer_a_read_is_not_done_and_a_write_unknown() {
     store.part(&[0], &[1, 2]);
     let (reading, writing) = (store.call(0, read()), store.call(0, write(2)));
     store.run_for(Span::from_millis(400));
-    let expected = [
-        "read k3 waits for 1 of replicas 1, 2 to report their values",
-        "write k3 waits for 1 of replicas 1, 2 to store it",
-    ];
+    let expected =
+        ["1 of replicas 1, 2 to report their values (read k3)", "1 of replicas 1, 2 to store it (write k3)"];
     assert_eq!(store.view(0).waits_for, expected);
     store.run_for(Span::from_millis(200));
     assert_eq!(store.result(reading), Some(&Ok(Reply::NotDone(NotDone::Unavailable))));

@@ -337,7 +337,7 @@ impl Node for RaftNode {
 
     fn observe(&self, view: &mut View) {
         self.machine.observe(view);
-        view.waits_for.extend(self.storage.waits_for().map(|what| format!("waits for {what}")));
+        view.waits_for.extend(self.storage.waits_for().map(str::to_owned));
         let (term, members) = (self.term, self.members.current().len());
         if !view.is_for_checks {
             if let Some(vote) = self.vote {
@@ -348,16 +348,14 @@ impl Node for RaftNode {
         }
         match &self.role {
             Role::Follower if self.leader.is_none() => {
-                view.waits_for(format!("follower in term {term} waits for a leader"));
+                view.waits_for(format!("a leader in term {term}"));
             }
             Role::Candidate { votes, .. } => {
-                view.waits_for(format!("candidate in term {term} waits for votes, has {} of {members}", votes.len()));
+                view.waits_for(format!("votes in term {term} (it has {} of {members})", votes.len()));
             }
             Role::Leader(_) if self.commit < self.log.last_index() => {
                 let (first, last) = (self.commit + 1, self.log.last_index());
-                view.waits_for(format!(
-                    "leader of term {term} waits for a majority to hold entries {first} to {last}"
-                ));
+                view.waits_for(format!("a majority to hold entries {first} to {last} in term {term}"));
             }
             _ => {}
         }

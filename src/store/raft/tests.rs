@@ -185,14 +185,17 @@ fn a_minority_alone_says_what_it_waits_for() {
     store.call(old, write(1));
     store.run_for(MS(20));
     let waits = store.view(old).waits_for;
-    assert!(waits.iter().any(|what| what.contains("waits for a majority to hold entries 2 to 2")), "{waits:?}");
+    assert!(waits.iter().any(|what| what.starts_with("a majority to hold entries 2 to 2")), "{waits:?}");
     store.crash(old, CrashKeeps::Nothing);
     store.heal();
     let others = all_but(3, old);
     store.crash(others[0], CrashKeeps::Nothing);
     store.run_for(MS(300));
     let waits = store.view(others[1]).waits_for;
-    assert!(waits.iter().any(|what| what.contains("waits for votes, has 1 of 3")), "{waits:?}");
+    assert!(
+        waits.iter().any(|what| what.starts_with("votes in term") && what.ends_with("(it has 1 of 3)")),
+        "{waits:?}"
+    );
 }
 
 #[test]

@@ -260,9 +260,9 @@ impl Node for SingleNode {
             view.entry(*key, *version, value.clone());
         }
         view.applied(self.log.accepted());
-        view.waits_for.extend(self.log.waits_for().map(|what| format!("waits for {what}")));
+        view.waits_for.extend(self.log.waits_for().map(str::to_owned));
         if !self.waiting.is_empty() {
-            view.waits_for(format!("{} answers wait for the disk", self.waiting.len()));
+            view.waits_for(format!("its disk, to send {} answers", self.waiting.len()));
         }
     }
 }

@@ -144,7 +144,7 @@ impl OpenTransaction {
             CommitPhase::Stamping { .. } => "shard 0 to give a commit timestamp".to_owned(),
             CommitPhase::Deciding { .. } => "its disk to store the decision".to_owned(),
         };
-        format!("in transaction {}, {what}", id.0)
+        format!("{what} (transaction {})", id.0)
     }
 }
 

@@ -333,7 +333,7 @@ impl Node for TransactionalNode {
         self.shard.observe(view);
         self.coordinator.observe(self.birth.id.0 - self.birth.replica, view);
         view.applied(self.log.accepted());
-        view.waits_for.extend(self.log.waits_for().map(|what| format!("waits for {what}")));
+        view.waits_for.extend(self.log.waits_for().map(str::to_owned));
     }
 }
 
