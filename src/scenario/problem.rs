@@ -257,19 +257,25 @@ impl Error for Problems {}
 /// Of equally near ones, the first.
 #[must_use]
 pub fn closest<'a>(name: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
-    let name = name.to_lowercase();
-    let limit = name.chars().count().div_ceil(3);
+    closest_of(name, &mut candidates.into_iter())
+}
+
+fn closest_of<'a>(name: &str, candidates: &mut dyn Iterator<Item = &'a str>) -> Option<&'a str> {
+    let letters = |text: &str| text.to_lowercase().chars().collect::<Vec<_>>();
+    let name = letters(name);
+    let limit = name.len().div_ceil(3);
     let near = |candidate: &'a str| {
-        let edits = edit_distance(&name, &candidate.to_lowercase());
+        let other = letters(candidate);
+        // Each letter of difference in length takes an edit.
+        let edits = (name.len().abs_diff(other.len()) <= limit).then(|| edit_distance(&name, &other))?;
         (edits <= limit).then_some((edits, candidate))
     };
-    Some(candidates.into_iter().filter_map(near).min_by_key(|&(edits, _)| edits)?.1)
+    Some(candidates.filter_map(near).min_by_key(|&(edits, _)| edits)?.1)
 }
 
 /// Insertions, deletions, replacements and swaps of neighbours that turn one text into the other, no part edited
 /// twice (Damerau 1964; the "optimal string alignment" recurrence).
-fn edit_distance(from: &str, to: &str) -> usize {
-    let (from, to): (Vec<char>, Vec<char>) = (from.chars().collect(), to.chars().collect());
+fn edit_distance(from: &[char], to: &[char]) -> usize {
     let mut rows = vec![(0..=to.len()).collect::<Vec<usize>>()];
     for i in 1..=from.len() {
         let mut row = vec![i];
@@ -306,9 +312,10 @@ mod tests {
 
     #[test]
     fn a_swap_of_neighbours_is_one_edit() {
-        let check = |from, to, expected| {
-            assert_eq!(edit_distance(from, to), expected, "{from} {to}");
-            assert_eq!(edit_distance(to, from), expected, "{to} {from}");
+        let check = |from: &str, to: &str, expected| {
+            let [one, other] = [from, to].map(|text| text.chars().collect::<Vec<_>>());
+            assert_eq!(edit_distance(&one, &other), expected, "{from} {to}");
+            assert_eq!(edit_distance(&other, &one), expected, "{to} {from}");
         };
         check("", "", 0);
         check("", "abc", 3);
