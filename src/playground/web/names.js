@@ -20,7 +20,7 @@ const EXPECTED = [
     [/^\/clients\/.* The replica|\/taken_by /, ['replica']],
     [/\/surge\/where\/\d+ /, ['client']],
     [/ The service .*or, .*a client/, ['service', 'client']],
-    [/ (The|Another) service/, ['service']],
+    [/\/against | (The|Another) service/, ['service']],
     [/ /, ['replica', 'client']],
 ];
 
