@@ -1,14 +1,13 @@
 // The pages of runs, a browser that opens them, and what tests ask of a page.
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { delimiter, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
 
 const FLAGS = [
-    '--no-sandbox',
     '--disable-gpu',
     '--disable-quic',
     '--no-first-run',
@@ -24,9 +23,17 @@ export const GOLDEN = new Map(
     [...readFileSync(join(ROOT, 'tests/scenarios.rs'), 'utf8').matchAll(/^([\w-]+\/[\w-]+) +(\w+) .* ([0-9a-f]{16})$/gm)].map(([, name, verdict, digest]) => [name, { verdict, digest }]),
 );
 
-/** Runs partita with a page; answers the page's file and the document of the run. */
+const pages = new Map();
+
+/** Runs partita with a page, once for the same arguments; answers the page's file and the document of the run. */
 export function pageOf(folder, name, ...options) {
-    const file = join(folder, `${name.replaceAll('/', '-').replace(/^-/, '')}-${Math.random().toString(36).slice(2, 7)}.html`);
+    const key = JSON.stringify([folder, name, options]);
+    if (!pages.has(key)) pages.set(key, writePage(folder, name, options));
+    return pages.get(key);
+}
+
+function writePage(folder, name, options) {
+    const file = join(folder, `${name.replaceAll('/', '-').replace(/^-/, '')}-${pages.size}.html`);
     const words = ['run', ...name.split(' '), '--report', file, '--format', 'json', ...options];
     const program = process.env.PARTITA ?? 'partita';
     const settings = { cwd: ROOT, encoding: 'utf8', maxBuffer: 1 << 28, stdio: ['ignore', 'pipe', 'pipe'] };
@@ -71,10 +78,18 @@ export async function withFolder(act) {
     }
 }
 
+/** Chromium on the path: the headless shell if it is there, which opens a page in half the time of the whole browser. */
+function findChromium() {
+    const folders = (process.env.PATH ?? '').split(delimiter);
+    const found = ['chromium-headless-shell', 'chromium'].flatMap((name) => folders.map((folder) => join(folder, name))).find(existsSync);
+    if (!found) throw new Error('neither chromium-headless-shell nor chromium is on the path; tests/browser/run installs one');
+    return found;
+}
+
 export class Browser {
     static async start() {
         const browser = new Browser();
-        browser.chromium = await chromium.launch({ executablePath: '/usr/bin/chromium', headless: true, args: FLAGS });
+        browser.chromium = await chromium.launch({ executablePath: findChromium(), headless: true, args: FLAGS });
         return browser;
     }
 

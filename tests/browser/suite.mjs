@@ -15,15 +15,17 @@ export async function runTests(title, tests, context, complaints, only = '') {
     const chosen = Object.entries(tests).filter(([name]) => name.includes(only));
     for (const [name, test] of chosen) {
         const start = Date.now();
+        const late = new AbortController();
         try {
-            const late = new AbortController();
             const lateness = wait(PATIENCE, null, { signal: late.signal }).then(() => assert.fail('it takes too long'));
-            await Promise.race([test(context), lateness]).finally(() => late.abort());
+            await Promise.race([Promise.resolve(context).then(test), lateness]);
             assert.deepEqual(complaints.splice(0), []);
             console.log(`ok      ${name} (${Date.now() - start} ms)`);
         } catch (error) {
             failed++;
             console.log(`FAILED  ${name}\n${error.stack}`);
+        } finally {
+            late.abort();
         }
     }
     console.log(failed === 0 ? `all ${chosen.length} tests of ${title} passed` : `${failed} tests of ${title} failed`);
