@@ -4,7 +4,8 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use partita::explore::check_determinism;
-use partita::report::{document, history_lines};
+use partita::load::History;
+use partita::report::document;
 use partita::scenario::{Document, Registry, Run, RunOptions, Scenario, scripted};
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -19,8 +20,8 @@ fn run(scenario: &Scenario, seed: u64, keep_trace: bool) -> Run {
 }
 
 /// All that a run says, but not the trace.
-fn said(run: &Run) -> (String, String) {
-    (document("x", run).to_string(), history_lines(run.history()))
+fn said(run: &Run) -> (Value, &History) {
+    (document("x", run), run.history())
 }
 
 fn is_pattern(path: &Path) -> bool {

@@ -13,8 +13,8 @@ use std::path::{Path, PathBuf};
 use fuzzer::Fuzzer;
 use partita::check::transactions::{TransactionHistory, check};
 use partita::check::{
-    Budget, Consistency, Consistent, Counter, Guarantees, Linearizability, QueueModel, Register, counter_bounds,
-    linearizable, linearizable_as_asked, queue_contract, unique_ids,
+    Budget, Consistency, Consistent, Guarantees, Linearizability, Register, counter_bounds, linearizable,
+    linearizable_as_asked, queue_contract, unique_ids,
 };
 use partita::host::Value;
 use partita::import::{Format, Nil, ObjectKind, read};
@@ -450,12 +450,8 @@ fn many_open_operations_are_judged() {
         let text = open_operations(OPEN, function) + &end;
         let history = read(text.as_bytes(), None, kind, Nil::Value).expect("a history").history;
         assert_eq!(history.operations.len() as u64, OPEN + 1);
-        let answer = match kind {
-            ObjectKind::Queue => linearizable(&QueueModel, &history, Budget::default()),
-            ObjectKind::Counter => linearizable(&Counter::default(), &history, Budget::default()),
-            _ => linearizable(&Register::default(), &history, Budget::default()),
-        };
-        match answer {
+        // The generic `linearizable` would be compiled here, without optimisation.
+        match linearizable_as_asked(&history, Budget::default()) {
             Linearizability::Linearizable => {}
             Linearizability::Refuted { refutation, .. } => panic!("{kind:?}: {}", refutation.explanation),
             Linearizability::Unknown { why } => assert!(!is_certain, "{kind:?}: {why}"),
@@ -471,6 +467,6 @@ fn many_open_operations_are_judged() {
     };
     check("write", ObjectKind::Register, "read", true);
     check("enqueue", ObjectKind::Queue, "dequeue", true);
-    // Which of so many numbers add up to seven may be more than a budget can tell.
+    // The search for numbers that add up to seven may exceed the budget.
     check("add", ObjectKind::Counter, "read", false);
 }
