@@ -84,6 +84,18 @@ pub fn load_figures(
     unavailable_by_design: &[bool],
 ) -> Vec<Figure> {
     let metrics = Metrics::of(history, windows, Phase::Always);
+    load_figures_from(&metrics, history, windows, clients, unavailable_by_design)
+}
+
+/// As [`load_figures`], from the `metrics` of all clients that the caller has already.
+#[must_use]
+pub fn load_figures_from(
+    metrics: &Metrics,
+    history: &History,
+    windows: &Windows,
+    clients: usize,
+    unavailable_by_design: &[bool],
+) -> Vec<Figure> {
     let measured = |index: usize| windows.contains(Phase::Always, history.operations[index].intended);
     let by_design = unavailable_by_design.iter().enumerate().filter(|&(index, &is)| is && measured(index)).count();
     let counts = [
@@ -96,7 +108,7 @@ pub fn load_figures(
     ];
     let figure = |(name, count)| Figure { name, subject: Subject::Run, quantity: Quantity::Count(count) };
     let mut figures: Vec<Figure> = counts.map(figure).into();
-    figures.extend(served(&Subject::Run, &metrics));
+    figures.extend(served(&Subject::Run, metrics));
     let has_faults = !windows.of(Phase::During).is_empty();
     for (index, name) in (0..).zip(history.clients.iter().take(clients)) {
         let of = |phase| Metrics::of_client(history, windows, phase, index);

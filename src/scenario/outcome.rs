@@ -36,9 +36,9 @@ pub struct Run {
     pub unavailable_by_design: Vec<bool>,
     /// When "before", "during" and "after" were.
     pub windows: Windows,
-    /// Availability and latency without the warm-up.
+    /// The outcomes and exact latencies of all operations after the warm-up: the source of the `figures` of all clients.
     pub metrics: Metrics,
-    /// What else was measured, whatever the hypothesis asks.
+    /// Every named measurement, whatever the hypothesis asks.
     pub figures: Vec<Figure>,
     /// The results of each fault.
     pub faults: Vec<FaultReport>,

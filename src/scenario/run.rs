@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use partita_check::{Check, Interval, Metrics, Phase, Quantity, Recovery, Windows, load_figures};
+use partita_check::{Check, Interval, Metrics, Phase, Quantity, Recovery, Windows, load_figures_from};
 use partita_fault::{FaultReport, Injector};
 use partita_host::{End, NodeId, Simulation, Step, class};
 use partita_kernel::{Streams, Time};
@@ -96,7 +96,7 @@ pub(super) struct ActiveRun<'a> {
     patience: Time,
     /// What clients showed after everything had healed, if they were asked.
     recovery: Option<Recovery>,
-    /// The replicas that have failed for good.
+    /// The replicas that have failed permanently.
     frozen: Vec<NodeId>,
     scaling: Scaling,
     /// Whether what only reports of this run read is to be found out, too.
@@ -108,7 +108,7 @@ pub(super) struct ActiveRun<'a> {
 pub(super) enum RunStage {
     /// Clients do what they are told.
     Load,
-    /// Everything has healed, and clients are asked whether they get on.
+    /// Everything has healed, and clients probe for liveness.
     Recovery(Box<Probing>),
     /// All is over, and what is under way comes to rest.
     Settling(Box<Settling>),
@@ -116,7 +116,7 @@ pub(super) enum RunStage {
 
 impl RunStage {
     /// The clients that something is for: those of the load, if it is meant for them, or those that act now. A client that
-    /// was held may get on with the load only when others act already.
+    /// was held may resume the load after the probes have begun.
     fn load<'s>(&'s mut self, load: &'s mut Load, is_meant: impl FnOnce(&Load) -> bool) -> &'s mut Load {
         let others = match self {
             Self::Recovery(probing) => Some(&mut probing.load),
@@ -178,7 +178,7 @@ impl<'a> ActiveRun<'a> {
         })
     }
 
-    /// Until the last operation has ended; then everything heals, clients show that they get on, and the run settles.
+    /// Until the last operation has ended; then everything heals, clients probe for liveness, and the run settles.
     pub(super) fn drive(mut self) -> Run {
         loop {
             let step = self.next_step();
@@ -394,7 +394,8 @@ impl<'a> ActiveRun<'a> {
         let verdict = Check::verdict_of(&checks);
         let metrics = Metrics::of(history, &windows, Phase::Always);
         let unavailable_by_design = reach.unavailable_by_design(scenario, history, simulated);
-        let mut figures = load_figures(history, &windows, scenario.clients.len(), &unavailable_by_design);
+        let mut figures =
+            load_figures_from(&metrics, history, &windows, scenario.clients.len(), &unavailable_by_design);
         figures.extend(strain::figures(scenario, &recording, &simulation));
         figures.extend(scaling.figures(scenario, simulated));
         let called = services.iter().filter(|service| service.is_called()).enumerate();
