@@ -15,7 +15,7 @@ enum Vice {
     None,
     /// Every fifth element is dropped.
     Loses,
-    /// Every fifth element is given to whoever asks next, too, before the first has it.
+    /// Every fifth element is given to the next taker, too, before the first has it.
     Doubles,
     /// The last element comes out first.
     Swaps,
@@ -27,7 +27,7 @@ enum Vice {
     Overcounts,
     /// Ids come again after ten.
     Repeats,
-    /// Whoever asks gets the lock.
+    /// Every caller gets the lock.
     Shares,
     /// Tokens count down.
     CountsDown,
@@ -57,7 +57,7 @@ struct Toy {
     vice: Vice,
     requests: u64,
     queue: VecDeque<i64>,
-    /// What somebody was given, and the next one gets too.
+    /// The element that the next taker gets again.
     doubled: Option<i64>,
     /// What comes back when something else has been taken.
     returning: Option<i64>,

@@ -120,9 +120,9 @@ fn what_is_never_covered_is_reported() {
     let none = coverage(&raft(&json!([])));
     let never: Vec<_> = none.never(Aspect::Path).collect();
     assert!(never.contains(&"a follower's log was overwritten"), "{never:?}");
-    assert_eq!(none.never(Aspect::Hit).count(), 0, "nothing can hit anybody");
+    assert_eq!(none.never(Aspect::Hit).count(), 0, "no fault can hit a node");
     assert_eq!(none.seen(Aspect::Role).map(|(name, _)| name).filter(|name| *name == "store leader").count(), 1);
-    // A crash that may hit anybody and has not hit a candidate says so.
+    // A crash that may hit any node and has not hit a candidate says so.
     let crash = json!([{ "crash": { "where": { "leader": { "of": "store" } }, "at": "1500ms", "for": "500ms" } }]);
     let crashed = coverage(&raft(&crash));
     let never: Vec<_> = crashed.never(Aspect::Hit).collect();

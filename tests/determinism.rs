@@ -219,7 +219,7 @@ fn asked(run: &Run, client: &str) -> Vec<String> {
     asked.iter().map(line).collect()
 }
 
-/// Whom each fault hits.
+/// The targets of each fault.
 fn targets(run: &Run) -> Vec<(String, Vec<u32>)> {
     run.faults.iter().map(|fault| (fault.id.clone(), fault.targets.iter().map(|node| node.0).collect())).collect()
 }

@@ -216,7 +216,7 @@ fn every_family_touches_changes_heals_and_replays() {
     assert_eq!(shown, of_nodes);
 }
 
-/// Every family again, and none that ends before everything does: then the run heals, everybody gets on, and the replicas
+/// Every family again, and none that ends before everything does: then the run heals, every client is served, and the replicas
 /// come to hold the same.
 #[test]
 fn every_family_that_lasts_to_the_end_heals() {

@@ -172,7 +172,7 @@ fn every_fault_of_links_makes_a_difference_heals_and_replays() {
     assert!(shown.is_superset(&of_links), "{shown:?}");
 }
 
-/// The same to the end of the load: then it heals, everybody gets on, and the replicas come to hold the same.
+/// The same to the end of the load: then it heals, every client is served, and the replicas come to hold the same.
 #[test]
 fn every_fault_of_links_that_lasts_to_the_end_heals() {
     for mut fault in link_faults() {
@@ -213,7 +213,7 @@ fn a_fault_says_what_it_touched() {
     assert_eq!(kinds(pause)[..2], ["messages", "requests"]);
 }
 
-/// Nobody's checksum, nobody's fault: damage that nothing finds breaks what a register promises, and with a checksum
+/// Without a checksum, undetected damage breaks what a register promises, and with a checksum
 /// it is only lost.
 #[test]
 fn damage_that_no_checksum_finds_is_refuted_and_found_damage_is_not() {

@@ -1,4 +1,4 @@
-//! After everything has healed every client gets on, or the run says who waits for what.
+//! After everything has healed every client is served, or the run says what each node waits for.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -182,8 +182,8 @@ fn what_no_client_asked_for_is_put_to_no_test() {
     assert_eq!((run.verdict, liveness(&run).observed.as_str()), (Verdict::Inconclusive, "not tested"));
 }
 
-/// What holds a client, or lets its clock crawl, keeps it from ending its operations; so nobody waits for it before
-/// everything heals. It gets on then, and what was open ends.
+/// What holds a client, or lets its clock crawl, keeps it from ending its operations; so the run does not wait for it before
+/// everything heals. It resumes then, and what was open ends.
 #[test]
 fn what_holds_a_client_heals() {
     let holds = [

@@ -422,7 +422,7 @@ fn run_lightly(value: &Value, seed: u64) -> Run {
     read(value).run(RunOptions { seed, keep_trace: false }).expect("a run")
 }
 
-/// A swizzle-clog of nobody takes no steps, and says so in a way that can be read.
+/// A swizzle-clog without targets takes no steps, and says so in a way that can be read.
 #[test]
 fn whatever_a_run_resolves_to_can_be_read() {
     let mut scenario = scenario(json!({}));

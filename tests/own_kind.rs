@@ -206,7 +206,7 @@ fn a_node_that_remembers_other_runs_is_nondeterministic() {
     assert!(code == 4 && manifest.contains("\"verdict\": \"nondeterministic\"") && out.join("trace.bin").exists());
 }
 
-/// Whoever makes many runs makes the first of them twice.
+/// Every command of many runs makes the first of them twice.
 #[test]
 fn many_runs_end_at_two_that_differ() {
     let (file, sound) = (rogue("counts", "many.json"), rogue("none", "sound.json"));

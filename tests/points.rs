@@ -219,7 +219,7 @@ fn keep_promises(seeds: std::ops::Range<u64>) {
             let maybe: Value = points()[kind.as_str()].iter().map(ratio).collect::<serde_json::Map<_, _>>().into();
             let mut scenario = scenario(&store, &maybe);
             let mut draws = SplitMix64::new(seed);
-            // A fault that finds everybody down already touches nothing.
+            // A fault that finds all its targets down already touches nothing.
             let faults: Vec<_> = (0..4)
                 .map(|_| {
                     let mut fault = fault(&mut draws);
@@ -265,7 +265,7 @@ fn stores_keep_their_promises_with_all_points_on_under_many_seeds() {
     keep_promises(1_000..2_000);
 }
 
-/// A follower has promised a leader whom it heard to vote for nobody else, and that includes itself.
+/// A follower has promised its leader to vote for no other node, itself included.
 #[test]
 fn nobody_is_impatient_against_a_lease() {
     let votes = |reads: Value| {

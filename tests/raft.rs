@@ -79,7 +79,7 @@ fn scenario(seed: u64) -> Scenario {
 }
 
 /// Runs the seeds and answers in how many every expectation holds; none may be refuted. Faults overlap on purpose, so that
-/// some meet nobody who is up: that says nothing against what is expected.
+/// some find no target that is up: that says nothing against what is expected.
 fn holding(seeds: std::ops::Range<u64>) -> usize {
     let holds = |&seed: &u64| {
         let run = scenario(seed).run(RunOptions { seed, keep_trace: false }).expect("a run");

@@ -47,11 +47,11 @@ fn who_is_in_a_role_together_is_found() {
     check(&raft, &cut, in_role("leader", 1, "epoch"), &[("in_role", Verdict::Holds)]);
     check(&raft, &cut, in_role("leader", 1, "instant"), &[("in_role", refuted)]);
     check(&raft, &cut, in_role("leader", 2, "instant"), &[("in_role", Verdict::Holds)]);
-    // Whoever is down leads nobody.
+    // A replica that is down is no leader.
     check(&raft, &crash, in_role("leader", 1, "instant"), &[("in_role", Verdict::Holds)]);
     check(&raft, &crash, in_role("follower", 1, "instant"), &[("in_role", refuted)]);
     check(&raft, &crash, in_role("candidate", 3, "instant"), &[("in_role", Verdict::Holds)]);
-    // Where some kind declares the role, the others have nothing to do with it; where none does, nobody can say.
+    // Where some kind declares the role, the others have nothing to do with it; where none does, the check is inconclusive.
     let both = json!({ "store": { "raft": { "replicas": 3 } }, "other": { "single": {} } });
     check(&both, &crash, in_role("leader", 1, "instant"), &[("in_role:store", Verdict::Holds)]);
     let other = json!({ "store": { "single": {} } });

@@ -435,7 +435,7 @@ fn consistency_costs_latency_without_a_partition() {
     }
 }
 
-/// The same load, seed and partition: one store refuses at the smaller side and is never wrong, the other answers everybody.
+/// The same load, seed and partition: one store refuses at the smaller side and is never wrong, the other answers every client.
 #[test]
 fn a_partition_costs_availability_or_freshness() {
     let during = |client: &str| Subject::ClientDuringFaults(client.to_owned());

@@ -177,7 +177,7 @@ fn faults_that_follow_each_other_become_one() {
     assert_eq!((found.before.faults, found.after.faults), (2, 1), "{:#}", found.scenario);
 }
 
-/// Whatever it is that fails, shrinking ends: nothing is kept that is not less. Here a run fails if it is long enough, has so many
+/// Whatever it is that fails, shrinking ends: nothing is kept that is not less. Here a run fails if it is long enough, has enough
 /// operations, and is lucky.
 #[test]
 #[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
@@ -288,7 +288,7 @@ fn of_several_services_the_one_that_fails_is_left() {
     assert_eq!((found.after.faults, found.after.operations, found.after.clients), (1, 2, 1), "{:#}", found.scenario);
 }
 
-/// Whom an operation asks is left out where it does not matter, and stays where it does: here it is what fails.
+/// The replica that an operation asks is left out where it does not matter, and stays where it does: here it is what fails.
 #[test]
 fn contacts_are_left_out_unless_they_matter() {
     let operation = |number: u64, asks: &str| json!({ "number": number, "session": 0, "at": format!("{}ms", 100 * number), "asks": asks, "write": { "key": 0, "value": number } });
@@ -385,7 +385,7 @@ const FAMILIES: [Family; 4] = [
     },
 ];
 
-/// Of each family so many failures are shrunk, and no more scenarios than this are drawn for them.
+/// The failures that are shrunk of each family, and the most scenarios that are drawn for them.
 const FAILURES: usize = 2;
 const DRAWN: usize = 200;
 const BUDGET: u64 = 2_000;

@@ -46,7 +46,7 @@ pub(super) enum CommandError {
     /// The reader of the output has closed it, which is no error.
     ClosedPipe,
     /// Something is wrong with the command line, a file, or a result's destination. Says what, where, and how to
-    /// mend it.
+    /// fix it.
     Usage(String),
     /// A scenario file has problems.
     Problems(Box<Problems>),

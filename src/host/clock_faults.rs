@@ -25,7 +25,7 @@ struct Bend {
     fault: FaultId,
     /// What it does now.
     at_work: Option<ClockInfluence>,
-    /// What it has done for good.
+    /// Its permanent effect.
     lasting: Option<ClockInfluence>,
 }
 

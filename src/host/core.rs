@@ -557,7 +557,7 @@ const NODE_STREAM: Purpose = Purpose::new("node");
 ///
 /// # Panics
 /// If two names share a stream id, a chance of one in 10^19 for a pair of names; the panic names both, and
-/// renaming one of them mends it.
+/// renaming one of them fixes it.
 pub(crate) fn open_stream(streams: &mut Streams, purpose: Purpose, name: &str, incarnation: u64) -> Stream {
     match streams.open_numbered(purpose, name, incarnation) {
         Ok(stream) => stream,

@@ -16,12 +16,12 @@ use super::{Disk, DiskError, DiskId, DiskOperation, DiskResult, FaultId, NodeId,
 /// or sector by itself.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DiskFault {
-    /// Of the sectors that are read, this share is found to have rotted: one bit of each is flipped, for good.
+    /// Of the sectors that are read, this share is found to have rotted: one bit of each is flipped permanently.
     BitRot {
         /// Which share.
         ppb: u64,
     },
-    /// Of the sectors that a sync writes, this share lands in the place of another sector, for good.
+    /// Of the sectors that a sync writes, this share lands in the place of another sector, permanently.
     Misdirection {
         /// Which share.
         ppb: u64,

@@ -8,7 +8,7 @@ pub(super) enum Heal {
     /// Everything.
     #[default]
     Everything,
-    /// A majority of every service, drawn at random, and all links; the other replicas have failed for good.
+    /// A majority of every service, drawn at random, and all links; the other replicas stay down permanently.
     Core,
     /// Nothing: only safety can be judged.
     Nothing,

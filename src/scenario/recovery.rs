@@ -14,7 +14,7 @@ const CORE: Purpose = Purpose::new("core");
 /// How the replicas outside the core fail: as by a loss of power.
 const FAILS: CrashSettings = CrashSettings { silent: true, keeps: CrashKeeps::Independent };
 
-/// Lets the replicas outside a random majority of every service fail for good, and returns them.
+/// Lets the replicas outside a random majority of every service fail permanently, and returns them.
 pub(super) fn freeze(simulation: &mut Simulation, scenario: &Scenario, seed: u64) -> Vec<NodeId> {
     let mut streams = Streams::new(seed);
     let fault = FaultId(stable_hash_str("outside the core"));

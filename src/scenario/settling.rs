@@ -75,7 +75,7 @@ impl Settling {
         }
     }
 
-    /// How long the replicas of the service, number `place` of those that are called, took to hold the same for good, if they
+    /// How long the replicas of the service, number `place` of those that are called, took to converge permanently, if they
     /// `agree` now; the run ended at `end`.
     pub(super) fn converged(&self, place: usize, (replicas, agree): (&[Replica], bool), end: Time) -> Quantity {
         if replicas.len() < 2 || replicas.iter().all(|replica| replica.entries.is_empty()) {

@@ -20,7 +20,7 @@ const SCENARIOS = readdirSync(join(ROOT, 'scenarios'), { recursive: true })
 /** An own system with a short run. */
 const SMALL = BLANK.replace('"10s"', '"1s"');
 
-/** Who calls whom in bundled scenarios, as their files are read by hand. */
+/** The calls in bundled scenarios, as their files are read by hand. */
 const DRAWN = {
     'patterns/price-put-back': 'buyers>shop sellers>shop shop>prices shop>store',
     'patterns/view-from-events': 'buyers>shop events>projector projector>view readers>shop shop>events shop>orders shop>view',

@@ -6,7 +6,7 @@ use std::process::{Command, Output, Stdio};
 
 use serde_json::Value;
 
-/// A folder of one test, empty at its start. It is left behind for whoever looks into a failure.
+/// A folder of one test, empty at its start. It is left behind for the study of a failure.
 pub struct Folder(PathBuf);
 
 impl Folder {

@@ -239,7 +239,7 @@ fn workloads_of_jepsen_are_judged() {
         &[(1, "drain", "nil", "fail", "nil"), (2, "dequeue", "nil", "ok", "nil")],
         "never empty",
     );
-    // Locks: whoever holds one holds it alone, even where linearizability asks for more.
+    // Locks: each has one holder, even where linearizability asks for more.
     let mutex: Operations<'_> =
         &[(0, "acquire", "nil", "ok", "nil"), (0, "release", "nil", "ok", "nil"), (1, "acquire", "nil", "ok", "nil")];
     for consistency in ["linearizable", "mutual-exclusion"] {

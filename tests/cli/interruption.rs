@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use super::harness::{Folder, Printed, REFUTED, SMALL};
 
-/// Seeds enough for anybody to interrupt them.
+/// Enough seeds to leave time for an interruption.
 const MANY: &str = "0..2000000000";
 
 /// Starts the binary, waits until `is_time`, interrupts it, and waits for its end.

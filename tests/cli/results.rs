@@ -42,9 +42,9 @@ fn nothing_of_an_earlier_command_passes_for_the_next_ones() {
     folder.run("run small.json --out out", 0);
     assert_eq!(folder.files("out"), [&FILES[..], &["trace.txt"]].concat());
     folder.run("run small.json --out .", 0);
-    assert!(folder.path("scenarios/point-0.json").exists(), "a folder that held no results is somebody's own");
+    assert!(folder.path("scenarios/point-0.json").exists(), "a folder that held no results is the user's own");
 
-    // A sweep whose rows somebody has removed, so that it can begin again.
+    // A sweep whose rows were removed, so that it can begin again.
     let sweep = "sweep small.json --seeds 0..2 --out";
     folder.run(&format!("{sweep} sweep --vary /network/loss=[0,0.01] --series 500ms --requests"), 0);
     std::fs::remove_file(folder.path("sweep/rows.jsonl")).expect("the rows");

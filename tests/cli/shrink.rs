@@ -51,7 +51,7 @@ fn what_does_not_fail_is_not_shrunk() {
     folder.run("run x.json", 3);
 }
 
-/// Nobody waits for a result that cannot be written.
+/// A result that cannot be written is refused before the search.
 #[test]
 fn a_place_that_cannot_be_written_is_found_before_the_first_run() {
     let folder = Folder::new("shrink-unwritable");

@@ -92,7 +92,7 @@ fn a_full_device_is_an_error() {
         assert!(printed.stderr.contains("error: cannot write the result: "), "{arguments}: {}", printed.stderr);
     }
     folder.check("run small.json --trace jsonl=/dev/full", 2, "", "error: cannot write /dev/full: ");
-    // Nobody hears the complaint: no reason to panic.
+    // The complaint has no reader: no reason to panic.
     let full = OpenOptions::new().write(true).open("/dev/full").expect("the device");
     let output = folder.command("run missing.json").stderr(full).output().expect("the binary runs");
     Printed::of(&output, "run missing.json", 2);

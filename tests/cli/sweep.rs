@@ -1,4 +1,4 @@
-//! Many seeds: the same rows whoever runs them, in however many parts, and however often they are interrupted.
+//! Many seeds: the same rows for any number of jobs, shards and interruptions.
 
 use std::process::Stdio;
 

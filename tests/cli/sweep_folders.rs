@@ -24,7 +24,7 @@ fn folders_that_contradict_each_other_are_named() {
     folder.write("small.json", SMALL);
     folder.run("sweep small.json --seeds 3..7 --vary /network/loss=[0,0.2] --shard 1/2 --out first", 0);
     folder.run("sweep small.json --seeds 3..7 --vary /network/loss=[0,0.2] --shard 2/2 --out second", 0);
-    // The same run twice is one run, whoever has made it twice.
+    // The same run twice counts once.
     let again = tampered(&folder, "second/rows.jsonl", 5, |row| row["is_rechecked"] = json!(true));
     folder.write("again/rows.jsonl", again);
     folder.run("collect first second again --out whole", 0);

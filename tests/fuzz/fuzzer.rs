@@ -19,7 +19,7 @@ const LONGEST: usize = 1 << 16;
 /// Inputs that are kept, the real ones included.
 const MOST_KEPT: usize = 1_000;
 
-/// One input in two is one of the last so many that were kept: they lead further than the others.
+/// One input in two comes from this number of newest inputs: they lead further than the others.
 const NEWEST: usize = 16;
 
 /// What of an answer makes its shape.
@@ -77,7 +77,7 @@ impl Fuzzer {
         self.shapes.len()
     }
 
-    /// Tries the corpus, and then so many damaged inputs. The target answers what it says of an input.
+    /// Tries the corpus, and then `cases` damaged inputs. The target answers what it says of an input.
     pub fn run(&mut self, cases: u64, target: impl Fn(&[u8]) -> String) -> Result<(), Panic> {
         for place in 0..self.corpus.len() {
             let input = self.corpus[place].clone();

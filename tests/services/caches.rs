@@ -36,7 +36,7 @@ fn without_leases_an_old_value_comes_back() {
     assert_eq!(verdicts(true), ["holds", "holds"]);
 }
 
-/// Who finds the cache down asks the store, and nobody finds an old value in it afterwards.
+/// A caller that finds the cache down asks the store, and no caller finds an old value in it afterwards.
 #[test]
 fn without_its_cache_a_store_answers_alone() {
     let crash = json!([{ "id": "crash", "crash": { "where": ["cache-0"], "at": "5s", "for": "5s" } }]);

@@ -1,4 +1,4 @@
-//! What a run says of the services on the way: where a refutation began, and whom an expectation is about.
+//! What a run says of the services on the way: where a refutation began, and the subject of an expectation.
 
 use std::collections::BTreeMap;
 

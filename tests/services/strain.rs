@@ -1,4 +1,4 @@
-//! What waits, and what is done for nobody.
+//! Waiting requests and wasted work.
 
 use partita::check::{Check, Quantity, Verdict};
 use partita::scenario::Run;
@@ -61,7 +61,7 @@ fn hedges_that_come_second_are_wasted() {
     assert_eq!(observed, [("refuted", "50%"), ("refuted", "2")], "{:?}", run.checks);
 }
 
-/// A queue fills while nobody works, and the figures say until when.
+/// A queue fills while no worker runs, and the figures say until when.
 #[test]
 fn a_queue_tells_how_long_its_backlog_lasted() {
     let services = json!({

@@ -34,7 +34,7 @@ fn api(store: &str, promise: &str) -> Json {
     })
 }
 
-/// Workers that book in a store what a queue of so many replicas has captured; chaos hits all three.
+/// Workers that book in a store what a queue of `replicas` nodes has captured; chaos hits all three.
 fn worker(replicas: u32) -> Json {
     json!({
         "settle": "20s",

@@ -16,12 +16,12 @@
 //!    its place in any linearization it still is legal and all others stay so.
 //! 2. *Twins.* Of operations with the same action the one with the earlier deadline goes first (else swap
 //!    them); open ones by invocation. Neither may wait for its own session's previous operation.
-//! 3. *Unneeded* (closed form). An open operation that leads to a state that none requires is dropped for good.
+//! 3. *Unneeded* (closed form). An open operation that leads to a state that none requires is dropped permanently.
 //!    A bounded `Set` to such a state goes directly before the next `Set`, or at its deadline, or when its own
 //!    session's next operation waits for it.
 //! 4. *Observed at once* (closed form). An open operation is followed by one that requires its state; followed
 //!    by a `Set` it might as well never have happened.
-//! 5. *Supply* (closed form). A state that a bounded operation still requires is not left for good: if no
+//! 5. *Supply* (closed form). A state that a bounded operation still requires is not left permanently: if no
 //!    operation that leads back to it remains, the branch is dead.
 
 use std::collections::BTreeMap;
@@ -115,7 +115,7 @@ impl Facts {
         }
     }
 
-    /// Rule 5: whether going from `state` to `next` by `entry` leaves a state for good that another bounded operation
+    /// Rule 5: whether going from `state` to `next` by `entry` permanently leaves a state that another bounded operation
     /// requires.
     pub(super) fn strands(&self, state: u32, entry: &ObjectEntry, next: u32) -> bool {
         let own = u32::from(!entry.is_open() && entry.action.required() == Some(state));

@@ -131,7 +131,7 @@ impl Direct<'_> {
         if longest.iter().all(is_clean) { longest } else { &[] }
     }
 
-    /// Whether what was read was written, once, and for good.
+    /// Whether what was read was written exactly once, as a final, committed version.
     fn sources(&mut self, object: &ObjectVersions<'_>, read: &CommittedRead<'_>) {
         let (history, key, reader) = (self.history, object.key, read.transaction);
         let name = history.name(reader);

@@ -14,7 +14,7 @@ fn links(from: &[u32], to: &[u32]) -> Links {
 
 const WHOLE: u64 = 1_000_000_000;
 
-/// Node 0 sends node 1 a word at its start, and whoever hears an even word answers with the odd one below. Requests are
+/// Node 0 sends node 1 a word at its start, and a node that hears an even word answers with the odd one below. Requests are
 /// answered with the node's number.
 const PLAY: Play = |_, heard, cx| match heard {
     Heard::Start => {

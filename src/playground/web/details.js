@@ -26,7 +26,7 @@ function headed(name, says, ...rest) {
 export function detailsOfPart(system, part, meaning, act) {
     const { at, name, kind, role, settings } = part;
     const others = system.parts.filter((other) => other.role !== 'client' && other !== part).map((other) => other.name);
-    const away = deed('remove', 'Remove', () => act((system) => remove(system, part)), `Takes ${name} out of the file, and mends what names it`);
+    const away = deed('remove', 'Remove', () => act((system) => remove(system, part)), `Takes ${name} out of the file, and updates the references to it`);
     if (role === 'client') return headed(name, 'clients', ...load(system, part, act), element('p', { class: 'deeds' }, away));
     const own = `${at}/${kind}`;
     const turnedSetting = (/** @type {import('./values.js').Field} */ field) =>

@@ -67,7 +67,7 @@ export class Hand extends EventTarget {
     async make(act) {
         // After an undo, the desk tells of the text when it has run.
         if (this.open.length === 0) this.follow();
-        if (!this.system || !this.isRead) return this.refuse('The file cannot be read. Mend it first, or undo.');
+        if (!this.system || !this.isRead) return this.refuse('The file cannot be read. Fix it first, or undo.');
         const made = act(this.system);
         if ('why' in made) return this.refuse(made.why);
         this.reader ??= this.desk.engine.twin();

@@ -89,7 +89,7 @@ export class ProblemList {
     }
 }
 
-/** What is wrong, what the place should hold, and how to mend it.
+/** What is wrong, what the place should hold, and how to fix it.
  * @param {Problem} problem */
 function told({ says, label, help }) {
     return element('span', { class: 'problem' }, prose(says), label ? prose(label) : null, help ? prose(help) : null);
