@@ -247,7 +247,8 @@ proptest! {
         let (first, second, difference) = check_determinism(&scenario, seed).expect("a run");
         prop_assert_eq!(difference, None);
         prop_assert_eq!(said(&first), said(&second));
-        prop_assert_eq!(said(&first), said(&run(&scenario, seed, false)));
+        let unseen = run(&scenario, seed, false);
+        prop_assert_eq!(said(&first), said(&unseen));
         check_replays("drawn", &scenario, seed);
     }
 
