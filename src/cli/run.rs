@@ -84,6 +84,9 @@ pub(super) fn run(
         return Err(CommandError::usage(format!("error: {} holds a sweep: choose another folder", folder.display())));
     }
     let (scenario, seed) = arguments.chosen.read(registry)?;
+    if scenario.has_large_load() {
+        output.warn(&scenario.warnings);
+    }
     let traces = arguments.traces.iter().map(|text| TraceWish::parse(text)).collect::<Result<Vec<_>, _>>()?;
     let is_part = arguments.from.is_some() || arguments.until.is_some();
     if is_part && traces.iter().all(|wish| wish.form.is_none()) {

@@ -29,6 +29,13 @@ impl Rate {
         Self::new(operations, self.per.times(1_000))
     }
 
+    /// The mean number of operations in a time.
+    #[doc(hidden)]
+    pub fn operations_in(self, time: Span) -> u64 {
+        let operations = u128::from(self.operations.get()) * u128::from(time.as_nanos());
+        u64::try_from(operations / u128::from(self.per.as_nanos())).unwrap_or(u64::MAX)
+    }
+
     /// How long `billionths` of the mean interval take, rounded down to the nanosecond. Computed from the start, never
     /// as a sum of rounded intervals, so that arrivals do not drift.
     fn after(self, billionths: u128) -> Span {

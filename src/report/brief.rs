@@ -98,6 +98,10 @@ fn served(run: &Run, width: usize) -> Part {
         let says = match all {
             0 => String::new(),
             _ if answered == all => format!("All {all} operations were answered."),
+            _ if fails_only_at_start(run) => format!(
+                "{answered} of {all} operations were answered. The others were sent before the first answer; \
+                 \"warm_up\" leaves them out."
+            ),
             _ => format!("{answered} of {all} operations were answered."),
         };
         wrap(&mut text, &says, "  ", width);
@@ -137,6 +141,14 @@ fn table(text: &mut String, lines: &[Vec<String>], width: usize) {
         }
         let _ = writeln!(text, "{}", written.trim_end());
     }
+}
+
+/// Whether every unanswered operation was sent before the first answer, as while a service elects its first leader.
+fn fails_only_at_start(run: &Run) -> bool {
+    let of = |is_answered| run.load_operations().iter().filter(move |it| it.outcome.is_answered() == is_answered);
+    let first = of(true).map(|operation| operation.completed).min();
+    let is_early = |first| of(false).all(|it| it.invoked < first) && of(true).any(|it| it.invoked > first);
+    run.faults.is_empty() && first.is_some_and(is_early)
 }
 
 /// What broke: a line for each fault.
@@ -259,16 +271,16 @@ fn line(begins: &str, says: &str, width: usize) -> String {
     text
 }
 
-/// Operations in the order of their start, in milliseconds from the first of them.
+/// Operations in the order of their start, in milliseconds from the start of the run.
 fn operations(run: &Run, places: &[usize], width: usize) -> String {
     let history = run.history();
     let mut shown = places.to_vec();
     shown.arrange();
     shown.dedup();
     let shown: Vec<&Operation> = shown.into_iter().filter_map(|index| history.operations.get(index)).collect();
-    let first = shown.iter().map(|operation| operation.invoked).min().unwrap_or(Time::ZERO);
+    let since = |at: Time| format!("{:.1}", at.as_nanos() as f64 / 1e6);
+    let digits = shown.iter().map(|operation| since(operation.completed).len()).max().unwrap_or_default();
     let told = |operation: &&Operation| {
-        let since = |at: Time| format!("{:.1}", at.since(first).as_nanos() as f64 / 1e6);
         let outcome = match &operation.outcome {
             Outcome::Ok(value) if operation.request.is_read() => value.in_brief().to_string(),
             Outcome::Ok(_) => "ok".to_owned(),
@@ -277,9 +289,9 @@ fn operations(run: &Run, places: &[usize], width: usize) -> String {
             Outcome::Fail(reason) => format!("failed: {reason}"),
             Outcome::Info(reason) => format!("unknown: {reason}"),
         };
-        let (from, to) = (since(operation.invoked), format!("{} ms", since(operation.completed)));
+        let (from, to) = (since(operation.invoked), since(operation.completed));
         let (id, request) = (history.id(operation), &operation.request);
-        let line = format!("    {from:>7} .. {to:<10}  {id:<13} {request} -> {}", shortened(&outcome));
+        let line = format!("    {from:>digits$} .. {to:>digits$} ms  {id:<13} {request} -> {}", shortened(&outcome));
         if columns(&line) <= width {
             return line + "\n";
         }

@@ -104,19 +104,29 @@ fn steps(run: &Run) -> Vec<StoryLine> {
         let is_needed = named.contains(&place);
         let Operation { request, invoked, completed, .. } = operation;
         let (id, end) = (history.id(operation), end(operation));
+        let asks = format!("{id} asks{}: {request}", contacts(run, place));
         // Its own two instants are among them.
         let before = instants.partition_point(|at| at < invoked);
         let is_alone = instants.partition_point(|at| at <= completed) - before <= 2;
         if is_alone {
-            let says = format!("{id} asks: {request}, and {end} after {}", completed.since(*invoked));
+            let says = format!("{asks}, and {end} after {}", completed.since(*invoked));
             steps.push(StoryLine { at: *invoked, says, is_needed });
         } else {
-            steps.push(StoryLine { at: *invoked, says: format!("{id} asks: {request}"), is_needed });
+            steps.push(StoryLine { at: *invoked, says: asks, is_needed });
             steps.push(StoryLine { at: *completed, says: format!("{id} {end}"), is_needed });
         }
     }
     steps.arrange_by_key(|step| step.at);
     steps
+}
+
+/// The nodes that an operation asked, to follow "asks": the first and the last, if they differ.
+fn contacts(run: &Run, place: usize) -> String {
+    match run.recording.contacts.get(place).map_or(&[][..], Vec::as_slice) {
+        [] => String::new(),
+        [first, .., last] if first != last => format!(" {}, finally {}", run.name(*first), run.name(*last)),
+        [first, ..] => format!(" {}", run.name(*first)),
+    }
 }
 
 /// How an operation ends, for its id to go before.
@@ -225,10 +235,10 @@ mod tests {
         let mut text = String::new();
         happened(&mut text, &run);
         let lines: Vec<_> = text.lines().collect();
-        assert!(lines[0].contains("  1. ") && lines[0].contains("a-0 asks: write"), "{text}");
+        assert!(lines[0].contains("  1. ") && lines[0].contains("a-0 asks store-0: write"), "{text}");
         assert!(lines.iter().filter(|line| line.contains(" hits store-0")).count() == 2, "{text}");
         assert!(lines.iter().any(|line| line.starts_with("     ... ")), "{text}");
-        assert!(lines.last().is_some_and(|line| line.contains("a-40 asks: read")), "{text}");
+        assert!(lines.last().is_some_and(|line| line.contains("a-40 asks store-0: read")), "{text}");
         let named = run.checks.iter().find(|check| check.verdict == run.verdict).expect("it decides");
         for &place in &named.operations {
             let id = run.history().id(&run.history().operations[place]);

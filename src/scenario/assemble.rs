@@ -38,6 +38,12 @@ pub(super) struct Base {
 }
 
 impl Scenario {
+    /// Whether one of its warnings is about the memory of a run: the user needs it before that run.
+    #[doc(hidden)]
+    pub fn has_large_load(&self) -> bool {
+        self.clients.iter().any(|client| warnings::excess(&client.written.workload, self.duration).is_some())
+    }
+
     /// The scenario as it stands, and what its file says of other values, unchecked.
     pub(super) fn read_base(document: &Document, registry: &Registry) -> Result<Base, Problems> {
         let mut problems = document.problems();
@@ -88,6 +94,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
     if written.breaks.chaos.chaos.is_some() {
         warnings::spared_by_chaos(written_services, &mut warnings);
     }
+    warnings::large_loads(written_clients, written.duration, &mut warnings);
     let flow = Flow::new(written_services, &resolved);
     flow.find_circles(problems, &mut warnings);
     flow.find_wrong_caches(problems);

@@ -89,8 +89,10 @@ impl Document {
         parse(value).map_err(|flaws| {
             let (line, column) =
                 Source { name: String::new(), text: value.to_owned() }.line_and_column(flaws[0].span.start);
+            let example = if value.contains(['[', '{', '"', '\'']) { "text" } else { value };
             format!(
-                "{value:?} is not JSON: {} (line {line}, column {column}); text needs double quotes",
+                "{value:?} is not JSON: {} (line {line}, column {column}); text needs double quotes, and in a shell \
+                 single quotes around all of it, as in '/POINTER=\"{example}\"'",
                 flaws[0].says
             )
         })?;
@@ -285,7 +287,11 @@ mod tests {
         check("/faults/2", "1", "there is nothing at /faults/2: /faults is a list of 1");
         check("/faults/first", "1", "there is nothing at /faults/first: /faults is a list of 1");
         check("/seed/x", "1", "there is nothing at /seed/x: /seed is neither an object nor a list");
-        check("/seed", "1s", "\"1s\" is not JSON: `1s` is not a number (line 1, column 1); text needs double quotes");
+        check(
+            "/seed",
+            "1s",
+            "\"1s\" is not JSON: `1s` is not a number (line 1, column 1); text needs double quotes, and in a shell single quotes around all of it, as in '/POINTER=\"1s\"'",
+        );
     }
 
     #[test]

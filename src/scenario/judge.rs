@@ -312,6 +312,11 @@ fn idle(fault: &FaultReport) -> Check {
         expected: "every fault touches something".to_owned(),
         explanation: match fault.start {
             None => format!("The trigger of the fault \"{}\" ({}) never occurred.", fault.id, fault.kind),
+            Some(start) if fault.targets.is_empty() => format!(
+                "The fault \"{}\" ({}) found no target at {start}, so it put nothing to the test. A selector such as \
+                 `leader` needs a node in that role at that instant, and `keep` may leave none.",
+                fault.id, fault.kind
+            ),
             Some(_) => format!(
                 "The fault \"{}\" ({}) met no message, process, task, disk operation or clock reading, so it put \
                  nothing to the test.",

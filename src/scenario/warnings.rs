@@ -1,9 +1,13 @@
-//! Warnings about valid but possibly unintended settings: zones that follow from the order of keys, and chaos without a target.
+//! Warnings about valid but possibly unintended settings: zones that follow from the order of keys, chaos without a target, a load
+//! that needs gigabytes.
 
 use serde_json::{Value, json};
 
+use partita_kernel::{Span, Time};
+use partita_load::{Arrivals, Generated, Workload};
 use partita_store::Tolerance;
 
+use super::clients::WrittenClient;
 use super::input::Spanned;
 use super::problem::{Problem, Problems, quoted};
 use super::written::Deployed;
@@ -44,6 +48,38 @@ pub(super) fn spared_by_chaos(services: &[(Spanned<String>, Option<Deployed>)], 
     }
 }
 
+/// The memory of a run for each operation, at least, and the number of operations from which on that deserves a warning.
+const BYTES_PER_OPERATION: u64 = 600;
+const MANY_OPERATIONS: u64 = 5_000_000;
+
+/// The number of operations of an open load, if there are too many for a usual machine.
+pub(super) fn excess(workload: &Workload, duration: Span) -> Option<u64> {
+    let Workload::Generated(Generated { arrivals: Arrivals::Open { rate, .. }, start, .. }) = workload else {
+        return None;
+    };
+    Some(rate.operations_in((Time::ZERO + duration).since(*start))).filter(|&count| count >= MANY_OPERATIONS)
+}
+
+/// Clients whose operations need gigabytes.
+pub(super) fn large_loads(
+    clients: &[(Spanned<String>, Option<WrittenClient>)],
+    duration: Span,
+    warnings: &mut Problems,
+) {
+    for (name, client) in clients {
+        if let Some(operations) = client.as_ref().and_then(|client| excess(&client.workload, duration)) {
+            let says = format!(
+                "the client {} starts about {} million operations, which need {} GB of memory or more",
+                quoted(&name.value),
+                operations / 1_000_000,
+                operations / 1_000_000 * BYTES_PER_OPERATION / 1_000
+            );
+            let help = "lower its rate or the \"duration\"; many short runs of a sweep need less than one long run";
+            warnings.add(Problem::new(&name.place, says).help(help));
+        }
+    }
+}
+
 /// Warnings as sentences.
 pub(super) fn sentences(warnings: &Problems) -> impl Iterator<Item = String> {
     warnings.iter().map(|warning| {
@@ -74,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_has_no_zone_is_told_where_it_lives() {
+    fn a_node_without_a_zone_is_told_where_it_lives() {
         let check = |first: &str, second: &str| {
             let scenario = read(&offices(first, second));
             let says: Vec<_> = sentences(&scenario.warnings).collect();
@@ -95,6 +131,23 @@ mod tests {
         };
         check("oslo", "rome");
         check("rome", "oslo");
+    }
+
+    #[test]
+    fn a_load_of_gigabytes_is_announced() {
+        let check = |rate: &str, duration: &str, expected: &[&str]| {
+            let mut value = offices("oslo", "rome");
+            (value["hosts"], value["network"]) = (json!({ "zones": { "oslo": {} } }), json!({}));
+            (value["clients"]["staff"]["arrivals"], value["duration"]) =
+                (json!({ "poisson": rate }), json!(duration));
+            let scenario = read(&value);
+            assert_eq!(sentences(&scenario.warnings).collect::<Vec<_>>(), expected);
+            assert_eq!(scenario.has_large_load(), !expected.is_empty());
+        };
+        let says = "The client \"staff\" starts about 5 million operations, which need 3 GB of memory or more.";
+        check("1000/s", "4999s", &[]);
+        check("1000/s", "5000s", &[says]);
+        check("5000000/s", "1s", &[says]);
     }
 
     #[test]

@@ -214,3 +214,21 @@ fn a_wrong_command_line_is_explained() {
     check("run nothing-like-it", "`partita list` shows the bundled ones");
     check("diff one.bin", "<TRACE>");
 }
+
+/// A newcomer's first scenario of raft: the report explains the time before the first leader.
+#[test]
+fn the_start_of_a_service_is_explained() {
+    let folder = Folder::new("commands-start");
+    let scenario = r#"{ "version": 1, "title": "A ledger", "duration": "2s", "services": { "ledger": { "raft": {} } },
+        "clients": { "tills": { "calls": "ledger", "arrivals": { "constant": "40/s" }, "operations": { "read": 1, "write": 1 } } },
+        "hypothesis": { "always": ["lost_writes"] } }"#;
+    folder.write("ledger.json", scenario);
+    folder.check("run ledger.json", 0, "The others were sent before the first answer", "");
+    folder.check(r#"run ledger.json --set /warm_up="1s""#, 0, "All 40 operations were answered.", "");
+    let pause = r#"/faults=[{"pause":{"where":{"leader":{"of":"ledger"}},"at":"2ms","for":"1s"}}]"#;
+    folder.check(&format!("run ledger.json --set {pause}"), 3, "found no target at 2ms", "");
+    folder.check("run ledger.json --set /duration=5s", 2, "", r#"as in '/POINTER="5s"'"#);
+    // The warning comes before the run, which the limit ends at once.
+    let large = r#"run ledger.json --set /duration="100h" --set /limits={"events":10}"#;
+    folder.check(large, 3, "INCONCLUSIVE", "about 14 million operations, which need 8 GB");
+}
