@@ -278,8 +278,8 @@ fn operations(run: &Run, places: &[usize], width: usize) -> String {
     shown.arrange();
     shown.dedup();
     let shown: Vec<&Operation> = shown.into_iter().filter_map(|index| history.operations.get(index)).collect();
-    let since = |at: Time| format!("{:.1}", at.as_nanos() as f64 / 1e6);
-    let digits = shown.iter().map(|operation| since(operation.completed).len()).max().unwrap_or_default();
+    let millis = |at: Time| format!("{:.1}", at.as_nanos() as f64 / 1e6);
+    let digits = shown.iter().map(|operation| millis(operation.completed).len()).max().unwrap_or_default();
     let told = |operation: &&Operation| {
         let outcome = match &operation.outcome {
             Outcome::Ok(value) if operation.request.is_read() => value.in_brief().to_string(),
@@ -289,7 +289,7 @@ fn operations(run: &Run, places: &[usize], width: usize) -> String {
             Outcome::Fail(reason) => format!("failed: {reason}"),
             Outcome::Info(reason) => format!("unknown: {reason}"),
         };
-        let (from, to) = (since(operation.invoked), since(operation.completed));
+        let (from, to) = (millis(operation.invoked), millis(operation.completed));
         let (id, request) = (history.id(operation), &operation.request);
         let line = format!("    {from:>digits$} .. {to:>digits$} ms  {id:<13} {request} -> {}", shortened(&outcome));
         if columns(&line) <= width {

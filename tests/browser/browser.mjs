@@ -78,7 +78,7 @@ export async function withFolder(act) {
     }
 }
 
-/** Chromium on the path: the headless shell if it is there, which opens a page in half the time of the whole browser. */
+/** Chromium on the path: the headless shell if it is there, which needs less processor time than the whole browser. */
 function findChromium() {
     const folders = (process.env.PATH ?? '').split(delimiter);
     const found = ['chromium-headless-shell', 'chromium'].flatMap((name) => folders.map((folder) => join(folder, name))).find(existsSync);

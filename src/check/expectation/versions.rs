@@ -7,7 +7,7 @@ use crate::conflicts::conflicting_reads;
 use crate::durability::{FinalState, resurrected};
 use crate::metrics::{percent, reaches, share_of};
 use crate::sentence::{clause, count};
-use crate::staleness::{freshness, stale_reads};
+use crate::staleness::{StaleRead, freshness, stale_reads};
 use crate::vacuity::could_see_a_conflict;
 use crate::verdict::{Class, Verdict};
 use crate::window::Phase;
@@ -19,18 +19,19 @@ pub(super) fn limit(number: u64) -> usize {
 }
 
 impl Evidence<'_> {
+    /// A stale read and the write that it missed, in words.
+    fn staleness(&self, stale: &StaleRead) -> String {
+        let (read, write) = (clause(self.history, stale.read), clause(self.history, stale.overwritten_by));
+        format!("{read}, {} after that value was overwritten: {write}", stale.by)
+    }
+
     pub(super) fn stale_reads(&self, phase: Phase, at_most: u64) -> Finding {
         let mut stale = stale_reads(self.history);
         stale.retain(|stale| self.counts(phase, stale.read));
         stale.arrange_by_key(|stale| (Reverse(stale.by), stale.read));
         let story = match stale.first() {
             None => "Every read returned the last value acknowledged before it began, or a newer one.".into(),
-            Some(worst) => format!(
-                "The worst: {}, {} after that value was overwritten: {}.",
-                clause(self.history, worst.read),
-                worst.by,
-                clause(self.history, worst.overwritten_by)
-            ),
+            Some(worst) => format!("The worst: {}.", self.staleness(worst)),
         };
         let observed = count(stale.len(), "stale read");
         let verdict = Finding::of_number(stale.len(), at_most);
@@ -71,12 +72,7 @@ impl Evidence<'_> {
         let reached = reaches(at_least, AVAILABILITY_ALLOWANCE, all, bad);
         let worst = match stale.first() {
             None => String::new(),
-            Some(worst) => format!(
-                "; the worst: {}, {} after that value was overwritten: {}",
-                clause(self.history, worst.read),
-                worst.by,
-                clause(self.history, worst.overwritten_by)
-            ),
+            Some(worst) => format!("; the worst: {}", self.staleness(worst)),
         };
         let story = format!(
             "Of {} that began {after} or more after a write of their object was acknowledged, {} returned that \
@@ -121,12 +117,7 @@ impl Evidence<'_> {
         let age = oldest.map_or(Span::ZERO, |stale| stale.by);
         let story = match oldest {
             None => "No read returned a value that was overwritten before it began.".into(),
-            Some(stale) => format!(
-                "The oldest answer: {}, {} after that value was overwritten: {}.",
-                clause(self.history, stale.read),
-                stale.by,
-                clause(self.history, stale.overwritten_by)
-            ),
+            Some(stale) => format!("The oldest answer: {}.", self.staleness(&stale)),
         };
         let verdict = if age > at_most { Verdict::Refuted(Class::Safety) } else { Verdict::Holds };
         let operations = oldest.into_iter().flat_map(|stale| [stale.read, stale.overwritten_by]).collect();
