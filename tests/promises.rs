@@ -1,16 +1,22 @@
 //! What users have stored, typed and written since the first release works with this one. `promises/make.sh` made what is stored.
 
 mod api;
+#[cfg(feature = "proptest")]
+#[rustfmt::skip]
+mod api_2db0a8a;
 mod commands;
 #[allow(deprecated, reason = "it has the names of its release")]
 mod program;
 mod stored;
-mod variants;
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::cli::harness::Folder;
+
+/// The folder of the files that each release stored, and the lists of the commands that wrote them.
+const RELEASES: [(&str, &[&str]); 2] =
+    [("stored", &["commands.txt"]), ("stored-2db0a8a", &["commands.txt", "commands-2db0a8a.txt"])];
 
 /// Where the promises are.
 fn promises(name: &str) -> PathBuf {
@@ -41,6 +47,11 @@ fn copy(test: &str, of: &str) -> Folder {
         folder.write(&name, fs::read(promises(of).join(&name)).expect("a file"));
     }
     folder
+}
+
+/// For each release, a folder with a copy of the files that it stored.
+fn copies(test: &str) -> impl Iterator<Item = Folder> {
+    RELEASES.into_iter().map(move |(stored, _)| copy(&format!("{test}-{stored}"), stored))
 }
 
 /// Uses of earlier names that a type alias would break.

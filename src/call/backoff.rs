@@ -4,6 +4,7 @@ use partita_kernel::{Draw, Span};
 
 /// Waits that grow from attempt to attempt.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Backoff {
     /// The wait before the second attempt, before its jitter.
     pub initial: Span,
@@ -17,6 +18,7 @@ pub struct Backoff {
 
 /// How chance changes a wait of v, after it was capped (Brooker, Exponential Backoff And Jitter, AWS Architecture Blog, 2015).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Jitter {
     /// v itself: callers that failed together come again together.
     None,

@@ -8,6 +8,7 @@ use partita_kernel::{Draw, Span, Time, stable_hash};
 /// How a caller spreads its requests over the replicas of a service. If a replica names another that serves (a leader), that one is asked
 /// first as long as it answers.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Balance {
     /// The rule.
     pub by: BalanceBy,
@@ -20,6 +21,7 @@ pub struct Balance {
 
 /// A rule by which one of several replicas is chosen.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum BalanceBy {
     /// One after the other.
     #[default]
@@ -37,6 +39,7 @@ pub enum BalanceBy {
 
 /// When to leave out replicas that fail, as Envoy does.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct OutlierDetection {
     /// The number of failures in a row after which a replica is ejected.
     pub consecutive_failures: u32,
@@ -54,6 +57,7 @@ pub struct OutlierDetection {
 
 /// When the share of the requests that a replica has answered is too far below that of the others.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct SuccessRate {
     /// How often the replicas are compared, by their requests since the last time.
     pub interval: Span,

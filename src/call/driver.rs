@@ -18,6 +18,7 @@ pub fn is_refusal(why: &str) -> bool {
 
 /// How hard a driver tries.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Policy {
     /// How often one request is sent at most, the first time included. Zero counts as one.
     pub attempts: u32,
@@ -40,6 +41,7 @@ impl Default for Policy {
 
 /// A request to be sent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Attempt {
     /// The target.
     pub to: NodeId,
@@ -49,6 +51,7 @@ pub struct Attempt {
 
 /// How an operation ended.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Done {
     /// It took effect; carries what a read found.
     Ok(Value),
@@ -75,6 +78,7 @@ impl Done {
 
 /// What follows from the result of an attempt.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Next {
     /// Try again.
     Try {

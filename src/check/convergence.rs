@@ -10,6 +10,7 @@ use partita_load::History;
 
 /// What one live replica holds at the end, as it says itself.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Replica {
     /// Its name.
     pub node: String,
@@ -22,6 +23,7 @@ pub struct Replica {
 
 /// An object of which the replicas hold different values.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Divergence {
     /// The object.
     pub key: Key,

@@ -45,6 +45,7 @@ impl FinalState {
 
 /// An acknowledged write that is lost.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct LostWrite {
     /// The write, as an index into the history.
     pub write: usize,
@@ -64,6 +65,7 @@ impl LostWrite {
 
 /// The answer of [`lost_writes`].
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct LostWrites {
     /// The lost writes, by index.
     pub lost: Vec<LostWrite>,
@@ -100,6 +102,7 @@ pub fn lost_writes(history: &History, end: &FinalState) -> LostWrites {
 
 /// Something that is there at the end, and should not be.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Resurrection {
     /// The write that shows it, as an index into the history: one that failed, and is there; or one that was read,
     /// and only what it had replaced is there.
@@ -112,6 +115,7 @@ pub struct Resurrection {
 
 /// The answer of [`resurrected`].
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Resurrected {
     /// What came back.
     pub found: Vec<Resurrection>,

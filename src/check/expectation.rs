@@ -181,6 +181,7 @@ pub enum Expectation {
 
 /// What an expectation is judged by.
 #[derive(Clone, Copy, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Evidence<'a> {
     /// What clients saw.
     pub history: &'a History,

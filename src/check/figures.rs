@@ -11,6 +11,7 @@ use partita_load::History;
 
 /// One thing that was measured.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Figure {
     /// What: `availability`, `latency_p99`, `stale_reads` ...
     pub name: &'static str,
@@ -34,6 +35,7 @@ const TIMES: [&str; 6] =
 
 /// What a figure speaks of.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Subject {
     /// All clients, without the warm-up.
     Run,
@@ -47,6 +49,7 @@ pub enum Subject {
 
 /// How much of something there was.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Quantity {
     /// A count.
     Count(u64),

@@ -8,11 +8,13 @@ use partita_load::{History, Outcome};
 
 /// A log: an append puts an element at its end, a read answers all elements in order. Nil is the empty log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct AppendLog;
 
 /// A set: an insert puts an element into it unless it is there, a read answers all elements in ascending order. Nil is
 /// the empty set.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct GrowOnlySet;
 
 impl Model for AppendLog {

@@ -32,6 +32,7 @@ pub use sequential::{Sequential, sequential};
 
 /// What a check may spend, counted alike on every machine.
 #[derive(Clone, Copy, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Budget {
     /// Operations that a search may look at; 10^8 are a second or two. What a model does to a state counts as much as the
     /// state's [size](Model::size).
@@ -67,6 +68,7 @@ impl Budget {
 
 /// The answer of [`linearizable`].
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Linearizability {
     /// Every object's operations have a linearization.
     Linearizable,
@@ -86,6 +88,7 @@ pub enum Linearizability {
 
 /// Why an object's operations have no linearization. Operations are indices into the history.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Refutation {
     /// The object.
     pub key: Key,

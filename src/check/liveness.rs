@@ -10,6 +10,7 @@ use super::sentence::{count, list};
 
 /// What clients were asked after everything had healed, and what nodes still waited for in the end.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Recovery {
     /// When everything had healed.
     pub healed: Time,

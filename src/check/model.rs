@@ -62,6 +62,7 @@ pub trait Model {
 
 /// What a model knows of a whole object without a search.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Decision {
     /// The operations have a linearization.
     Linearizable,
@@ -80,6 +81,7 @@ pub enum Decision {
 
 /// What an operation does to the state of its object, in every state alike.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum StateEffect<S> {
     /// Legal in every state and leads to this one.
     Set(S),
@@ -106,6 +108,7 @@ pub enum StateEffect<S> {
 /// expected one. An unknown compare-and-set either changes the register or might as well never have happened. A register
 /// holds one value at a time: it never answers with siblings.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Register {
     /// What it holds at first.
     pub initial: Value,

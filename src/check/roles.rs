@@ -8,6 +8,7 @@ use partita_kernel::Time;
 
 /// A replica that took on a role, as it said itself.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Declared {
     /// When.
     pub at: Time,
@@ -23,6 +24,7 @@ pub struct Declared {
 
 /// How many replicas may be in a role.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct RoleLimit {
     /// The role.
     pub role: String,
@@ -34,6 +36,7 @@ pub struct RoleLimit {
 
 /// Which replicas are in a role together.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Together {
     /// Those that are in it at one instant, whatever their epochs.
     Instant,

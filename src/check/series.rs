@@ -10,6 +10,7 @@ use partita_load::{History, Operation};
 
 /// One slice of a run's time.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Slice {
     /// Its first instant; it ends where the next one begins.
     pub start: Time,
@@ -65,6 +66,7 @@ pub fn greatest(steps: &[(Time, u64)], width: Span, slices: usize) -> Vec<u64> {
 
 /// The ends of a run's messages, slice by slice.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Traffic {
     /// How many were delivered in each slice.
     pub delivered: Vec<u64>,
@@ -95,6 +97,7 @@ pub fn traffic(trace: &Trace, width: Span) -> Traffic {
 
 /// How many operations took how long.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Histogram {
     /// Ascending bounds, one more than counts: ten to a power of ten.
     pub bounds: Vec<Span>,

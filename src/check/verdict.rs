@@ -10,6 +10,7 @@ use partita_load::History;
 /// What kind of promise was broken. The order decides which class a run with several refutations is of, the
 /// gravest first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Class {
     /// A node panicked.
     Crash,
@@ -25,6 +26,7 @@ pub enum Class {
 
 /// The answer to a hypothesis.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Verdict {
     /// It held, and was put to the test.
     Holds,
@@ -110,6 +112,7 @@ impl fmt::Display for Verdict {
 
 /// How far an object went well that is not linearizable. Operations are indices into the history.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Prefix {
     /// A linearization of the longest prefix that has one, up to the end of some operation. Empty if it is not known.
     pub linearized: Vec<usize>,
@@ -165,6 +168,7 @@ impl Prefix {
 
 /// One expectation, judged.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Check {
     /// The expectation's name in scenario files; where several services are called, with the service that it is about:
     /// `linearizable:store`.
@@ -194,6 +198,7 @@ pub struct Check {
 
 /// What links two operations that tell of a violation.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Edge {
     /// The operation where it begins, as an index into the history.
     pub from: usize,

@@ -6,6 +6,7 @@ use partita_kernel::{Arrange, Span, Time};
 
 /// A part of a run that expectations speak of.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Phase {
     /// From the end of the warm-up to the first fault: the steady state.
     Before,
@@ -48,6 +49,7 @@ impl fmt::Display for Phase {
 
 /// The instants from `start` on and before `end`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Interval {
     /// The first instant.
     pub start: Time,

@@ -18,6 +18,7 @@ use super::row::{Failure, Row};
 /// A run that is kept.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CorpusEntry {
     /// The version of this form: [`CorpusEntry::VERSION`].
     pub version: u32,
@@ -162,6 +163,7 @@ impl CorpusEntry {
 
 /// The result of replaying a stored run.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Replay {
     /// The failure of the replay.
     pub failure: Option<Failure>,
@@ -173,6 +175,7 @@ pub struct Replay {
 
 /// The comparison of a stored run with its replay.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum ReplayOutcome {
     /// Event for event the same.
     Same,

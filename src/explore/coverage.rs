@@ -9,6 +9,7 @@ use super::row::Row;
 
 /// Something that was covered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Sight {
     /// In how many runs.
     pub runs: u64,

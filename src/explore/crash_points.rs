@@ -14,6 +14,7 @@ use super::quiet::quietly;
 
 /// The runs in which a process crashes during one request.
 #[derive(Clone, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CrashPoints {
     /// The request, as in `shoppers-17`.
     pub request: String,
@@ -31,6 +32,7 @@ pub struct CrashPoints {
 
 /// A run in which a process crashes.
 #[derive(Clone, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CrashPoint {
     /// When.
     pub at: Time,

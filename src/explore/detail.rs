@@ -12,6 +12,7 @@ use super::statistics::batch_means;
 
 /// Optional data to keep of each run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Detail {
     /// The width of the buckets of its time series, in nanoseconds; `None`: no series.
     pub bucket_ns: Option<u64>,
@@ -33,6 +34,7 @@ pub(super) fn warm_up(run: &Run) -> u64 {
 
 /// The operations that were meant to start within one bucket of time.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Bucket {
     /// How many there were.
     pub invoked: u64,
@@ -63,6 +65,7 @@ pub(super) fn series(run: &Run, width: Span) -> Vec<Bucket> {
 
 /// One operation of a run.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Asked {
     /// Its stable id.
     pub id: String,
@@ -106,6 +109,7 @@ pub(super) fn requests(run: &Run) -> Vec<Asked> {
 
 /// A mean within one run, whose operations are not independent, by batch means; in billionths.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct WithinRun {
     /// The mean.
     pub mean: u64,

@@ -7,6 +7,7 @@ use super::quiet::quietly;
 
 /// How two runs of one scenario and seed differ.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Difference {
     /// What differs, in words: "digest", "verdict" ...
     pub what: Vec<&'static str>,

@@ -21,6 +21,7 @@ use super::row::Failure;
 
 /// The settings of an exhaustive search.
 #[derive(Clone, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Exhaustive<'a> {
     /// The seed of all runs.
     pub seed: u64,
@@ -37,6 +38,7 @@ pub struct Exhaustive<'a> {
 
 /// The results of an exploration.
 #[derive(Clone, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Exploration {
     /// In how many places the scenario's own run could have gone on otherwise.
     pub choices: u64,
@@ -58,6 +60,7 @@ pub struct Exploration {
 
 /// The runs with a given number of deviations.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct DeviationLevel {
     /// The number of deviations.
     pub deviations: u32,
@@ -69,6 +72,7 @@ pub struct DeviationLevel {
 
 /// The part of the search space that was explored.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Extent {
     /// Every run within the bound.
     #[default]
@@ -81,6 +85,7 @@ pub enum Extent {
 
 /// Runs that failed in the same way.
 #[derive(Clone, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct FoundFailure {
     /// Their failure.
     pub failure: Failure,
@@ -94,6 +99,7 @@ pub struct FoundFailure {
 
 /// Why a scenario cannot be explored.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum ExploreError {
     /// It cannot be run.
     Run(RunError),

@@ -5,6 +5,7 @@ use super::statistics::{Estimate, deviation, mean, observations_for_width};
 
 /// One figure over many runs.
 #[derive(Clone, PartialEq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct FigureMean {
     /// Its column.
     pub column: String,

@@ -9,6 +9,7 @@ use super::statistics::{Estimate, mean};
 
 /// The same bucket of many runs.
 #[derive(Clone, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Moment {
     /// Where it begins, in nanoseconds.
     pub start_ns: u64,

@@ -12,6 +12,7 @@ use super::statistics::{Estimate, PairedCounts, mean};
 
 /// The results of two scenarios under the same seeds.
 #[derive(Clone, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Paired {
     /// How many seeds both have run.
     pub seeds: u64,
@@ -29,6 +30,7 @@ pub struct Paired {
 
 /// One figure under both.
 #[derive(Clone, PartialEq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct PairedFigure {
     /// Its column.
     pub column: String,

@@ -14,6 +14,7 @@ use super::latencies::{Counts, counted};
 
 /// One run of a sweep, small enough to keep thousands.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Row {
     /// Its place in the whole sweep, all shards together.
     pub index: u64,
@@ -69,6 +70,7 @@ pub struct Row {
 /// The value of a figure in one run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Measure {
     /// A count.
     Count(u64),
@@ -84,6 +86,7 @@ pub enum Measure {
 
 /// The unit of a figure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Unit {
     /// A count.
     Count,
@@ -130,6 +133,7 @@ fn column(figure: &Figure) -> String {
 
 /// The way in which a run failed. Runs that fail in the same way share one failure.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Failure {
     /// The name of the check, without the service that it is about.
     pub check: String,

@@ -12,6 +12,7 @@ use super::statistics::{Estimate, mean, rate};
 
 /// The results of the runs at one point of a grid.
 #[derive(Clone, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Summary {
     /// How many runs.
     pub runs: u64,
@@ -38,6 +39,7 @@ pub struct Summary {
 
 /// Runs that failed in the same way.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct FailureGroup {
     /// Their failure.
     pub failure: Failure,

@@ -22,6 +22,7 @@ use super::row::Row;
 
 /// A scenario at one point of the grid.
 #[derive(Clone)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct GridPoint {
     /// What was set there: a JSON Pointer and a JSON text for each dimension.
     pub values: Vec<(String, String)>,
@@ -60,6 +61,7 @@ impl Shard {
 
 /// A sweep: every seed at every point.
 #[derive(Clone)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Sweep {
     /// The grid; one point without values if nothing is varied.
     pub points: Vec<GridPoint>,
@@ -76,6 +78,7 @@ pub struct Sweep {
 
 /// Why a sweep cannot go on.
 #[derive(Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum SweepError {
     /// A scenario of the grid cannot be run.
     Run(RunError),
@@ -85,6 +88,7 @@ pub enum SweepError {
 
 /// Two runs of one scenario and seed that are not the same.
 #[derive(Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Discord {
     /// Their place in the sweep.
     pub index: u64,

@@ -47,6 +47,7 @@ impl SequentialTest {
 
 /// The result of a point.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Endurance {
     /// The hypothesis holds often enough.
     Tolerated,
@@ -165,6 +166,7 @@ impl Search {
 
 /// The result of a search for a system's threshold.
 #[derive(Clone, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct ToleranceResult {
     /// What was varied, as a JSON Pointer.
     pub pointer: String,
@@ -182,6 +184,7 @@ pub struct ToleranceResult {
 
 /// A point of the curve.
 #[derive(Clone, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct TestedPoint {
     /// What was set, as a JSON text.
     pub value: String,

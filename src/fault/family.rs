@@ -2,6 +2,7 @@
 
 /// The description of a family of faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Family {
     /// Its key in scenario files.
     pub name: &'static str,
@@ -17,6 +18,7 @@ pub struct Family {
 
 /// A field of a family.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Parameter {
     /// Its key.
     pub name: &'static str,

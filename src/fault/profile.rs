@@ -4,6 +4,7 @@ use partita_kernel::Span;
 
 /// The properties of an effect, besides the functions that start and end it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct Profile {
     /// The name of its family in scenario files and reports.
     pub family: &'static str,
@@ -19,6 +20,7 @@ pub struct Profile {
 
 /// The kind of targets that an effect has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum Targets {
     /// Links between nodes.
     Links,
@@ -36,6 +38,7 @@ pub enum Targets {
 
 /// The end of a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum FaultEnd {
     /// After its given length, or with the run.
     Given,
@@ -49,6 +52,7 @@ pub enum FaultEnd {
 
 /// What a service has to tolerate to keep its promises under an effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum Demand {
     /// Nothing: load and switches are part of normal operation.
     Nothing,

@@ -5,6 +5,7 @@ use partita_kernel::Draw;
 
 /// The targets of a fault, resolved to nodes when it starts.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Selector {
     /// Some replicas of a service.
     Replicas {
@@ -20,6 +21,7 @@ pub enum Selector {
 /// Which replicas of a service. Random choices take any replica, whatever its state, so that no other fault
 /// shifts them; a greater number chosen by the same fault contains the smaller one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Which {
     /// Every one.
     All,

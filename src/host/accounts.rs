@@ -6,6 +6,7 @@ use super::{NodeId, Simulation};
 
 /// The work of one guard of a process.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct GuardAccount {
     /// Its name in scenario files, such as `retry`.
     pub guard: &'static str,
@@ -29,6 +30,7 @@ pub struct GuardAccount {
 
 /// The time in which a guard was in a state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct StateTime {
     /// The state.
     pub state: &'static str,

@@ -14,6 +14,7 @@ use super::{CrashKeeps, CrashSettings, FaultId, NodeId, Simulation, Step};
 
 /// The events in whose handlers a process can be made to panic.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum PanicOn {
     /// Whatever it handles.
     Anything,
@@ -31,6 +32,7 @@ pub enum PanicOn {
 
 /// A bug that kills a process.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct PlantedPanic {
     /// What it is doing then.
     pub on: PanicOn,
@@ -44,6 +46,7 @@ pub struct PlantedPanic {
 
 /// How much a process may hold.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct MemoryLimit {
     /// In bytes: a process that says that it holds more ([`super::Context::holds`]) is killed.
     pub bytes: u64,

@@ -26,10 +26,12 @@ use super::{ClockSync, DEFAULT_CAPACITY, Drift, Node, NodeId, Watch};
 
 /// A zone of the network (a rack, a data centre), as [`Builder::zone`] numbers them.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct ZoneId(pub u32);
 
 /// What every host of a service is like.
 #[derive(Clone, Debug, PartialEq)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct HostSettings {
     /// How many handlers may be at work at once; at least 1.
     pub cores: u32,

@@ -99,6 +99,7 @@ impl fmt::Display for CallError {
 
 /// The client to notify when a request is done ([`Context::notify`](super::Context::notify)), and the key of that request.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct ReplyTo {
     /// A client.
     pub client: NodeId,
@@ -108,6 +109,7 @@ pub struct ReplyTo {
 
 /// The path of a request so far, as headers would carry it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Trail {
     /// The client to notify when the work is done.
     pub reply_to: Option<ReplyTo>,
@@ -134,6 +136,7 @@ pub(crate) struct OpenCall {
 
 /// A call and its result, as [`Simulation::exchanges`](super::Simulation::exchanges) lists them.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Exchange {
     /// Who asked.
     pub caller: NodeId,
@@ -153,6 +156,7 @@ pub struct Exchange {
 
 /// A notice after an early answer ([`Context::notify`](super::Context::notify)), as it arrived.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Notice {
     /// Who was told, and of which request.
     pub to: ReplyTo,

@@ -12,6 +12,7 @@ use super::{FaultId, NodeId, Passage, SentMessage, Simulation};
 
 /// A message that arrives next, and could arrive later.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Delivery {
     /// Its sender.
     pub from: NodeId,

@@ -23,6 +23,7 @@ pub struct Drift(i64);
 
 /// What a wall clock says: a reading, and how far from true time it believes to be at most.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct WallTime {
     /// Nanoseconds since 1970-01-01T00:00:00Z; stays at 0 and at `u64::MAX` (the year 2554) beyond them.
     pub nanos: u64,

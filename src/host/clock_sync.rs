@@ -21,6 +21,7 @@ use super::{Drift, FaultId, NodeId, Simulation, WallTime};
 
 /// How a host keeps its clocks right.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct ClockSync {
     /// How often it polls, on its monotonic clock; above zero. The first poll comes within that time.
     pub poll: Span,

@@ -15,6 +15,7 @@ use super::{Disk, DiskError, DiskId, DiskOperation, DiskResult, FaultId, NodeId,
 /// What a fault does to a disk while it is at work. Shares are parts per billion; what is drawn is drawn for each operation
 /// or sector by itself.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum DiskFault {
     /// Of the sectors that are read, this share is found to have rotted: one bit of each is flipped permanently.
     BitRot {
@@ -59,6 +60,7 @@ const NO_LONGER_PPB: u64 = 1_000_000_000;
 
 /// What is done to a disk, other than syncing.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum DiskAccess {
     /// Reading and listing.
     Reads,

@@ -17,10 +17,12 @@ use super::{CallError, CrashKeeps, Drift, DropCause, NodeId, Simulation};
 /// A fault: what touches something is counted by it. It stands in the trace, so it must not depend on which other
 /// faults there are: the stable hash of the fault's name, not its place in a list.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct FaultId(pub u64);
 
 /// How a process dies.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CrashSettings {
     /// Loss of power: the host answers nothing. Otherwise it refuses requests and resets open calls.
     pub silent: bool,

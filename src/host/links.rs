@@ -6,6 +6,7 @@ use super::{NodeId, NodeSet};
 
 /// A set of links, each from a sender to a receiver. A node's way to itself is no link.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Links(
     /// Senders and receivers: every link from one of the former to one of the latter.
     pub Vec<(NodeSet, NodeSet)>,
@@ -27,6 +28,7 @@ impl Links {
 
 /// Which links a partition cuts.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Cut {
     /// Every link between two different groups; a node in no group keeps all its links.
     Groups(Vec<NodeSet>),
@@ -43,6 +45,7 @@ pub enum Cut {
 
 /// When a cut kills a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum CutAt {
     /// If the link is cut when the message is sent or when it arrives.
     SendAndArrival,
@@ -81,6 +84,7 @@ impl Cut {
 /// What a fault does to the messages of some links, beside what the links do by themselves. Shares are parts per
 /// billion. Except for [`Self::Clog`] and [`Self::Connections`], a message's fate is decided when it is sent.
 #[derive(Clone, Debug, PartialEq)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum LinkFault {
     /// What would arrive is held until the fault ends, and then arrives at once, on each link in the order of
     /// sending, a nanosecond apart.
@@ -157,6 +161,7 @@ pub enum LinkFault {
 
 /// What is where a node was before a move.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum OldPlace {
     /// Nothing: whatever comes is lost.
     Empty,
@@ -170,6 +175,7 @@ pub enum OldPlace {
 /// Burst-Noise Channel, 1960; Elliott, Estimates of Error Rates for Codes on Burst-Noise Channels, 1963). All in
 /// parts per billion. A link starts outside of a burst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct BurstLoss {
     /// How likely a message starts a burst.
     pub starts: u64,
@@ -184,6 +190,7 @@ pub struct BurstLoss {
 /// The fate of a call over a faulty connection.
 /// The ways differ in what the caller may conclude.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum ConnectionFault {
     /// The callee's host refuses it: it certainly had no effect.
     Refuse,
@@ -195,6 +202,7 @@ pub enum ConnectionFault {
 
 /// A fault that meets exactly one message.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct MessageFault {
     /// Its sender.
     pub from: NodeId,
@@ -212,6 +220,7 @@ pub struct MessageFault {
 
 /// The fate of a single message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum MessageDeed {
     /// It is lost.
     Drop,

@@ -9,6 +9,7 @@ use super::NodeId;
 
 /// A message that was sent from one node to another.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct SentMessage {
     /// Its sender.
     pub from: NodeId,
@@ -28,6 +29,7 @@ pub struct SentMessage {
 
 /// What a link has for a message. It may die for other reasons: a cut, a receiver that is down.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Passage {
     /// It is lost by chance: by loss, or by damage that was found.
     Lost,

@@ -13,6 +13,7 @@ use super::{
 
 /// A node of the simulated network: a replica of a service, or a client. Its name is in the topology.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct NodeId(pub u32);
 
 /// One replica of a protocol: a cloneable state machine behind callbacks.
@@ -111,6 +112,7 @@ impl Message for Infallible {
 
 /// The state that a node shows through [`Node::observe`].
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct View {
     /// The objects that it holds: key, version (comparable between replicas of one service), value.
     pub entries: Vec<(Key, u64, Value)>,

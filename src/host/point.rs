@@ -13,6 +13,7 @@ use super::{NodeId, Simulation};
 
 /// A point of [`super::Context::maybe`] that is switched on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Point {
     /// How many of 10^9 passes do the rare thing.
     pub ppb: u64,

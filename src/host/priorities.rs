@@ -29,6 +29,7 @@ use super::network::Journey;
 
 /// How messages are scheduled by priorities.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct PrioritySettings {
     /// The depth of the bugs that are looked for: one more than there are change points; at least 1.
     pub depth: u32,

@@ -10,6 +10,7 @@ use super::{DropCause, FaultId};
 /// What a record of the trace tells. `a` and `b` are nodes unless said otherwise.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[repr(u8)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Tag {
     /// Node `a` handles a message from `b`; `c` is its ordinal on the link, times two, plus one for a copy. If it was
     /// meant for another node, that is the link, and `c` has 2^35 times one more than that node's number added to it.
@@ -138,6 +139,7 @@ impl Tag {
 
 /// Where every message ended. At the end of a run `sent + duplicated = delivered + dropped + in_flight`.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Census {
     /// Messages that nodes and clients sent.
     pub sent: u64,

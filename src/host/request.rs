@@ -7,10 +7,12 @@ use std::fmt;
 
 /// The name of one object of a store. Objects are independent of each other: checkers judge each alone.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Key(pub u64);
 
 /// What an object holds. `Nil` is a value like any other and every object's first one.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Value {
     /// Nothing was written.
     #[default]
@@ -29,6 +31,7 @@ pub enum Value {
 /// A request from a client or another service.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(not(clippy), non_exhaustive)]
+#[expect(clippy::exhaustive_enums, reason = "exhaustive for clippy only")]
 pub enum Request {
     /// Answer with the register's value.
     Read {
@@ -133,6 +136,7 @@ pub enum Request {
 /// The answer to a [`Request`]. It says whether the request took effect, certainly did not, or may have.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(not(clippy), non_exhaustive)]
+#[expect(clippy::exhaustive_enums, reason = "exhaustive for clippy only")]
 pub enum Reply {
     /// It took effect. Carries what a read found; [`Value::Nil`] for a write.
     Ok(Value),
@@ -152,6 +156,7 @@ pub enum Reply {
 
 /// A message as a worker gets it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct QueuedRequest {
     /// Names this delivery ([`Request::Acknowledge`]).
     pub receipt: u64,
@@ -168,6 +173,7 @@ pub struct QueuedRequest {
 /// Why a request certainly had no effect.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(not(clippy), non_exhaustive)]
+#[expect(clippy::exhaustive_enums, reason = "exhaustive for clippy only")]
 pub enum NotDone {
     /// Ask another replica: this one, if it is known.
     Redirect(Option<super::NodeId>),

@@ -27,6 +27,7 @@ static NO_TERMS: Terms = Terms::NONE;
 
 /// What a factory is told about the replica that it is to build.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Birth {
     /// The replica.
     pub id: NodeId,

@@ -7,6 +7,7 @@ use super::{NodeId, NodeSet, Simulation};
 
 /// Something that can be seen from outside when it happens.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Sign {
     /// A node takes on this role ([`super::Context::role`]), in whatever epoch.
     Role(String),
@@ -29,6 +30,7 @@ pub enum Sign {
 
 /// A sign to look out for.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Lookout {
     /// What to see.
     pub sign: Sign,

@@ -31,6 +31,7 @@ const READ_AHEAD: usize = 64;
 
 /// How much a run may do before it is ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Limits {
     /// Events in all.
     pub events: u64,
@@ -54,6 +55,7 @@ impl Limits {
 
 /// What a step reports to the driver of the simulation.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Step {
     /// An event happened inside.
     Ran,

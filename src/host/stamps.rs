@@ -5,6 +5,7 @@ use partita_kernel::Time;
 
 /// A written value, with the clock reading that puts it before or behind others.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Stamp {
     /// When.
     pub at: Time,

@@ -6,6 +6,7 @@ use super::event::{Body, Task};
 
 /// A kind of thing that a fault can touch.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Touch {
     /// Messages between replicas: dropped, held, delayed, copied, changed, led astray.
     Messages,

@@ -12,6 +12,7 @@ use partita_kernel::stable_hash;
 
 /// On which terms a client asks. Everything is optional: a store that knows nothing of it may ignore it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Terms {
     /// Which operation this is an attempt at. Every attempt at one operation carries the same key, so that a store can
     /// apply it once however often it arrives.
@@ -43,6 +44,7 @@ impl Terms {
 /// Names an operation for its service: sessions are unique in a run, and number their operations in ascending
 /// order, one at a time. An operation of a higher number says that those below are over.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct IdempotencyKey {
     /// The session.
     pub session: u64,
@@ -54,4 +56,5 @@ pub struct IdempotencyKey {
 /// request on the same object (the context of `get` and `put` in `DeCandia` et al., Dynamo, SOSP 2007, section 4.4).
 /// Clients do not look inside.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CausalContext(pub Vec<(u64, u64)>);

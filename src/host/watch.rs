@@ -123,6 +123,7 @@ impl<N, F: FnMut(NodeId, &N) -> Option<String> + Clone + Send + 'static> Watch<N
 
 /// An invariant that does not hold.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Breach {
     /// The invariant's name: `election_safety`.
     pub invariant: &'static str,
@@ -132,6 +133,7 @@ pub struct Breach {
 
 /// A [`Breach`] with its place in the run.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Violation {
     /// When.
     pub at: Time,
@@ -145,6 +147,7 @@ pub struct Violation {
 
 /// A role that a node took on ([`Context::role`](super::Context::role)).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct RoleTaken {
     /// When.
     pub at: Time,

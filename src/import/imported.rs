@@ -10,6 +10,7 @@ use super::words::Words;
 
 /// The kind of object in a history: some operation names mean different things for different objects.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum ObjectKind {
     /// `read`, `write`, `cas`.
     Register,
@@ -41,6 +42,7 @@ pub enum ObjectKind {
 
 /// How a history is written.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Format {
     /// The lines of `history.jsonl`.
     Jsonl,
@@ -54,6 +56,7 @@ pub enum Format {
 
 /// The meaning of a read that returned nil.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Nil {
     /// That the object held nil, a value like any other.
     Value,
@@ -63,6 +66,7 @@ pub enum Nil {
 
 /// A history that was read.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Imported {
     /// What clients saw. Where the file has no usable times, each event happens a nanosecond after the one before.
     pub history: History,
@@ -80,6 +84,7 @@ pub struct Imported {
 
 /// The reason why the input is not a history.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct ReadError {
     /// From 1.
     pub line: usize,

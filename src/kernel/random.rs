@@ -54,6 +54,7 @@ impl fmt::Display for StreamName {
 
 /// Two openings that would draw the same words.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum StreamClash {
     /// That stream was opened before.
     OpenedTwice(StreamName),

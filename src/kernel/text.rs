@@ -4,6 +4,7 @@ use std::borrow::Cow;
 
 /// Why bytes are no text.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct NotText {
     /// The text with U+FFFD for what is none.
     pub text: String,

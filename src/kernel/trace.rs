@@ -10,6 +10,7 @@ pub use form::{DecodedTrace, TraceError};
 
 /// What happened, as far as the digest goes: two runs are the same if these are, in the same order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Fact {
     /// When it happened.
     pub time: Time,
@@ -39,6 +40,7 @@ pub struct LabelId(u32);
 
 /// One line of a kept trace. Its sequence number is its place in the trace, from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Record {
     /// What happened: the part that is hashed.
     pub fact: Fact,

@@ -47,6 +47,7 @@ impl Rate {
 
 /// What makes operations start.
 #[derive(Clone, PartialEq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Arrivals {
     /// Operations start at a rate, whatever becomes of those before them.
     Open {
@@ -68,6 +69,7 @@ pub enum Arrivals {
 
 /// How regularly operations start.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Spacing {
     /// Operation number k is meant for the start plus k intervals.
     Constant,

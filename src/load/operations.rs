@@ -5,6 +5,7 @@ use partita_kernel::Draw;
 
 /// A kind of operation that a load can be made of.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum OperationKind {
     /// Read a register.
     Read,

@@ -8,6 +8,7 @@ use super::operations::unique_value;
 
 /// What the transactions of a client consist of.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Transactions {
     /// How many operations a transaction has at least; from 1 to `most`.
     pub least: u32,
@@ -24,6 +25,7 @@ pub struct Transactions {
 
 /// What the objects of transactions are.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Objects {
     /// Lists, to which writes append: what is read tells the order of all writes before.
     Lists,

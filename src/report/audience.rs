@@ -8,6 +8,7 @@ use super::visible::Paint;
 
 /// The reader of a story.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Audience<'a> {
     /// The program that it types commands to.
     pub program: &'a str,

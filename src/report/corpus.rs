@@ -11,6 +11,7 @@ use super::json::{digest, integer};
 
 /// A run that was kept, and what it comes to now.
 #[derive(Clone, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Replayed {
     /// Where it is kept: `corpus.jsonl:3`.
     pub place: String,

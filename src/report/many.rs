@@ -9,6 +9,7 @@ use super::values::integer;
 
 /// A point of a grid with what its runs came to.
 #[derive(Clone, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct PointSummary {
     /// What was set there: a JSON Pointer and a JSON text for each dimension.
     pub values: Vec<(String, String)>,
@@ -18,6 +19,7 @@ pub struct PointSummary {
 
 /// What a summary is about.
 #[derive(Clone, Copy, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct SummarySubject<'a> {
     /// What the program is called.
     pub program: &'a str,

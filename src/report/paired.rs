@@ -15,6 +15,7 @@ use super::values::integer;
 
 /// What two scenarios are called, and how they were run.
 #[derive(Clone, Copy, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Pair<'a> {
     /// What the program is called.
     pub program: &'a str,

@@ -15,6 +15,7 @@ use super::visible::Paint;
 
 /// A finished run, and what its scenario is called on the command line.
 #[derive(Clone, Copy)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Side<'a> {
     /// The scenario's name.
     pub name: &'a str,
@@ -26,6 +27,7 @@ pub struct Side<'a> {
 
 /// The reader of a comparison.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Onlooker<'a> {
     /// The program that they type commands to.
     pub program: &'a str,

@@ -15,6 +15,7 @@ use super::run::{ActiveRun, RunStage};
 
 /// Where a run could go on otherwise.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Choice {
     /// A message is about to arrive, and could be delayed until after the next event at its receiver.
     Delivery {

@@ -10,6 +10,7 @@ use super::tree::{Tree, TreeValue, list_index};
 
 /// Something in a scenario that a reader can turn.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Control {
     /// What it is called.
     pub title: String,
@@ -25,6 +26,7 @@ pub struct Control {
 
 /// What a control looks like.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum ControlKind {
     /// One of several values.
     Choice,
@@ -36,6 +38,7 @@ pub enum ControlKind {
 
 /// One of the values that a control can have.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Setting {
     /// What it is called.
     pub label: String,

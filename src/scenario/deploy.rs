@@ -9,6 +9,7 @@ use super::registry::Watched;
 
 /// How to run a scenario.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct RunOptions {
     /// Decides everything that is left to chance.
     pub seed: u64,

@@ -7,6 +7,7 @@ use super::model::Scenario;
 
 /// A value over time, of all replicas of a service together, or of a client.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Gauge {
     /// What it is, such as `requests`.
     pub name: &'static str,

@@ -10,6 +10,7 @@ use super::outcome::RunError;
 /// The state that a replica reports at an instant.
 #[derive(Clone, Debug)]
 #[doc(hidden)]
+#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct Glance {
     pub node: NodeId,
     pub is_up: bool,

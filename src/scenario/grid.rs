@@ -6,6 +6,7 @@ use super::input::{Shape, Spanned, anything, by_pointer, count, non_empty_list, 
 
 /// The values and seeds with which a file asks to be run.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Grid {
     /// What is varied; every combination of values is a point of the grid.
     pub dimensions: Vec<Dimension>,
@@ -15,6 +16,7 @@ pub struct Grid {
 
 /// Something that is varied.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Dimension {
     /// Where it stands in the file, as a JSON Pointer.
     pub pointer: String,

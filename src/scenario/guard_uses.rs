@@ -8,6 +8,7 @@ use super::model::Home;
 
 /// The work of a guard of one process, over all its incarnations.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct GuardUse {
     /// The service or client.
     pub of: String,

@@ -118,6 +118,7 @@ pub(super) struct Operated {
 
 /// Where a node lives, and what it is part of.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Home {
     /// The service that it is a replica of; `None` for a client.
     pub service: Option<String>,

@@ -15,6 +15,7 @@ use super::model::Home;
 
 /// A finished run.
 #[derive(Clone, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Run {
     /// Its seed.
     pub seed: u64,

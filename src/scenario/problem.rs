@@ -12,6 +12,7 @@ use super::tree::escaped;
 
 /// A text with the name that messages call it by, usually a path.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Source {
     /// What messages call it.
     pub name: String,
@@ -31,6 +32,7 @@ impl Source {
 
 /// Where in a scenario file something stands: its JSON Pointer (RFC 6901) and its bytes in the text.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Place {
     /// The JSON Pointer; empty for the whole document.
     pub pointer: String,
@@ -49,6 +51,7 @@ impl Place {
 
 /// One thing that is wrong, and where.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Problem {
     /// Where: a value, or the key where the key is at fault.
     pub place: Place,

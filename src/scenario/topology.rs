@@ -14,6 +14,7 @@ use super::reach::Connections;
 
 /// The calls in a scenario.
 #[derive(Clone, PartialEq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Topology {
     /// The clients and services, clients first, each in the order of the file.
     pub members: Vec<Participant>,
@@ -33,6 +34,7 @@ pub struct Topology {
 
 /// A client or a service.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Participant {
     /// Its name.
     pub name: String,
@@ -46,6 +48,7 @@ pub struct Participant {
 
 /// Calls from a client or service to a service.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Connection {
     /// The caller.
     pub from: String,
@@ -63,6 +66,7 @@ pub struct Connection {
 
 /// Something that clients cannot do without.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct SinglePoint {
     /// The name of the replica, service or zone.
     pub name: String,
@@ -72,6 +76,7 @@ pub struct SinglePoint {
 
 /// A call that may take longer than a client or service waits for the request that it is part of.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct LateCall {
     /// The caller.
     pub from: String,
@@ -87,6 +92,7 @@ pub struct LateCall {
 
 /// Retries that multiply along a path.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Multiplied {
     /// From a client to a service.
     pub path: Vec<String>,

@@ -6,6 +6,7 @@ use serde_json::{Map, Value};
 
 /// One JSON value and where it stands in the text.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Tree {
     /// What it is.
     pub node: TreeValue,
@@ -15,6 +16,7 @@ pub struct Tree {
 
 /// What a JSON value is.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum TreeValue {
     /// `null`
     Null,
@@ -32,6 +34,7 @@ pub enum TreeValue {
 
 /// One key of an object with its value.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Member {
     /// The key, its escapes undone.
     pub key: String,

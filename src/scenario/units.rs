@@ -9,6 +9,7 @@ use partita_kernel::Span;
 /// How often something happens on average: `events` in every `per`, in lowest terms, so `"0.5/s"` is 1 in 2 s.
 /// At most one event a nanosecond, at least one in the longest span.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Frequency {
     /// How many events.
     pub events: u64,

@@ -169,6 +169,7 @@ pub trait Protocol: Send + Sync + 'static {
 
 /// A service that another one calls.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Dependency {
     /// Its name.
     pub service: String,
@@ -185,6 +186,7 @@ pub struct Dependency {
 /// The behaviour must be legal: a kind keeps its promises with any of its points switched on. Otherwise runs that switch
 /// them on prove nothing.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct RarePoint {
     /// Its name in scenario files: `raft.short_append`. It begins with `a-z` and goes on with `a-z`, `0-9`, `_`, `-` and `.`.
     pub name: &'static str,
@@ -216,6 +218,7 @@ pub enum Promise {
 
 /// How many replicas may crash.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Crashes {
     /// None: a crash may break a promise.
     None,
@@ -227,6 +230,7 @@ pub enum Crashes {
 
 /// Under which faults the promises hold. Availability is another matter.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Tolerance {
     /// Crashes with restart.
     pub crashes: Crashes,

@@ -1,17 +1,26 @@
-//! Each command line of `commands.txt` ends with its exit code, and the files that it writes have the fields and columns that they had.
+//! Each command line of a release ends with its exit code, and the files that it writes have the fields and columns that they had.
 
 use std::collections::BTreeSet;
 use std::fs;
 
 use serde_json::Value;
 
-use super::{copy, files, promises};
+use super::{RELEASES, copy, files, promises};
 
 #[test]
 fn commands_end_and_write_as_they_did() {
-    let folder = copy("commands", "inputs");
+    std::thread::scope(|scope| {
+        for (stored, lists) in RELEASES {
+            scope.spawn(move || check(stored, lists));
+        }
+    });
+}
+
+fn check(stored: &str, lists: &[&str]) {
+    let folder = copy(&format!("commands-{stored}"), "inputs");
     folder.write("scratch/empty", "");
-    let commands = fs::read_to_string(promises("commands.txt")).expect("the commands");
+    let commands = lists.iter().map(|list| fs::read_to_string(promises(list)).expect("the commands"));
+    let commands: String = commands.collect();
     for line in commands.lines() {
         let (code, command) = line.split_once(' ').expect("an exit code and a command");
         let (arguments, file) = command.split_once(" > ").unwrap_or((command, "scratch/printed"));
@@ -19,13 +28,13 @@ fn commands_end_and_write_as_they_did() {
         folder.write(file, printed.stdout);
     }
     let mut compared = 0;
-    for name in files(&promises("stored")) {
+    for name in files(&promises(stored)) {
         // What a shrunk scenario still has is up to the search.
         let is_shrunk = name.starts_with("failures/shrunk/") || name == "smaller.json";
         if name.starts_with("cut/") || name.starts_with("regressions/") || is_shrunk {
             continue;
         }
-        let before = fs::read_to_string(promises("stored").join(&name)).unwrap_or_default();
+        let before = fs::read_to_string(promises(stored).join(&name)).unwrap_or_default();
         let Some(extension) = name.rsplit_once('.').map(|(_, extension)| extension) else { continue };
         match extension {
             "json" | "jsonl" => {

@@ -1,13 +1,20 @@
 #!/usr/bin/env bash
-# Makes the folder `stored` with a release's binary: make.sh PARTITA. Everything in it was made so by the binary of 5a99935, except
-# `stored/regressions`, which its property tests kept.
+# Stores files with the binary of a release: make.sh PARTITA FOLDER COMMANDS...
+#
+#   make.sh partita-5a99935 stored commands.txt
+#   make.sh partita-2db0a8a stored-2db0a8a commands.txt commands-2db0a8a.txt
+#
+# FOLDER/regressions is not made here: the property tests of the release wrote it.
 set -euo pipefail
 partita=$(realpath "$1")
 cd "$(dirname "$0")"
-rm -rf stored/*.* stored/{held,lost,words,lists,log,set,sweep,failures,shard-1,shard-2,tolerated,explored,cut,scratch}
-mkdir -p stored/scratch
-cp inputs/*.json stored
-cd stored
+folder=$2
+commands=$(cat "${@:3}")
+mkdir -p "$folder"
+find "$folder" -mindepth 1 -maxdepth 1 ! -name regressions -exec rm -r {} +
+mkdir "$folder/scratch"
+cp inputs/*.json "$folder"
+cd "$folder"
 while read -r code line; do
     arguments=${line%% > *}
     printed=scratch/printed
@@ -18,7 +25,7 @@ while read -r code line; do
     "$partita" $arguments >"$printed" 2>scratch/said </dev/null || status=$?
     set +f
     [ "$status" -eq "$code" ] || { echo "exit code $status: $line" >&2; cat scratch/said >&2; exit 1; }
-done <../commands.txt
+done <<<"$commands"
 
 # A sweep that is killed within a row: files cannot grow beyond 16 KiB.
 (ulimit -c 0 -f 16; exec "$partita" sweep small.json --seeds 0..20 --jobs 1 --out cut >/dev/null 2>&1) || true

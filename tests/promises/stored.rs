@@ -7,7 +7,7 @@ use partita::property::Property;
 use partita::scenario::{Registry, RunOptions, Scenario};
 use serde_json::Value;
 
-use super::{copy, files, promises};
+use super::{copies, copy, files, promises};
 use crate::cli::harness::Folder;
 
 /// Scenarios that together use each field, kind and word of format 1, one a line behind the digest of its run.
@@ -48,81 +48,97 @@ fn kept(folder: &Folder, results: &str) -> String {
 
 #[test]
 fn results_replay_and_their_histories_are_judged() {
-    let folder = copy("results", "stored");
-    for results in ["held", "lost", "words", "lists", "log", "set"] {
-        let digest = folder.digest(&format!("run {results}/scenario.json"));
-        assert_eq!(digest, kept(&folder, results), "{results}");
-    }
-    for (history, model, code) in [
-        ("held", "register", 0),
-        ("lost", "register", 1),
-        ("lists", "list-append", 0),
-        ("log", "append-log", 0),
-        ("set", "set", 0),
-    ] {
-        for file in ["history.jsonl", "history.edn"] {
-            folder.run(&format!("history {history}/{file} --model {model}"), code);
+    for folder in copies("results") {
+        for results in ["held", "lost", "words", "lists", "log", "set"] {
+            let digest = folder.digest(&format!("run {results}/scenario.json"));
+            assert_eq!(digest, kept(&folder, results), "{results}");
+        }
+        for (history, model, code) in [
+            ("held", "register", 0),
+            ("lost", "register", 1),
+            ("lists", "list-append", 0),
+            ("log", "append-log", 0),
+            ("set", "set", 0),
+        ] {
+            for file in ["history.jsonl", "history.edn"] {
+                folder.run(&format!("history {history}/{file} --model {model}"), code);
+            }
         }
     }
 }
 
 #[test]
 fn traces_are_read_and_are_those_of_today() {
-    let folder = copy("traces", "stored");
-    folder.run("run tiny.json --trace binary=now.trace", 3);
-    folder.check("diff tiny.trace now.trace", 0, "The traces agree in all ", "");
-    folder.run("run lost.json --seed 3 --trace binary=now.trace", 1);
-    folder.check("diff lost/trace.bin now.trace", 0, "The traces agree in all ", "");
-    let events = folder.read("tiny.jsonl").lines().count();
-    assert_eq!(folder.run("trace tiny.trace --as jsonl", 0).stdout.lines().count(), events);
-    folder.run("trace lost/trace.bin --why 50", 0);
+    for folder in copies("traces") {
+        folder.run("run tiny.json --trace binary=now.trace", 3);
+        folder.check("diff tiny.trace now.trace", 0, "The traces agree in all ", "");
+        folder.run("run lost.json --seed 3 --trace binary=now.trace", 1);
+        folder.check("diff lost/trace.bin now.trace", 0, "The traces agree in all ", "");
+        let events = folder.read("tiny.jsonl").lines().count();
+        assert_eq!(folder.run("trace tiny.trace --as jsonl", 0).stdout.lines().count(), events);
+        folder.run("trace lost/trace.bin --why 50", 0);
+    }
 }
 
 #[test]
 fn sweeps_are_drawn_collected_and_resumed() {
-    let folder = copy("sweeps", "stored");
-    folder.run("plot sweep", 0);
-    assert!(folder.files("sweep/plots").len() > 4);
-    folder.run("sweep small.json --seeds 0..3 --out now", 0);
-    folder.run("collect shard-1 shard-2 --out whole", 0);
-    folder.run("sweep small.json --seeds 0..3 --shard 1/2 --out shard-1 --resume", 0);
-    assert_eq!(folder.read("whole/results.csv"), folder.read("now/results.csv"));
-    // The cut one has some runs, and the first half of another.
-    let cut = folder.read("cut/rows.partial.jsonl").lines().count();
-    assert!(cut > 4);
-    folder.run("sweep small.json --seeds 0..20 --out cut --resume", 0);
-    folder.run("sweep small.json --seeds 0..20 --out uncut", 0);
-    assert_eq!(folder.read("cut/results.csv"), folder.read("uncut/results.csv"));
-    for place in 0..2 {
-        folder.run(&format!("run sweep/scenarios/point-{place}.json"), 0);
+    for folder in copies("sweeps") {
+        folder.run("plot sweep", 0);
+        assert!(folder.files("sweep/plots").len() > 4);
+        folder.run("sweep small.json --seeds 0..3 --out now", 0);
+        folder.run("collect shard-1 shard-2 --out whole", 0);
+        folder.run("sweep small.json --seeds 0..3 --shard 1/2 --out shard-1 --resume", 0);
+        assert_eq!(folder.read("whole/results.csv"), folder.read("now/results.csv"));
+        // The cut one has some runs, and the first half of another.
+        let cut = folder.read("cut/rows.partial.jsonl").lines().count();
+        assert!(cut > 4);
+        folder.run("sweep small.json --seeds 0..20 --out cut --resume", 0);
+        folder.run("sweep small.json --seeds 0..20 --out uncut", 0);
+        assert_eq!(folder.read("cut/results.csv"), folder.read("uncut/results.csv"));
+        for place in 0..2 {
+            folder.run(&format!("run sweep/scenarios/point-{place}.json"), 0);
+        }
     }
 }
 
 #[test]
 fn kept_and_smaller_failures_fail_alike() {
-    let folder = copy("failures", "stored");
-    folder.check("corpus run corpus.jsonl", 0, "runs are as they were kept", "runs of version 0.1.0 are among them");
-    let of = |name: &str| {
-        let names = files(&folder.path(name)).into_iter().map(move |file| format!("{name}/{file}"));
-        names.filter(|file| file.ends_with(".json")).collect::<Vec<_>>()
-    };
-    let mut smaller = of("failures/shrunk");
-    assert!(!smaller.is_empty());
-    smaller.push("smaller.json".to_owned());
-    for file in smaller {
-        // A run that is not the one that the file keeps is told on the error stream.
-        folder.check(&format!("run {file}"), 1, "REFUTED (safety)", "");
+    for folder in copies("failures") {
+        folder.check("corpus run corpus.jsonl", 0, "runs are as they were kept", "are among them");
+        let of = |name: &str| {
+            let names = files(&folder.path(name)).into_iter().map(move |file| format!("{name}/{file}"));
+            names.filter(|file| file.ends_with(".json")).collect::<Vec<_>>()
+        };
+        let mut smaller = of("failures/shrunk");
+        assert!(!smaller.is_empty());
+        smaller.push("smaller.json".to_owned());
+        for file in smaller {
+            // A run that is not the one that the file keeps is told on the error stream.
+            folder.check(&format!("run {file}"), 1, "REFUTED (safety)", "");
+        }
     }
 }
 
 #[test]
 fn regressions_of_property_tests_are_replayed() {
-    let folder = copy("regressions", "stored");
-    let property = Property::new(Registry::standard()).named("stored::lost").regressions(folder.path("regressions"));
-    let test = || property.check_file(Path::new("tests/promises/inputs/small.json"), 0..1);
-    let story = *std::panic::catch_unwind(std::panic::AssertUnwindSafe(test))
-        .expect_err("the kept failure fails")
-        .downcast::<String>()
-        .expect("a story");
-    assert!(story.contains("as it was kept in "), "{story}");
+    for folder in copies("regressions") {
+        let property =
+            Property::new(Registry::standard()).named("stored::lost").regressions(folder.path("regressions"));
+        let test = || property.check_file(Path::new("tests/promises/inputs/small.json"), 0..1);
+        let story = *std::panic::catch_unwind(std::panic::AssertUnwindSafe(test))
+            .expect_err("the kept failure fails")
+            .downcast::<String>()
+            .expect("a story");
+        assert!(story.contains("as it was kept in "), "{story}");
+    }
+}
+
+#[test]
+fn results_of_services_replay() {
+    let folder = copy("services", "stored-2db0a8a");
+    assert_eq!(folder.digest("run services/scenario.json"), kept(&folder, "services"));
+    folder.run("run services.json --trace binary=now.trace", 0);
+    folder.check("diff services.trace now.trace", 0, "The traces agree in all ", "");
+    folder.run("trace services.trace --operation a-1", 0);
+    folder.run("plot services-sweep", 0);
 }

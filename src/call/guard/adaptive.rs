@@ -6,6 +6,7 @@ use super::{Admission, Candidate, FailureKind, Feedback, Gate, Permit};
 
 /// A limit on the number of requests at once that finds itself what the service bears, by how long answers take. Others are refused.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct AdaptiveLimit {
     /// How it finds it.
     pub algorithm: Algorithm,
@@ -18,6 +19,7 @@ pub struct AdaptiveLimit {
 /// How a limit follows the latency: the rules of Netflix's concurrency-limits. All grow only while at least half of the limit is in use, and
 /// take timeouts and refusals because of load for signs of overload.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Algorithm {
     /// Compares the latency of now with the mean of the last 600 answers, so it gets used to an overload that lasts.
     Gradient,

@@ -51,6 +51,7 @@ pub trait Gate: Debug + Send + Sync {
 
 /// A request at a gate.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Candidate {
     /// The present time.
     pub now: Time,
@@ -64,6 +65,7 @@ pub struct Candidate {
 
 /// The decision of a gate.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Admission {
     /// It goes through.
     Passes(Permit),
@@ -75,6 +77,7 @@ pub enum Admission {
 
 /// Leave to pass a gate.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Permit {
     /// When it was given.
     pub since: Time,
@@ -106,6 +109,7 @@ pub struct GateLine<T> {
 /// A gate's decision on an arrival.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[doc(hidden)]
+#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum Came<T> {
     Passes(T, Permit),
     Waits,

@@ -8,6 +8,7 @@ use super::{Admission, Candidate, Feedback, Gate, Permit};
 
 /// How many requests go on over time: a bucket of tokens, one for each request, that is filled at a constant rate.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct RateLimit {
     /// This many requests ...
     pub requests: NonZeroU64,

@@ -10,6 +10,7 @@ use super::super::{Done, Guard};
 /// What is to be done for a call site.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(not(clippy), non_exhaustive)]
+#[expect(clippy::exhaustive_enums, reason = "exhaustive for clippy only")]
 pub enum Directive {
     /// Send the request of this call to a replica, and give the result to [`CallSite::answered`](super::CallSite::answered) with the ticket.
     Send {

@@ -28,6 +28,7 @@ const NAMED: usize = 10;
 
 /// What a history of registers can be held against.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Consistency {
     /// One order that respects real time explains each object (Herlihy and Wing 1990).
     Linearizable,
@@ -52,6 +53,7 @@ pub enum Consistency {
 
 /// Whether a history is consistent.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Consistent {
     /// It is. Says more, where there is more to say.
     Yes(Option<String>),

@@ -9,6 +9,7 @@ use partita_load::{History, Outcome};
 
 /// What was found of the counters of a history.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CounterReport {
     /// How many sums were told.
     pub sums: u64,
@@ -18,6 +19,7 @@ pub struct CounterReport {
 
 /// A sum that cannot or must not be.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct OutOfBounds {
     /// Who was told the sum, as an index.
     pub operation: usize,

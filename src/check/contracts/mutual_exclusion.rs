@@ -17,6 +17,7 @@ use partita_load::{History, Outcome};
 
 /// What was found of the locks of a history. Operations are indices into it.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct MutualExclusion {
     /// How often a lock was taken.
     pub acquisitions: u64,

@@ -12,6 +12,7 @@ use partita_load::{History, Outcome};
 
 /// A way in which a queue breaks its contract.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum QueueAnomaly {
     /// What was put in and acknowledged never came out, although the queue was found empty later, or is empty at the end.
     Lost,
@@ -27,6 +28,7 @@ pub enum QueueAnomaly {
 
 /// How many anomalies of each kind a queue may have.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct QueueLimits {
     /// See [`QueueAnomaly::Lost`].
     pub lost: u64,
@@ -42,6 +44,7 @@ pub struct QueueLimits {
 
 /// What was found of the queues of a history.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct QueueReport {
     /// Each anomaly with the operations that show it, as indices: first the one that it counts for.
     pub anomalies: Vec<(QueueAnomaly, Vec<usize>)>,

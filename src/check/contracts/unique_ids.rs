@@ -11,6 +11,7 @@ pub const GENERATE: &str = "generate";
 
 /// What was found of the ids that were given out.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct UniqueIds {
     /// How many were given out.
     pub given: u64,

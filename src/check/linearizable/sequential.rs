@@ -29,6 +29,7 @@ const CHOICES_PER_ENTRY: u64 = 4;
 
 /// The answer of [`sequential`].
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Sequential {
     /// There is such an order: indices into the history.
     Consistent(Vec<usize>),

@@ -8,6 +8,7 @@ use partita_load::{History, Outcome};
 /// A counter that can be added to and read. An addition that was answered with a number found that sum. A counter
 /// that was never added to may be read as nil.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Counter {
     /// What it counts from.
     pub initial: i64,

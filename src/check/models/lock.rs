@@ -13,14 +13,17 @@ use partita_load::{History, Operation, Outcome};
 /// distributed locking"). Only the holder's token gives it back. A client that takes it without learning the token cannot
 /// give it back.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct FencedLock;
 
 /// A lock without tokens, as Jepsen's mutex: every release is taken for that of its holder.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Mutex;
 
 /// Who holds a lock.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Holder {
     /// None.
     Free,

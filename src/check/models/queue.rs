@@ -9,6 +9,7 @@ use partita_load::{History, Outcome};
 
 /// A queue that is empty at first. To take from an empty queue is answered with nil, or "no".
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct QueueModel;
 
 /// What a [`QueueModel`] holds, the head first.

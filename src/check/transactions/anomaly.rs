@@ -8,6 +8,7 @@ use super::level::{IsolationLevel, Level, Order};
 /// What went wrong, the gravest first. Cycles are cycles of dependencies: a write follows another (ww), a read sees a
 /// write (wr), a write replaces what a read saw (rw).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum AnomalyKind {
     /// A read found a value that was never written.
     GarbageRead,
@@ -44,6 +45,7 @@ pub enum AnomalyKind {
 
 /// One anomaly that the history shows: of each kind and order the first, of cycles the shortest that was found.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Anomaly {
     /// What went wrong.
     pub kind: AnomalyKind,

@@ -4,6 +4,7 @@ use std::fmt;
 
 /// What transactions may see of each other.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum IsolationLevel {
     /// Writes of two transactions do not interleave (Adya's PL-1).
     ReadUncommitted,
@@ -20,6 +21,7 @@ pub enum IsolationLevel {
 
 /// What order of transactions a level respects besides that of the data.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Order {
     /// None.
     Any,
@@ -32,6 +34,7 @@ pub enum Order {
 
 /// An isolation level together with the order that it respects.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Level {
     /// What transactions may see.
     pub isolation: IsolationLevel,

@@ -52,6 +52,7 @@ pub type Isolation = IsolationReport;
 
 /// Whether a history is of a level.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Answer {
     /// It is.
     Holds,

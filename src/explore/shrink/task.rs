@@ -10,6 +10,7 @@ use super::super::row::Failure;
 
 /// The settings for shrinking a failing run.
 #[derive(Clone, Copy)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Shrinking<'a> {
     /// The kinds of service that its scenario may name.
     pub registry: &'a Registry,
@@ -33,6 +34,7 @@ impl<'a> Shrinking<'a> {
 
 /// How large a scenario is.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Size {
     /// Its faults, those of single messages apart.
     pub faults: usize,
@@ -62,6 +64,7 @@ impl fmt::Display for Size {
 
 /// A failure, reduced.
 #[derive(Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Shrunk {
     /// The scenario, complete and without generators.
     pub scenario: Value,
@@ -83,6 +86,7 @@ pub struct Shrunk {
 
 /// Why a run cannot be shrunk.
 #[derive(Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum ShrinkError {
     /// It did not fail.
     Holds,

@@ -8,6 +8,7 @@ use partita_kernel::Time;
 
 /// What survives on the disk when the machine loses power: of the unsynced changes, unless the disk itself is replaced.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum CrashKeeps {
     /// Everything: only the process died, and the page cache is the operating system's.
     Everything,
@@ -37,6 +38,7 @@ pub enum CrashKeeps {
 /// overwritten it; those to the content of a file that the node had removed do not count. Making a file is a change
 /// of its own.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CrashLoss {
     /// Changes of which nothing survived.
     pub changes_lost: u64,

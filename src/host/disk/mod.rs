@@ -97,6 +97,7 @@ pub enum DiskOperation {
 
 /// What a disk answers.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum DiskOutput {
     /// Done, and there is nothing to tell: to a write, truncation, sync, rename or removal.
     Done,

@@ -17,6 +17,7 @@ use heat::HeatMap;
 
 /// What is plotted.
 #[derive(Clone, Copy)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Plotted<'a> {
     /// What the scenario is called.
     pub scenario: &'a str,

@@ -32,6 +32,7 @@ use crate::kernel::Time;
 
 /// A form of a trace for readers and other tools.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum TraceForm {
     /// Our own lines: `docs/trace-format.md`.
     Jsonl,

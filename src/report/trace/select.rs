@@ -11,6 +11,7 @@ use super::window::Window;
 
 /// Which events are wanted: those to which all of this applies. An empty list means any.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Selection {
     /// Names of nodes or clients: what one of them does, or what comes from it.
     pub nodes: Vec<String>,

@@ -19,6 +19,7 @@ impl<T> Clone for Shape<T> {
 
 /// What was read: the value, and the JSON it came from with every default filled in.
 #[derive(Clone, PartialEq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Reading<T> {
     /// The value.
     pub value: T,
@@ -28,6 +29,7 @@ pub struct Reading<T> {
 
 /// A value that knows where it was written.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Spanned<T> {
     /// The value.
     pub value: T,
@@ -154,6 +156,7 @@ impl Types {
 }
 
 /// One kind of something: `"crash"` with the shape of its settings.
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Kind<T> {
     /// The key that selects this kind.
     pub name: String,

@@ -21,6 +21,7 @@ pub use node::{CacheNode, CacheTimer};
 
 /// The kind `cache`, with its settings.
 #[derive(Clone, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Cache {
     /// The service that has the objects.
     pub of: String,
@@ -52,6 +53,7 @@ pub struct Cache {
 
 /// What a cache does with a write.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum CacheWrites {
     /// It passes the write on, and forgets the object.
     #[default]

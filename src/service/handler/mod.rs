@@ -29,6 +29,7 @@ pub use program::HandlerStep;
 
 /// The kind `handler`, with its settings.
 #[derive(Clone, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Handler {
     /// The guards at the entry of each replica, outermost first. Only gates matter there; without any, it serves all requests at once.
     pub guards: Arc<[Guard]>,
@@ -42,6 +43,7 @@ pub struct Handler {
 
 /// How a handler works on the messages of a queue.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Work {
     /// The queue.
     pub from: String,
@@ -55,6 +57,7 @@ pub struct Work {
 
 /// What a handler does about the time after which its caller no longer waits.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Deadlines {
     /// It drops requests whose time has run out, and its calls take no longer than what is left.
     #[default]

@@ -95,6 +95,7 @@ pub(super) struct ActiveRequest {
 
 /// The timers of a handler.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum HandlerTimer {
     /// A strand has waited.
     Strand(u64),

@@ -35,6 +35,7 @@ use replica::RegisterStorage;
 
 /// A part of the protocol that can be left out, to see what it is there for.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum MajorityRegisterSafeguard {
     /// A read lets a majority hold what it has found before it answers.
     ReadWriteBack,
@@ -61,6 +62,7 @@ impl MajorityRegisterSafeguard {
 
 /// The kind `majority_register`, with its settings.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct MajorityRegister {
     /// After how long a coordinator asks those replicas again that have not answered; more than nothing.
     pub resend_after: Span,

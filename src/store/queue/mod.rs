@@ -18,6 +18,7 @@ pub use node::{QueueNode, QueueTimer};
 
 /// The kind `queue`, with its settings.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Queue {
     /// Whether a message is on the disk before it is acknowledged to its sender. Otherwise a crash loses all.
     pub durable: bool,
@@ -37,6 +38,7 @@ pub struct Queue {
 
 /// What the sender of a message is told, and when.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum QueueReplies {
     /// That it is captured, at once.
     #[default]
@@ -51,6 +53,7 @@ pub enum QueueReplies {
 
 /// The order in which a queue gives out messages.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum QueueOrder {
     /// The oldest that is there.
     #[default]

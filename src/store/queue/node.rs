@@ -50,6 +50,7 @@ pub struct QueueNode {
 
 /// The timers of a queue.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum QueueTimer {
     /// The message of this number is there again, if it is still away.
     Back(u64),

@@ -39,6 +39,7 @@ use version::Versions;
 
 /// How two writes of one object are put in order.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Versioning {
     /// By what the client had seen; those that had not seen each other are siblings, and reads answer with both.
     #[default]
@@ -49,6 +50,7 @@ pub enum Versioning {
 
 /// What a coordinator does when too few replicas seem to be alive.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum TooFew {
     /// It refuses at once, and nothing is done.
     #[default]
@@ -60,6 +62,7 @@ pub enum TooFew {
 /// A part of the protocol that can be left out, to see what it is there for. (Others are settings: numbers that overlap,
 /// [`Versioning::VersionVectors`].)
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum QuorumSafeguard {
     /// A read gives the newest versions to those replicas that it finds behind.
     ReadRepair,
@@ -86,6 +89,7 @@ impl QuorumSafeguard {
 
 /// The kind `quorum`, with its settings.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Quorum {
     /// How many replicas hold an object (N); from 1 to the number of replicas.
     pub n: u32,

@@ -21,6 +21,7 @@ use super::{Cx, Raft, RaftNode, RaftTimer, Role};
 
 /// A [`Queue`] whose messages are on the replicas of a log.
 #[derive(Clone, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct ReplicatedQueue {
     /// The settings of the queue.
     pub queue: Queue,

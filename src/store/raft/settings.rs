@@ -6,6 +6,7 @@ use partita_kernel::Span;
 
 /// How reads are answered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum RaftReads {
     /// Through the log, as writes are (section 6.4, first paragraph).
     #[default]
@@ -24,6 +25,7 @@ pub enum RaftReads {
 
 /// A part of the protocol that can be left out, to see what it is there for.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum RaftSafeguard {
     /// Term and vote are durable before they are sent (section 3.8); otherwise a restart forgets both.
     PersistVote,
@@ -74,6 +76,7 @@ impl RaftSafeguard {
 
 /// The kind `raft`, with its settings.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Raft {
     /// The shortest time without a leader after which a replica stands for election.
     pub election_timeout_min: Span,

@@ -25,6 +25,7 @@ use order::WriteOrder;
 
 /// When written records are made durable.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum SyncPolicy {
     /// Before they are acknowledged. Those that wait for one sync share it.
     #[default]
@@ -37,6 +38,7 @@ pub enum SyncPolicy {
 
 /// A part of the protocol that can be left out, to see what it is there for.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum SingleSafeguard {
     /// With [`SyncPolicy::Always`], a write is acknowledged only when its sync has completed.
     SyncBeforeAck,
@@ -57,6 +59,7 @@ impl SingleSafeguard {
 
 /// The kind `single`, with its settings.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Single {
     /// When written records are made durable.
     pub sync: SyncPolicy,

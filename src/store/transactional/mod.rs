@@ -43,6 +43,7 @@ use versions::Timestamp;
 
 /// What the transactions of a store may see of each other.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Isolation {
     /// What is committed, and what may never be. Writes of two transactions do not mix.
     ReadUncommitted,
@@ -56,6 +57,7 @@ pub enum Isolation {
 
 /// A part of the protocol that can be left out, to see what it is there for.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum TransactionalSafeguard {
     /// A shard says that it can commit only when what it prepared is durable.
     DurablePrepare,
@@ -94,6 +96,7 @@ impl TransactionalSafeguard {
 
 /// The kind `transactional`, with its settings. A replica is a shard.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Transactional {
     /// What transactions may see of each other.
     pub isolation: Isolation,
