@@ -1,0 +1,52 @@
+//! What a client is told of a write agrees with what reached the stores. Generated writes have unique values, so the calls of a run
+//! show where each one went.
+
+use partita::host::Exchange;
+use partita::load::Outcome;
+use serde_json::{Value as Json, json};
+
+use super::generator::STORES;
+use super::{each_with, for_all, remove, traced};
+
+/// The same scenario without the settings that acknowledge a write early on purpose.
+fn without_early_answers(file: &Json) -> Json {
+    let mut file = file.clone();
+    each_with(&mut file, "acknowledge", &mut |from| remove(from, &["acknowledge"]));
+    each_with(&mut file, "ttl", &mut |cache| {
+        if cache["writes"].get("behind").is_some() {
+            remove(cache, &["writes"]);
+        }
+    });
+    each_with(&mut file, "replies", &mut |queue| {
+        if queue["replies"] != "polled" {
+            queue["replies"] = json!("done");
+        }
+    });
+    file
+}
+
+#[test]
+fn nothing_is_reported_as_done_that_was_not() {
+    for_all(|file| {
+        let run = traced(&without_early_answers(file));
+        let reaches_store = |call: &&Exchange| {
+            let service = run.homes[call.callee.0 as usize].service.as_ref().expect("a replica");
+            STORES.iter().any(|kind| file["services"][service].get(kind).is_some())
+        };
+        let stored: Vec<_> = run.exchanges.iter().filter(reaches_store).collect();
+        let mut writes = run.history().operations.iter().filter(|it| !it.request.is_read()).peekable();
+        let has_writes = writes.peek().is_some() && !stored.is_empty();
+        for write in writes.filter(|_| !run.exchanges.is_empty()) {
+            let done =
+                stored.iter().filter(|call| call.asked.0 == write.request).filter_map(|call| call.answered).min();
+            match write.outcome {
+                Outcome::Ok(_) => {
+                    assert!(done.is_some_and(|at| at <= write.completed), "{write:?}: stored at {done:?}")
+                }
+                Outcome::Fail(_) => assert_eq!(done, None, "{write:?}"),
+                _ => {}
+            }
+        }
+        has_writes
+    });
+}

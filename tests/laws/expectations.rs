@@ -1,0 +1,72 @@
+//! Expectations observe a run, and do not change it.
+
+use partita::check::Verdict;
+use partita::store::Promise;
+use serde_json::{Value as Json, json};
+
+use super::generator::STORES;
+use super::{for_all, read, run};
+
+/// The promises of the stores of a file, as expectations.
+fn promises(file: &Json) -> Vec<Json> {
+    let scenario = read(file);
+    let stores =
+        scenario.services().filter(|(name, _)| STORES.iter().any(|kind| file["services"][name].get(kind).is_some()));
+    let expectations = stores.flat_map(|(name, what)| {
+        what.promises().into_iter().filter_map(move |promise| match promise {
+            Promise::Linearizable => Some(json!({ "of": name, "linearizable": {} })),
+            Promise::Durable => Some(json!({ "of": name, "lost_writes": {} })),
+            Promise::Convergent => Some(json!({ "of": name, "convergence": {} })),
+            _ => None,
+        })
+    });
+    expectations.collect()
+}
+
+/// `liveness` is left out: it makes clients ask once more.
+#[test]
+fn an_added_expectation_changes_no_digest_and_no_other_check() {
+    for_all(|file| {
+        let mut all = promises(file);
+        all.extend([
+            json!({ "availability": { "at_least": "90%" } }),
+            json!({ "latency": { "at_most": "200ms" } }),
+            json!({ "attempts": { "at_most": 1.5 } }),
+            json!({ "busy": { "at_most": "50%" } }),
+            json!({ "waiting": { "at_most": 3 } }),
+            json!({ "waited": { "at_most": "100ms" } }),
+            json!({ "wasted": { "at_most": "5%" } }),
+            json!({ "degraded": { "at_most": "5%" } }),
+            json!("lost_writes"),
+            json!("stale_reads"),
+            json!("invariants"),
+        ]);
+        let with = |expectations: &[Json]| {
+            let mut file = file.clone();
+            file["hypothesis"] = json!({ "always": expectations });
+            run(&file)
+        };
+        let place = file["seed"].as_u64().expect("a seed") as usize % all.len();
+        let (one, many) = (with(&all[place..=place]), with(&all));
+        assert_eq!(one.digest().value(), many.digest().value());
+        assert_eq!(one.figures, many.figures);
+        one.checks.iter().for_each(|check| assert!(many.checks.contains(check), "{check:#?}\n{:#?}", many.checks));
+        true
+    });
+}
+
+#[test]
+fn final_reads_refute_no_promise_of_a_store() {
+    for_all(|file| {
+        let mut file = file.clone();
+        (file["hypothesis"], file["final_reads"]) = (json!({ "always": promises(&file) }), json!(true));
+        let with_reads = run(&file);
+        file["final_reads"] = json!(false);
+        let without = run(&file);
+        for (check, before) in with_reads.checks.iter().zip(&without.checks) {
+            let is_refuted = |verdict| matches!(verdict, Verdict::Refuted(_));
+            assert!(!is_refuted(check.verdict) || is_refuted(before.verdict), "{check:#?}");
+        }
+        with_reads.checks.iter().any(|check| check.verdict == Verdict::Holds)
+    });
+}

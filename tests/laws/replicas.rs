@@ -1,0 +1,57 @@
+//! Scaling changes the number of replicas, and nothing else.
+
+use partita::host::{CallError, Request};
+use serde_json::json;
+
+use super::{assert_alike, for_all, healthy, members, remove, run, traced};
+
+#[test]
+fn scale_that_keeps_n_replicas_behaves_like_n_replicas() {
+    for_all(|file| {
+        let (mut scaled, mut fixed) = (file.clone(), file.clone());
+        // A swarm draws its faults for the largest number of replicas.
+        remove(&mut scaled, &["swarm"]);
+        remove(&mut fixed, &["swarm"]);
+        for (_, service) in members(&mut scaled["services"]).filter(|(_, service)| service.get("scale").is_some()) {
+            service["scale"]["target"] = json!({ "requests": 1_000_000 });
+        }
+        for (_, service) in members(&mut fixed["services"]).filter(|(_, service)| service.get("scale").is_some()) {
+            service["handler"]["replicas"] = service["scale"]["min"].clone();
+            remove(service, &["scale"]);
+        }
+        assert_alike(&run(&scaled), &run(&fixed), &["most_replicas", "replica_time"]);
+        scaled != fixed
+    });
+}
+
+#[test]
+fn without_faults_scaling_breaks_no_call() {
+    for_all(|file| {
+        let run = traced(&healthy(file));
+        let scales = |node: partita::host::NodeId| {
+            let service = run.homes[node.0 as usize].service.as_ref();
+            service.is_some_and(|service| file["services"][service].get("scale").is_some())
+        };
+        for call in run.exchanges.iter().filter(|call| scales(call.callee) || scales(call.caller)) {
+            match &call.ended {
+                // Stores refuse calls while they start.
+                Some((_, Err(CallError::Refused | CallError::Reset))) => assert!(!scales(call.callee), "{call:?}"),
+                // The caller was stopped while it waited.
+                None if call.asked.0 != Request::Take => {
+                    assert!(run.simulated.since(call.made) <= partita::kernel::Span::from_secs(60), "{call:?}");
+                }
+                _ => {}
+            }
+        }
+        run.figures.iter().any(|figure| figure.name == "most_replicas")
+    });
+}
+
+#[test]
+fn a_script_of_the_run_replays_it() {
+    for_all(|file| {
+        let original = run(file);
+        assert_eq!(run(&partita::scenario::scripted(&original)).history(), original.history());
+        true
+    });
+}
