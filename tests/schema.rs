@@ -131,7 +131,7 @@ const BROKEN: &[(&str, &str)] = &[
     ("/duration", "\"30\""),
     ("/duration", "\"0s\""),
     ("/duration", "\"-30s\""),
-    ("/warm_up", "\"2 secs\""),
+    ("/warm_up", "\"2 ticks\""),
     ("/ties", "\"random\""),
     ("/limits", "{ \"events\": 0 }"),
     ("/limits", "{ \"event\": 5 }"),

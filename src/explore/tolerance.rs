@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 
 use partita_check::Verdict;
+use partita_scenario::in_one_unit;
 
 use super::row::Row;
 use super::statistics::Estimate;
@@ -242,7 +243,9 @@ impl Scale {
     /// Says what is wrong with the text.
     pub fn parse(text: &str, steps: u64) -> Result<Self, String> {
         let (from, to) = text.split_once("..").ok_or("write FROM..TO, as in 0.0..0.5 or 10ms..900ms")?;
-        let ends = [number(from)?, number(to)?];
+        let written = [from, to].map(|end| end.trim().trim_matches('"'));
+        let [from, to] = in_one_unit(written).unwrap_or_else(|| written.map(str::to_owned));
+        let ends = [number(&from)?, number(&to)?];
         let [one, other] = [&ends[0].2, &ends[1].2];
         // Nothing is nothing in any unit.
         let unit = match (ends[0].0, ends[1].0) {
@@ -289,7 +292,6 @@ impl Scale {
 
 /// Digits, how many of them stand behind the point, and the unit.
 fn number(text: &str) -> Result<(i128, u32, String), String> {
-    let text = text.trim().trim_matches('"');
     let end = text.find(|c: char| !c.is_ascii_digit() && c != '.' && c != '-').unwrap_or(text.len());
     let (digits, unit) = text.split_at(end);
     let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
@@ -300,6 +302,9 @@ fn number(text: &str) -> Result<(i128, u32, String), String> {
         return Err(format!("{text:?} is not a number of at most 18 digits with an optional unit"));
     }
     let digits = joined.parse().map_err(|_| format!("{text:?} is not a number with an optional unit"))?;
+    if unit.contains(|c: char| c.is_ascii_digit()) {
+        return Err(format!("{text:?} has several units: write both ends as durations, as in 0s..1m30s"));
+    }
     Ok((digits, fraction.len() as u32, unit.to_owned()))
 }
 

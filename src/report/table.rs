@@ -202,7 +202,7 @@ fn quoted(cell: &str) -> String {
 fn is_formula(cell: &str) -> bool {
     let is_quantity = |rest: &str| {
         let unit = rest.trim_start_matches(|c: char| c.is_ascii_digit() || c == '.');
-        unit.len() < rest.len() && unit.chars().all(|c| c.is_ascii_alphabetic() || c == '%')
+        unit.len() < rest.len() && unit.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '%' | '.'))
     };
     match cell.chars().next() {
         Some('=' | '@' | '\t' | '\r') => true,
@@ -237,7 +237,7 @@ mod tests {
         check("+a,b", "\"'+a,b\"");
         check("\t=1", "'\t=1");
         check("-", "'-");
-        for number in ["-1", "+0.5", "-1.5e-7", "-20ms", "+5%", "inf", "-inf"] {
+        for number in ["-1", "+0.5", "-1.5e-7", "-20ms", "-1m30s", "+5%", "inf", "-inf"] {
             check(number, number);
         }
     }

@@ -104,8 +104,13 @@ fn control(fields: &mut Fields<'_>) -> Option<(Vec<Spanned<String>>, Turns)> {
         "A choice: a list of values, or an object of values by their labels. `null` means that the field is absent.",
         either(listed, named),
     );
-    let from = fields.maybe("from", "A slider: its lowest number, in the unit of the file.", anything().spanned());
-    let to = fields.maybe("to", "The highest number of the slider, in the same unit.", anything().spanned());
+    let from =
+        fields.maybe("from", "A slider: its lowest value, a number with or without a unit.", anything().spanned());
+    let to = fields.maybe(
+        "to",
+        "The highest value of the slider, in the same unit; durations and rates may differ in it.",
+        anything().spanned(),
+    );
     let switch = fields.maybe(
         "switch",
         "A switch: the value that is present when it is on. In a list, that is an element with the same `id`, or \

@@ -90,6 +90,8 @@ pub use tree::{Member, Tree, TreeValue};
 pub use tree::{escaped, unescaped};
 #[doc(hidden)]
 pub use turns::{Turn, TurnEvent};
+#[doc(hidden)]
+pub use units::in_one_unit;
 pub use units::{Frequency, duration};
 pub use written::VERSION;
 

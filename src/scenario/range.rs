@@ -6,6 +6,8 @@ use serde_json::{Value, json};
 
 use partita_kernel::Gather;
 
+use super::units::{amount_in, in_one_unit};
+
 /// The numbers from `low` to `high`, counted in `10^-decimals` of the unit.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Range {
@@ -20,6 +22,9 @@ impl Range {
     /// Whole numbers between two whole ones, else numbers with `finer` decimal places more than these have. Otherwise which
     /// end is wrong, and why.
     pub(super) fn between(low: &Value, high: &Value, finer: usize) -> Result<Self, (&'static str, String)> {
+        let converted = low.as_str().zip(high.as_str()).and_then(|(low, high)| in_one_unit([low, high]));
+        let converted = converted.map(|ends| ends.map(Value::String));
+        let (low, high) = converted.as_ref().map_or((low, high), |[low, high]| (low, high));
         let says =
             |value: &Value| format!("{value} is not a number, with or without a unit, as in 5, \"250ms\" or \"1%\"");
         let (from, unit) = number(low).ok_or_else(|| ("from", says(low)))?;
@@ -75,10 +80,10 @@ impl Range {
         counts.into_iter().map(short).collect()
     }
 
-    /// A value in the same notation, as a number to compare.
+    /// A value of the same quantity, as a number to compare.
     pub(super) fn amount(&self, value: &Value) -> Option<f64> {
         let (number, unit) = number(value)?;
-        if unit == self.unit { number.parse().ok() } else { None }
+        if unit == self.unit { number.parse().ok() } else { amount_in(value.as_str()?, &self.unit) }
     }
 }
 
@@ -119,6 +124,17 @@ mod tests {
         check(json!(0.1), json!(2), 4_321, json!(0.4321));
         check(json!("0.5s"), json!("2s"), 12_345, json!("1.2345s"));
         check(json!("0.01%"), json!("2%"), 12_345, json!("0.12345%"));
+        check(json!("1m30s"), json!("5m30s"), 100, json!("100s"));
+    }
+
+    #[test]
+    fn a_value_in_another_unit_has_its_place_in_a_range() {
+        let amount = |low: &str, high: &str, value: &str| {
+            Range::between(&json!(low), &json!(high), 0).expect("a range").amount(&json!(value))
+        };
+        assert_eq!(amount("10s", "2min", "1m30s"), Some(90.0));
+        assert_eq!(amount("10/s", "500/s", "200 rps"), Some(200.0));
+        assert_eq!(amount("10/s", "500/s", "1s"), None);
     }
 
     #[test]

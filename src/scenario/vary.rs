@@ -38,7 +38,11 @@ fn range(fields: &mut Fields<'_>) -> Option<Range> {
         "The smallest value, above zero: a number, or a string with a number and a unit.",
         anything(),
     );
-    let high = fields.required("to", "The largest value, in the same unit.", anything());
+    let high = fields.required(
+        "to",
+        "The largest value, in the same unit; durations and rates may differ in it.",
+        anything(),
+    );
     let (low, high) = (low?, high?);
     match Range::between(&low, &high, FINER) {
         Ok(range) if range.low == 0 => {
@@ -181,8 +185,8 @@ mod tests {
         check(r#"{ "/services/store/quorum/replicas": { "from": 1, "to": 5 } }"#, "1 is invalid there");
         check(r#"{ "/clients/c/timeout": [] }"#, "expected a list that is not empty");
         check(
-            r#"{ "/clients/c/timeout": { "from": "1s", "to": "9000ms" } }"#,
-            "\"9000ms\" and \"1s\" have different units",
+            r#"{ "/clients/c/timeout": { "from": "1s", "to": "9/s" } }"#,
+            "\"9/s\" and \"1s\" have different units",
         );
         check(r#"{ "/clients/c/timeout": { "from": "2s", "to": "1s" } }"#, "1s is less than 2s");
         check(r#"{ "/clients/c/timeout": { "from": "0s", "to": "1s" } }"#, "has no zero");

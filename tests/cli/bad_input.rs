@@ -35,7 +35,7 @@ fn a_mistake_on_the_command_line_is_not_blamed_on_the_file() {
 fn all_problems_are_reported_at_once() {
     let folder = Folder::new("at-once");
     let text = r#"{
-        "version": 1, "title": "Wrong in many ways", "duration": "20 sec",
+        "version": 1, "title": "Wrong in many ways", "duration": "20 ticks",
         "services": { "store": { "majority_register": { "replicas": "three" } } },
         "clients": { "x": { "calls": "stoer", "arrivals": { "poisson": "9/s" }, "operations": { "read": 1 } } },
         "faults": [
@@ -48,7 +48,7 @@ fn all_problems_are_reported_at_once() {
     let printed = folder.run("validate many.json", 2);
     let said: Vec<_> = printed.stderr.lines().filter(|line| line.starts_with("error:")).collect();
     let expected = [
-        "error: expected a duration above zero such as \"250ms\", found \"20 sec\"",
+        "error: expected a duration above zero such as \"250ms\", found \"20 ticks\"",
         "error: expected a whole number from 3 to 1001, found \"three\"",
         "error: no service is named \"stoer\"",
         "error: no service is named \"sotre\"",

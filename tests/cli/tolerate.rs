@@ -84,7 +84,7 @@ fn wrong_ranges_are_refused() {
     check("", "--vary");
     check("--vary /network/loss", "write /pointer=FROM..TO");
     check("--vary /network/loss=0.1", "write FROM..TO");
-    check("--vary /network/loss=0ms..1s", "write both in the same unit");
+    check("--vary /network/loss=0%..1s", "write both in the same unit");
     check("--vary /network/loss=0..1 --margin 0.96", "--margin must be smaller than --holding");
     check("--vary /network/lost=0.0..1.0", "lost");
     check("--vary /network/loss=0..5", "found the number 5");

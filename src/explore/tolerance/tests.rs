@@ -92,6 +92,7 @@ fn scales_are_exact() {
     check("0%..50%", 4, &["\"0%\"", "\"12.5%\"", "\"25%\"", "\"37.5%\"", "\"50%\""]);
     check("0..1s", 2, &["\"0s\"", "\"0.5s\"", "\"1s\""]);
     check("50/s..200/s", 2, &["\"50/s\"", "\"125/s\"", "\"200/s\""]);
+    check("30s..1m30s", 2, &["\"30s\"", "\"60s\"", "\"90s\""]);
     check("-1.5..1.5", 2, &["-1.5", "0", "1.5"]);
     check("0.0..1.0", 3, &["0", "0.3333333", "0.6666666", "1"]);
     let refused = |text, says: &str| {
@@ -104,6 +105,7 @@ fn scales_are_exact() {
     refused("1-2..5", "not a number");
     refused("1.2.3..5", "not a number");
     refused("0..99999999999999999999", "not a number");
-    refused("10ms..2s", "write both in the same unit");
+    refused("10ms..2%", "write both in the same unit");
+    refused("0..1m30s", "write both ends as durations");
     refused("1..1", "the same");
 }

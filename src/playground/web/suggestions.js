@@ -155,12 +155,13 @@ export class Suggestions {
 /** Values that other fields of this name have, if the rule is for texts of a pattern, such as durations.
  * @param {Value | null} root
  * @param {string} key
- * @param {Rule & { pattern?: string }} rule
+ * @param {Rule & { pattern?: string, not?: { pattern: string } }} rule
  * @param {Value | null} token
  * @returns {string[]} */
-function used(root, key, { pattern, type }, token) {
+function used(root, key, { pattern, not, type }, token) {
     if (!pattern || type !== 'string') return [];
-    const isLike = new RegExp(pattern);
-    const found = [...within(root)].filter(({ path, value }) => path.at(-1) === key && value !== token && value.kind === 'text' && isLike.test(value.text));
+    const [allowed, excluded] = [new RegExp(pattern), not && new RegExp(not.pattern)];
+    const isLike = (/** @type {string} */ text) => allowed.test(text) && !excluded?.test(text);
+    const found = [...within(root)].filter(({ path, value }) => path.at(-1) === key && value !== token && value.kind === 'text' && isLike(value.text));
     return [...new Set(found.map(({ value }) => value.text))].slice(0, 4);
 }

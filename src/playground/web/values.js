@@ -19,8 +19,16 @@ const LADDER = [1, 2, 3, 5, 7, 10];
 /** Shares in percent. */
 const SHARES = [0, 1, 2, 5, 10, 20, 30, 40, 50, 60, 70, 80, 90, 95, 99, 100];
 
-/** Units of time in milliseconds, the largest first. @type {[string, number][]} */
-const TIMES = [['h', 3_600_000], ['m', 60_000], ['s', 1000], ['ms', 1], ['us', 1e-3], ['ns', 1e-6]];
+/** Units of time in milliseconds, the largest first, each with its other names. @type {[string, number, RegExp][]} */
+const TIMES = [
+    ['d', 86_400_000, /^days?$/],
+    ['h', 3_600_000, /^(hr|hour)s?$/],
+    ['m', 60_000, /^(min|minute)s?$/],
+    ['s', 1000, /^(sec|second)s?$/],
+    ['ms', 1, /^(msec|millisecond)s?$/],
+    ['us', 1e-3, /^([\u00b5\u03bc]s|(usec|microsecond)s?)$/],
+    ['ns', 1e-6, /^(nsec|nanosecond)s?$/],
+];
 
 /** @param {number} value @param {boolean} isUp */
 function climbed(value, isUp) {
@@ -33,16 +41,18 @@ function climbed(value, isUp) {
 /** A number without the traces of its arithmetic. @param {number} value */
 const plain = (value) => Number(value.toPrecision(6));
 
-/** @param {string} text */
+/** The sum of the parts of a duration such as `1m30s`, or null if the text is not a duration. @param {string} text */
 function milliseconds(text) {
-    const [, count, unit] = /^([\d.]+)\s*([a-z]+)$/.exec(text) ?? [];
-    const size = TIMES.find(([name]) => name === unit)?.[1];
-    return count && size ? Number(count) * size : null;
+    const parts = [...text.matchAll(/([\d.]+)\s?([^\d\s.]+)\s?/gy)];
+    if (!text || parts.map(([part]) => part).join('') !== text) return null;
+    const size = (/** @type {string} */ unit) => TIMES.find(([symbol, , names]) => symbol === unit || names.test(unit))?.[1] ?? NaN;
+    const sum = parts.reduce((sum, [, count, unit]) => sum + Number(count) * size(unit), 0);
+    return Number.isNaN(sum) ? null : sum;
 }
 
 /** @param {number} time in milliseconds */
 function timed(time) {
-    const [unit, size] = TIMES.find(([, size]) => time >= size * (1 - 1e-9) && Number.isInteger(plain(time / size))) ?? TIMES[3];
+    const [unit, size] = TIMES.find(([, size]) => time >= size * (1 - 1e-9) && Number.isInteger(plain(time / size))) ?? TIMES[4];
     return `${plain(time / size)}${unit}`;
 }
 

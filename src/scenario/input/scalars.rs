@@ -344,7 +344,11 @@ impl<T> Scalar<T> for WithUnit<T> {
     fn schema(&self) -> Value {
         let title = self.noun.trim_start_matches("a ").trim_end_matches(',');
         let pattern = units::pattern(self.quantity);
-        json!({ "title": title, "type": "string", "pattern": pattern, "examples": [self.example] })
+        let mut schema = json!({ "title": title, "type": "string", "pattern": pattern, "examples": [self.example] });
+        if self.quantity == UnitKind::PositiveDuration {
+            schema["not"] = json!({ "pattern": units::ZERO_PATTERN });
+        }
+        schema
     }
 
     fn types(&self) -> Types {
@@ -356,7 +360,7 @@ impl<T> Scalar<T> for WithUnit<T> {
     }
 }
 
-/// A length of time from 0: `"250ms"`, `"1.5s"`, `"2m"`; units `ns`, `us`, `ms`, `s`, `m`, `h`.
+/// A length of time from 0: `"250ms"`, `"1.5s"`, `"2 min"`, `"1h30m"`; units `ns`, `us`, `ms`, `s`, `m`, `h`, `d` and their names.
 #[must_use]
 pub fn duration() -> Shape<Span> {
     let value = units::duration;
@@ -388,7 +392,7 @@ pub fn drift() -> Shape<Drift> {
     Shape::new(ScalarForm(WithUnit { quantity: UnitKind::Drift, value, noun: "a drift", example: "50ppm" }))
 }
 
-/// How often something happens: `"200/s"`, `"0.5/s"`, `"12000/m"`; units `/ms`, `/s`, `/m`, `/h`.
+/// How often something happens: `"200/s"`, `"0.5/s"`, `"12000/min"`, `"200 rps"`.
 #[must_use]
 pub fn rate() -> Shape<Frequency> {
     let value = units::rate;

@@ -298,7 +298,10 @@ const BEYOND_THE_SCHEMA: &[(&str, &[&str])] = &[
     ),
     (
         r#"{ "replicas": 3, "wait": "9999999h" }"#,
-        &["expected a duration above zero such as \"250ms\", found \"9999999h\"", "it is too large for 64 bits"],
+        &[
+            "expected a duration above zero such as \"250ms\", found \"9999999h\"",
+            "it is too long: a duration is at most about 584 years",
+        ],
     ),
     (
         r#"{ "replicas": 3, "drift": "-100%" }"#,

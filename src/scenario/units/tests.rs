@@ -29,25 +29,65 @@ fn durations_are_exact() {
 }
 
 #[test]
+fn durations_have_parts_and_spelled_units() {
+    let check = |text, millis| assert_eq!(duration(text), Ok(Span::from_millis(millis)), "{text}");
+    check("1h30m", 90 * 60_000);
+    check("1m30s", 90_000);
+    check("1min", 60_000);
+    check("20 sec", 20_000);
+    check("1 hour 30 minutes", 90 * 60_000);
+    check("1h05m", 65 * 60_000);
+    check("1h0m0s", 60 * 60_000);
+    check("0m1.5s", 1_500);
+    check("1m1ms", 60_001);
+    check("2 days", 48 * 60 * 60_000);
+    check("213503d23h34m", ((213_503 * 24 + 23) * 60 + 34) * 60_000);
+    assert_eq!(signed_duration("-1m30s"), Ok(-90_000_000_000));
+}
+
+#[test]
+fn the_ends_of_a_range_are_converted_to_one_unit() {
+    let check = |ends, expected: Option<[&str; 2]>| {
+        assert_eq!(in_one_unit(ends), expected.map(|ends| ends.map(str::to_owned)), "{ends:?}");
+    };
+    check(["30s", "1m30s"], Some(["30s", "90s"]));
+    check(["1m30s", "5m30s"], Some(["90s", "330s"]));
+    check(["0.5s", "1min"], Some(["500ms", "60000ms"]));
+    check(["-50ms", "1s"], Some(["-50ms", "1000ms"]));
+    check(["0.5/s", "200 rps"], Some(["0.5/s", "200/s"]));
+    check(["30/min", "2.5/s"], Some(["30/m", "150/m"]));
+    for ends in [["0.5s", "2s"], ["1 rps", "9 rps"], ["1s", "9/s"], ["1%", "1s"], ["1", "2"]] {
+        check(ends, None);
+    }
+}
+
+#[test]
 fn durations_that_are_none_say_why() {
     let check = |text, expected: &str| assert_eq!(error(duration(text)), expected, "{text}");
-    check("250", "the unit is missing: add ns, us, ms, s, m or h");
-    check("250  ms", "\" ms\" is not a unit here: use ns, us, ms, s, m or h");
+    check("250", "the unit is missing: add ns, us, ms, s, m, h or d");
+    check("250  ms", "\" ms\" is not a unit here: use ns, us, ms, s, m, h or d");
     check("1,5s", "a number has a decimal point and no commas, as in 0.5 and 12000");
-    check("250msec", "\"msec\" is not a unit here: use ns, us, ms, s, m or h");
+    check("250mss", "\"mss\" is not a unit here: use ns, us, ms, s, m, h or d");
     check("2MS", "\"MS\" is not a unit here: did you mean ms?");
     check("-5s", "it cannot be negative");
     check("", "it must begin with a number such as 0.5 or 20");
     check("s", "it must begin with a number such as 0.5 or 20");
     check(".5s", "it must begin with a number such as 0.5 or 20");
     check("5.s", "it must begin with a number such as 0.5 or 20");
-    check("05s", "it must begin with a number such as 0.5 or 20");
     check("1.2.3s", "it must begin with a number such as 0.5 or 20");
-    check("1e3s", "\"e3s\" is not a unit here: use ns, us, ms, s, m or h");
+    check("1e3s", "\"e\" is not a unit here: use ns, us, ms, s, m, h or d");
     check("0.5ns", "it is finer than a nanosecond, the smallest step");
     check("0.0000000001s", "it is finer than a nanosecond, the smallest step");
-    check("18446744073709551616ns", "it is too large for 64 bits");
-    check("5124096h", "it is too large for 64 bits");
+    // 2^64 ns are 213,503 days, 23 hours and 34.6 minutes.
+    for text in ["18446744073709551616ns", "5124096h", "213503d23h35m"] {
+        check(text, "it is too long: a duration is at most about 584 years");
+    }
+    check("1m1h", "h must come before m: write the largest unit first, as in 1h30m");
+    check("1s1s", "the unit s occurs twice: write the sum of the two parts");
+    check("1min 1m", "the unit m occurs twice: write the sum of the two parts");
+    check("1h30", "the unit is missing: add ns, us, ms, s, m, h or d");
+    check("1 Min", "\"Min\" is not a unit here: did you mean min?");
+    check("1h-5m", "\"h-\" is not a unit here: use ns, us, ms, s, m, h or d");
     check("99999999999999999999999999999999999999999999s", "it has too many digits");
 }
 
@@ -87,6 +127,10 @@ fn rates_are_fractions_in_lowest_terms() {
     };
     check("200/s", 1, 5_000_000, 5_000_000);
     check("12000/m", 1, 5_000_000, 5_000_000);
+    for text in ["200 rps", "200qps", "200/sec", "200 req/s", "200 per second", "12000/min", "12000 rpm"] {
+        check(text, 1, 5_000_000, 5_000_000);
+    }
+    check("24/day", 1, 3_600_000_000_000, 3_600_000_000_000);
     check("0.5/s", 1, 2_000_000_000, 2_000_000_000);
     check("3/s", 3, 1_000_000_000, 333_333_333);
     check("6/s", 3, 500_000_000, 166_666_667);
@@ -95,7 +139,8 @@ fn rates_are_fractions_in_lowest_terms() {
     check("1000000000/s", 1, 1, 1);
     check("0.0000000001/s", 1, 10_000_000_000_000_000_000, 10_000_000_000_000_000_000);
     let check = |text, expected: &str| assert_eq!(error(rate(text)), expected, "{text}");
-    check("200", "the unit is missing: add /ms, /s, /m or /h");
+    check("200", "the unit is missing: add /ms, /s, /m, /h or rps");
+    check("200 RPS", "\"RPS\" is not a unit here: did you mean rps?");
     check("0/s", "a rate must be above zero");
     check("0.00/s", "a rate must be above zero");
     check("1000000001/s", "a rate must be at most one event per nanosecond");
@@ -174,6 +219,25 @@ proptest! {
     fn a_printed_span_reads_back(nanoseconds in prop_oneof![any::<u64>(), 0..10_000_000_000_u64]) {
         let span = Span::from_nanos(nanoseconds);
         prop_assert_eq!(duration(&span.to_string()), Ok(span));
+    }
+
+    #[test]
+    fn the_schema_accepts_the_durations_that_the_reader_accepts(
+        text in "-?( ?(0|5|05|1\\.5|1\\.)? ?(d|days|h|hr|m|min|mins|s|ss|sec|ms|msecs|us|x)?){1,3}"
+    ) {
+        let matches = |pattern: &str| regex_lite::Regex::new(pattern).unwrap().is_match(&text);
+        let is_duration = matches(&pattern(UnitKind::Duration));
+        prop_assert_eq!(is_duration, duration(&text).is_ok());
+        prop_assert_eq!(is_duration && matches(ZERO_PATTERN), duration(&text) == Ok(Span::ZERO));
+        prop_assert_eq!(matches(&pattern(UnitKind::SignedDuration)), signed_duration(&text).is_ok());
+    }
+
+    #[test]
+    fn the_schema_accepts_the_rates_that_the_reader_accepts(
+        text in "(0|5|05|0\\.5) {0,2}(/|per |per|req/|ops/)?(rps|rpm|s|secs|min|hour|d|x)"
+    ) {
+        let pattern = regex_lite::Regex::new(&pattern(UnitKind::Rate)).unwrap();
+        prop_assert_eq!(pattern.is_match(&text), rate(&text).is_ok());
     }
 
     /// The decimal arithmetic against plain integers: `whole.fraction` with nine places.

@@ -56,6 +56,7 @@ impl Validator<'_> {
                     )?;
                     names.all(|name| matches(&argument["pattern"], name))
                 }
+                "not" => self.check(argument, value, at).is_err(),
                 "anyOf" => self.how_many(argument, value, at) > 0,
                 "oneOf" => self.how_many(argument, value, at) == 1,
                 other => panic!("the validator does not know {other:?}"),
