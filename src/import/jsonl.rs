@@ -20,19 +20,19 @@ use partita_load::{History, Operation, Outcome};
 #[serde(deny_unknown_fields)]
 struct OperationLine {
     id: String,
-    session: JsonCount,
-    intended_ns: JsonCount,
-    invoked_ns: JsonCount,
-    completed_ns: JsonCount,
+    session: Json,
+    intended_ns: Json,
+    invoked_ns: Json,
+    completed_ns: Json,
     operation: String,
-    key: Option<JsonCount>,
+    key: Option<Json>,
     outcome: String,
     expected: Option<Json>,
     value: Option<Json>,
     found: Option<Json>,
     element: Option<Json>,
-    delta: Option<i64>,
-    token: Option<i64>,
+    delta: Option<Json>,
+    token: Option<Json>,
     parts: Option<Vec<TransactionPart>>,
     reason: Option<String>,
 }
@@ -42,26 +42,23 @@ struct OperationLine {
 #[serde(deny_unknown_fields)]
 struct TransactionPart {
     operation: String,
-    key: JsonCount,
+    key: Json,
     value: Option<Json>,
     element: Option<Json>,
 }
 
-/// A number; above 2^53 it is a text.
-#[derive(Deserialize)]
-#[serde(untagged)]
-enum JsonCount {
-    Number(u64),
-    Text(String),
-}
-
-impl JsonCount {
-    fn value(&self) -> Result<u64, String> {
-        match self {
-            Self::Number(number) => Ok(*number),
-            Self::Text(text) => text.parse().map_err(|_| format!("{text:?} is not a 64-bit integer")),
-        }
-    }
+/// Reads the whole number in a field. It may be written as `1.0`, or as a string, which Partita does above 2^53.
+fn whole<N: TryFrom<i128>>(field: &str, json: &Json) -> Result<N, String> {
+    let exact = |float: &f64| float.fract() == 0.0 && float.abs() < EXACT;
+    let number = match json {
+        Json::Number(number) => number.as_i128().or_else(|| number.as_f64().filter(exact).map(|float| float as i128)),
+        Json::String(text) => text.parse().ok(),
+        _ => None,
+    };
+    number.and_then(|number| N::try_from(number).ok()).ok_or_else(|| {
+        let sign = if N::try_from(-1).is_ok() { "" } else { " that is not negative" };
+        format!("\"{field}\" must be a 64-bit integer{sign}, found {json}")
+    })
 }
 
 pub(super) fn read(text: &str, words: Words, kind: ObjectKind, nil: Nil) -> Result<Imported, Flaw> {
@@ -133,9 +130,9 @@ impl OperationLine {
     ) -> Result<Operation, String> {
         let no_id = || format!("the id {:?} is not a name and a number, as in \"shoppers-17\"", self.id);
         let (name, number) = self.id.rsplit_once('-').ok_or_else(no_id)?;
-        let time = |count: &JsonCount| count.value().map(Time::from_nanos);
+        let time = |field: &str, json: &Json| whole(field, json).map(Time::from_nanos);
         let request = self.request(values)?;
-        let (invoked, completed) = (time(&self.invoked_ns)?, time(&self.completed_ns)?);
+        let (invoked, completed) = (time("invoked_ns", &self.invoked_ns)?, time("completed_ns", &self.completed_ns)?);
         let mut outcome = self.outcome(values, &request, nil)?;
         if let Some(model) = MicroModel::of(values.kind) {
             model.check(&request)?;
@@ -149,8 +146,8 @@ impl OperationLine {
         Ok(Operation {
             client: client(name),
             number: number.parse().map_err(|_| no_id())?,
-            session: self.session.value()?,
-            intended: time(&self.intended_ns)?,
+            session: whole("session", &self.session)?,
+            intended: time("intended_ns", &self.intended_ns)?,
             invoked,
             completed,
             request,
@@ -160,7 +157,7 @@ impl OperationLine {
 
     fn request(&self, values: &mut ValueReader) -> Result<Request, String> {
         let missing = |name: &str| format!("a line of the operation {:?} needs \"{name}\"", self.operation);
-        let key = || Ok::<_, String>(Key(self.key.as_ref().ok_or_else(|| missing("key"))?.value()?));
+        let key = || Ok::<_, String>(Key(whole("key", self.key.as_ref().ok_or_else(|| missing("key"))?)?));
         let mut element = || values.element(self.element.as_ref().ok_or_else(|| missing("element"))?);
         Ok(match self.operation.as_str() {
             "read" => Request::Read { key: key()? },
@@ -170,13 +167,19 @@ impl OperationLine {
                 expected: values.value(self.expected.as_ref())?,
                 new: values.value(self.value.as_ref())?,
             },
-            "add" => Request::Add { key: key()?, delta: self.delta.ok_or_else(|| missing("delta"))? },
+            "add" => Request::Add {
+                key: key()?,
+                delta: whole("delta", self.delta.as_ref().ok_or_else(|| missing("delta"))?)?,
+            },
             "insert" => Request::Insert { key: key()?, element: element()? },
             "append" => Request::Append { key: key()?, element: element()? },
             "enqueue" => Request::Enqueue { key: key()?, element: element()? },
             "dequeue" => Request::Dequeue { key: key()? },
             "acquire" => Request::Acquire { key: key()? },
-            "release" => Request::Release { key: key()?, token: self.token.ok_or_else(|| missing("token"))? },
+            "release" => Request::Release {
+                key: key()?,
+                token: whole("token", self.token.as_ref().ok_or_else(|| missing("token"))?)?,
+            },
             "transaction" => {
                 let parts = self.parts.as_ref().ok_or_else(|| missing("parts"))?;
                 Request::Transaction(parts.iter().map(|part| part.request(values)).collect::<Result<_, _>>()?)
@@ -211,7 +214,7 @@ impl OperationLine {
 
 impl TransactionPart {
     fn request(&self, values: &mut ValueReader) -> Result<Request, String> {
-        let key = Key(self.key.value()?);
+        let key = Key(whole("key", &self.key)?);
         Ok(match (self.operation.as_str(), &self.element) {
             ("read", None) => Request::Read { key },
             ("write", None) => Request::Write { key, value: values.value(self.value.as_ref())? },

@@ -189,7 +189,7 @@ fn balances(parts: &[Request], found: Option<&Value>, name: &impl Fn(Key) -> Str
 /// A text in quotes, on one line.
 fn quoted(text: &str) -> String {
     let escaped = text.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n").replace('\r', "\\r");
-    format!("\"{escaped}\"")
+    format!("\"{}\"", super::visible(&escaped))
 }
 
 fn plain(value: &Value) -> String {

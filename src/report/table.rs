@@ -187,7 +187,7 @@ fn cell(measure: Measure) -> String {
 }
 
 pub(super) fn line(cells: impl Iterator<Item = String>) -> String {
-    cells.map(|cell| quoted(&cell)).collect::<Vec<_>>().join(",") + "\n"
+    cells.map(|cell| quoted(&super::visible(&cell))).collect::<Vec<_>>().join(",") + "\n"
 }
 
 /// A cell as RFC 4180 has it. What a spreadsheet would take for a formula gets an apostrophe before it, which makes it a text.

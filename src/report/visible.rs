@@ -1,16 +1,16 @@
-//! User-supplied texts made safe for a terminal, which would obey their control characters.
+//! User-supplied texts made safe for a terminal, which would obey their control characters, and for XML, which forbids them.
 
 use std::borrow::Cow;
 use std::fmt::Write as _;
 
 /// The text with control characters as JSON writes them, `\u001b` for an escape; lines and tabs stay.
 pub(crate) fn visible(text: &str) -> Cow<'_, str> {
-    if !text.contains(is_obeyed) {
+    if !text.contains(is_escaped) {
         return Cow::Borrowed(text);
     }
     let mut shown = String::with_capacity(text.len());
     for c in text.chars() {
-        if is_obeyed(c) {
+        if is_escaped(c) {
             let _ = write!(shown, "\\u{:04x}", u32::from(c));
         } else {
             shown.push(c);
@@ -19,8 +19,9 @@ pub(crate) fn visible(text: &str) -> Cow<'_, str> {
     Cow::Owned(shown)
 }
 
-fn is_obeyed(c: char) -> bool {
-    c.is_control() && !matches!(c, '\n' | '\t')
+/// U+FFFE and U+FFFF are not control characters, but XML forbids them too.
+fn is_escaped(c: char) -> bool {
+    (c.is_control() && !matches!(c, '\n' | '\t')) || matches!(c, '\u{fffe}' | '\u{ffff}')
 }
 
 /// Colours, if there are any (ECMA-48 select graphic rendition).

@@ -11,6 +11,7 @@ use partita_kernel::{Arrange, NotText, decode, packed};
 use super::parse::{SyntaxError, parse};
 use super::problem::{Place, Problem, Problems, Source, closest, quoted};
 use super::tree::{Tree, TreeValue, list_index, pointer_tokens};
+use super::yaml;
 
 /// A JSON text together with its spanned tree: every position in the tree is a position in the text.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -198,7 +199,12 @@ fn by_place(pointer: &str) -> Vec<(Option<usize>, &str)> {
 }
 
 fn problems_of(source: Arc<Source>, flaws: Vec<SyntaxError>) -> Problems {
+    let yaml = yaml::recognised(&source.text);
     let mut problems = Problems::new(source);
+    if let Some(problem) = yaml {
+        problems.add(problem);
+        return problems;
+    }
     for SyntaxError { span, says, label } in flaws {
         let place = Place { pointer: String::new(), span };
         problems.add(Problem { label, ..Problem::new(&place, says) });

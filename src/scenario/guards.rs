@@ -13,10 +13,9 @@ use partita_kernel::Span;
 use super::distribution::weight_ppb;
 use super::input::{
     Fields, Kind, Shape, boolean, count, duration, either, integer, kind, named, non_empty_list, number, object,
-    one_of, positive_duration, rate, ratio, remarking, text,
+    one_of, positive_duration, rate, ratio, remarking,
 };
 use super::network::empty;
-use super::units;
 
 /// The guards of a call, outermost first.
 pub(super) fn guards() -> Shape<Arc<[Guard]>> {
@@ -242,7 +241,7 @@ fn hedge(fields: &mut Fields<'_>) -> Option<Hedge> {
         "after",
         "The time before the next attempt starts, such as `50ms`; or a percentile of recent latencies, such as \
          `p95`.",
-        text().try_map(|text| hedge_after(&text)),
+        super::input::hedge_delay(),
     );
     let attempts = fields.optional(
         "attempts",
@@ -259,13 +258,6 @@ fn hedge(fields: &mut Fields<'_>) -> Option<Hedge> {
         usual.resends_writes,
     );
     Some(Hedge { after: after?, attempts: attempts?, on: on?, budget: budget?, resends_writes: resends_writes? })
-}
-
-fn hedge_after(text: &str) -> Result<HedgeAfter, String> {
-    match text.trim().strip_prefix('p') {
-        None => units::duration(text).map(HedgeAfter::Time),
-        Some(percent) => units::percentage(&format!("{percent}%")).map(HedgeAfter::Quantile),
-    }
 }
 
 fn circuit_breaker(fields: &mut Fields<'_>) -> Option<CircuitBreaker> {

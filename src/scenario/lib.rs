@@ -61,6 +61,7 @@ mod variants;
 mod vary;
 mod warnings;
 mod written;
+mod yaml;
 
 pub use chaos::chaos_page;
 pub use choices::{Choice, RunInProgress};

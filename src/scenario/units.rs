@@ -154,6 +154,7 @@ pub(super) enum UnitKind {
     Duration,
     PositiveDuration,
     SignedDuration,
+    DurationOrPercentile,
     Drift,
     Rate,
     Size,
@@ -168,6 +169,9 @@ pub(super) fn pattern(quantity: UnitKind) -> String {
     let (number, units) = match quantity {
         UnitKind::Duration | UnitKind::PositiveDuration => return format!("^{}$", time::duration_pattern()),
         UnitKind::SignedDuration => return format!("^-?{}$", time::duration_pattern()),
+        UnitKind::DurationOrPercentile => {
+            return format!("^({}|\\s*p(100(\\.0+)?|[1-9]?[0-9](\\.[0-9]+)?)\\s*)$", time::duration_pattern());
+        }
         UnitKind::Drift => (format!("-?{ANY}"), names(DRIFT_UNITS)),
         UnitKind::Rate => (POSITIVE.to_owned(), time::rate_units_pattern()),
         UnitKind::Size => (ANY.to_owned(), names(SIZE_UNITS)),

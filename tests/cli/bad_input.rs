@@ -193,3 +193,49 @@ fn a_file_that_one_may_not_read_is_refused() {
         Err(_) => folder.check("run small.json", 2, "", "error: cannot read small.json: "),
     };
 }
+
+/// Control characters make an SVG file malformed, and a terminal obeys them when it prints any other file.
+#[test]
+fn no_file_contains_the_control_characters_of_a_scenario() {
+    let folder = Folder::new("control-characters");
+    let text = r#"{
+        "version": 1, "title": "red \u001b[31m", "story": "\u0007", "duration": "1s",
+        "services": { "store": { "single": {} } },
+        "clients": { "c": { "calls": "store", "arrivals": { "constant": "9/s" }, "operations": { "write": 1 } } },
+        "hypothesis": { "always": [{ "availability": { "at_least": "50%" } }] },
+        "sweep": { "grid": { "/title": ["red \u001b[31m \uffff", "plain"] } }
+    }"#;
+    folder.write("a.json", text);
+    folder.run("sweep a.json --seeds 0..2 --series 250ms --out swept", 0);
+    folder.run("plot swept", 0);
+    let traces = ["jsonl", "chrome", "otlp", "shiviz", "dot"].map(|form| format!("--trace {form}=run/trace.{form}"));
+    folder.write("run/trace.dot", "");
+    folder.run(&format!("run a.json --out run --report run/run.html {}", traces.join(" ")), 0);
+    let mut drawn = String::new();
+    for inner in ["swept", "swept/plots", "run"] {
+        let files = folder.files(inner).into_iter().map(|file| format!("{inner}/{file}"));
+        for file in files.filter(|file| folder.path(file).is_file() && !file.ends_with(".bin")) {
+            let text = folder.read(&file);
+            assert!(!text.contains(['\u{1b}', '\u{7}']), "{file}");
+            drawn += if file.ends_with(".svg") { &text } else { "" };
+        }
+    }
+    assert!(drawn.contains(r"red \u001b[31m \uffff"), "{drawn}");
+}
+
+#[test]
+fn whole_numbers_of_a_history_may_have_a_point() {
+    let folder = Folder::new("whole-numbers");
+    let check = |session: &str, code: i32, says: &str| {
+        let line = format!(
+            r#"{{"id":"a-0","session":{session},"intended_ns":1e3,"invoked_ns":1000.0,"completed_ns":"2000","operation":"write","key":0.0,"outcome":"ok","value":1}}
+{{"id":"a-1","session":1,"intended_ns":3000,"invoked_ns":3000,"completed_ns":4000,"operation":"read","key":0,"outcome":"ok","found":1}}"#
+        );
+        let printed = folder.write("history.jsonl", line).run("history history.jsonl", code);
+        assert!(printed.stderr.contains(says), "{}", printed.stderr);
+    };
+    check("1.0", 0, "");
+    for wrong in ["1.5", "-1", "\"one\"", "1e300", "null"] {
+        check(wrong, 2, "\"session\" must be a 64-bit integer that is not negative, found ");
+    }
+}

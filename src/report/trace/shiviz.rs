@@ -9,6 +9,8 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+use crate::report::visible;
+
 use super::file::TraceFile;
 use super::reading::{Lane, TraceReading};
 use super::window::Window;
@@ -25,7 +27,7 @@ pub(super) fn write(file: &TraceFile, window: Window) -> String {
         let (said, own) = (said.split_whitespace().collect::<Vec<_>>().join(" "), host(file, happening.lane));
         let entries: Vec<_> =
             clock.iter().map(|(&lane, count)| format!("\"{}\": {count}", host(file, lane))).collect();
-        let _ = writeln!(text, "{} ({})\n{own} {{{}}}", said, happening.at, entries.join(", "));
+        let _ = writeln!(text, "{} ({})\n{own} {{{}}}", visible(&said), happening.at, entries.join(", "));
     }
     text
 }

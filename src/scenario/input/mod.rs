@@ -67,6 +67,7 @@ pub(super) use compound::{point_names, remarking, titled};
 pub use fields::{Fields, object};
 pub(super) use kinds::untagged;
 pub use kinds::{bare, kind, tagged};
+pub(super) use scalars::hedge_delay;
 pub use scalars::{
     anything, bandwidth, boolean, count, drift, duration, integer, name, number, one_of, positive_duration, rate,
     ratio, signed_duration, size, text,

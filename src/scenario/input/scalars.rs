@@ -8,6 +8,7 @@ use super::shape::{Definitions, Form, Input, Reading, Shape, Types};
 use crate::problem::{closest, quoted};
 use crate::tree::TreeValue;
 use crate::units::{self, Frequency, PERCENTAGE_PATTERN, UnitKind};
+use partita_call::HedgeAfter;
 use partita_host::Drift;
 use partita_kernel::Span;
 
@@ -383,6 +384,16 @@ pub fn positive_duration() -> Shape<Span> {
 pub fn signed_duration() -> Shape<i64> {
     let (quantity, value) = (UnitKind::SignedDuration, units::signed_duration);
     Shape::new(ScalarForm(WithUnit { quantity, value, noun: "a duration, negative or not,", example: "-50ms" }))
+}
+
+/// A duration, or a percentile of latencies: `"50ms"`, `"p95"`.
+pub(crate) fn hedge_delay() -> Shape<HedgeAfter> {
+    let value = |text: &str| match text.trim().strip_prefix('p') {
+        None => units::duration(text).map(HedgeAfter::Time),
+        Some(percent) => units::percentage(&format!("{percent}%")).map(HedgeAfter::Quantile),
+    };
+    let (quantity, noun) = (UnitKind::DurationOrPercentile, "a duration or percentile");
+    Shape::new(ScalarForm(WithUnit { quantity, value, noun, example: "p95" }))
 }
 
 /// By how much a clock runs fast or, if negative, slow: `"50ppm"`, `"-3ppb"`, `"1%"`; what [`Drift`] can be.

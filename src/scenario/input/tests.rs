@@ -504,3 +504,16 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn the_schema_of_a_hedge_delay_agrees_with_its_reader() {
+    let shape = hedge_delay();
+    let schema = shape.schema("Delay", "A delay.");
+    let pattern = regex_lite::Regex::new(schema["pattern"].as_str().unwrap()).unwrap();
+    let valid = ["50ms", "1m30s", "p95", "p99.9", "p100"].map(|text| (text, true));
+    for (text, is_valid) in valid.into_iter().chain(["soon", "", "p", "p101", "95%"].map(|text| (text, false))) {
+        let document = Document::from_value("a.json", &Value::from(text)).unwrap();
+        assert_eq!(shape.read(&document, &mut document.problems()).is_some(), is_valid, "{text}");
+        assert_eq!(pattern.is_match(text), is_valid, "{text}");
+    }
+}

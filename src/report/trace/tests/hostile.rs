@@ -43,6 +43,7 @@ fn hosts_of_shiviz_stay_apart_and_one_word() {
     let log = TraceForm::Shiviz.write(&file);
     let (happenings, _) = TraceReading::new(&file).happenings();
     assert_eq!(log.lines().count(), 2 * happenings.len(), "no name breaks a line");
+    assert!(!log.contains(|c: char| c.is_control() && c != '\n'), "control characters are escaped");
     let mut hosts: BTreeMap<Lane, BTreeSet<&str>> = BTreeMap::new();
     for (happening, line) in happenings.iter().zip(log.lines().skip(1).step_by(2)) {
         let (host, clock) = line.split_once(' ').expect("a host and a clock");
