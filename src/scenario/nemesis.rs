@@ -1,8 +1,11 @@
 //! The `nemesis` part of a scenario: generators of faults.
 
+use std::collections::BTreeMap;
+
 use serde_json::{Value, json};
 
-use partita_fault::{Effect, Fault, FaultEnd, Keep, Nemesis, PlanError, Stages};
+use partita_fault::{Effect, Fault, FaultEnd, Keep, Nemesis, NodeEffect, PlanError, Stages, Start};
+use partita_host::NodeId;
 use partita_kernel::{Sampler, Span, Streams, Time};
 
 use super::distribution::distribution;
@@ -33,6 +36,8 @@ pub(super) struct Generator {
     group: String,
     /// The latest end of its faults.
     over_by: Time,
+    /// The clients whose load its faults may multiply; empty for all families but `surge`.
+    surged: Vec<NodeId>,
 }
 
 pub(super) fn nemeses(services: Services) -> Shape<Vec<(Spanned<String>, Option<WrittenNemesis>)>> {
@@ -53,8 +58,8 @@ fn nemesis(fields: &mut Fields<'_>, families: &[Kind<Timed>]) -> Option<WrittenN
     );
     let gap = fields.maybe(
         "gap",
-        "The shortest time from the end of one fault to the start of the next; by default they may overlap. Not \
-         for rolling families, whose end depends on the nodes they hit.",
+        "The shortest time from the end of one fault to the start of the next; by default they may overlap, \
+         except surges. Not for rolling families, whose end depends on the nodes they hit.",
         distribution(),
     );
     let start =
@@ -124,6 +129,10 @@ pub(super) fn generators(
         }
         let keep = budget(written.keep.as_ref(), &what, problems);
         let settings = resolved[name.value.as_str()][what.kind()].clone();
+        let surged = match &what {
+            Effect::Nodes { whom, what: NodeEffect::Surge { .. } } => layout.meant_by(whom),
+            _ => Vec::new(),
+        };
         let nemesis = Nemesis {
             name: name.value.clone(),
             what,
@@ -137,7 +146,7 @@ pub(super) fn generators(
         if problems.len() == before {
             check_made(&nemesis, seed, &written.place, layout, problems);
         }
-        generators.push(Generator { group: nemesis.name.clone(), nemesis, settings, over_by: Time::MAX });
+        generators.push(Generator { group: nemesis.name.clone(), nemesis, settings, over_by: Time::MAX, surged });
     }
     generators
 }
@@ -164,6 +173,43 @@ fn takes(what: &Effect, layout: &Layout) -> Option<Span> {
     }
 }
 
+/// Draws the faults of each generator for one run. See [`Nemesis::faults`].
+pub(super) fn drawn(generators: &[Generator], streams: &mut Streams) -> Result<Vec<Vec<Fault>>, PlanError> {
+    let drawn = generators.iter().map(|generator| generator.nemesis.faults(streams));
+    let mut drawn = drawn.collect::<Result<Vec<_>, _>>()?;
+    queue_surges(generators, &mut drawn);
+    for (generator, faults) in generators.iter().zip(&mut drawn) {
+        faults.iter_mut().for_each(|fault| generator.adopt(fault));
+    }
+    Ok(drawn)
+}
+
+/// Delays each surge until the earlier surges of its clients have ended, because their factors would multiply. The later surges
+/// of its generator are delayed as much, and those that would start after the generator's `stop` are dropped.
+fn queue_surges(generators: &[Generator], drawn: &mut [Vec<Fault>]) {
+    let mut free_from: BTreeMap<NodeId, Time> = BTreeMap::new();
+    // For each generator, the index of its next surge and its delay so far.
+    let mut progress = vec![(0, Span::ZERO); generators.len()];
+    loop {
+        let due = (0..generators.len()).filter(|&index| !generators[index].surged.is_empty()).filter_map(|index| {
+            let (next, delay) = progress[index];
+            Some((drawn[index].get(next)?.start.instant()? + delay, index))
+        });
+        let Some((due, index)) = due.min() else { return };
+        let (generator, (next, delay)) = (&generators[index], progress[index]);
+        let start = generator.surged.iter().filter_map(|client| free_from.get(client).copied()).fold(due, Time::max);
+        if start >= generator.nemesis.stop {
+            drawn[index].truncate(next);
+            continue;
+        }
+        let surge = &mut drawn[index][next];
+        surge.start = Start::At(start);
+        let end = surge.end().unwrap_or(Time::MAX).min(generator.over_by);
+        free_from.extend(generator.surged.iter().map(|&client| (client, end)));
+        progress[index] = (next + 1, delay + start.since(due));
+    }
+}
+
 impl Generator {
     /// Lets its faults report another nemesis. At least one fault of a nemesis has to touch something.
     pub(super) fn belongs_to(&mut self, group: &str) {
@@ -179,16 +225,12 @@ impl Generator {
         }
     }
 
-    /// Its faults in one run. See [`Nemesis::faults`].
-    pub(super) fn faults(&self, streams: &mut Streams) -> Result<Vec<Fault>, PlanError> {
-        let mut faults = self.nemesis.faults(streams)?;
-        for fault in &mut faults {
-            fault.nemesis = Some(self.group.clone());
-            if let (Some(lasts), Some(start)) = (&mut fault.lasts, fault.start.instant()) {
-                *lasts = (*lasts).min(self.over_by.since(start));
-            }
+    /// Assigns one of its faults to its group, and ends it in time.
+    fn adopt(&self, fault: &mut Fault) {
+        fault.nemesis = Some(self.group.clone());
+        if let (Some(lasts), Some(start)) = (&mut fault.lasts, fault.start.instant()) {
+            *lasts = (*lasts).min(self.over_by.since(start));
         }
-        Ok(faults)
     }
 
     /// One of its faults as an entry of `faults`.
@@ -199,5 +241,52 @@ impl Generator {
             settings["for"] = json!(lasts.to_string());
         }
         json!({ "id": fault.id, "nemesis": fault.nemesis, fault.what.kind(): settings })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Document, Registry, RunOptions, Scenario};
+
+    /// Runs two clients with 10 requests a second for 10 s. Returns the operations, and the start and end of each surge in ms.
+    fn surges(field: &str, faults: Value, seed: u64) -> (usize, Vec<(u64, u64)>) {
+        let client = json!({ "calls": "api", "arrivals": { "constant": "10/s" }, "operations": { "read": 1 } });
+        let file = json!({
+            "version": 1, "title": "Surges", "duration": "10s", field: faults,
+            "services": { "api": { "handler": { "steps": [{ "call": "store" }] } }, "store": { "single": {} } },
+            "clients": { "a": client, "b": client },
+            "limits": { "events": 200_000 }
+        });
+        let document = Document::from_value("test", &file).expect("not too deep");
+        let scenario =
+            Scenario::read(&document, &Registry::standard()).unwrap_or_else(|problems| panic!("{problems}"));
+        let run = scenario.run(RunOptions { seed, keep_trace: false }).expect("a run");
+        let millis = |at: Option<Time>| at.map_or(u64::MAX, |at| at.as_nanos() / 1_000_000);
+        let surges = run.faults.iter().filter(|fault| fault.kind == "surge");
+        (run.history().operations.len(), surges.map(|fault| (millis(fault.start), millis(fault.end))).collect())
+    }
+
+    #[test]
+    fn the_surges_of_nemeses_wait_for_each_other() {
+        let nemesis = |client: &str, every: &str, lasts: &str| json!({ "surge": { "where": [client], "factor": 2 }, "every": every, "for": lasts, "stop": "7s" });
+        let times = |nemeses: Value| surges("nemesis", nemeses, 1).1;
+        let (operations, one) = surges("nemesis", json!({ "x": nemesis("a", "1s", "2s") }), 1);
+        assert_eq!(one, [(1_000, 3_000), (3_000, 5_000), (5_000, 7_000)]);
+        // Two clients for 10 s, and one of them doubled for 6 s; each surge may gain or lose one operation at its ends.
+        assert!(operations.abs_diff(2 * 100 + 60) <= 3, "{operations}");
+        let two = |other| json!({ "x": nemesis("a", "3s", "1s"), "y": nemesis(other, "3500ms", "1s") });
+        assert_eq!(times(two("a")), [(3_000, 4_000), (6_000, 7_000), (4_000, 5_000)]);
+        assert_eq!(times(two("b")), [(3_000, 4_000), (6_000, 7_000), (3_500, 4_500)]);
+    }
+
+    #[test]
+    fn the_surges_of_chaos_do_not_overlap() {
+        for seed in 0..4 {
+            let (operations, times) = surges("chaos", json!("harsh"), seed);
+            assert!(times.windows(2).all(|pair| pair[0].1 <= pair[1].0), "{times:?}");
+            // Five times the load for at most 7 of the 10 s.
+            assert!(operations <= 2 * (30 + 5 * 70) + 2 * times.len(), "{operations}");
+        }
     }
 }

@@ -17,7 +17,7 @@ use super::guard_uses::guard_uses;
 use super::heal::Heal;
 use super::judge::{Finished, judge};
 use super::model::{Scenario, client_settings};
-use super::nemesis::Generator;
+use super::nemesis::{self, Generator};
 use super::outcome::{Run, RunError};
 use super::points::Switch;
 use super::reach::Reach;
@@ -145,8 +145,9 @@ impl<'a> ActiveRun<'a> {
         let mut streams = Streams::new(seed);
         let (words, points, unleashed) =
             chaos.map_or_else(Default::default, |chaos| (Some(chaos.words), chaos.points, chaos.generators));
-        for generator in scenario.nemeses.iter().cloned().chain(unleashed) {
-            let faults = generator.faults(&mut streams).map_err(RunError::Plan)?;
+        let generators: Vec<_> = scenario.nemeses.iter().cloned().chain(unleashed).collect();
+        let drawn = nemesis::drawn(&generators, &mut streams).map_err(RunError::Plan)?;
+        for (generator, faults) in generators.into_iter().zip(drawn) {
             made.push((generator, faults.len()));
             plan.faults.extend(faults);
         }

@@ -23,7 +23,7 @@ a logarithmic scale. The draws are printed, and the resolved scenario lists the 
 
 - **Time.** Faults start after the first tenth of the measured time, which shows the steady state, and end before the last two tenths, in
   which the system recovers. Intervals and lengths are exponential.
-- **Overlap.** Only faults of `slow`, `gray` and `disk-slow` wait for the previous one of their family; their factors would multiply.
+- **Overlap.** Only faults of `slow`, `gray`, `disk-slow` and `surge` wait for the previous one of their family; their factors would multiply.
 - **Budget.** Calm and realistic chaos spare a majority of every service (`"keep": "majority"`) from crashes, pauses, cuts, clogs, and
   disks that stall or fail. Harsh chaos does so only for crashes, where a service tolerates no more.
 - **Conditions.** `step`, `offset`, `strobe` and `sure` need a kind that reads wall clocks, `sure` also clocks that report an error, and
