@@ -16,6 +16,7 @@ use super::document::Document;
 use super::faults::{self, Services};
 use super::flow::Flow;
 use super::grid::WrittenGrid;
+use super::holders::holders;
 use super::hypothesis::Hypothesis;
 use super::input::Spanned;
 use super::layout::Layout;
@@ -150,6 +151,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         priorities: written.priorities,
         heal: written.heal,
         limits: written.limits,
+        holders: holders(&services),
         zones: layout.zone_names(),
         link,
         zone_links,

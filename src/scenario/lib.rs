@@ -25,6 +25,7 @@ mod grid;
 mod guard_uses;
 mod guards;
 mod heal;
+mod holders;
 mod hops;
 mod hypothesis;
 pub mod input;

@@ -1,6 +1,5 @@
 //! A parsed and checked scenario, and the properties derived from it without a run.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -9,7 +8,7 @@ use serde_json::Value;
 use partita_check::Budget;
 use partita_fault::Plan;
 use partita_host::{Limits, Link, NodeId, PrioritySettings, Request, ZoneId};
-use partita_kernel::{Gather, Span, Time};
+use partita_kernel::{Span, Time};
 use partita_load::ClientSettings;
 
 use super::chaos::Chaos;
@@ -64,6 +63,8 @@ pub struct Scenario {
     pub(super) priorities: Option<PrioritySettings>,
     pub(super) heal: Heal,
     pub(super) limits: Limits,
+    /// The result of [`Self::holder`] for each service.
+    pub(super) holders: Vec<usize>,
     /// The names of the zones; of the only one, which need not have any, perhaps the empty name.
     pub(super) zones: Vec<String>,
     pub(super) link: Link,
@@ -170,25 +171,7 @@ impl Scenario {
 
     /// The service that has the objects for which clients ask a service: itself, unless all requests lead to another one.
     pub(super) fn holder(&self, service: usize) -> usize {
-        self.holder_behind(service, &mut BTreeSet::new())
-    }
-
-    /// The same without those that were seen on the way: a circle ends anywhere.
-    fn holder_behind(&self, service: usize, seen: &mut BTreeSet<usize>) -> usize {
-        if !seen.insert(service) {
-            return service;
-        }
-        let known = &self.services[service];
-        let place = |name: &String| self.services.iter().position(|service| service.name == *name);
-        let mut next: Vec<usize> = known.what.answers_from().iter().filter_map(place).collect();
-        if next.is_empty() {
-            // What a queue has captured is done by those who take it from there.
-            next.extend(self.services.iter().position(|other| other.what.takes_from().as_ref() == Some(&known.name)));
-        }
-        let holders: BTreeSet<usize> =
-            next.into_iter().map(|next| self.holder_behind(next, &mut seen.clone())).gather();
-        let mut holders = holders.into_iter();
-        holders.next().filter(|_| holders.next().is_none()).unwrap_or(service)
+        self.holders[service]
     }
 
     /// What to do if requests to a service lead to no store, and to none of a kind that may have objects.

@@ -325,30 +325,51 @@ impl Scenario {
     }
 
     fn multiplied(&self, calls: &[Connection]) -> Vec<Multiplied> {
-        let mut multiplied = Vec::new();
         let deliveries: Vec<_> = self.deliveries().collect();
-        for client in &self.clients {
-            let mut most = Multiplied { path: Vec::new(), requests: 1 };
-            let mut open = vec![(vec![client.name.clone()], 1u64)];
-            // A path visits nothing twice, and there are not more of them than this that are worth looking at.
-            for _ in 0..MOST_PATHS {
-                let Some((path, requests)) = open.pop() else { break };
-                let from = path.last().cloned().unwrap_or_default();
-                if requests > most.requests && path.len() > 2 {
-                    most = Multiplied { path: path.clone(), requests };
-                }
-                let called = calls.iter().map(|call| (&*call.from, &*call.to, call.attempts));
-                let worked = deliveries.iter().map(|(queue, worker, most)| (&**queue, *worker, *most));
-                for (_, to, times) in called.chain(worked).filter(|(caller, ..)| *caller == from) {
-                    if !path.iter().any(|name| name == to) {
-                        open.push(([&path[..], &[to.to_owned()]].concat(), requests.saturating_mul(times)));
-                    }
-                }
-            }
-            multiplied.extend((most.requests > 1).then_some(most));
-        }
-        multiplied
+        let called = calls.iter().map(|call| (&*call.from, &*call.to, call.attempts));
+        let worked = deliveries.iter().map(|(queue, worker, most)| (&**queue, *worker, *most));
+        let mut edges = Edges::new();
+        called.chain(worked).for_each(|(from, to, times)| edges.entry(from).or_default().push((to, times)));
+        let of_client = |client: &str| {
+            let &(first, attempts) = edges.get(client)?.first()?;
+            // The path has at least two services: the client's own retries alone multiply nothing.
+            let mut known = BTreeMap::new();
+            let (requests, second) = heaviest_call(first, &edges, &mut known)?;
+            let further =
+                |service: &&str| known[*service].filter(|&(requests, _)| requests > 1).map(|(_, next)| next);
+            let path = [client, first].into_iter().chain(std::iter::successors(Some(second), further));
+            let requests = requests.saturating_mul(attempts);
+            (requests > 1).then(|| Multiplied { path: path.map(str::to_owned).collect(), requests })
+        };
+        self.clients.iter().filter_map(|client| of_client(&client.name)).collect()
     }
+}
+
+/// For each caller, the services that it calls, each with the largest number of requests for one call.
+type Edges<'n> = BTreeMap<&'n str, Vec<(&'n str, u64)>>;
+
+/// The call of a service that leads to the most requests: their number, and the called service. `None` if it calls nothing.
+type Heaviest<'n> = Option<(u64, &'n str)>;
+
+/// Searches depth first, visits each service once, and ignores the calls that close a cycle.
+fn heaviest_call<'n>(
+    service: &'n str,
+    edges: &Edges<'n>,
+    known: &mut BTreeMap<&'n str, Heaviest<'n>>,
+) -> Heaviest<'n> {
+    // No finished search has zero requests, so this marks the services on the current path.
+    let open = Some((0, service));
+    known.insert(service, open);
+    let mut heaviest: Heaviest<'n> = None;
+    for &(next, times) in edges.get(service).into_iter().flatten().rev() {
+        let behind = known.get(next).copied().unwrap_or_else(|| heaviest_call(next, edges, known));
+        let requests = times.saturating_mul(behind.map_or(1, |(requests, _)| requests));
+        if requests > heaviest.map_or(0, |(most, _)| most) {
+            heaviest = Some((requests, next));
+        }
+    }
+    known.insert(service, heaviest);
+    heaviest
 }
 
 /// Whether a service does not serve a caller.
@@ -358,9 +379,6 @@ fn refuses(service: &ServiceSpec, caller: &str) -> bool {
 
 /// The largest service whose availability is summed up over all sets of live replicas.
 const MOST_REPLICAS: usize = 20;
-
-/// The largest number of paths from a client that are followed.
-const MOST_PATHS: usize = 10_000;
 
 /// The services that call each other in a circle, by the caller and the service of each call.
 pub(super) fn circles<'n>(calls: impl Iterator<Item = [&'n str; 2]>) -> Vec<Vec<String>> {
