@@ -4,6 +4,7 @@ mod agreement;
 mod bad_input;
 mod commands;
 mod corpus;
+mod crashes;
 mod explore;
 pub mod harness;
 mod history;

@@ -5,7 +5,7 @@ use std::sync::atomic::Ordering;
 use clap::Args;
 use serde_json::json;
 
-use crate::explore::{CrashPoint, CrashPoints, crash_points};
+use crate::explore::{CrashPoint, CrashPoints, crash_points_and_rest};
 use crate::kernel::Span;
 use crate::load::Outcome;
 use crate::scenario::{Registry, duration};
@@ -18,8 +18,8 @@ use super::output::{CommandError, Output, OutputFormat};
 
 /// Crashes a process after every step of a request, one run per step.
 ///
-/// For every step that the request causes in a process, that process is killed right after it, and starts again a second later. Exit code:
-/// 0 if no crash refutes the hypothesis, 1 if any does, 130 if interrupted.
+/// For every step that the request causes in a process, that process is killed right after it, and starts again a second later. Steps
+/// after the end of `duration` are counted as left out. Exit code: 0 if no crash refutes the hypothesis, 1 if any does, 130 if interrupted.
 #[derive(Args)]
 pub(super) struct CrashesArguments {
     #[command(flatten)]
@@ -50,11 +50,12 @@ pub(super) fn crashes(
     let (scenario, seed) = arguments.chosen.read(registry)?;
     let is_interrupted = interrupted();
     let is_over = || is_interrupted.load(Ordering::Relaxed);
-    let found = crash_points(&scenario, registry, seed, arguments.request.as_deref(), arguments.down, &is_over);
-    let found = found.map_err(|error| CommandError::usage(format!("error: {error}")))?;
+    let found =
+        crash_points_and_rest(&scenario, registry, seed, arguments.request.as_deref(), arguments.down, &is_over);
+    let (found, left_out) = found.map_err(|error| CommandError::usage(format!("error: {error}")))?;
     match arguments.format {
-        OutputFormat::Human => output.say(&story(&found))?,
-        OutputFormat::Json => output.say(&format!("{:#}\n", document(&found)))?,
+        OutputFormat::Human => output.say(&story(&found, left_out))?,
+        OutputFormat::Json => output.say(&format!("{:#}\n", document(&found, left_out)))?,
     }
     let is_refuted = found.crashes.iter().any(|crash| !crash.refuted.is_empty());
     Ok(if is_over() { INTERRUPTED } else { u8::from(is_refuted) })
@@ -75,15 +76,22 @@ fn refuted(crash: &CrashPoint) -> Vec<&str> {
     crash.refuted.iter().map(|(name, _)| name.as_str()).collect()
 }
 
-fn story(found: &CrashPoints) -> String {
+fn story(found: &CrashPoints, left_out: usize) -> String {
     let CrashPoints { request, asks, sent, outcome, refuted: already, crashes } = found;
     let mut text = format!("{request}: {asks}, sent at {sent}; without a crash: {}\n", learns(Some(outcome)));
     if !already.is_empty() {
         text += &format!("Also refuted without a crash, so not counted: {}.\n", already.join(", "));
     }
     text.push('\n');
+    let rest = match left_out {
+        0 => String::new(),
+        count => format!(
+            "Steps left out: {count}. Crashes are tried only before the end of \"duration\", at most 1000 of them, and \
+             until an interrupt.\n"
+        ),
+    };
     if crashes.is_empty() {
-        return text + "No process handled this request.\n";
+        return text + if left_out == 0 { "No process handled this request.\n" } else { &rest };
     }
     let rows: Vec<[String; 4]> = crashes
         .iter()
@@ -113,10 +121,10 @@ fn story(found: &CrashPoints) -> String {
     if let Some((name, explanation)) = refuting.first().and_then(|crash| crash.refuted.first()) {
         text += &format!("The first: {name}. {explanation}\n");
     }
-    text
+    text + &rest
 }
 
-fn document(found: &CrashPoints) -> serde_json::Value {
+fn document(found: &CrashPoints, left_out: usize) -> serde_json::Value {
     let crash = |crash: &CrashPoint| {
         json!({
             "at_ns": crash.at.as_nanos(),
@@ -134,5 +142,6 @@ fn document(found: &CrashPoints) -> serde_json::Value {
         "outcome": learns(Some(&found.outcome)),
         "refuted": found.refuted,
         "crashes": found.crashes.iter().map(crash).collect::<Vec<_>>(),
+        "left_out": left_out,
     })
 }

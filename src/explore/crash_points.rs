@@ -8,7 +8,7 @@ use partita_check::{Check, Verdict};
 use partita_host::{Exchange, IdempotencyKey, NodeId, Tag, Terms};
 use partita_kernel::{Gather, Span, Time};
 use partita_load::{History, Operation, Outcome};
-use partita_scenario::{Document, Registry, Run, RunError, RunOptions, Scenario};
+use partita_scenario::{Document, Problems, Registry, Run, RunError, RunOptions, Scenario, duration};
 
 use super::quiet::quietly;
 
@@ -80,7 +80,8 @@ const MOST: usize = 1_000;
 
 /// Runs a scenario once, and then again with a crash for every step that a request has caused: the process that has just done the step is
 /// down for `down`. `request` names the request; by default it is the first that changes something and is
-/// answered after a quarter of the run.
+/// answered after a quarter of the run. Steps at or after `duration`, where no fault can start, are left out, and so are those after
+/// the first thousand.
 ///
 /// # Errors
 /// See [`CrashPointsError`].
@@ -92,6 +93,19 @@ pub fn crash_points(
     down: Span,
     is_over: &dyn Fn() -> bool,
 ) -> Result<CrashPoints, CrashPointsError> {
+    crash_points_and_rest(scenario, registry, seed, request, down, is_over).map(|(found, _)| found)
+}
+
+/// [`crash_points`], and the number of steps that were not tried.
+#[doc(hidden)]
+pub fn crash_points_and_rest(
+    scenario: &Scenario,
+    registry: &Registry,
+    seed: u64,
+    request: Option<&str>,
+    down: Span,
+    is_over: &dyn Fn() -> bool,
+) -> Result<(CrashPoints, usize), CrashPointsError> {
     let run = quietly(|| scenario.run(RunOptions { seed, keep_trace: true })).map_err(CrashPointsError::Run)?;
     let history = run.history();
     let quarter = Span::from_nanos(scenario.duration.as_nanos() / 4);
@@ -100,7 +114,11 @@ pub fn crash_points(
     let is_refuted = |check: &&Check| matches!(check.verdict, Verdict::Refuted(_));
     let refuted_already: Vec<String> = run.checks.iter().filter(is_refuted).map(|check| check.name.clone()).collect();
     let mut crashes = Vec::new();
-    for (at, node, after) in steps(scenario, &run, place) {
+    let steps = steps(scenario, &run, place);
+    let count = steps.len();
+    // The seed may have drawn another duration than that of the file.
+    let length = run.resolved["duration"].as_str().and_then(|text| duration(text).ok()).unwrap_or(scenario.duration);
+    for (at, node, after) in steps.into_iter().filter(|&(at, ..)| at < Time::ZERO + length).take(MOST) {
         if is_over() {
             break;
         }
@@ -111,9 +129,8 @@ pub fn crash_points(
             Some(faults) => faults.push(fault),
             None => changed["faults"] = Json::Array(vec![fault]),
         }
-        let refused = |problems: &dyn std::fmt::Display| CrashPointsError::Refused(problems.to_string());
-        let document = Document::from_value("with a crash", &changed).map_err(|problems| refused(&problems))?;
-        let broken = Scenario::read(&document, registry).map_err(|problems| refused(&problems))?;
+        let document = Document::from_value("with a crash", &changed).map_err(refused)?;
+        let broken = Scenario::read(&document, registry).map_err(refused)?;
         let again = quietly(|| broken.run(RunOptions { seed, keep_trace: false })).map_err(CrashPointsError::Run)?;
         let is_same = |other: &&Operation| (other.client, other.number) == (operation.client, operation.number);
         let is_new = |check: &&Check| is_refuted(check) && !refuted_already.contains(&check.name);
@@ -127,14 +144,22 @@ pub fn crash_points(
             refuted: refuted.map(|check| (check.name.clone(), check.explanation.clone())).collect(),
         });
     }
-    Ok(CrashPoints {
+    let left_out = count - crashes.len();
+    let found = CrashPoints {
         request: history.id(operation),
         asks: operation.request.to_string(),
         sent: operation.invoked,
         outcome: operation.outcome.clone(),
         refuted: refuted_already,
         crashes,
-    })
+    };
+    Ok((found, left_out))
+}
+
+/// The positions of the problems are omitted: they are in a text that the user has never seen.
+fn refused(problems: Problems) -> CrashPointsError {
+    let says: Vec<_> = problems.iter().map(|problem| problem.says.as_str()).collect();
+    CrashPointsError::Refused(format!("cannot add a crash to this scenario: {}", says.join("; ")))
 }
 
 /// `settled` is when services have started, and have leaders.
@@ -205,7 +230,7 @@ fn steps(scenario: &Scenario, run: &Run, place: usize) -> Vec<(Time, NodeId, Str
         // Once the client has its answer, timers are no longer about it.
         let is_step = matches!(tag, Tag::Deliver | Tag::Request | Tag::Answer | Tag::Disk | Tag::WorkDone)
             || tag == Tag::Timer && fact.time <= operation.completed;
-        if is_process && is_step && steps.len() < MOST && seen.insert((fact.time, node)) {
+        if is_process && is_step && seen.insert((fact.time, node)) {
             let label = run.trace.label(record.label);
             let (kind, _) = label.split_once('\t').unwrap_or((label, ""));
             // The label of a timer is its value in Rust.

@@ -1,0 +1,34 @@
+//! Crashes at each step of one request.
+
+use super::harness::Folder;
+
+/// One write at 900 ms. It reaches the handler at 960 ms and the store at 1020 ms.
+const LATE: &str = r#"{
+  "version": 1, "title": "Late", "duration": "1s", "network": { "latency": "60ms" },
+  "services": { "api": { "handler": { "replicas": 1, "steps": [{ "call": "store" }] } }, "store": { "single": {} } },
+  "clients": { "c": { "calls": "api", "operations": { "script": [{ "number": 0, "at": "900ms", "write": { "key": 0, "value": 1 } }] } } }
+}"#;
+
+#[test]
+fn steps_after_the_duration_are_counted_as_left_out() {
+    let folder = Folder::new("crashes-late");
+    folder.write("late.json", LATE);
+    let steps = |duration: &str| {
+        let found = folder.document(&format!("crashes late.json --set /duration=\"{duration}\""), 0);
+        (found["crashes"].as_array().expect("a list").len() as u64, found["left_out"].as_u64().expect("a count"))
+    };
+    let (all, left_out) = steps("2s");
+    assert!(all >= 3 && left_out == 0, "{all} {left_out}");
+    assert_eq!(steps("1s"), (1, all - 1));
+    assert_eq!(steps("950ms"), (0, all));
+    folder.check("crashes late.json", 0, &format!("Steps left out: {}.", all - 1), "");
+}
+
+#[test]
+fn a_crash_that_cannot_be_added_is_one_error() {
+    let folder = Folder::new("crashes-refused");
+    folder.write("late.json", LATE);
+    let faults = r#"/faults=[{"id":"crash-right-now","pause":{"where":["store-0"],"at":"1ms","for":"1ms"}}]"#;
+    let printed = folder.check(&format!("crashes late.json --set {faults}"), 2, "", "error: cannot add a crash");
+    assert_eq!(printed.stderr.matches("error:").count(), 1, "{}", printed.stderr);
+}
