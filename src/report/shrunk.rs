@@ -1,5 +1,6 @@
 //! A shrunk failure as text: the remaining parts, the irrelevant ones, and the story in steps.
 
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use serde_json::Value;
@@ -14,6 +15,9 @@ use crate::scenario::Run;
 /// How many steps a story shows, unless more are needed; and how many of the last ones are.
 const STEPS: usize = 14;
 const LAST: usize = 4;
+
+/// A story that needs more steps than this is replaced by a summary.
+const MOST_STEPS: usize = 40;
 
 /// The story of a shrunk failure.
 #[must_use]
@@ -46,6 +50,31 @@ pub fn failed_story(run: &Run) -> String {
 fn happened(text: &mut String, run: &Run) {
     let steps = steps(run);
     let shown = shown(&steps);
+    if shown.len() <= MOST_STEPS {
+        list(text, &steps, shown);
+    } else {
+        summarise(text, run, &steps);
+    }
+}
+
+/// Counts the faults of each family, and lists the last steps of the operations that the check names.
+fn summarise(text: &mut String, run: &Run, steps: &[StoryLine]) {
+    let mut families: BTreeMap<&str, usize> = BTreeMap::new();
+    run.faults.iter().filter(|fault| fault.started).for_each(|fault| *families.entry(fault.kind).or_default() += 1);
+    let families: Vec<_> = families.iter().map(|(family, count)| format!("{count} {family}")).collect();
+    let _ =
+        writeln!(text, "The result has {} steps, too many to list. Shrink it again to make it smaller.", steps.len());
+    if !families.is_empty() {
+        let _ = writeln!(text, "Faults: {}.", families.join(", "));
+    }
+    let mut named: Vec<usize> = (0..steps.len()).filter(|&place| steps[place].about == StepSubject::Named).collect();
+    if !named.is_empty() {
+        text.push_str("The operations that the check names:\n");
+        list(text, steps, named.split_off(named.len().saturating_sub(STEPS)));
+    }
+}
+
+fn list(text: &mut String, steps: &[StoryLine], shown: Vec<usize>) {
     let width = shown.iter().map(|&place| steps[place].at.to_string().len()).max().unwrap_or(0);
     let mut next = 0;
     for place in shown {
@@ -60,7 +89,7 @@ fn happened(text: &mut String, run: &Run) {
 
 /// Which steps a story shows: those that it needs and the last ones, and for as long as there is room the first ones, too.
 fn shown(steps: &[StoryLine]) -> Vec<usize> {
-    let is_needed = |place: usize| steps[place].is_needed || place + LAST >= steps.len();
+    let is_needed = |place: usize| steps[place].about != StepSubject::Other || place + LAST >= steps.len();
     let needed = (0..steps.len()).filter(|&place| is_needed(place)).count();
     let mut room = STEPS.saturating_sub(needed);
     let mut has_room = |place: usize| {
@@ -86,8 +115,17 @@ const fn budget(shrunk: &Shrunk) -> &'static str {
 struct StoryLine {
     at: Time,
     says: String,
-    /// Whether it is of a fault, or of an operation that the check names.
-    is_needed: bool,
+    about: StepSubject,
+}
+
+/// What a step is about.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum StepSubject {
+    Fault,
+    /// An operation that the check names.
+    Named,
+    /// Anything else; a story may omit it.
+    Other,
 }
 
 /// What happens, by instants: faults start and end, leaders come, operations begin and end. An operation during which
@@ -101,7 +139,7 @@ fn steps(run: &Run) -> Vec<StoryLine> {
     let deciding = run.checks.iter().find(|check| check.verdict == run.verdict);
     let named = deciding.map(|check| check.operations.as_slice()).unwrap_or_default();
     for (place, operation) in history.operations.iter().enumerate() {
-        let is_needed = named.contains(&place);
+        let about = if named.contains(&place) { StepSubject::Named } else { StepSubject::Other };
         let Operation { request, invoked, completed, .. } = operation;
         let (id, end) = (history.id(operation), end(operation));
         let asks = format!("{id} asks{}: {request}", contacts(run, place));
@@ -110,10 +148,10 @@ fn steps(run: &Run) -> Vec<StoryLine> {
         let is_alone = instants.partition_point(|at| at <= completed) - before <= 2;
         if is_alone {
             let says = format!("{asks}, and {end} after {}", completed.since(*invoked));
-            steps.push(StoryLine { at: *invoked, says, is_needed });
+            steps.push(StoryLine { at: *invoked, says, about });
         } else {
-            steps.push(StoryLine { at: *invoked, says: asks, is_needed });
-            steps.push(StoryLine { at: *completed, says: format!("{id} {end}"), is_needed });
+            steps.push(StoryLine { at: *invoked, says: asks, about });
+            steps.push(StoryLine { at: *completed, says: format!("{id} {end}"), about });
         }
     }
     steps.arrange_by_key(|step| step.at);
@@ -148,9 +186,9 @@ fn faults(run: &Run) -> impl Iterator<Item = StoryLine> {
         let over = over.map(|at| StoryLine {
             at,
             says: format!("{} \"{}\" is over", fault.kind, fault.id),
-            is_needed: true,
+            about: StepSubject::Fault,
         });
-        [StoryLine { at: start, says, is_needed: true }].into_iter().chain(over)
+        [StoryLine { at: start, says, about: StepSubject::Fault }].into_iter().chain(over)
     })
 }
 
@@ -186,7 +224,7 @@ fn leaders(run: &Run) -> impl Iterator<Item = StoryLine> {
     let leaders = roles.filter(|record| run.trace.label(record.label) == "leader");
     leaders.map(|record| {
         let says = format!("{} becomes leader, epoch {}", run.name(NodeId(record.fact.a)), record.fact.c);
-        StoryLine { at: record.fact.time, says, is_needed: false }
+        StoryLine { at: record.fact.time, says, about: StepSubject::Other }
     })
 }
 
@@ -201,7 +239,8 @@ mod tests {
     #[test]
     fn a_long_story_loses_its_middle() {
         let check = |count: usize, needed: &[usize], expected: &[std::ops::RangeInclusive<usize>]| {
-            let step = |place| StoryLine { at: Time::ZERO, says: String::new(), is_needed: needed.contains(&place) };
+            let about = |place| if needed.contains(&place) { StepSubject::Fault } else { StepSubject::Other };
+            let step = |place| StoryLine { at: Time::ZERO, says: String::new(), about: about(place) };
             let steps: Vec<_> = (0..count).map(step).collect();
             let expected: Vec<_> = expected.iter().cloned().flatten().collect();
             assert_eq!(shown(&steps), expected, "{count} steps, of which {needed:?} are needed");
@@ -244,5 +283,31 @@ mod tests {
             let id = run.history().id(&run.history().operations[place]);
             assert!(text.contains(&format!("{id} asks")), "{id} in {text}");
         }
+    }
+
+    #[test]
+    fn a_story_of_many_faults_is_a_summary() {
+        let pause = |number: u64| json!({ "pause": { "where": ["store-0"], "at": format!("{}ms", 100 + number * 5), "for": "1ms" } });
+        let restart =
+            json!({ "restart": { "where": ["store-0"], "at": "800ms", "after": "1ms", "disk_keeps": "nothing" } });
+        let script = json!([
+            { "number": 0, "at": "10ms", "write": { "key": 0, "value": 1 } },
+            { "number": 1, "at": "900ms", "read": { "key": 0 } }
+        ]);
+        let text = json!({
+            "version": 1, "title": "Forgotten", "duration": "1s",
+            "services": { "store": { "single": { "sync": "never", "without": ["sync_before_ack"] } } },
+            "clients": { "a": { "calls": "store", "operations": { "script": script } } },
+            "faults": (0..100).map(pause).chain([restart]).collect::<Vec<_>>(),
+            "hypothesis": { "always": ["linearizable"] }
+        });
+        let scenario = Scenario::parse("story", text.to_string().as_bytes(), &Registry::standard())
+            .unwrap_or_else(|problems| panic!("{problems}"));
+        let mut text = String::new();
+        happened(&mut text, &scenario.run(RunOptions { seed: 1, keep_trace: true }).expect("a run"));
+        // 101 faults start and end, and each of two operations is one step.
+        assert!(text.starts_with("The result has 204 steps"), "{text}");
+        assert!(text.contains("Faults: 100 pause, 1 restart.") && text.contains("a-1 asks store-0: read"), "{text}");
+        assert!(text.lines().count() <= 6, "{text}");
     }
 }
