@@ -8,6 +8,7 @@ use serde_json::json;
 
 use crate::check::Verdict;
 use crate::explore::{Detail, Row, check_determinism};
+use crate::host::End;
 use crate::kernel::Time;
 use crate::report::{
     Audience, Runs, Side, TraceFile, TraceForm, details, document, history_edn, history_lines, opening, outcome,
@@ -111,7 +112,12 @@ pub(super) fn run(
     let wants_trace = arguments.out.is_some() && matches!(run.verdict, Verdict::Refuted(_));
     if wants_trace && !keep_trace {
         // The trace is kept only when it is wanted; the second run is the same run.
-        run = quietly(|| scenario.run(RunOptions { seed, keep_trace: true }))?.0;
+        let traced = quietly(|| scenario.run(RunOptions { seed, keep_trace: true }))?.0;
+        if traced.ended_early == Some(End::MemorySpent) {
+            output.hint("trace.bin is not written: the trace would exceed \"memory\" in \"limits\"");
+        } else {
+            run = traced;
+        }
     }
     finish(&scenario, arguments, &traces, &run, Some(elapsed), output)
 }

@@ -103,6 +103,9 @@ pub(super) fn sweep(
             "error: the seeds are missing: add --seeds A..B, or \"sweep\": { \"repeat\": N } in the file",
         ));
     };
+    if let Some(large) = points.iter().rfind(|point| point.scenario.has_large_load()) {
+        output.warn(&large.scenario.warnings);
+    }
     let is_open =
         [(arguments.until_width.is_some(), "--until-width"), (arguments.until_plateau.is_some(), "--until-plateau")];
     if let Some((_, name)) = is_open.into_iter().find(|&(is_asked, _)| is_asked && points.len() > 1) {

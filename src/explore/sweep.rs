@@ -129,8 +129,8 @@ impl Sweep {
         (0..self.len()).filter(|&index| self.shard.has(index))
     }
 
-    /// Makes every run of the shard that is not in `done`, on `jobs` threads (at least one), and delivers the rows as they finish:
-    /// seed by seed, each at every point, so that the rows after an interruption can be compared. Stops early if `cancel` is set,
+    /// Makes every run of the shard that is not in `done`, on `jobs` threads (at least one; fewer if the runs would
+    /// together exceed the memory limit of a scenario), and delivers the rows as they finish: seed by seed, each at every point, so that the rows after an interruption can be compared. Stops early if `cancel` is set,
     /// or `row` says so: runs in progress still finish and are delivered, unless their scenario is
     /// [cancelled](Scenario::cancelled_by).
     ///
@@ -145,6 +145,7 @@ impl Sweep {
     ) -> Result<(), SweepError> {
         let (next, stop) = (AtomicU64::new(0), AtomicBool::new(false));
         let most = usize::try_from(self.runs()).unwrap_or(usize::MAX);
+        let jobs = self.points.iter().map(|point| point.scenario.runs_at_once()).fold(jobs, usize::min);
         let (send, receive) = mpsc::channel();
         std::thread::scope(|scope| {
             for _ in 0..jobs.clamp(1, most.max(1)) {

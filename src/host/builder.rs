@@ -357,6 +357,8 @@ impl Builder {
             next_check: 0,
             told: None,
             cancelled: None,
+            memory_limit: u64::MAX,
+            usage: Default::default(),
         };
         simulation.schedule_starts();
         Ok(simulation)

@@ -271,6 +271,10 @@ impl OpenCalls {
         self.open.get_mut(id)
     }
 
+    pub(crate) const fn open_count(&self) -> u64 {
+        self.open.len() as u64
+    }
+
     pub(crate) fn is_open(&self, id: CallId) -> bool {
         self.open.get(id).is_some()
     }

@@ -70,6 +70,8 @@ pub enum End {
         /// What the panic said.
         message: String,
     },
+    /// The run would need more memory than its limit allows.
+    MemorySpent,
 }
 
 /// Access to the messages of one service, whatever their type.

@@ -48,6 +48,7 @@ mod disk_faults;
 mod disturb;
 mod drive;
 mod event;
+mod footprint;
 mod life;
 mod link_faults;
 mod links;
@@ -99,6 +100,8 @@ pub use disk::{
 pub use disk_faults::{DiskAccess, DiskFault};
 pub use drive::DiskTiming;
 pub use event::class;
+#[doc(hidden)]
+pub use footprint::Footprint;
 pub use life::{CrashSettings, FaultId};
 pub use links::{BurstLoss, ConnectionFault, Cut, CutAt, LinkFault, Links, MessageDeed, MessageFault, OldPlace};
 pub use message_log::{Passage, SentMessage};

@@ -10,6 +10,10 @@ use super::{NodeId, Simulation};
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Readings {
     series: Option<BTreeMap<(NodeId, &'static str), Series>>,
+    /// The number of values in all series.
+    count: u64,
+    /// The sum of the last values of the gauges [`REQUESTS`] and [`MESSAGES`].
+    unfinished: u64,
 }
 
 #[derive(Clone, Debug)]
@@ -41,12 +45,27 @@ impl Readings {
     pub(crate) fn add(&mut self, node: NodeId, (kind, name): (ReadingKind, &'static str), now: Time, value: u64) {
         if let Some(series) = &mut self.series {
             let series = series.entry((node, name)).or_insert_with(|| Series { kind, values: Vec::new() });
+            if kind == ReadingKind::Gauge && [REQUESTS, MESSAGES].contains(&name) {
+                let before = series.values.last().map_or(0, |&(_, before)| before);
+                self.unfinished = self.unfinished.saturating_sub(before).saturating_add(value);
+            }
             series.values.push((now, value));
+            self.count += 1;
         }
+    }
+
+    pub(crate) const fn count(&self) -> u64 {
+        self.count
+    }
+
+    /// The number of requests and queued messages that all nodes have now.
+    pub(crate) const fn unfinished(&self) -> u64 {
+        self.unfinished
     }
 
     pub(crate) fn clear(&mut self) {
         self.series.iter_mut().for_each(BTreeMap::clear);
+        (self.count, self.unfinished) = (0, 0);
     }
 }
 

@@ -11,6 +11,7 @@ use partita_kernel::{EventClass, Span, Time, stable_hash};
 use super::call_packet::{CallPacket, Expiry, said};
 use super::core::{Bodies, CLIENT, Core, CoreDraws, CurrentEvent, End, NO_RECORD};
 use super::event::{Body, Event, Packet, Task, class};
+use super::footprint::Usage;
 use super::parts::{NodeParts, NodeState};
 use super::point::Point;
 use super::record::{Census, Tag};
@@ -105,6 +106,9 @@ pub struct Simulation {
     pub(crate) told: Option<Step>,
     /// Ends the run when it is set.
     pub(crate) cancelled: Option<&'static AtomicBool>,
+    /// The largest estimated memory, in bytes.
+    pub(crate) memory_limit: u64,
+    pub(crate) usage: Usage,
 }
 
 impl Simulation {
@@ -156,6 +160,7 @@ impl Simulation {
         self.at_this_instant = 0;
         self.next_check = 0;
         self.told = None;
+        self.usage = Usage::default();
         self.schedule_starts();
     }
 
@@ -220,7 +225,8 @@ impl Simulation {
     fn may_go_on(&mut self) -> bool {
         let is_cancelled =
             self.events >= BETWEEN_CHECKS && self.cancelled.is_some_and(|flag| flag.load(Ordering::Relaxed));
-        if is_cancelled || self.limits.are_passed(self.events, self.at_this_instant) {
+        let is_too_large = self.footprint().total() > self.memory_limit;
+        if is_cancelled || is_too_large || self.limits.are_passed(self.events, self.at_this_instant) {
             return false;
         }
         let allowed =
@@ -310,7 +316,7 @@ impl Simulation {
     #[cold]
     fn give_up_run(&mut self, class: EventClass, event: &Event) {
         let end = if !self.limits.are_passed(self.events, self.at_this_instant) {
-            End::Cancelled
+            if self.footprint().total() > self.memory_limit { End::MemorySpent } else { End::Cancelled }
         } else if self.events <= self.limits.events {
             End::EndlessLoop { at: self.now() }
         } else {
@@ -449,6 +455,7 @@ impl Simulation {
         let Some(call) = self.core.calls.close(id) else { return };
         let now = self.core.now();
         self.core.calls.note_ended(id, now, &result);
+        result.iter().for_each(|reply| self.usage.add_reply(reply));
         if let Some((_, deadline)) = call.deadline {
             self.core.agenda.cancel(deadline);
         }

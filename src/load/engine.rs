@@ -128,6 +128,7 @@ impl Load {
             Due::Retry { session, attempt } => self.send(simulation, client, session, attempt),
             Due::Arrival(planned) => {
                 let client_state = self.client(client);
+                simulation.count_operation(client_state.node);
                 let next = if planned.number >= SURGE {
                     simulation.touch_surge(client_state.node);
                     client_state.surge.as_mut().and_then(OperationSource::after_arrival)

@@ -145,6 +145,7 @@ fn ended(end: Option<&End>) -> &'static str {
         Some(End::Panic { .. }) => "node_panic",
         Some(End::EndlessLoop { .. }) => "endless_loop",
         Some(End::BudgetSpent) => "event_budget_spent",
+        Some(End::MemorySpent) => "memory_limit_reached",
         Some(_) => "numbers_exhausted",
     }
 }

@@ -1,6 +1,7 @@
 //! Texts of scenarios and checks, made short for a screen.
 
 use crate::check::{Phase, Quantity};
+use crate::host::End;
 use crate::kernel::Span;
 use crate::scenario::{Run, Scenario, duration};
 
@@ -8,7 +9,7 @@ use super::figures::{label, words};
 
 /// The answer to the question of a scenario, in which figures stand in braces: `{stale_reads of store}`. They are those of this run.
 pub(super) fn answered(scenario: &Scenario, run: &Run) -> String {
-    let (mut text, mut rest) = (String::new(), scenario.answer.as_str());
+    let (mut text, mut rest) = (String::new(), answer_for(scenario, run));
     while let Some((before, behind)) = rest.split_once('{') {
         text.push_str(before);
         let Some((name, after)) = behind.split_once('}') else {
@@ -25,9 +26,14 @@ pub(super) fn answered(scenario: &Scenario, run: &Run) -> String {
     text + rest
 }
 
+/// The scenario's answer is about a whole run, so a run that was stopped before it could be judged has none.
+fn answer_for<'a>(scenario: &'a Scenario, run: &Run) -> &'a str {
+    if matches!(run.ended_early, Some(End::MemorySpent | End::Cancelled)) { "" } else { &scenario.answer }
+}
+
 /// The figures that an answer names, each with its name: `("latency p99 of shoppers", "1.2s")`.
 pub(super) fn asked(scenario: &Scenario, run: &Run) -> Vec<(String, String)> {
-    let names = scenario.answer.split('{').skip(1).filter_map(|behind| behind.split_once('}'));
+    let names = answer_for(scenario, run).split('{').skip(1).filter_map(|behind| behind.split_once('}'));
     names
         .filter_map(|(name, _)| Some((name.trim_end_matches(" of all").replace('_', " "), figure(run, name)?)))
         .collect()

@@ -39,12 +39,6 @@ pub(super) struct Base {
 }
 
 impl Scenario {
-    /// Whether one of its warnings is about the memory of a run: the user needs it before that run.
-    #[doc(hidden)]
-    pub fn has_large_load(&self) -> bool {
-        self.clients.iter().any(|client| warnings::excess(&client.written.workload, self.duration).is_some())
-    }
-
     /// The scenario as it stands, and what its file says of other values, unchecked.
     pub(super) fn read_base(document: &Document, registry: &Registry) -> Result<Base, Problems> {
         let mut problems = document.problems();
@@ -95,7 +89,6 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
     if written.breaks.chaos.chaos.is_some() {
         warnings::spared_by_chaos(written_services, &mut warnings);
     }
-    warnings::large_loads(written_clients, written.duration, &mut warnings);
     let flow = Flow::new(written_services, &resolved);
     flow.find_circles(problems, &mut warnings);
     flow.find_wrong_caches(problems);
@@ -132,7 +125,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
     for service in &mut services {
         service.others = layout.other_settings(&service.name).to_vec();
     }
-    Scenario {
+    let mut scenario = Scenario {
         title: written.title,
         story: written.story,
         question: written.question,
@@ -151,6 +144,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         priorities: written.priorities,
         heal: written.heal,
         limits: written.limits,
+        memory_limit: written.memory_limit,
         holders: holders(&services),
         zones: layout.zone_names(),
         link,
@@ -165,7 +159,11 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         varied: None,
         points,
         cancelled: None,
+    };
+    if problems.is_empty() {
+        warnings::large_load(&mut scenario, written_clients.iter().map(|(name, _)| name));
     }
+    scenario
 }
 
 /// Finds expectations of clients and services that there are not, or that they cannot be about.

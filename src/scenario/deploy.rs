@@ -13,7 +13,8 @@ use super::registry::Watched;
 pub struct RunOptions {
     /// Decides everything that is left to chance.
     pub seed: u64,
-    /// Whether every record of the trace is kept. The run is the same with and without.
+    /// Whether every record of the trace is kept. The run is the same with and without, unless the records make it
+    /// reach its memory limit.
     pub keep_trace: bool,
 }
 
@@ -39,9 +40,7 @@ impl Scenario {
             builder.keep_trace();
         }
         let expects = |is: fn(&Expectation) -> bool| self.hypothesis.expectations.iter().any(|(_, what)| is(what));
-        let scales = self.services.iter().any(|service| service.operated.scale.is_some());
-        let has_guards = self.clients.iter().any(|client| client.written.guarded.is_some());
-        if self.has_calls_between_services() || scales || has_guards || expects(Expectation::is_of_strain) {
+        if self.keeps_calls() {
             builder.keep_calls();
         }
         if self.shuffle_ties {
@@ -71,6 +70,14 @@ impl Scenario {
             simulation.cancelled_by(flag);
         }
         Ok(simulation)
+    }
+
+    /// Whether its runs keep every call and reading.
+    pub(super) fn keeps_calls(&self) -> bool {
+        let scales = self.services.iter().any(|service| service.operated.scale.is_some());
+        let has_guards = self.clients.iter().any(|client| client.written.guarded.is_some());
+        let judges_strain = self.hypothesis.expectations.iter().any(|(_, what)| what.is_of_strain());
+        self.has_calls_between_services() || scales || has_guards || judges_strain
     }
 
     /// Lets only those call a service that may.

@@ -270,15 +270,20 @@ fn ended(end: &End, simulation: &Simulation) -> Check {
         ),
     };
     let anomaly = if let End::Panic { message, .. } = end { Some(kind_of_panic(message)) } else { None };
+    Check { name: name.to_owned(), verdict, anomaly, ..incomplete(&observed, explanation) }
+}
+
+/// The check of a run that was stopped before its end.
+pub(super) fn incomplete(observed: &str, explanation: String) -> Check {
     Check {
-        name: name.to_owned(),
+        name: "completes".to_owned(),
         service: None,
         phase: Phase::Always,
-        verdict,
-        observed,
+        verdict: Verdict::Inconclusive,
+        observed: observed.to_owned(),
         expected: "a run that reaches its end".to_owned(),
         explanation,
-        anomaly,
+        anomaly: None,
         prefix: None,
         operations: Vec::new(),
         edges: Vec::new(),

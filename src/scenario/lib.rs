@@ -32,6 +32,7 @@ pub mod input;
 mod judge;
 mod kinds;
 mod layout;
+mod memory;
 mod model;
 mod nemesis;
 mod network;

@@ -63,6 +63,8 @@ pub struct Scenario {
     pub(super) priorities: Option<PrioritySettings>,
     pub(super) heal: Heal,
     pub(super) limits: Limits,
+    /// The memory limit of a run in bytes, if the file sets one.
+    pub(super) memory_limit: Option<u64>,
     /// The result of [`Self::holder`] for each service.
     pub(super) holders: Vec<usize>,
     /// The names of the zones; of the only one, which need not have any, perhaps the empty name.

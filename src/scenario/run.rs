@@ -15,7 +15,8 @@ use super::evidence::ServiceEvidence;
 use super::gauges::gauges;
 use super::guard_uses::guard_uses;
 use super::heal::Heal;
-use super::judge::{Finished, judge};
+use super::judge::{Finished, incomplete, judge};
+use super::memory::{self, Forecast};
 use super::model::{Scenario, client_settings};
 use super::nemesis::{self, Generator};
 use super::outcome::{Run, RunError};
@@ -99,6 +100,8 @@ pub(super) struct ActiveRun<'a> {
     /// The replicas that have failed permanently.
     frozen: Vec<NodeId>,
     scaling: Scaling,
+    /// Why the load cannot fit into the memory limit, if that is known from the start.
+    excess: Option<String>,
     /// Whether what only reports of this run read is to be found out, too.
     is_reported: bool,
 }
@@ -151,6 +154,9 @@ impl<'a> ActiveRun<'a> {
             made.push((generator, faults.len()));
             plan.faults.extend(faults);
         }
+        let excess = Forecast::new(scenario, &plan).excess();
+        // Without any memory, the run ends before its first event.
+        simulation.limit_memory(if excess.is_some() { 0 } else { scenario.most_memory() });
         // A run whose faults do not heal goes on until it has settled, twice if every key is read again.
         let horizon = scenario.patience() + scenario.settle.times(2);
         let mut injector = Injector::new(plan, seed, &simulation).map_err(RunError::Plan)?.up_to(horizon);
@@ -175,6 +181,7 @@ impl<'a> ActiveRun<'a> {
             recovery: None,
             frozen: Vec::new(),
             scaling,
+            excess,
             is_reported: true,
         })
     }
@@ -362,6 +369,7 @@ impl<'a> ActiveRun<'a> {
             recovery,
             frozen,
             scaling,
+            excess,
             is_reported,
             ..
         } = self;
@@ -391,7 +399,13 @@ impl<'a> ActiveRun<'a> {
             ended_early: ended_early.as_ref(),
             simulation: &simulation,
         };
-        let checks = judge(scenario, &finished);
+        let checks = match ended_early {
+            Some(End::MemorySpent) => {
+                let explanation = excess.unwrap_or_else(|| memory::reached(scenario, &simulation));
+                vec![incomplete("the memory limit was reached", explanation)]
+            }
+            _ => judge(scenario, &finished),
+        };
         let verdict = Check::verdict_of(&checks);
         let metrics = Metrics::of(history, &windows, Phase::Always);
         let unavailable_by_design = reach.unavailable_by_design(scenario, history, simulated);

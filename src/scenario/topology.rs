@@ -102,7 +102,7 @@ pub struct Multiplied {
 
 impl Scenario {
     /// A request of each kind that a client makes, and its name in findings.
-    fn requests_of(&self, client: &str) -> Vec<(&'static str, Request)> {
+    pub(super) fn requests_of(&self, client: &str) -> Vec<(&'static str, Request)> {
         let key = Key(0);
         let operations = &self.resolved["clients"][client]["operations"];
         let has_weight =

@@ -3,12 +3,11 @@
 
 use serde_json::{Value, json};
 
-use partita_kernel::{Span, Time};
-use partita_load::{Arrivals, Generated, Workload};
 use partita_store::Tolerance;
 
-use super::clients::WrittenClient;
 use super::input::Spanned;
+use super::memory::{ADVICE, Forecast};
+use super::model::Scenario;
 use super::problem::{Problem, Problems, quoted};
 use super::written::Deployed;
 
@@ -48,35 +47,12 @@ pub(super) fn spared_by_chaos(services: &[(Spanned<String>, Option<Deployed>)], 
     }
 }
 
-/// The memory of a run for each operation, at least, and the number of operations from which on that deserves a warning.
-const BYTES_PER_OPERATION: u64 = 600;
-const MANY_OPERATIONS: u64 = 5_000_000;
-
-/// The number of operations of an open load, if there are too many for a usual machine.
-pub(super) fn excess(workload: &Workload, duration: Span) -> Option<u64> {
-    let Workload::Generated(Generated { arrivals: Arrivals::Open { rate, .. }, start, .. }) = workload else {
-        return None;
-    };
-    Some(rate.operations_in((Time::ZERO + duration).since(*start))).filter(|&count| count >= MANY_OPERATIONS)
-}
-
-/// Clients whose operations need gigabytes.
-pub(super) fn large_loads(
-    clients: &[(Spanned<String>, Option<WrittenClient>)],
-    duration: Span,
-    warnings: &mut Problems,
-) {
-    for (name, client) in clients {
-        if let Some(operations) = client.as_ref().and_then(|client| excess(&client.workload, duration)) {
-            let says = format!(
-                "the client {} starts about {} million operations, which need {} GB of memory or more",
-                quoted(&name.value),
-                operations / 1_000_000,
-                operations / 1_000_000 * BYTES_PER_OPERATION / 1_000
-            );
-            let help = "lower its rate or the \"duration\"; many short runs of a sweep need less than one long run";
-            warnings.add(Problem::new(&name.place, says).help(help));
-        }
+/// Warns of a load that needs much memory, at the client with the most operations.
+pub(super) fn large_load<'a>(scenario: &mut Scenario, mut clients: impl Iterator<Item = &'a Spanned<String>>) {
+    if let Some((name, says)) = Forecast::new(scenario, &scenario.plan).large()
+        && let Some(client) = clients.find(|client| client.value == name)
+    {
+        scenario.warnings.add(Problem::new(&client.place, says).help(ADVICE));
     }
 }
 
@@ -91,7 +67,7 @@ pub(super) fn sentences(warnings: &Problems) -> impl Iterator<Item = String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Document, Registry, RunOptions, Scenario};
+    use crate::{Document, Registry, RunOptions};
 
     fn read(value: &Value) -> Scenario {
         let document = Document::from_value("test", value).expect("not too deep");
@@ -144,8 +120,8 @@ mod tests {
             assert_eq!(sentences(&scenario.warnings).collect::<Vec<_>>(), expected);
             assert_eq!(scenario.has_large_load(), !expected.is_empty());
         };
-        let says = "The client \"staff\" starts about 5 million operations, which need 3 GB of memory or more.";
-        check("1000/s", "4999s", &[]);
+        let says = "The client \"staff\" starts about 5000000 operations, which need 3 GB of memory or more.";
+        check("1000/s", "833s", &[]);
         check("1000/s", "5000s", &[says]);
         check("5000000/s", "1s", &[says]);
     }

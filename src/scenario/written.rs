@@ -16,7 +16,7 @@ use super::grid::{WrittenGrid, grid};
 use super::heal::{Heal, read_heal};
 use super::hypothesis::{Hypothesis, hypothesis};
 use super::input::{
-    Fields, Shape, Spanned, boolean, count, duration, list, map, name, object, one_of, positive_duration, text,
+    Fields, Shape, Spanned, boolean, count, duration, list, map, name, object, one_of, positive_duration, size, text,
 };
 use super::model::Operated;
 use super::nemesis::{WrittenNemesis, nemeses};
@@ -48,6 +48,7 @@ pub(super) struct WrittenFile {
     pub(super) priorities: Option<PrioritySettings>,
     pub(super) heal: Heal,
     pub(super) limits: Limits,
+    pub(super) memory_limit: Option<u64>,
     pub(super) hosts: Option<Hosts>,
     pub(super) network: NetworkSpec,
     pub(super) services: Option<Vec<(Spanned<String>, Option<Deployed>)>>,
@@ -131,6 +132,7 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
         fields.maybe("scheduling", "Extra delays of messages that make rare schedules likely.", scheduling());
     let heal = read_heal(fields);
     let limits = fields.optional("limits", "The limits at which a run is aborted.", object(limits), empty());
+    let (limits, memory_limit) = limits.unwrap_or_default();
     let hosts = fields.optional("hosts", "Zones, and the placement of services in them.", hosts(), empty());
     let network = fields.optional("network", "The behaviour of links.", network(), empty());
     let services = fields.required("services", "The services, by name; at least one.", map(service.lenient()));
@@ -171,7 +173,8 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
         shuffle_ties: ties.unwrap_or_default(),
         priorities: priorities.flatten(),
         heal: heal.unwrap_or_default(),
-        limits: limits.unwrap_or_default(),
+        limits,
+        memory_limit,
         hosts,
         network: network.unwrap_or_default(),
         services,
@@ -202,7 +205,7 @@ fn breaks(fields: &mut Fields<'_>, services: Services, known: &[RarePoint]) -> B
     }
 }
 
-fn limits(fields: &mut Fields<'_>) -> Option<Limits> {
+fn limits(fields: &mut Fields<'_>) -> Option<(Limits, Option<u64>)> {
     let default = Limits::default();
     let events = fields.optional(
         "events",
@@ -216,5 +219,10 @@ fn limits(fields: &mut Fields<'_>) -> Option<Limits> {
         count(1..=1 << 36),
         default.events_at_one_instant,
     );
-    Some(Limits { events: events?, events_at_one_instant: at_once? })
+    let memory = fields.maybe(
+        "memory",
+        "The estimated memory of one run; with more it is inconclusive. By default 8GB, and 3GB in the playground.",
+        size(),
+    );
+    Some((Limits { events: events?, events_at_one_instant: at_once? }, memory?))
 }

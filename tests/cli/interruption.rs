@@ -44,7 +44,7 @@ fn end_of(running: Child) -> Output {
 
 /// A scenario of which a single run takes days.
 const ENDLESS: &str = r#"{
-  "version": 1, "title": "Endless", "duration": "1000000h", "network": {}, "limits": { "events": 68719476736 },
+  "version": 1, "title": "Endless", "duration": "1000000h", "network": {}, "limits": { "events": 68719476736, "memory": "1000GB" },
   "services": { "store": { "raft": { "replicas": 3 } } },
   "clients": { "shoppers": { "calls": "store", "arrivals": { "constant": "1/m" }, "operations": { "read": 1, "write": 1 } } },
   "hypothesis": { "always": ["linearizable"] }

@@ -1,0 +1,99 @@
+//! Loads at and beyond the memory limit. An operation counts 600 bytes, and a kept call 450.
+
+use serde_json::{Value, json};
+
+use partita_check::Verdict;
+use partita_host::End;
+
+use crate::{Document, Registry, Run, RunOptions, Scenario};
+
+/// A client with 1,000 reads a second for 10 s, and a store; each change is a pointer and its value.
+fn scenario(changes: &[(&str, Value)]) -> Scenario {
+    let file = json!({
+        "version": 1, "title": "Load", "duration": "10s", "services": { "api": { "single": {} } },
+        "clients": { "users": { "calls": "api", "arrivals": { "constant": "1000/s" }, "operations": { "read": 1 } } },
+        "hypothesis": { "always": [{ "availability": { "at_least": "99%" } }] }
+    });
+    let mut document = Document::from_value("test", &file).expect("not too deep");
+    for (pointer, value) in changes {
+        document = document.set(pointer, &value.to_string()).expect("a place in the file");
+    }
+    Scenario::read(&document, &Registry::standard()).unwrap_or_else(|problems| panic!("{problems}"))
+}
+
+fn limit(memory: &str) -> (&'static str, Value) {
+    ("/limits", json!({ "memory": memory }))
+}
+
+fn handler(steps: Value) -> Value {
+    json!({ "handler": { "replicas": 1, "deadlines": "ignore", "steps": steps } })
+}
+
+fn run(changes: &[(&str, Value)], keep_trace: bool) -> Run {
+    scenario(changes).run(RunOptions { seed: 1, keep_trace }).expect("a run")
+}
+
+/// Checks that a run has ended at its limit with this explanation, and returns the number of its operations.
+fn stopped(run: &Run, says: &str) -> usize {
+    assert_eq!((run.verdict, &run.ended_early), (Verdict::Inconclusive, &Some(End::MemorySpent)));
+    let [check] = &run.checks[..] else { panic!("a part of a run is not judged: {:?}", run.checks) };
+    for part in [says, "the client \"users\"", "\"limits\": { \"memory\""] {
+        assert!(check.explanation.contains(part), "no {part:?} in {}", check.explanation);
+    }
+    run.history().operations.len()
+}
+
+#[test]
+fn a_limit_that_is_not_reached_changes_nothing() {
+    let (free, limited) = (run(&[], false), run(&[limit("7MB")], false));
+    assert_eq!((limited.verdict, limited.digest().value()), (Verdict::Holds, free.digest().value()));
+}
+
+#[test]
+fn a_load_that_is_plainly_too_large_does_not_start() {
+    let says = "starts about 10000 operations, which need 6 MB of memory or more, and the limit is 5 MB";
+    assert_eq!(stopped(&run(&[limit("5MB")], false), says), 0);
+    let says = "starts about 86 million operations, which need 51.8 GB of memory or more, and the limit is 8 GB";
+    assert_eq!(stopped(&run(&[("/duration", json!("1d"))], false), says), 0);
+    // 8 s of the usual load, 1 s of a thousand times as much, and 1 s of a million times as much.
+    let surge =
+        |at: &str, lasts: &str| json!({ "surge": { "where": ["users"], "factor": 1000, "at": at, "for": lasts } });
+    let surges = ("/faults", json!([surge("1s", "2s"), surge("2s", "1s")]));
+    assert_eq!(stopped(&run(&[surges], false), "starts about 1001 million operations"), 0);
+}
+
+#[test]
+fn a_closed_loop_ends_at_the_limit() {
+    let closed = ("/clients/users/arrivals", json!({ "closed": { "sessions": 10, "think": "1ms" } }));
+    let operations =
+        stopped(&run(&[limit("6MB"), ("/duration", json!("1h")), closed], false), "the history of operations");
+    // The limit is checked every 4,096 events, and an operation has at least three.
+    assert!((9_900..=10_000 + 4_096 / 3).contains(&operations), "{operations}");
+}
+
+#[test]
+fn the_explanation_names_what_takes_the_memory() {
+    let check = |changes: &[(&str, Value)], keep_trace, says| {
+        stopped(&run(&[&[limit("7MB")], changes].concat(), keep_trace), says);
+    };
+    check(&[], true, "for the trace");
+    let fan = handler(json!(vec![json!({ "call": "store" }); 20]));
+    check(&[("/services", json!({ "api": fan, "store": { "single": {} } }))], false, "for the calls to services");
+    let slow = ("/services/api", handler(json!([{ "work": "1s" }])));
+    check(&[slow, ("/clients/users/guards", json!([]))], false, "for requests that pile up");
+    let log = ("/clients/users/operations", json!({ "read": 1, "append": 1 }));
+    check(&[("/services/api", json!({ "raft": {} })), log], false, "for the lists that reads return");
+}
+
+#[test]
+fn warnings_and_sweeps_count_the_calls_of_an_operation() {
+    let services = json!({ "api": handler(json!([{ "call": "store" }])), "store": { "single": {} } });
+    let changes = [("/services", services), ("/duration", json!("2000s"))];
+    // Two million operations with two calls each: 2 * (600 + 2 * 450) MB.
+    let large = scenario(&changes);
+    assert!(large.warnings.to_string().contains("2000000 operations, which need 3 GB"), "{}", large.warnings);
+    assert_eq!(large.runs_at_once(), 8 / 3);
+    let allowed = scenario(&[&changes[..], &[limit("30GB")]].concat());
+    assert!(allowed.warnings.is_empty() && !allowed.has_large_load());
+    assert_eq!(allowed.runs_at_once(), 10);
+}
