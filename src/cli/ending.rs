@@ -1,4 +1,4 @@
-//! Early termination of a command with many runs, on an interrupt or at its time limit. No run begins after that; runs in progress
+//! Early termination of a command, on an interrupt or at its time limit. No run begins after that; runs in progress
 //! may take a moment longer and are then abandoned.
 
 use std::sync::Once;
@@ -18,6 +18,8 @@ const TICK: Duration = Duration::from_millis(20);
 
 static IS_INTERRUPTED: AtomicBool = AtomicBool::new(false);
 static IS_CANCELLED: AtomicBool = AtomicBool::new(false);
+/// Set while no work is under way that would notice an interrupt.
+static ENDS_AT_ONCE: AtomicBool = AtomicBool::new(false);
 
 /// Set when the process is interrupted; a second interruption ends it at once.
 pub(super) fn interrupted() -> &'static AtomicBool {
@@ -25,13 +27,24 @@ pub(super) fn interrupted() -> &'static AtomicBool {
     HANDLER.call_once(|| {
         // Without a handler an interruption ends the process, and the journal keeps what was finished all the same.
         let _ = ctrlc::set_handler(|| {
-            if IS_INTERRUPTED.swap(true, Ordering::Relaxed) {
+            if IS_INTERRUPTED.swap(true, Ordering::Relaxed) || ENDS_AT_ONCE.load(Ordering::Relaxed) {
                 std::process::exit(i32::from(INTERRUPTED));
             }
             after(MOMENT, || IS_CANCELLED.store(true, Ordering::Relaxed));
         });
     });
     &IS_INTERRUPTED
+}
+
+/// Lets an interrupt end the process at once, as it does without a handler: at a prompt, nothing checks [`interrupted`].
+pub(super) fn end_at_next_interrupt() {
+    ENDS_AT_ONCE.store(true, Ordering::Relaxed);
+}
+
+/// Undoes [`end_at_next_interrupt`], and returns [`interrupted`].
+pub(super) fn wait_at_next_interrupt() -> &'static AtomicBool {
+    ENDS_AT_ONCE.store(false, Ordering::Relaxed);
+    interrupted()
 }
 
 /// Set a moment after the process was interrupted.

@@ -25,6 +25,7 @@ mod many;
 mod new;
 mod output;
 mod plot;
+mod progress;
 mod resolved;
 mod run;
 mod schema;

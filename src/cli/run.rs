@@ -1,6 +1,7 @@
 //! `partita run`: one run of a scenario, to a verdict.
 
 use std::path::{Path, PathBuf};
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use clap::Args;
@@ -18,14 +19,18 @@ use crate::scenario::{Registry, Run, RunOptions, Scenario, scripted};
 
 use super::compare::{self, Compared};
 use super::discord::{self, Discordant};
+use super::ending::{INTERRUPTED, interrupted};
 use super::files::{self, Chosen};
 use super::journal;
 use super::leftovers;
 use super::output::{CommandError, Output, OutputFormat};
+use super::progress::{how_far, watched};
 use super::timed::quietly;
 use super::trace;
 
 /// Runs a scenario and judges its hypothesis, or compares two scenarios under one seed.
+///
+/// A long run shows its progress in a terminal. An interrupt ends it with exit code 130, and its files hold the results so far.
 #[derive(Args)]
 pub(super) struct RunArguments {
     #[command(flatten)]
@@ -108,18 +113,46 @@ pub(super) fn run(
         return finish(&scenario, arguments, &traces, &run, None, output);
     }
     let keep_trace = !traces.is_empty() || arguments.report.is_some();
-    let (mut run, elapsed) = quietly(|| scenario.run(RunOptions { seed, keep_trace }))?;
+    let (mut run, elapsed) = watched(&scenario, RunOptions { seed, keep_trace })?;
+    let is_interrupted = || interrupted().load(Ordering::Relaxed);
     let wants_trace = arguments.out.is_some() && matches!(run.verdict, Verdict::Refuted(_));
-    if wants_trace && !keep_trace {
+    if wants_trace && !keep_trace && !is_interrupted() {
         // The trace is kept only when it is wanted; the second run is the same run.
-        let traced = quietly(|| scenario.run(RunOptions { seed, keep_trace: true }))?.0;
+        let (traced, _) = watched(&scenario, RunOptions { seed, keep_trace: true })?;
         if traced.ended_early == Some(End::MemorySpent) {
             output.hint("trace.bin is not written: the trace would exceed \"memory\" in \"limits\"");
-        } else {
+        } else if !is_interrupted() {
             run = traced;
         }
     }
+    if is_interrupted() {
+        return keep_part(&scenario, arguments, &traces, &run, elapsed, output);
+    }
     finish(&scenario, arguments, &traces, &run, Some(elapsed), output)
+}
+
+/// Says how far an interrupted run came, and writes the files that were asked for. The scenario's answer is about a whole run, so
+/// the report is not printed.
+fn keep_part(
+    scenario: &Scenario,
+    arguments: &RunArguments,
+    traces: &[TraceWish],
+    run: &Run,
+    elapsed: Duration,
+    output: &mut Output<'_>,
+) -> Result<u8, CommandError> {
+    let operations = run.history().operations.len();
+    output.hint(&format!("interrupted after {operations} operations: {}", how_far(run.simulated, scenario.duration)));
+    write_files(scenario, arguments, traces, run, Some(elapsed))?;
+    let paths = arguments.out.iter().chain(&arguments.report).chain(traces.iter().map(|wish| &wish.path));
+    let paths: Vec<_> = paths.map(|path| path.display().to_string()).collect();
+    if !paths.is_empty() {
+        output.hint(&format!("the results so far are in {}", paths.join(", ")));
+    }
+    if arguments.format == OutputFormat::Json {
+        output.say(&format!("{:#}\n", document(&arguments.chosen.scenario, run)))?;
+    }
+    Ok(INTERRUPTED)
 }
 
 /// Prints and writes what was asked for.

@@ -146,6 +146,7 @@ fn ended(end: Option<&End>) -> &'static str {
         Some(End::EndlessLoop { .. }) => "endless_loop",
         Some(End::BudgetSpent) => "event_budget_spent",
         Some(End::MemorySpent) => "memory_limit_reached",
+        Some(End::Cancelled) => "interrupted",
         Some(_) => "numbers_exhausted",
     }
 }

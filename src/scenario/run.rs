@@ -50,14 +50,24 @@ impl Scenario {
         self.play(RunOptions { seed, keep_trace: false }, false)
     }
 
+    /// [`Self::run`] for a user who waits: it calls `watch` with the simulated time as the run advances. A run that is cancelled
+    /// is returned as far as it came.
+    #[doc(hidden)]
+    pub fn run_watched(&self, options: RunOptions, watch: &dyn Fn(Time)) -> Result<Run, RunError> {
+        self.with_driver(options, |driver| driver.drive_watched(watch))
+    }
+
     fn play(&self, options: RunOptions, is_reported: bool) -> Result<Run, RunError> {
-        let drive = |driver: ActiveRun<'_>| ActiveRun { is_reported, ..driver }.drive();
-        let run = match self.draw(options.seed)? {
-            None => drive(self.driver(options, None)?),
-            Some((scenario, words)) => drive(scenario.driver(options, Some(words))?),
-        };
+        let run = self.with_driver(options, |driver| ActiveRun { is_reported, ..driver }.drive())?;
         // Its checks may have given up, too.
         if self.is_cancelled() { Err(RunError::Cancelled) } else { Ok(run) }
+    }
+
+    fn with_driver(&self, options: RunOptions, drive: impl FnOnce(ActiveRun<'_>) -> Run) -> Result<Run, RunError> {
+        Ok(match self.draw(options.seed)? {
+            None => drive(self.driver(options, None)?),
+            Some((scenario, words)) => drive(scenario.driver(options, Some(words))?),
+        })
     }
 
     /// The scenario with the values that a seed draws, and these in words; `None` if it draws none.
@@ -187,9 +197,14 @@ impl<'a> ActiveRun<'a> {
     }
 
     /// Until the last operation has ended; then everything heals, clients probe for liveness, and the run settles.
-    pub(super) fn drive(mut self) -> Run {
+    pub(super) fn drive(self) -> Run {
+        self.drive_watched(|_| ())
+    }
+
+    fn drive_watched(mut self, watch: impl Fn(Time)) -> Run {
         loop {
             let step = self.next_step();
+            watch(self.simulation.now());
             if let Some(ended) = self.follow(step) {
                 return self.finish(ended);
             }
@@ -403,6 +418,10 @@ impl<'a> ActiveRun<'a> {
             Some(End::MemorySpent) => {
                 let explanation = excess.unwrap_or_else(|| memory::reached(scenario, &simulation));
                 vec![incomplete("the memory limit was reached", explanation)]
+            }
+            Some(End::Cancelled) => {
+                let explanation = format!("The run was interrupted at {simulated} of {}.", scenario.duration);
+                vec![incomplete("the run was interrupted", explanation)]
             }
             _ => judge(scenario, &finished),
         };

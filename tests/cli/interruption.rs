@@ -174,3 +174,17 @@ fn an_interruption_ends_the_shrinking_of_a_sweep() {
     assert!(printed.stderr.contains("were not shrunk"), "{}", printed.stderr);
     assert!(folder.files("out").contains(&"results.csv".to_owned()), "the sweep itself is over");
 }
+
+#[test]
+fn an_interrupted_run_keeps_its_history() {
+    let folder = Folder::new("interrupted-single-run");
+    folder.write("endless.json", ENDLESS);
+    let printed = interrupted(&folder, "run endless.json --out out", hears);
+    let operations = folder.read("out/history.jsonl").lines().count();
+    for part in [&format!("interrupted after {operations} operations: "), " simulated (0%)", "so far are in out"] {
+        assert!(printed.stderr.contains(part), "{}", printed.stderr);
+    }
+    let manifest: Value = serde_json::from_str(&folder.read("out/manifest.json")).expect("JSON");
+    assert_eq!(manifest["result"]["ended"], "interrupted");
+    assert_eq!(manifest["result"]["verdict"], "inconclusive");
+}

@@ -1,0 +1,70 @@
+//! A single run that shows its progress in a terminal, and can be interrupted.
+
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::time::Duration;
+
+use indicatif::{ProgressBar, ProgressStyle};
+
+use crate::kernel::{Span, Time};
+use crate::scenario::{Run, RunOptions, Scenario};
+
+use super::ending::{end_at_next_interrupt, wait_at_next_interrupt};
+use super::output::CommandError;
+use super::timed::quietly;
+
+/// A run that ends sooner than this shows no progress.
+const SILENCE: Duration = Duration::from_secs(1);
+const REDRAW: Duration = Duration::from_millis(200);
+
+/// Runs a scenario, and returns the run with the time that it took. An interrupt ends the run where it is.
+pub(super) fn watched(scenario: &Scenario, options: RunOptions) -> Result<(Run, Duration), CommandError> {
+    let scenario = scenario.clone().cancelled_by(wait_at_next_interrupt());
+    let (now, duration) = (&AtomicU64::new(0), scenario.duration);
+    let (end, ended) = mpsc::channel::<()>();
+    let run = std::thread::scope(|scope| {
+        scope.spawn(move || {
+            let goes_on = |time| ended.recv_timeout(time) == Err(RecvTimeoutError::Timeout);
+            if !goes_on(SILENCE) {
+                return;
+            }
+            // The bar draws nothing unless the standard error is a terminal.
+            let style = ProgressStyle::with_template("{bar:40} {msg}").expect("the template is right");
+            let bar = ProgressBar::new(duration.as_nanos()).with_style(style);
+            loop {
+                let now = now.load(Ordering::Relaxed);
+                bar.set_position(now);
+                bar.set_message(how_far(Time::from_nanos(now), duration));
+                if !goes_on(REDRAW) {
+                    return bar.finish_and_clear();
+                }
+            }
+        });
+        // Dropping the sender ends the thread, also after a panic.
+        let _end = end;
+        quietly(|| scenario.run_watched(options, &|time| now.store(time.as_nanos(), Ordering::Relaxed)))
+    });
+    end_at_next_interrupt();
+    run
+}
+
+/// Describes how far a run has come.
+pub(super) fn how_far(now: Time, duration: Span) -> String {
+    if now >= Time::ZERO + duration {
+        return format!("all {duration} simulated; settling and judging");
+    }
+    let percent = u128::from(now.as_nanos()) * 100 / u128::from(duration.as_nanos());
+    format!("{} of {duration} simulated ({percent}%)", Span::from_millis(now.as_nanos() / 1_000_000))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn progress_is_a_share_of_the_duration() {
+        let at = |seconds| how_far(Time::ZERO + Span::from_secs(seconds), Span::from_secs(40));
+        assert_eq!(at(10), "10s of 40s simulated (25%)");
+        assert_eq!(at(41), "all 40s simulated; settling and judging");
+    }
+}
