@@ -10,6 +10,7 @@ mod docs;
 mod explore;
 mod fuzz;
 mod isolation;
+mod laws;
 mod nemesis;
 mod points;
 mod quorum;

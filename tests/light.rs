@@ -1,4 +1,4 @@
-//! The integration tests of `cargo test`, as one program: each further one would be linked with the whole library. `scenarios` and
+//! The integration tests of `cargo test`, as one program: each further one would be linked with the whole library. `laws`, `scenarios` and
 //! `services` are also in `heavy.rs`, with more cases; so the golden digests hold with and without optimisation.
 
 mod architecture;
@@ -6,6 +6,7 @@ mod cli;
 mod contracts;
 mod families;
 mod faults;
+mod laws;
 mod liveness;
 mod own_kind;
 mod own_model;

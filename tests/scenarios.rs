@@ -54,7 +54,7 @@ patterns/all-or-nothing  refuted       availability availability             42f
 patterns/batch-in-its-own-line holds         -       -                        d013441e65238a55
 patterns/batch-in-the-way refuted       availability waited:orders            ae79fecd2c9da617
 patterns/better-of-two   holds         -       -                        20dbd175771185ba
-patterns/breaker-over-shards refuted       availability availability             eb975128100c7b4e
+patterns/breaker-over-shards refuted       availability availability             cb4c0a5b2358d218
 patterns/bulkhead        holds         -       -                        7f021460d42c45f8
 patterns/bulkhead-too-small refuted       availability availability:buyers      9f86de5264b639e7
 patterns/captured-while-down holds         -       -                        24ba09fea68092a7
@@ -103,7 +103,7 @@ patterns/poison-message  refuted       liveness lost_writes              5828366
 patterns/price-put-back  refuted       safety  age:shop                 67b29d194e272f90
 patterns/price-refused   holds         -       -                        4a7be53e9a67b67e
 patterns/queue-on-one-node refuted       availability availability:shoppers    a4438ca9bcd372ad
-patterns/queue-on-three-nodes holds         -       -                        aab15d3ad7bc1e91
+patterns/queue-on-three-nodes holds         -       -                        9bd358f1c6d6713a
 patterns/quick-to-fail   refuted       availability availability             a237df868f844b44
 patterns/quick-to-fail-left-out holds         -       -                        d72bac59ecfdbfd0
 patterns/rate-limit      holds         -       -                        a737db8be13e63a6
@@ -117,13 +117,13 @@ patterns/rollout         refuted       availability availability             56a
 patterns/rollout-taken-back holds         -       -                        d5f3974446014f2b
 patterns/rush            refuted       availability availability             40810679f9f5e0a3
 patterns/rush-without-advice holds         -       -                        c4beacd085898c48
-patterns/scale-in-time   holds         -       -                        1e9589482f1c8ee7
-patterns/scale-steady    holds         -       -                        e1b6dd7e39b1efd2
-patterns/scale-swings    refuted       availability availability             bef9aa814ce6a3f6
-patterns/scale-too-late  refuted       availability availability             b34210a5044c4ac9
+patterns/scale-in-time   holds         -       -                        9eaddf298b32054b
+patterns/scale-steady    holds         -       -                        3cb2426c19a69661
+patterns/scale-swings    refuted       availability availability             83d4cb6896ce2eeb
+patterns/scale-too-late  refuted       availability availability             b0aad46a925657de
 patterns/sent-twice      refuted       safety  linearizable             36fa33c9f28e02fa
 patterns/sent-twice-applied-once holds         -       -                        58df914d769bfe9e
-patterns/shards-without-breaker holds         -       -                        af4452599eedbeb3
+patterns/shards-without-breaker holds         -       -                        63efa6264fb71f07
 patterns/shed-too-soon   refuted       availability availability             f51d724ea532e952
 patterns/sick-replica    refuted       availability availability             028f317151de0cfd
 patterns/sick-replica-left-out holds         -       -                        6088ac2baa2a394c
@@ -136,8 +136,8 @@ patterns/stale-if-error  holds         -       -                        19f3a350
 patterns/stampede        refuted       availability availability             1a48df193db8421c
 patterns/stampede-coalesced holds         -       -                        7228f6f16e02ba2c
 patterns/three-attempts  holds         -       -                        6d949d5dde625a60
-patterns/throttle        holds         -       -                        9002ba3c4d73d207
-patterns/throttle-for-all refuted       availability availability:people      f3aec4215d171863
+patterns/throttle        holds         -       -                        b65a260abd4a35b9
+patterns/throttle-for-all refuted       availability availability:people      ddc288b9f12427e0
 patterns/timeout-that-fits holds         -       -                        8f69f047a2c2b8cf
 patterns/timeout-too-short refuted       availability availability:readers,wasted:stock 917d62fdff077089
 patterns/told-at-once    refuted       safety  linearizable             f6f6cd0280c08122

@@ -1,15 +1,21 @@
 //! Services in front of others: queueing against closed forms, calls, guards, and the hop at which a refutation begins.
 
+mod balancing;
 mod caches;
 mod causes;
+mod guards;
 mod hops;
 mod notices;
 mod overload;
 mod queueing;
+mod queues;
+mod scaling;
 mod strain;
 mod strategies;
 mod swarm;
 mod waiting;
+
+use std::ops::Range;
 
 use partita::check::{Check, Quantity, Subject};
 use partita::load::Operation;
@@ -34,6 +40,9 @@ fn scenario(registry: &Registry, services: &Json, parts: &Json) -> Scenario {
                 if part.contains_key("guards") {
                     client.remove("attempts");
                 }
+                if client["operations"].get("script").is_some() {
+                    client.remove("arrivals");
+                }
             }
             _ => file[name] = part.clone(),
         }
@@ -47,14 +56,50 @@ fn run(services: &Json, parts: &Json) -> Run {
     scenario.run(RunOptions { seed: 1, keep_trace: false }).expect("a run")
 }
 
+/// A run that keeps its calls and gauges.
+fn traced(services: &Json, parts: &Json) -> Run {
+    let scenario = scenario(&Registry::standard(), services, parts);
+    scenario.run(RunOptions { seed: 1, keep_trace: true }).expect("a run")
+}
+
+/// The warnings about a scenario.
+fn warnings(services: &Json, parts: &Json) -> Vec<String> {
+    scenario(&Registry::standard(), services, parts).warnings.iter().map(|warning| warning.says.clone()).collect()
+}
+
+/// The operations of a client that makes this request at each of these milliseconds.
+fn script(request: &str, milliseconds: &[u64]) -> Json {
+    let operation = |(number, at): (usize, &u64)| {
+        let what = if request == "read" { json!({ "key": 0 }) } else { json!({ "key": number, "value": number }) };
+        json!({ "number": number, "at": format!("{at}ms"), request: what })
+    };
+    json!({ "script": milliseconds.iter().enumerate().map(operation).collect::<Vec<_>>() })
+}
+
+/// How many calls each replica of a service was sent within these seconds of a [`traced`] run.
+fn asked(run: &Run, service: &str, seconds: Range<u64>) -> Vec<usize> {
+    let nodes = (0..).zip(&run.homes).filter(|(_, home)| home.service.as_deref() == Some(service));
+    let calls = run.exchanges.iter().filter(|call| seconds.contains(&(call.made.as_nanos() / 1_000_000_000)));
+    nodes.map(|(node, _)| calls.clone().filter(|call| call.callee.0 == node).count()).collect()
+}
+
+/// How many operations were not answered.
+fn unanswered(run: &Run) -> usize {
+    run.history().operations.iter().filter(|operation| !operation.outcome.is_answered()).count()
+}
+
+/// A figure of a client or service, if the run has it.
+fn figure(run: &Run, name: &str, subject: &Subject) -> Option<Quantity> {
+    run.figures.iter().find(|figure| figure.name == name && figure.subject == *subject).map(|figure| figure.quantity)
+}
+
 fn check<'r>(run: &'r Run, name: &str) -> &'r Check {
     run.checks.iter().find(|check| check.name == name).unwrap_or_else(|| panic!("{name}: {:?}", run.checks))
 }
 
 /// A figure of a client or service that is a share.
 fn share(run: &Run, name: &str, subject: &Subject) -> f64 {
-    let figure = run.figures.iter().find(|figure| figure.name == name && figure.subject == *subject);
-    match figure.map(|figure| figure.quantity) {
+    match figure(run, name, subject) {
         Some(Quantity::Share(ppb)) => ppb as f64 / 1e9,
         other => panic!("{name}: {other:?}"),
     }

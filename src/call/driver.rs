@@ -144,6 +144,17 @@ impl Driver {
         self.current = target;
     }
 
+    /// Replaces the targets. If the next operation would begin at one that is gone, it begins at `instead`.
+    #[doc(hidden)]
+    pub fn retarget(&mut self, targets: &Arc<[NodeId]>, instead: NodeId) {
+        if !Arc::ptr_eq(&self.targets, targets) {
+            self.targets = Arc::clone(targets);
+            if !targets.contains(&self.current) {
+                self.current = instead;
+            }
+        }
+    }
+
     /// Begins an operation that may take `timeout` in all. An operation that was under way is forgotten.
     pub fn begin(&mut self, request: &Request, timeout: Span) -> Attempt {
         let operation = &mut self.operation;

@@ -14,6 +14,8 @@ mod site;
 
 pub use backoff::{Backoff, Jitter};
 pub use balance::{Balance, BalanceBy, OutlierDetection, SuccessRate};
+#[doc(hidden)]
+pub use balance::{Balancer, ReplicaQuery};
 pub use driver::{Attempt, Done, Driver, Next, Policy};
 #[doc(hidden)]
 pub use driver::{REFUSED_BY, is_refusal};

@@ -308,6 +308,7 @@ impl Builder {
         if let Some(settings) = self.priorities {
             network.faults.prioritize(Priorities::new(settings, self.seed));
         }
+        let directory = super::Directory::new(self.parts.iter().map(|part| part.name_hash).collect());
         let mut core = Core {
             seed: self.seed,
             agenda: Agenda::default(),
@@ -339,6 +340,7 @@ impl Builder {
             accounts: Vec::new(),
             measures: BTreeMap::new(),
             readings: Readings::default(),
+            directory,
             listed: BTreeMap::new(),
             limits_callers: false,
             lookouts: Lookouts::default(),

@@ -22,8 +22,8 @@ use super::run_queue::{Job, JobEnd};
 use super::sign::Lookouts;
 use super::tally::{Tally, Touch};
 use super::{
-    Breach, CallError, CallId, DiskOperation, DropCause, FaultId, GuardAccount, IdempotencyKey, NodeId, Reply,
-    Request, RoleTaken, Stamp, Terms, Violation,
+    Breach, CallError, CallId, Directory, DiskOperation, DropCause, FaultId, GuardAccount, IdempotencyKey, NodeId,
+    Reply, Request, RoleTaken, Stamp, Terms, Violation,
 };
 
 /// "No record": what has no cause inside the run has this one.
@@ -115,7 +115,8 @@ pub(crate) struct Core {
     pub(crate) disk_operations: Pool<DiskOperation>,
     /// First replica and number of replicas by service, in the order of their names.
     pub(crate) services: BTreeMap<String, (u32, u32)>,
-    /// How many replicas callers know, by service, where there are others.
+    pub(crate) directory: Directory,
+    /// By service that has a list: see [`super::Simulation::listed`].
     pub(crate) listed: BTreeMap<String, u32>,
     pub(crate) streams: Streams,
     pub(crate) shuffle_ties: bool,

@@ -2,11 +2,11 @@
 
 use partita_kernel::{Span, Time, stable_hash_str};
 
-use super::core::scale;
+use super::core::{Core, scale};
 use super::readings::ReadingKind;
 use super::sign::SeenSign;
 use super::tally::Touch;
-use super::{Context, FaultId, Node, NodeId, Simulation};
+use super::{Context, FaultId, MESSAGES, Node, NodeId, Simulation};
 
 /// A switch in the code of nodes, by its name.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -32,7 +32,27 @@ pub(crate) struct Dials {
 /// The load of a client as its settings have it, in parts per billion.
 const USUAL: u64 = 1_000_000_000;
 
+impl Core {
+    /// Sets the gauges of a process that has ended to zero. The messages of a queue without other replicas still wait on its disk.
+    pub(crate) fn end_gauges(&mut self, node: NodeId) {
+        let (now, is_alone) = (self.now(), self.services.values().any(|&replicas| replicas == (node.0, 1)));
+        for (name, value) in &mut self.parts[node.0 as usize].dials.gauges {
+            if !(is_alone && *name == MESSAGES) && std::mem::take(value) > 0 {
+                self.readings.add(node, (ReadingKind::Gauge, name), now, 0);
+            }
+        }
+    }
+}
+
 impl Simulation {
+    /// The present value of a node's gauge, in a simulation that keeps its calls.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn gauge_level(&self, node: NodeId, name: &str) -> u64 {
+        let gauges = &self.core.parts[node.0 as usize].dials.gauges;
+        gauges.iter().find(|(other, _)| *other == name).map_or(0, |&(_, value)| value)
+    }
+
     /// Multiplies the load of a client by a factor in billionths, from 10^9 on, until [`Self::end_surge`]. Its driver reads
     /// [`Self::load_ppb`].
     pub fn begin_surge(&mut self, fault: FaultId, client: NodeId, factor_ppb: u64) {

@@ -43,6 +43,7 @@ mod context;
 mod core;
 mod counts;
 mod dials;
+mod directory;
 mod disk;
 mod disk_faults;
 mod disturb;
@@ -73,6 +74,7 @@ mod stamps;
 mod tally;
 mod terms;
 mod timers;
+mod uptime;
 mod watch;
 
 #[cfg(test)]
@@ -93,6 +95,7 @@ pub use computations::ComputationId;
 pub use context::Context;
 pub use core::End;
 pub use dials::SwitchId;
+pub use directory::Directory;
 pub use disk::{
     CrashKeeps, CrashLoss, DEFAULT_CAPACITY, Disk, DiskError, DiskOperation, DiskOutput, DiskResult, LARGEST_FILE,
     SECTOR_BYTES,

@@ -64,7 +64,9 @@ impl Simulation {
         let (jobs, tasks) = self.core.part(node).run.crash();
         let is_held = self.core.part(node).run.is_held();
         self.core.state(node).is_held = is_held;
+        self.core.note_process_state(node);
         self.core.stop_computations(node);
+        self.core.end_gauges(node);
         for job in jobs {
             if let JobEnd::At(_, Some(event)) = job.ends {
                 self.core.agenda.cancel(event);
@@ -167,6 +169,7 @@ impl Simulation {
         match released {
             Some(Release::Free) => {
                 self.core.state(node).is_up = true;
+                self.core.note_process_state(node);
                 if self.replica(node).is_some() {
                     self.schedule_start(node);
                 } else {
@@ -197,12 +200,14 @@ impl Simulation {
         }
         self.core.part(node).run.pauses.push(fault);
         self.core.state(node).is_held = true;
+        self.core.note_process_state(node);
         self.record_external(Tag::Pause, node, 0, 0);
     }
 
     /// Ends what [`Self::pause`] did for this fault; the node goes on if no other fault pauses it.
     pub fn resume(&mut self, fault: FaultId, node: NodeId) {
         let Some(released) = release(&mut self.core.part(node).run.pauses, fault, |&holder| holder) else { return };
+        self.core.note_process_state(node);
         self.record_external(Tag::Resume, node, 0, 0);
         match released {
             Release::Free => {

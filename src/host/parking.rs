@@ -1,6 +1,6 @@
-//! Parked replicas, which are not needed at the moment, and the callers that know the number of replicas.
+//! The host's part in the life cycle of a replica: parked replicas, which are not needed at the moment, and draining ones.
 
-use super::{Context, CrashKeeps, CrashSettings, FaultId, Node, NodeId, Simulation};
+use super::{Context, CrashKeeps, CrashSettings, FaultId, Node, NodeId, REQUESTS, Simulation};
 
 /// What keeps a replica down that is not needed. No fault has this number: theirs are hashes of names.
 const PARKED: FaultId = FaultId(0);
@@ -27,22 +27,25 @@ impl Simulation {
         self.replicas(service).filter(|&node| !self.is_parked(node))
     }
 
-    /// Lets callers know only the first replicas of a service, up to this number.
-    pub fn list(&mut self, service: &str, count: u32) {
-        self.core.listed.insert(service.to_owned(), count);
+    /// Begins or ends the draining of a replica: see [`Context::is_draining`].
+    #[doc(hidden)]
+    pub fn set_draining(&mut self, node: NodeId, is_draining: bool) {
+        self.core.part(node).is_draining = is_draining;
     }
 
-    /// How many replicas of a service callers know of, if there are others.
+    /// Whether a replica has requests or messages in progress, or a request is on its way to it.
+    #[doc(hidden)]
     #[must_use]
-    pub fn listed(&self, service: &str) -> Option<usize> {
-        self.core.listed.get(service).map(|&count| count as usize)
+    pub fn has_work_in_progress(&self, node: NodeId) -> bool {
+        self.is_up(node)
+            && (self.gauge_level(node, REQUESTS) > 0 || self.core.calls.ends().any(|(_, _, callee)| callee == node))
     }
 }
 
 impl<N: Node> Context<'_, N> {
-    /// How many replicas of another service callers know of, if there are others: the first ones. See [`Simulation::list`].
+    /// Whether the autoscaler is removing a replica. That replica finishes its work, and should take no more from a queue.
     #[must_use]
-    pub fn listed(&self, service: &str) -> Option<usize> {
-        self.core.listed.get(service).map(|&count| count as usize)
+    pub fn is_draining(&self, replica: NodeId) -> bool {
+        self.core.parts[replica.0 as usize].is_draining
     }
 }

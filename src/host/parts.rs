@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use partita_kernel::{Span, Stream, stable_hash_str};
+use partita_kernel::{Span, Stream, Time, stable_hash_str};
 
 use super::ailments::Ailments;
 use super::clock_faults::ClockFaults;
@@ -13,6 +13,7 @@ use super::dials::Dials;
 use super::drive::Drive;
 use super::life::KeptDown;
 use super::run_queue::RunQueue;
+use super::uptime::ProcessState;
 use super::{Clock, ClockSync, Disk, Drift, HostSettings, NodeSet, network};
 
 /// What the hot path needs of a node, side by side in one cache line: among many nodes, each line of its own would
@@ -59,6 +60,9 @@ pub(crate) struct NodeParts {
     pub(crate) crashes: Vec<KeptDown>,
     /// How many crashes met it when it was down already.
     pub(crate) crashed_while_down: u64,
+    /// The changes of its process's state, in the order of time.
+    pub(crate) process_states: Vec<(Time, ProcessState)>,
+    pub(crate) is_draining: bool,
     pub(crate) drive: Drive,
     pub(crate) stream: Option<Stream>,
     /// What an event costs before the handler adds to it.
@@ -116,6 +120,8 @@ impl NodeParts {
             clock_faults: ClockFaults::default(),
             crashes: Vec::new(),
             crashed_while_down: 0,
+            process_states: Vec::new(),
+            is_draining: false,
             drive: Drive::new(Disk::new(settings.disk_capacity), settings.disk.clone()),
             stream: None,
             cpu: settings.cpu,
@@ -147,6 +153,8 @@ impl NodeParts {
         self.clock_faults.clear();
         self.crashes.clear();
         self.crashed_while_down = 0;
+        self.process_states.clear();
+        self.is_draining = false;
         self.drive.reset();
         self.stream = None;
         self.ails = Ailments::default();

@@ -144,6 +144,7 @@ impl Simulation {
         core.accounts.clear();
         core.measures.clear();
         core.readings.clear();
+        core.directory.reset();
         core.listed.clear();
         core.violations.clear();
         core.roles.clear();

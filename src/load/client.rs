@@ -5,13 +5,15 @@ use std::sync::Arc;
 
 use partita_call::{Attempt, Balance, Directive, Done, Driver, Guard, Next, Policy, Ticket, with_element};
 use partita_host::{
-    CallError, CallId, CausalContext, GuardAccount, IdempotencyKey, Key, NodeId, Reply, Request, Terms, Value,
+    CallError, CallId, CausalContext, Directory, GuardAccount, IdempotencyKey, Key, NodeId, Reply, Request, Terms,
+    Value,
 };
 use partita_kernel::{Span, StreamClash, Streams, Time};
 
 use super::guarded::GuardedCalls;
 use super::operations::seen;
 use super::plan::{OperationSource, Planned};
+use super::targets::ClientTargets;
 use super::{Answers, Arrivals, ClientSettings, Generated, Inserts, Outcome, ScriptedOperation, Workload};
 
 /// A client of a running load.
@@ -27,9 +29,7 @@ pub(super) struct Client {
     surges: u64,
     generated: Option<Generated>,
     index: u32,
-    /// Never empty.
-    targets: Arc<[NodeId]>,
-    prefer: Option<NodeId>,
+    targets: ClientTargets,
     policy: Policy,
     /// Its calls, if they go through guards; then its sessions have no connections of their own.
     guarded: Option<GuardedCalls>,
@@ -60,6 +60,9 @@ const USUAL_LOAD: u64 = 1_000_000_000;
 
 /// How many bits of a session's number count the sessions of one client; the bits above are the client's.
 const SESSION_BITS: u32 = 40;
+
+/// The position of a load's number in a session's number: above the 20 bits of the client, and below the bit of derived keys.
+const LOAD_SHIFT: u32 = SESSION_BITS + 20;
 
 /// One of a client's sessions: it runs one operation at a time, over a connection of its own.
 #[derive(Clone, Debug)]
@@ -163,8 +166,7 @@ impl Client {
             surges: 0,
             generated,
             index,
-            targets: targets.into(),
-            prefer,
+            targets: ClientTargets::new(targets.into(), prefer),
             policy,
             guarded: None,
             answers,
@@ -200,8 +202,7 @@ impl Client {
 
     /// Lets its calls go through guards.
     pub(super) fn guard(&mut self, guards: Arc<[Guard]>, balance: Balance, seed: u64) {
-        let targets = Arc::clone(&self.targets);
-        self.guarded = Some(GuardedCalls::new(guards, targets, balance, (seed, &self.name)));
+        self.guarded = Some(GuardedCalls::new(guards, &self.targets, balance, (seed, &self.name)));
     }
 
     /// Its process dies, and with it what it knew and what waited. Operations under way end as unknown, nothing waits for them,
@@ -210,7 +211,7 @@ impl Client {
         self.is_down = true;
         self.seen.clear();
         self.contexts.clear();
-        self.guarded.iter_mut().for_each(|guarded| guarded.reset(now));
+        self.guarded.iter_mut().for_each(|guarded| guarded.reset(&self.targets, now));
         self.lost.extend(self.waiting.drain(..));
         let mut ended = Vec::new();
         for (&place, session) in &mut self.sessions {
@@ -219,8 +220,7 @@ impl Client {
                 None => session.replaced += 1,
             }
             self.lost.extend(session.waiting.drain(..));
-            let first = self.prefer.unwrap_or_else(|| self.targets[place as usize % self.targets.len()]);
-            session.driver = Driver::new(first, Arc::clone(&self.targets), self.policy);
+            session.driver = Driver::new(self.targets.first_of(place), Arc::clone(&self.targets.listed), self.policy);
             session.id = self.next_session;
             session.began = 0;
             self.next_session += 1;
@@ -266,21 +266,18 @@ impl Client {
         }
     }
 
-    /// The session of this number, opened if it is not.
+    /// The session of this number, opened if it is not, with the present list of targets.
     fn session(&mut self, place: u32) -> &mut Session {
-        let first = self.first_target(place);
         let Self { sessions, targets, policy, next_session, .. } = self;
-        sessions.entry(place).or_insert_with(|| {
-            let driver = Driver::new(first, Arc::clone(targets), *policy);
+        let first = targets.first_of(place);
+        let session = sessions.entry(place).or_insert_with(|| {
+            let driver = Driver::new(first, Arc::clone(&targets.listed), *policy);
             let id = *next_session;
             *next_session += 1;
             Session { driver, id, began: 0, replaced: 0, running: None, waiting: VecDeque::new() }
-        })
-    }
-
-    /// The target of a session's first attempt.
-    fn first_target(&self, place: u32) -> NodeId {
-        self.prefer.unwrap_or_else(|| self.targets[place as usize % self.targets.len()])
+        });
+        session.driver.retarget(&targets.listed, first);
+        session
     }
 
     /// An operation that never started, for a script. One that may run on any session is given to the first, which is as
@@ -288,7 +285,7 @@ impl Client {
     pub(super) fn listed(&self, planned: Planned) -> ScriptedOperation {
         let Planned { number, at, session, request, answers, asks } = planned;
         let session = session.unwrap_or(0);
-        let asks = asks.or_else(|| Some(self.first_target(session)));
+        let asks = asks.or_else(|| Some(self.targets.first_of(session)));
         ScriptedOperation { number, session: Some(session), at, request, answers, asks }
     }
 
@@ -303,12 +300,12 @@ impl Client {
         };
         let timeout = self.timeout;
         self.free.remove(&place);
+        let asks = self.targets.if_listed(planned.asks);
         let session = self.session(place);
         session.began += 1;
-        if let Some(target) = planned.asks {
+        if let Some(target) = asks {
             session.driver.turn_to(target);
         }
-        let asks = planned.asks;
         let attempt = session.driver.begin(&request, timeout);
         let step = OperationStep { request: request.clone(), began: now, seen: None };
         session.running = Some(RunningOperation {
@@ -318,7 +315,7 @@ impl Client {
             calls: Vec::with_capacity(1),
             step,
         });
-        let first = asks.or(self.prefer);
+        let first = asks.or(self.targets.prefer);
         let Some(guarded) = &mut self.guarded else { return Some(attempt) };
         guarded.begin(place, &request, timeout, first, now);
         None
@@ -371,6 +368,7 @@ impl Client {
     ) -> Option<Reaction> {
         self.note_seen(place, seen_by_it.as_ref());
         let session = self.sessions.get_mut(&place)?;
+        session.driver.retarget(&self.targets.listed, self.targets.first_of(place));
         let running = session.running.as_ref()?;
         let number = running.planned.number;
         match session.driver.next(result, now.since(running.step.began)) {
@@ -437,9 +435,28 @@ impl Client {
         self.guarded.iter().flat_map(move |guarded| guarded.levels(now))
     }
 
-    /// Lets its guarded calls know how many of its targets are there.
+    /// Lets it call only the first `count` of its targets.
     pub(super) fn list(&mut self, count: usize) {
-        self.guarded.iter_mut().for_each(|guarded| guarded.list(count));
+        self.targets.limit = count;
+        self.relist();
+    }
+
+    /// Takes over the present directory.
+    pub(super) fn refresh(&mut self, directory: &Directory) {
+        if self.targets.directory != *directory {
+            self.targets.directory = directory.clone();
+            self.relist();
+        }
+    }
+
+    fn relist(&mut self) {
+        self.targets.relist();
+        self.guarded.iter_mut().for_each(|guarded| guarded.follow(&self.targets));
+    }
+
+    /// Numbers its sessions apart from those of the same client in the loads with other numbers.
+    pub(super) fn separate_sessions(&mut self, load: u32) {
+        self.next_session |= u64::from(load) << LOAD_SHIFT;
     }
 
     /// Whether guards direct its calls.

@@ -95,6 +95,12 @@ impl Load {
         Self { number, ..self }
     }
 
+    /// Gives its operations other idempotency keys than those of the loads with other numbers, which are below 8.
+    #[doc(hidden)]
+    pub fn separate_keys(&mut self) {
+        self.clients.iter_mut().for_each(|client| client.separate_sessions(self.number));
+    }
+
     /// Whether it has made the call with this tag.
     #[must_use]
     pub const fn has_asked(&self, tag: u64) -> bool {
@@ -128,9 +134,14 @@ impl Load {
             Due::Retry { session, attempt } => self.send(simulation, client, session, attempt),
             Due::Arrival(planned) => {
                 let client_state = self.client(client);
+                client_state.refresh(simulation.client_directory());
                 simulation.count_operation(client_state.node);
-                let next = if planned.number >= SURGE {
+                let is_of_surge = planned.number >= SURGE;
+                if is_of_surge {
                     simulation.touch_surge(client_state.node);
+                }
+                // A script lists the operations of surges among the others.
+                let next = if is_of_surge && client_state.plan.is_generated() {
                     client_state.surge.as_mut().and_then(OperationSource::after_arrival)
                 } else {
                     client_state.plan.after_arrival()
@@ -157,6 +168,7 @@ impl Load {
     ) {
         let Some(&client) = self.by_node.get(&client).filter(|_| self.has_asked(tag)) else { return };
         let now = simulation.now();
+        self.client(client).refresh(simulation.client_directory());
         if self.client(client).is_guarded() {
             self.client(client).answered(tag as u32, result.as_ref().map_err(|&error| error), now);
             return self.follow(simulation, client, seen.as_ref());
@@ -176,8 +188,7 @@ impl Load {
         }
     }
 
-    /// Lets a client know that only the first `count` of its targets exist, if its calls go through guards. Others keep the
-    /// connections that they have.
+    /// Lets a client call only the first `count` of its targets. Clients also follow [`Simulation::list`] by themselves.
     pub fn list(&mut self, client: NodeId, count: usize) {
         if let Some(&client) = self.by_node.get(&client) {
             self.client(client).list(count);
@@ -219,6 +230,7 @@ impl Load {
         self.due.retain(|&(_, of, _), due| of != client || matches!(due, Due::Arrival(_)));
         self.wakes.retain(|&(of, _), _| of != client);
         self.wakes_by_time.retain(|&(_, of, _)| of != client);
+        self.client(client).refresh(simulation.client_directory());
         let ended = self.client(client).crash(now);
         self.open -= ended.len();
         ended.into_iter().for_each(|ended| self.recording.add(client, ended));
@@ -355,6 +367,7 @@ impl Load {
         let now = simulation.now();
         let Some(&(_, client, ticket)) = self.wakes_by_time.first().filter(|&&(at, ..)| at <= now) else { return };
         self.forget(client, ticket);
+        self.client(client).refresh(simulation.client_directory());
         self.client(client).woken(ticket, now);
         self.follow(simulation, client, None);
     }

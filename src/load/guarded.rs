@@ -6,6 +6,8 @@ use partita_call::{Balance, CallSite, Directive, Guard, Ticket};
 use partita_host::{CallError, GuardAccount, NodeId, Reply, Request};
 use partita_kernel::{FateKey, LinkKey, Purpose, Span, SplitMix64, Table, Time, stable_hash_str};
 
+use super::targets::ClientTargets;
+
 /// The chances of a client's guards: jitter, and the choice of replicas.
 const GUARDS: Purpose = Purpose::new("client guards");
 
@@ -13,13 +15,10 @@ const GUARDS: Purpose = Purpose::new("client guards");
 #[derive(Clone, Debug)]
 pub(super) struct GuardedCalls {
     guards: Arc<[Guard]>,
-    targets: Arc<[NodeId]>,
     balance: Balance,
     site: CallSite,
     /// The work of its guards before the last crash.
     past: Vec<GuardAccount>,
-    /// How many of the targets are there, if not all.
-    listed: Option<usize>,
     /// The sessions that call, by the number of the call.
     sessions: Table<u64, u32>,
     /// What waits for an answer, by the lower half of its tag.
@@ -32,30 +31,30 @@ pub(super) struct GuardedCalls {
 impl GuardedCalls {
     pub(super) fn new(
         guards: Arc<[Guard]>,
-        targets: Arc<[NodeId]>,
+        targets: &ClientTargets,
         balance: Balance,
         (seed, name): (u64, &str),
     ) -> Self {
-        Self {
-            site: CallSite::new(Arc::clone(&guards), Arc::clone(&targets), balance.clone(), 0),
+        let mut calls = Self {
+            site: CallSite::new(Arc::clone(&guards), Arc::clone(&targets.all), balance.clone(), 0),
             past: Vec::new(),
-            listed: None,
             guards,
-            targets,
             balance,
             sessions: Table::new(),
             asked: Table::new(),
             sent: 0,
             chances: FateKey::new(seed, GUARDS).link(stable_hash_str(name), 0),
             drawn: 0,
-        }
+        };
+        calls.follow(targets);
+        calls
     }
 
     /// Forgets everything, as a crash does. Answers to what was asked before find nothing.
-    pub(super) fn reset(&mut self, now: Time) {
+    pub(super) fn reset(&mut self, targets: &ClientTargets, now: Time) {
         self.past.extend(self.site.accounts(now));
-        self.site = CallSite::new(Arc::clone(&self.guards), Arc::clone(&self.targets), self.balance.clone(), 0);
-        self.listed.into_iter().for_each(|count| self.site.list(count));
+        self.site = CallSite::new(Arc::clone(&self.guards), Arc::clone(&targets.all), self.balance.clone(), 0);
+        self.follow(targets);
         self.sessions.clear();
         self.asked.clear();
     }
@@ -69,10 +68,10 @@ impl GuardedCalls {
         self.site.levels(now)
     }
 
-    /// Only the first `count` targets exist.
-    pub(super) fn list(&mut self, count: usize) {
-        self.listed = Some(count);
-        self.site.list(count);
+    /// Takes over which targets are listed.
+    pub(super) fn follow(&mut self, targets: &ClientTargets) {
+        self.site.list(targets.limit);
+        self.site.refresh(&targets.directory);
     }
 
     pub(super) fn begin(

@@ -15,6 +15,7 @@ mod operations;
 mod plan;
 mod recording;
 mod settings;
+mod targets;
 mod transactions;
 
 pub use arrivals::{Arrivals, Rate, Spacing};

@@ -95,6 +95,11 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
     flow.find_idle(&mut warnings);
     flow.find_refused(written_clients.iter().map(|(client, _)| client), &mut warnings);
     let mut services = services(written_services, &placement, &mut layout, problems);
+    for ServiceSpec { name, what, operated, .. } in &services {
+        if let Some(scale) = &operated.scale {
+            scale.value.warn(&scale.place, (name, &**what), &resolved["services"][name], &mut warnings);
+        }
+    }
     let clients = clients(written_clients, written_services, &mut layout, problems);
     for (place, value) in problems.mentioned_services() {
         layout.service(&Spanned { value, place }, problems);

@@ -3,7 +3,10 @@
 use partita_call::{Balance, BalanceBy, OutlierDetection, SuccessRate};
 
 use super::distribution::weight_ppb;
-use super::input::{Fields, Shape, count, either, named, number, object, one_of, positive_duration, ratio};
+use super::guard_remarks::of_balance;
+use super::input::{
+    Fields, Shape, count, either, named, number, object, one_of, positive_duration, ratio, remarking,
+};
 use super::network::empty;
 
 /// The choice of replicas.
@@ -39,7 +42,7 @@ pub(super) fn balance() -> Shape<Balance> {
             );
             Some(Balance { by: by?, outlier_detection: outlier_detection?, slow_start: slow_start? })
         });
-        either(rules().map(|by| Balance { by, ..Balance::default() }), in_full)
+        remarking(either(rules().map(|by| Balance { by, ..Balance::default() }), in_full), of_balance)
     })
 }
 
@@ -63,17 +66,21 @@ fn outlier_detection(fields: &mut Fields<'_>) -> Option<OutlierDetection> {
         positive_duration(),
         usual.ejected_for.to_string(),
     );
-    let ejected_for_at_most =
-        fields.optional("ejected_for_at_most", "The longest ejection.", positive_duration(), "300s");
+    let ejected_for_at_most = fields.optional(
+        "ejected_for_at_most",
+        "The longest ejection, unless `ejected_for` is longer.",
+        positive_duration(),
+        "300s",
+    );
     let max_ejected = fields.optional(
         "max_ejected",
-        "The largest share of the replicas that is ejected at once; one replica may always be ejected.",
+        "The largest share of the replicas known to the caller that is ejected at once; one replica may always be ejected.",
         ratio(),
         0.1,
     );
     let panic_below = fields.optional(
         "panic_below",
-        "The share of usable replicas below which requests go to all replicas.",
+        "The share of usable replicas below which requests go to all replicas. With 0, a call fails if all are ejected.",
         ratio(),
         0.5,
     );

@@ -1,5 +1,7 @@
 //! The simulation of a scenario at its start.
 
+use std::sync::Arc;
+
 use partita_check::Expectation;
 use partita_host::{BuildError, Builder, NodeSet, Simulation};
 
@@ -66,6 +68,10 @@ impl Scenario {
         }
         let mut simulation = builder.finish()?;
         self.limit_callers(&mut simulation);
+        for ServiceSpec { name, what, .. } in &self.services {
+            let what = Arc::clone(what);
+            simulation.declare_leader_rule(name, move |request| what.needs_leader(request));
+        }
         if let Some(flag) = self.cancelled {
             simulation.cancelled_by(flag);
         }

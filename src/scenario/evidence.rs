@@ -10,7 +10,7 @@ use partita_check::{
     Replica, Verdict, Windows, diverged_as_asked, service_figures,
 };
 use partita_host::{Request, RoleTaken, Simulation, Violation};
-use partita_kernel::{Gather, stable_hash};
+use partita_kernel::{Gather, Span, stable_hash};
 use partita_load::{History, Outcome};
 
 use super::clock_order;
@@ -214,6 +214,17 @@ impl<'a> ServiceEvidence<'a> {
                 }
             };
         }
+        if *expectation == Expectation::Convergence
+            && check.verdict == Verdict::Refuted(Class::Safety)
+            && let Some(before_end) = self.late_write()
+        {
+            check.verdict = Verdict::Inconclusive;
+            check.explanation = format!(
+                "Another service still sent a write {before_end} before the end, so the replicas had little time to agree. A longer \
+                 `settle` allows more time. {}",
+                check.explanation
+            );
+        }
         let is_of_store = matches!(expectation, Expectation::LostWrites { .. } | Expectation::Doubled { .. });
         if is_of_store
             && check.verdict == Verdict::Inconclusive
@@ -230,6 +241,15 @@ impl<'a> ServiceEvidence<'a> {
             check.moved_to(places);
         }
         check
+    }
+
+    /// The time from the last write of another service to the end of the run, if that is less than half of `settle`.
+    fn late_write(&self) -> Option<Span> {
+        let Self { scenario, simulation, service, .. } = *self;
+        let calls = hops::received(simulation, &scenario.services[scenario.holder(service)].name);
+        let is_of_client = |node| scenario.clients.iter().any(|client| client.node == node);
+        let last = calls.filter(|call| !call.asked.0.is_read() && !is_of_client(call.caller)).last()?;
+        Some(simulation.now().since(last.made)).filter(|quiet| quiet.times(2) < scenario.settle)
     }
 
     /// The history as if nothing had been acknowledged that is still captured, if there is something.

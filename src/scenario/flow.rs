@@ -84,7 +84,7 @@ impl<'a> Flow<'a> {
         }
     }
 
-    /// Queues without workers, and workers without a queue.
+    /// Queues without workers, workers without a queue, and workers that make the replies of their queue false.
     pub(super) fn find_idle(&self, warnings: &mut Problems) {
         for (service, deployed) in self.written {
             let (name, Some((what, ..))) = (&service.value, deployed) else { continue };
@@ -92,6 +92,17 @@ impl<'a> Flow<'a> {
                 let says = format!("no handler consumes the queue {}", quoted(name));
                 let help = format!("give a handler \"from\": {}", quoted(name));
                 warnings.add(Problem::new(&service.place, says).help(help));
+            }
+            if let Some(from) = what.takes_from()
+                && self.resolved["services"][name]["handler"]["from"]["acknowledge"] == "before"
+                && self.resolved["services"][&from]["queue"]["replies"].as_str().is_some_and(|it| it != "captured")
+            {
+                let says = format!(
+                    "{} acknowledges before the work, so the senders to {} are told \"done\" too early",
+                    quoted(name),
+                    quoted(&from)
+                );
+                warnings.add(Problem::new(&service.place, says).help("acknowledge `after` the work"));
             }
             let is_known = |from: &String| self.known.contains_key(from.as_str()) && !self.is("queue", from);
             if let Some(from) = what.takes_from().filter(is_known) {

@@ -11,6 +11,7 @@ use partita_host::Value;
 use partita_kernel::Span;
 
 use super::distribution::weight_ppb;
+use super::guard_remarks::{of_call, of_gates};
 use super::input::{
     Fields, Kind, Shape, boolean, count, duration, either, integer, kind, named, non_empty_list, number, object,
     one_of, positive_duration, rate, ratio, remarking,
@@ -19,89 +20,12 @@ use super::network::empty;
 
 /// The guards of a call, outermost first.
 pub(super) fn guards() -> Shape<Arc<[Guard]>> {
-    remarking(list_of("guard", || [timing_guards(), gates(), vec![fallback()]].concat()), |guards| remarks(guards))
-}
-
-/// Orders and settings that are valid and that hardly any system wants.
-fn remarks(guards: &[Guard]) -> Vec<(&'static str, &'static str)> {
-    let place = |is: fn(&Guard) -> bool| guards.iter().position(is);
-    let last = |is: fn(&Guard) -> bool| guards.iter().rposition(is);
-    let is_retry: fn(&Guard) -> bool = |guard| matches!(guard, Guard::Retry(_));
-    let is_breaker: fn(&Guard) -> bool = |guard| matches!(guard, Guard::CircuitBreaker(_));
-    let is_timeout: fn(&Guard) -> bool = |guard| matches!(guard, Guard::Timeout(_));
-    let is_fallback: fn(&Guard) -> bool = |guard| matches!(guard, Guard::Fallback(_));
-    let resends: fn(&Guard) -> bool = |guard| match guard {
-        Guard::Hedge(hedge) => hedge.resends_writes,
-        _ => false,
-    };
-    let waits_for_ever: fn(&Guard) -> bool =
-        |guard| matches!(guard, Guard::Bulkhead(bulkhead) if bulkhead.max_waiting > 0 && bulkhead.max_wait.is_none());
-    let mut remarks = Vec::new();
-    if let (Some(breaker), Some(retry)) = (place(is_breaker), last(is_retry))
-        && breaker < retry
-    {
-        remarks.push((
-            "the circuit breaker is outside of the retry: it sees a failure only if all attempts fail",
-            "guards are listed outermost first: write `retry` before `circuit_breaker`",
-        ));
-    }
-    if let (Some(fallback), Some(retry)) = (last(is_fallback), place(is_retry))
-        && fallback > retry
-    {
-        remarks.push((
-            "the fallback is within the retry: it turns failures into answers, so nothing is ever retried",
-            "guards are listed outermost first: write `fallback` before `retry`",
-        ));
-    }
-    if let Some(breaker) = last(is_breaker)
-        && last(is_timeout).is_some_and(|timeout| timeout < breaker)
-    {
-        remarks.push((
-            "the circuit breaker is within the timeout: it learns nothing from calls that time out",
-            "add a `timeout` after `circuit_breaker`, for each attempt",
-        ));
-    }
-    if place(resends).is_some() {
-        remarks.push((
-            "writes are hedged: two of them may arrive",
-            "this is safe only where the service recognises idempotency keys, as `raft` does",
-        ));
-    }
-    let times = |guards: &[Guard]| {
-        let timeouts =
-            guards.iter().filter_map(|guard| if let Guard::Timeout(time) = guard { Some(*time) } else { None });
-        timeouts.min()
-    };
-    if let Some(retry) = place(is_retry)
-        && let (Some(outside), Some(within)) = (times(&guards[..retry]), times(&guards[retry..]))
-        && outside <= within
-    {
-        remarks.push((
-            "the timeout outside of the retry expires first: a slow attempt is never retried",
-            "make it longer than all attempts together, or shorten the inner timeout",
-        ));
-    }
-    if guards.iter().any(|guard| matches!(guard, Guard::CircuitBreaker(breaker) if breaker.failure_rate == 0)) {
-        remarks.push(("the circuit breaker opens without any failure", "give it a `failure_rate` above 0"));
-    }
-    let never_waits =
-        |guard: &Guard| matches!(guard, Guard::Bulkhead(line) if line.max_waiting == 0 && line.max_wait.is_some());
-    if guards.iter().any(never_waits) {
-        remarks
-            .push(("nothing waits at the bulkhead, so `max_wait` has no effect", "give it a `max_waiting` above 0"));
-    }
-    if place(waits_for_ever).is_some() && place(is_timeout).is_none() {
-        remarks.push((
-            "requests wait at the bulkhead as long as their callers do",
-            "give it a `max_wait`, or add a `timeout` before it",
-        ));
-    }
-    remarks
+    remarking(list_of("guard", || [timing_guards(), gates(), vec![fallback()]].concat()), |guards| of_call(guards))
 }
 
 /// The guards at the entry of a service, outermost first: those that let requests through or refuse them.
 pub(super) fn entry_guards() -> Shape<Arc<[Guard]>> {
-    list_of("entry_guard", gates)
+    remarking(list_of("entry_guard", gates), |guards| of_gates(guards))
 }
 
 fn list_of(name: &'static str, kinds: fn() -> Vec<Kind<Guard>>) -> Shape<Arc<[Guard]>> {
@@ -288,11 +212,10 @@ fn circuit_breaker(fields: &mut Fields<'_>) -> Option<CircuitBreaker> {
         count(1..=1_000_000),
         usual.half_open_calls,
     );
-    let half_open_for = fields.optional(
+    let half_open_for = fields.maybe(
         "half_open_for",
-        "The longest time that it is half-open; then it opens again.",
+        "The longest time that it is half-open, after which it opens again; by default unlimited.",
         positive_duration(),
-        "60s",
     );
     let slow_after = fields.maybe(
         "slow_after",
@@ -306,7 +229,7 @@ fn circuit_breaker(fields: &mut Fields<'_>) -> Option<CircuitBreaker> {
         min_calls: min_calls?,
         open_for: open_for?,
         half_open_calls: half_open_calls?,
-        half_open_for: half_open_for.map(Some)?,
+        half_open_for: half_open_for?,
         slow_after: slow_after?,
         on: on?,
     })

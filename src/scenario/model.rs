@@ -7,9 +7,9 @@ use serde_json::Value;
 
 use partita_check::Budget;
 use partita_fault::Plan;
-use partita_host::{Limits, Link, NodeId, PrioritySettings, Request, ZoneId};
+use partita_host::{Limits, Link, NodeId, PrioritySettings, Request, Simulation, ZoneId};
 use partita_kernel::{Span, Time};
-use partita_load::ClientSettings;
+use partita_load::{ClientSettings, Load};
 
 use super::chaos::Chaos;
 use super::clients::WrittenClient;
@@ -221,6 +221,25 @@ impl Scenario {
         });
         replicas.chain(self.clients.iter().map(|client| Home { service: None, zone: zone(client.zone) })).collect()
     }
+}
+
+/// The load with this number that reads after the load of the file, scheduled.
+///
+/// Its reads get idempotency keys of their own wherever a key can matter. Elsewhere they reuse those of the first load, because keys are
+/// part of the digest.
+pub(super) fn later_load(
+    scenario: &Scenario,
+    number: u32,
+    clients: Vec<(NodeId, ClientSettings)>,
+    seed: u64,
+    simulation: &mut Simulation,
+) -> Option<Load> {
+    let mut load = Load::new(clients, seed).ok()?.numbered(number);
+    if scenario.has_calls_between_services() || scenario.services.iter().any(|it| it.what.recognises_reads()) {
+        load.separate_keys();
+    }
+    load.schedule(simulation);
+    Some(load)
 }
 
 /// What a client is told to do, and where it lives.

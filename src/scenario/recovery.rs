@@ -6,7 +6,7 @@ use partita_host::{CrashKeeps, CrashSettings, FaultId, NodeId, Simulation};
 use partita_kernel::{Draw, Purpose, Span, Streams, Time, stable_hash_str};
 use partita_load::{ClientSettings, Load, ScriptedOperation, Workload};
 
-use super::model::{Scenario, client_settings};
+use super::model::{Scenario, client_settings, later_load};
 use super::reach::Reach;
 
 const CORE: Purpose = Purpose::new("core");
@@ -77,8 +77,7 @@ impl Probing {
             let workload = Workload::Scripted(planned.collect());
             clients.push((node, ClientSettings { policy, timeout: within, stop: deadline, workload, ..settings }));
         }
-        let mut load = Load::new(clients, seed).ok()?.numbered(1);
-        load.schedule(simulation);
+        let load = later_load(scenario, 1, clients, seed, simulation)?;
         Some(Self { load, healed, total, deadline })
     }
 

@@ -110,6 +110,16 @@ pub trait Deployable: Send + Sync {
     fn applies_once(&self) -> bool {
         false
     }
+    /// Whether the idempotency key of a read can matter to it.
+    #[doc(hidden)]
+    fn recognises_reads(&self) -> bool {
+        self.applies_once()
+    }
+    /// Whether a request has to reach the leader. See [`Protocol::needs_leader`].
+    fn needs_leader(&self, request: &Request) -> bool {
+        let _ = request;
+        true
+    }
     /// Whether a request could be served. See [`Protocol::can_serve`].
     fn can_serve(&self, request: &Request, contact: NodeId, reachable: &NodeSet, replicas: &[NodeId]) -> bool;
 }
@@ -242,6 +252,14 @@ impl<P: Protocol> Deployable for Deployment<P> {
 
     fn applies_once(&self) -> bool {
         self.protocol.applies_once()
+    }
+
+    fn recognises_reads(&self) -> bool {
+        self.protocol.recognises_reads()
+    }
+
+    fn needs_leader(&self, request: &Request) -> bool {
+        self.protocol.needs_leader(request)
     }
 
     fn can_serve(&self, request: &Request, contact: NodeId, reachable: &NodeSet, replicas: &[NodeId]) -> bool {

@@ -23,8 +23,9 @@ use super::outcome::{Run, RunError};
 use super::points::Switch;
 use super::reach::Reach;
 use super::recovery::{Probing, freeze};
+use super::replica_set::SCALE;
 use super::resolve;
-use super::scaling::{SCALE, Scaling};
+use super::scaling::Scaling;
 use super::settling::Settling;
 use super::strain;
 
@@ -227,7 +228,6 @@ impl<'a> ActiveRun<'a> {
                 let is_loaded = self.may_start(self.simulation.now());
                 self.scaling.wake(self.scenario, &mut self.simulation, is_loaded);
                 self.reach.look(&self.simulation);
-                self.announce_replicas();
             }
             Step::Token { class: class::CHECK, .. } => {}
             Step::Token { class: class::CLIENT, .. } => {
@@ -325,14 +325,6 @@ impl<'a> ActiveRun<'a> {
                 self.stage = RunStage::Recovery(Box::new(probing));
             }
             None => self.settle(),
-        }
-    }
-
-    /// Lets clients know how many replicas there are of services that scale.
-    fn announce_replicas(&mut self) {
-        for client in &self.scenario.clients {
-            let service = &self.scenario.services[client.service].name;
-            self.simulation.listed(service).into_iter().for_each(|count| self.load.list(client.node, count));
         }
     }
 

@@ -8,7 +8,7 @@ use partita_kernel::{Span, Time};
 use partita_load::{ClientSettings, Load, Recording, ScriptedOperation, Workload};
 
 use super::evidence::live_replicas;
-use super::model::{Scenario, client_settings};
+use super::model::{Scenario, client_settings, later_load};
 
 /// How often the replicas are compared while the run settles.
 const LOOKS: u64 = 100;
@@ -104,9 +104,7 @@ impl Settling {
             .filter_map(|&service| reader(scenario, service, load, (simulation, at)))
             .collect();
         let total = clients.iter().map(|(_, settings)| scripted(&settings.workload)).sum();
-        let Ok(load) = Load::new(clients, seed) else { return false };
-        let mut load = load.numbered(2);
-        load.schedule(simulation);
+        let Some(load) = later_load(scenario, 2, clients, seed, simulation) else { return false };
         let patience = scenario.longest_timeout().times(2 * total as u64);
         self.reads = Some(FinalReads { load, total, is_over: false, deadline: at + patience });
         total > 0
@@ -151,7 +149,7 @@ fn scripted(workload: &Workload) -> usize {
     if let Workload::Scripted(operations) = workload { operations.len() } else { 0 }
 }
 
-/// A client that reads every key of a service through every replica, where the first client of that service lives and
+/// A client that reads every key of a service through every listed replica, where the first client of that service lives and
 /// as patiently. All replicas that hold the object are to answer, where the service can be asked for that.
 fn reader(
     scenario: &Scenario,
@@ -165,7 +163,8 @@ fn reader(
     for (_, request) in load.requests().filter(|&(client, _)| calls_it(client)) {
         add_keys(request, &mut keys);
     }
-    let replicas = u32::try_from(client.targets.len()).ok()?;
+    let listed = client.targets.iter().filter(|&&replica| simulation.client_directory().is_listed(replica));
+    let replicas = u32::try_from(listed.count()).ok()?;
     let mut operations = Vec::new();
     let holder = &scenario.services[scenario.holder(service)];
     let keys: Vec<_> = keys.into_iter().collect();

@@ -194,7 +194,14 @@ impl<'a> StrainJudge<'a> {
         let received = hops::received(self.simulation, &self.scenario.services[service].name);
         let mut firsts: BTreeMap<IdempotencyKey, (Time, u64)> = BTreeMap::new();
         let (mut sent, mut operations) = (0, 0);
-        for exchange in received.filter(|exchange| is_operation(&exchange.asked.0)) {
+        // Probes and final reads may reuse the keys of the load.
+        let of_load = self.recording.history.operations.iter().zip(&self.recording.calls);
+        let of_load = of_load.filter(|(operation, _)| (operation.client as usize) < self.scenario.clients.len());
+        let last = of_load.filter_map(|(_, calls)| calls.last()).max();
+        let end = last.and_then(|call| self.simulation.exchanges().get(call.number() as usize)).map(|call| call.made);
+        let is_of_client = |call: &Exchange| self.scenario.clients.iter().any(|client| client.node == call.caller);
+        let is_later_read = |call: &Exchange| Some(call.made) > end && is_of_client(call);
+        for exchange in received.filter(|exchange| is_operation(&exchange.asked.0) && !is_later_read(exchange)) {
             match exchange.asked.1.idempotency {
                 Some(key) => firsts.entry(key).or_insert((exchange.made, 0)).1 += 1,
                 None if self.counts(exchange.made) => (sent, operations) = (sent + 1, operations + 1),
@@ -232,24 +239,26 @@ impl<'a> StrainJudge<'a> {
         Strain::Attempts { sent, operations }
     }
 
-    /// The time in which the cores of a service have computed, and all their time.
+    /// The time in which the cores of a service have computed, and all their time while their replicas were up.
     fn busy(&self, service: usize) -> Option<(Span, Span)> {
         self.busy_nodes(&self.replicas(service).collect::<Vec<_>>())
     }
 
     /// The same for some nodes.
     pub(super) fn busy_nodes(&self, nodes: &[NodeId]) -> Option<(Span, Span)> {
-        let now = self.simulation.now();
-        let time: u64 =
-            self.intervals.iter().map(|interval| interval.end.min(now).since(interval.start).as_nanos()).sum();
-        let cores: u64 = nodes.iter().map(|&node| u64::from(self.simulation.cores(node))).sum();
+        let core_time = |&node: &NodeId| {
+            let up =
+                self.intervals.iter().map(|interval| self.simulation.time_up(node, interval.start, interval.end));
+            up.fold(Span::ZERO, |sum, span| sum + span).times(self.simulation.cores(node).into())
+        };
         let computations = nodes.iter().flat_map(|&node| self.simulation.readings(node, COMPUTED));
         let computed = computations.map(|&(end, cost)| {
             let start = Time::from_nanos(end.as_nanos().saturating_sub(cost));
             let within = |interval: &Interval| interval.end.min(end).since(interval.start.max(start)).as_nanos();
             self.intervals.iter().map(within).sum::<u64>()
         });
-        (cores > 0).then(|| (Span::from_nanos(computed.sum()), Span::from_nanos(time.saturating_mul(cores))))
+        let cores = nodes.iter().map(core_time).reduce(|sum, span| sum + span)?;
+        Some((Span::from_nanos(computed.sum()), cores))
     }
 
     /// The answers that came too late to be of use.
@@ -404,8 +413,9 @@ pub(super) fn figures(scenario: &Scenario, recording: &Recording, simulation: &S
         // Where the single computations are not kept, the sum has to do: what ended after the load is in it.
         let whole = || {
             let computed: u64 = load.replicas(place).map(|node| simulation.computed(node).as_nanos()).sum();
-            let cores: u64 = load.replicas(place).map(|node| u64::from(simulation.cores(node))).sum();
-            let time = scenario.duration.as_nanos().saturating_mul(cores);
+            let end = Time::ZERO + scenario.duration;
+            let of_node = |node| simulation.time_up(node, Time::ZERO, end).times(simulation.cores(node).into());
+            let time = load.replicas(place).fold(Span::ZERO, |sum, node| sum + of_node(node)).as_nanos();
             (Span::from_nanos(computed.min(time)), Span::from_nanos(time))
         };
         let busy = under_load.busy(place).filter(|(computed, _)| !computed.is_zero());

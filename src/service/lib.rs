@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use partita_call::{Balance, CallSite, Guard};
 use partita_host::{Context, Node};
+use partita_kernel::Span;
 
 pub use cache::{Cache, CacheBeside, CacheBesideNode, CacheBesideTimer, CacheNode, CacheTimer, CacheWrites};
 pub use handler::{Aside, Deadlines, Handler, HandlerNode, HandlerStep, HandlerTimer, Work};
@@ -23,4 +24,16 @@ fn call_site<N: Node>(
     let replicas = cx.service(service)?.collect::<Arc<[_]>>();
     let exists = !replicas.is_empty();
     exists.then(|| CallSite::new(Arc::clone(guards), replicas, balance.clone(), replica as usize))
+}
+
+/// The call site, if there is one, with the present directory.
+fn refreshed<'s, N: Node>(site: &'s mut Option<CallSite>, cx: &Context<'_, N>) -> Option<&'s mut CallSite> {
+    let site = site.as_mut()?;
+    site.refresh(cx.directory());
+    Some(site)
+}
+
+/// The time for a call that inherits no deadline: its timeouts limit it, and without any the `default` does.
+fn patience_without_deadline(guards: &[Guard], default: Span) -> Span {
+    if Guard::longest_attempt(guards).is_some() { Span::MAX } else { default }
 }

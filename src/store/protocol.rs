@@ -159,6 +159,19 @@ pub trait Protocol: Send + Sync + 'static {
         false
     }
 
+    /// Whether the idempotency key of a read can matter to it. Built-in stores apply only changes once.
+    #[doc(hidden)]
+    fn recognises_reads(&self) -> bool {
+        self.applies_once()
+    }
+
+    /// Whether a request has to reach the leader, if replicas redirect to one; by default each does. Callers with guards spread the
+    /// others over all replicas.
+    fn needs_leader(&self, request: &Request) -> bool {
+        let _ = request;
+        true
+    }
+
     /// Whether a client that talks to `contact` could be served, if `contact` can talk to `reachable` of all `replicas`:
     /// itself, unless it is down, and others. By default a replica that is up serves alone.
     fn can_serve(&self, request: &Request, contact: NodeId, reachable: &NodeSet, replicas: &[NodeId]) -> bool {

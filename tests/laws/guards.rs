@@ -102,7 +102,10 @@ fn guards_whose_limits_a_healthy_run_does_not_reach_refuse_nothing() {
                 None | Some((_, Ok(Reply::Ok(_) | Reply::No(_) | Reply::NotDone(NotDone::Redirect(Some(_))))))
             )
         });
-        if !is_served(&unguarded) || has_failed_calls {
+        if !is_served(&unguarded)
+            || has_failed_calls
+            || unguarded.figures.iter().any(|it| it.name == "not_understood")
+        {
             return false;
         }
         let (longest, in_flight, calls) = demands(&unguarded);

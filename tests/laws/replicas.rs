@@ -51,7 +51,7 @@ fn without_faults_scaling_breaks_no_call() {
 fn a_script_of_the_run_replays_it() {
     for_all(|file| {
         let original = run(file);
-        assert_eq!(run(&partita::scenario::scripted(&original)).history(), original.history());
+        assert_alike(&run(&partita::scenario::scripted(&original)), &original, &[]);
         true
     });
 }

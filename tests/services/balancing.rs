@@ -35,7 +35,7 @@ fn the_share_of_a_crashed_replica_is_spread_by_the_rule() {
 fn failover_leaves_out_an_ejected_replica() {
     for rule in RULES {
         let clients = client(100, json!({ "by": rule, "outlier_detection": {} }));
-        let faults = [fault("pause", "api-2", "0s"), fault("crash", "api-1", "5s")];
+        let faults = [fault("pause", "api-2", "1s"), fault("crash", "api-1", "5s")];
         let run = traced(&api(4, "5ms"), &json!({ "duration": "10s", "clients": clients, "faults": faults }));
         assert_eq!(asked(&run, "api", 5..10)[2], 0, "{rule}");
     }
@@ -57,7 +57,7 @@ fn max_ejected_is_a_share_of_the_running_replicas() {
     let mut services = api(40, "5ms");
     services["api"]["scale"] = json!({ "min": 4, "target": { "requests": 1000 } });
     let clients = client(120, json!({ "outlier_detection": { "max_ejected": "25%" } }));
-    let faults = [fault("pause", "api-1", "0s"), fault("pause", "api-2", "0s")];
+    let faults = [fault("pause", "api-1", "1s"), fault("pause", "api-2", "2s")];
     let run = traced(&services, &json!({ "duration": "10s", "clients": clients, "faults": faults }));
     assert_eq!(asked(&run, "api", 5..10)[..5], [200, 0, 200, 200, 0]);
 }

@@ -60,3 +60,19 @@ fn leases_end_the_herd_on_a_changed_object() {
     let factor = busy(false) / busy(true);
     assert!((5.0..20.0).contains(&factor), "{factor}");
 }
+
+#[test]
+fn ttl_jitter_applies_to_written_objects() {
+    for writes in [json!("through"), json!({ "behind": "10ms" })] {
+        let cache = json!({ "of": "db", "ttl": "10s", "ttl_jitter": "50%", "writes": writes });
+        let operation = |number: u64| match number.checked_sub(400) {
+            None => json!({ "number": number, "at": "100ms", "write": { "key": number, "value": number } }),
+            Some(key) => json!({ "number": number, "at": "7600ms", "read": { "key": key } }),
+        };
+        let clients = json!({ "operations": { "script": (0..800).map(operation).collect::<Vec<_>>() } });
+        let run = run(&json!({ "db": { "single": {} }, "api": { "cache": cache } }), &json!({ "clients": clients }));
+        // Objects live for 5 to 10 s, so half of them are there after 7.5 s, with a standard deviation of 10.
+        let hits = super::figure(&run, "cache_hits", &super::of_service("api"));
+        assert!(matches!(hits, Some(partita::check::Quantity::Count(160..=240))), "{writes}: {hits:?}");
+    }
+}

@@ -41,9 +41,10 @@ fn a_breaker_stays_half_open_until_its_probes_have_ended() {
     // With a limit it opens again at 130 s, which is long over at 600 s.
     let limited = run(&services, &parts(json!({ "window": 2, "half_open_for": "60s" })));
     assert_eq!(answered(&limited), [false, false, true, true, true]);
+    // Open from 2.002 to 70 s, from 130 to 600 s, and from 660 s to the end at 661 s.
     let states = &limited.guards[0].did.states;
     let open = states.iter().find(|state| state.state == "open").expect("it was open");
-    assert_eq!((open.times, open.time.to_string()), (2, "537.998s".to_owned()));
+    assert_eq!((open.times, open.time.to_string()), (3, "538.998s".to_owned()));
 }
 
 #[test]

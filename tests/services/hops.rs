@@ -256,3 +256,20 @@ fn an_entry_where_any_number_waits_for_ever_is_remarked_on() {
         assert!(!says(limits), "{limit}");
     }
 }
+
+#[test]
+fn final_reads_and_probes_have_idempotency_keys_of_their_own() {
+    let services = json!({ "store": { "raft": {} }, "api": { "handler": { "steps": [{ "call": "store" }] } } });
+    let clients = json!({
+        "arrivals": { "poisson": "50/s" }, "operations": { "read": 1, "append": 1 }, "keys": { "uniform": { "count": 5 } }, "guards": ["retry"]
+    });
+    let promises = json!([{ "of": "store", "linearizable": {} }, { "of": "store", "lost_writes": {} }, { "liveness": { "within": "2s" } }]);
+    let parts =
+        json!({ "duration": "2s", "final_reads": true, "clients": clients, "hypothesis": { "always": promises } });
+    let run = super::traced(&services, &parts);
+    assert_eq!(run.verdict, Verdict::Holds, "{:?}", run.checks);
+    let mut requests = std::collections::BTreeMap::new();
+    for (request, terms) in run.exchanges.iter().map(|call| &*call.asked) {
+        assert_eq!(*requests.entry(terms.idempotency).or_insert(request), request);
+    }
+}

@@ -76,7 +76,7 @@ fn an_outage_does_not_shrink_a_service() {
     for family in ["crash", "pause"] {
         let faults = json!([{ family: { "where": { "all": { "of": "api" } }, "at": "20s", "for": "9.5s" } }]);
         let run = run(&services, &json!({ "duration": "40s", "clients": constant(30), "faults": faults }));
-        assert!(desired(&run).ends_with(", 6 from 6s."), "{}", desired(&run));
+        assert!(desired(&run).ends_with(", 6 from 10s."), "{}", desired(&run));
     }
 }
 
@@ -119,7 +119,7 @@ fn scaling_down_loses_no_message() {
             &services,
             &json!({ "duration": duration, "settle": "5m", "clients": clients, "hypothesis": hypothesis }),
         );
-        assert_eq!(check(&run, "lost_writes:api").verdict, Verdict::Holds, "{job}: {:?}", run.checks);
+        assert_eq!(check(&run, "lost_writes").verdict, Verdict::Holds, "{job}: {:?}", run.checks);
     }
 }
 
@@ -141,11 +141,14 @@ fn a_draining_worker_takes_no_message() {
 fn the_backlog_is_read_at_the_leader_of_a_queue() {
     let scale = json!({ "target": { "messages": 5 }, "stabilize_down": "0s", "ready_after": "0s" });
     let (services, clients) = workers(json!({ "replicas": 3 }), json!("api"), json!([{ "wait": "500ms" }]), scale);
+    let healthy = traced(&services, &json!({ "duration": "2s", "clients": clients }));
+    let leader = healthy.exchanges.last().map(|call| healthy.name(call.callee));
+    let follower = if leader == Some("api-0") { "api-1" } else { "api-0" };
     for family in ["crash", "pause"] {
         // Some 90 messages are left at 15 s. Five workers take 150 in the next 15 s.
         let faults = json!([
             { "surge": { "where": ["c"], "factor": 11, "at": "5s", "for": "10s" } },
-            { family: { "where": { "followers": { "of": "api" } }, "at": "15s" }, "keep": "majority" }
+            { family: { "where": [follower], "at": "15s" } }
         ]);
         let run = run(&services, &json!({ "duration": "60s", "clients": clients, "faults": faults }));
         assert_eq!(figure(&run, "most_replicas", &of_service("w")), Some(Quantity::Count(5)), "{}", desired(&run));

@@ -1,8 +1,16 @@
+use partita_host::{Key, NodeId};
+use partita_kernel::{SplitMix64, Time};
+
 use super::*;
-use partita_kernel::SplitMix64;
 
 const fn at(seconds: u64) -> Time {
     Time::from_nanos(seconds * 1_000_000_000)
+}
+
+impl Balancer {
+    fn first_choice(&mut self, key: Option<Key>, now: Time, draws: &mut SplitMix64) -> NodeId {
+        self.choose(ReplicaQuery { key, ..ReplicaQuery::default() }, now, draws).expect("a replica")
+    }
 }
 
 fn balancer(replicas: u32, balance: Balance) -> Balancer {
@@ -14,10 +22,10 @@ fn asked(by: BalanceBy, slow: u32) -> Vec<u32> {
     let mut balancer = balancer(4, Balance { by, ..Balance::default() });
     let mut draws = SplitMix64::new(1);
     let choice = |number: u64| {
-        let replica = balancer.choose(Some(Key(number)), at(number), &mut draws);
+        let replica = balancer.first_choice(Some(Key(number)), at(number), &mut draws);
         balancer.begin(replica);
         if replica.0 >= slow {
-            balancer.end(replica, Some(false), at(number));
+            balancer.end(replica, Some(false), at(number), at(number));
         }
         replica.0
     };
@@ -41,7 +49,7 @@ fn each_rule_spreads_requests_in_its_way() {
 fn objects_keep_their_replica() {
     let place = |replicas: u32, key: u64| {
         let balance = Balance { by: BalanceBy::ByKey, ..Balance::default() };
-        balancer(replicas, balance).choose(Some(Key(key)), at(0), &mut SplitMix64::new(1))
+        balancer(replicas, balance).first_choice(Some(Key(key)), at(0), &mut SplitMix64::new(1))
     };
     let moved = (0..1_000).filter(|&key| place(5, key) != place(4, key)).count();
     let of_the_last = (0..1_000).filter(|&key| place(5, key) == NodeId(4)).count();
@@ -63,11 +71,11 @@ fn outliers_are_left_out_but_never_too_many() {
         let balance = Balance { outlier_detection: Some(outlier_detection), ..Balance::default() };
         let (mut balancer, mut draws) = (balancer(4, balance), SplitMix64::new(1));
         for _ in 0..12 {
-            let replica = balancer.choose(None, at(0), &mut draws);
+            let replica = balancer.first_choice(None, at(0), &mut draws);
             balancer.begin(replica);
-            balancer.end(replica, Some(replica.0 < failing), at(0));
+            balancer.end(replica, Some(replica.0 < failing), at(0), at(0));
         }
-        let mut used: Vec<_> = (0..8).map(|_| balancer.choose(None, at(from), &mut draws).0).collect();
+        let mut used: Vec<_> = (0..8).map(|_| balancer.first_choice(None, at(from), &mut draws).0).collect();
         used.sort_unstable();
         used.dedup();
         used
@@ -84,15 +92,19 @@ fn outliers_are_left_out_but_never_too_many() {
 
 /// How many of 1,000 requests a second each of these replicas gets, second by second; `answers` says whether a replica answers the request
 /// of this number.
-fn shares(balancer: &mut Balancer, seconds: std::ops::Range<u64>, answers: fn(u32, u64) -> bool) -> Vec<Vec<u32>> {
+fn shares(
+    (balancer, replicas): (&mut Balancer, usize),
+    seconds: std::ops::Range<u64>,
+    answers: fn(u32, u64) -> bool,
+) -> Vec<Vec<u32>> {
     let mut draws = SplitMix64::new(1);
     let second = |second: u64| {
-        let mut counts = vec![0; balancer.replicas.len()];
+        let mut counts = vec![0; replicas];
         for number in 0..1_000 {
             let now = at(second) + Span::from_millis(number);
-            let replica = balancer.choose(None, now, &mut draws);
+            let replica = balancer.first_choice(None, now, &mut draws);
             balancer.begin(replica);
-            balancer.end(replica, Some(!answers(replica.0, number)), now);
+            balancer.end(replica, Some(!answers(replica.0, number)), now, now);
             counts[replica.0 as usize] += 1;
         }
         counts
@@ -107,7 +119,7 @@ fn a_replica_that_fails_often_is_left_out_though_it_answers_between() {
     let left_out = |success_rate| {
         let outliers = OutlierDetection { success_rate, consecutive_failures: 99, ..OutlierDetection::default() };
         let balance = Balance { by: BalanceBy::Random, outlier_detection: Some(outliers), ..Balance::default() };
-        let shares = shares(&mut balancer(10, balance), 1..60, answers);
+        let shares = shares((&mut balancer(10, balance), 10), 1..60, answers);
         let of_second = |second: usize| shares[second - 1].iter().filter(|&&count| count == 0).count();
         [9, 15, 39, 45].map(of_second)
     };
@@ -125,10 +137,10 @@ fn a_replica_that_joins_starts_slowly_where_that_is_wanted() {
     let joins = |by, slow_start| {
         let mut balancer = balancer(4, Balance { by, slow_start, ..Balance::default() });
         balancer.list(3);
-        let before = shares(&mut balancer, 1..3, |_, _| true);
+        let before = shares((&mut balancer, 4), 1..3, |_, _| true);
         assert!(before.iter().all(|counts| counts[3] == 0), "{before:?}");
         balancer.list(4);
-        shares(&mut balancer, 3..15, |_, _| true).iter().map(|counts| counts[3]).collect::<Vec<_>>()
+        shares((&mut balancer, 4), 3..15, |_, _| true).iter().map(|counts| counts[3]).collect::<Vec<_>>()
     };
     let window = Some(Span::from_secs(10));
     for by in [BalanceBy::RoundRobin, BalanceBy::Random, BalanceBy::TwoChoices, BalanceBy::LeastRequest] {

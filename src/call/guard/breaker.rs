@@ -44,7 +44,7 @@ pub enum BreakerWindow {
 }
 
 impl Default for CircuitBreaker {
-    /// Opens at 50% of the last 100 requests, for 60 s; then 10 requests decide within another 60 s.
+    /// Opens at 50% of the last 100 requests, for 60 s; then 10 requests decide.
     fn default() -> Self {
         Self {
             failure_rate: 500_000_000,
@@ -52,7 +52,7 @@ impl Default for CircuitBreaker {
             min_calls: 100,
             open_for: Span::from_secs(60),
             half_open_calls: 10,
-            half_open_for: Some(Span::from_secs(60)),
+            half_open_for: None,
             slow_after: None,
             on: Failures::OF_SERVICE,
         }
@@ -140,13 +140,10 @@ impl Breaker {
 impl Gate for Breaker {
     fn admit(&mut self, next: Candidate, _: &mut dyn Draw) -> Admission {
         let now = next.now;
-        match self.state {
-            BreakerState::Open { until } if until <= now => {
-                let until = self.settings.half_open_for.map(|span| now + span);
-                self.turn(BreakerState::HalfOpen { until, admitted: 0 });
-            }
-            BreakerState::HalfOpen { until: Some(until), .. } if until <= now => self.open(now),
-            _ => {}
+        self.catch_up(now);
+        if matches!(self.state, BreakerState::Open { until } if until <= now) {
+            let until = self.settings.half_open_for.map(|span| now + span);
+            self.turn(BreakerState::HalfOpen { until, admitted: 0 });
         }
         let most = self.settings.half_open_calls.max(1);
         let passes = match &mut self.state {
@@ -165,6 +162,7 @@ impl Gate for Breaker {
     }
 
     fn settle(&mut self, permit: Permit, feedback: Feedback, now: Time) {
+        self.catch_up(now);
         if permit.generation != self.generation {
             return;
         }
@@ -196,6 +194,14 @@ impl Gate for Breaker {
         if self.ended.len() >= self.enough() && self.fails() {
             self.open(now);
         }
+    }
+
+    fn catch_up(&mut self, now: Time) -> Option<Time> {
+        let BreakerState::HalfOpen { until: Some(until), .. } = self.state else { return None };
+        (until <= now).then(|| {
+            self.open(until);
+            until
+        })
     }
 
     fn state(&self) -> &'static str {

@@ -72,9 +72,9 @@ pub enum Feedback {
     Success,
     /// It failed.
     Failure(FailureKind),
-    /// Nothing: it was the caller's mistake, or was answered with a definite "no".
+    /// Nothing: it was the caller's mistake, was answered with a definite "no", or its answer was no longer needed.
     Nothing,
-    /// Nothing: it was given up from outside.
+    /// A timeout outside of this guard ended it.
     GivenUp,
 }
 

@@ -20,6 +20,12 @@ pub trait Gate: Debug + Send + Sync {
     /// A request that was admitted has ended.
     fn settle(&mut self, permit: Permit, feedback: Feedback, now: Time);
 
+    /// Applies a change of state that has become due without a request, and returns when it was due.
+    #[doc(hidden)]
+    fn catch_up(&mut self, _now: Time) -> Option<Time> {
+        None
+    }
+
     /// The longest time that a request waits; then it is refused. `None`: as long as its caller does.
     fn max_wait(&self) -> Option<Span> {
         None
@@ -137,6 +143,7 @@ impl<T> GateLine<T> {
     }
 
     pub fn come(&mut self, who: T, now: Time, draws: &mut dyn Draw) -> Came<T> {
+        self.catch_up(now);
         let next = Candidate { now, since: now, has_waited: false, waiting: self.waiting.len() };
         let admission = self.gate.admit(next, draws);
         self.tally.requests += 1;
@@ -158,9 +165,16 @@ impl<T> GateLine<T> {
     }
 
     pub fn settle(&mut self, permit: Permit, feedback: Feedback, now: Time) {
+        self.catch_up(now);
         self.gate.settle(permit, feedback, now);
         self.tally.failed += u64::from(feedback.has_failed());
         self.note(now);
+    }
+
+    fn catch_up(&mut self, now: Time) {
+        if let Some(due) = self.gate.catch_up(now) {
+            self.note(due);
+        }
     }
 
     fn note(&mut self, now: Time) {
@@ -169,7 +183,10 @@ impl<T> GateLine<T> {
 
     /// What the gate has done, at this place of a list of guards before a service, or at the entry of a process.
     pub fn account(&self, to: Option<NodeId>, place: usize, now: Time) -> GuardAccount {
-        self.tally.account((self.name, "refused"), to, place, now)
+        let (gate, tally) = (self.gate.boxed_clone(), self.tally.clone());
+        let mut copy = Self { gate, waiting: VecDeque::new(), again: None, name: self.name, tally };
+        copy.catch_up(now);
+        copy.tally.account((self.name, "refused"), to, place, now)
     }
 
     /// The next that waits no longer, if there is one: with leave to pass, or refused.
@@ -212,7 +229,7 @@ impl<T> GateLine<T> {
     }
 
     /// Removes a request that waits no longer.
-    pub(crate) fn leave(&mut self, who: &T)
+    pub fn leave(&mut self, who: &T)
     where
         T: PartialEq,
     {

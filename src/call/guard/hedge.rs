@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use partita_kernel::{Draw, Span, Time};
 
-use super::{Attempts, Failures, Repeater, RetryBudget};
+use super::{Attempts, FailureKind, Failures, Repeater, RetryBudget};
 
 /// When and how often to start another attempt beside those under way. The first answer counts.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -14,7 +14,7 @@ pub struct Hedge {
     pub after: HedgeAfter,
     /// The largest number of attempts, the first included. Zero counts as one.
     pub attempts: u32,
-    /// The failures after which the next starts at once. After others it fails.
+    /// The failures after which the next starts at once. Another failure of the service ends the call and all its attempts.
     pub on: Failures,
     /// Limits the further attempts of all requests together.
     pub budget: Option<RetryBudget>,
@@ -82,6 +82,11 @@ impl Repeater for Hedging {
             None => self.alone(),
             Some(kind) => self.settings.on.contains(kind).then_some(Span::ZERO),
         }
+    }
+
+    fn is_fatal(&self, failure: FailureKind) -> bool {
+        // A guard that refuses a further attempt says nothing about those under way.
+        failure != FailureKind::Rejected && !self.settings.on.contains(failure)
     }
 
     fn may_start(&mut self, now: Time) -> bool {

@@ -41,6 +41,12 @@ pub trait Repeater: Debug + Send + Sync {
     /// The wait before another attempt; `None`: there is none. Asked when an attempt has begun, and when one has failed.
     fn next(&mut self, attempts: Attempts, draws: &mut dyn Draw) -> Option<Span>;
 
+    /// Whether this failure of one attempt ends the call, although others are under way.
+    #[doc(hidden)]
+    fn is_fatal(&self, _failure: FailureKind) -> bool {
+        false
+    }
+
     /// The last word before a further attempt starts.
     fn may_start(&mut self, _now: Time) -> bool {
         true

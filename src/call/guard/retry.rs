@@ -42,8 +42,12 @@ impl Repeater for Retry {
 
     fn next(&mut self, attempts: Attempts, draws: &mut dyn Draw) -> Option<Span> {
         let Attempts { now, made, last_wait, failed } = attempts;
-        let may = self.on.contains(failed?) && self.budget.as_mut().is_none_or(|budget| budget.withdraw(now));
+        let may = self.on.contains(failed?) && self.budget.as_ref().is_none_or(|budget| budget.left(now) > 0);
         may.then(|| self.backoff.wait(made + 1, last_wait, draws))
+    }
+
+    fn may_start(&mut self, now: Time) -> bool {
+        self.budget.as_mut().is_none_or(|budget| budget.withdraw(now))
     }
 
     fn level(&self, now: Time) -> Option<(&'static str, u64)> {

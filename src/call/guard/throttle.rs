@@ -38,7 +38,7 @@ impl Throttle {
 #[derive(Clone, Debug)]
 struct Throttled {
     settings: Throttle,
-    /// When requests came or ended, and whether that says that one was accepted. A refusal here counts as a request, too.
+    /// When each request ended, and whether it was accepted. One that is refused here ends at once.
     seen: VecDeque<(Time, bool)>,
     accepted: u64,
 }
@@ -62,19 +62,20 @@ impl Throttled {
 impl Gate for Throttled {
     fn admit(&mut self, next: Candidate, draws: &mut dyn Draw) -> Admission {
         self.forget(next.now);
-        let requests = self.seen.len() as u64 - self.accepted;
+        let requests = self.seen.len() as u64;
         let allowed = u128::from(self.accepted) * u128::from(self.settings.multiplier);
         let surplus = (u128::from(requests) * u128::from(BILLION)).saturating_sub(allowed);
         let share = u64::try_from(surplus / (u128::from(requests) + 1)).unwrap_or(BILLION);
-        let refuses = draws.chance(share);
-        self.note(false, next.now);
-        if refuses { Admission::Refused } else { Admission::Passes(next.permit()) }
+        // While it is idle it draws nothing, so that it shifts no other random choice.
+        if share > 0 && draws.chance(share) {
+            self.note(false, next.now);
+            return Admission::Refused;
+        }
+        Admission::Passes(next.permit())
     }
 
     fn settle(&mut self, _: Permit, feedback: Feedback, now: Time) {
-        if !matches!(feedback.among(self.settings.on), Feedback::Failure(_) | Feedback::GivenUp) {
-            self.note(true, now);
-        }
+        self.note(!matches!(feedback.among(self.settings.on), Feedback::Failure(_) | Feedback::GivenUp), now);
     }
 
     fn boxed_clone(&self) -> Box<dyn Gate> {

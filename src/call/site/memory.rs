@@ -58,7 +58,7 @@ impl CallSite {
 
     /// The work of its guards so far.
     pub fn accounts(&self, now: Time) -> impl Iterator<Item = GuardAccount> + '_ {
-        let to = self.balancer.first();
+        let to = Some(self.balancer.service());
         self.guards.iter().zip(&self.memories).enumerate().map(move |(place, (guard, kept))| match kept {
             GuardState::Gate(line) => line.account(to, place, now),
             GuardState::Nothing(tally) | GuardState::Repeater(_, tally) => {

@@ -4,6 +4,7 @@
 //! can answer. So guards do not see it. A refusal because of load is a failure that they see, since the other replicas
 //! bear the same load, and so is an answer that another service behind has failed.
 
+mod attempt;
 mod memory;
 mod parts;
 #[cfg(test)]
@@ -12,11 +13,10 @@ mod tests;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use partita_host::{CallError, NodeId, NotDone, Reply, Request, Value};
+use partita_host::{Directory, NodeId, Request};
 use partita_kernel::{Draw, Span, Table, Time};
 
 use super::balance::Balancer;
-use super::driver::OVERLOADED;
 use super::guard::{Attempts, Came, FailureKind, Feedback};
 use super::{Balance, Done, Guard};
 use memory::{GuardState, note_budget};
@@ -28,7 +28,7 @@ pub use parts::{Directive, Ticket};
 /// to wake it.
 ///
 /// A request goes through the guards from the outermost to the innermost, and then to a replica. A failure goes back outwards until a guard
-/// does something about it. Below all guards, a replica that cannot serve or names another is left for the next one, each once and at
+/// does something about it. Below all guards, a replica that cannot serve or names another is left for another one, each once and at
 /// once: guards never see that.
 ///
 /// Its driver carries out its [directives](Directive) after every call of a function, and uses one clock for all times.
@@ -44,6 +44,9 @@ pub struct CallSite {
     /// The gates whose lines may go on.
     stirred: Vec<usize>,
     directives: VecDeque<Directive>,
+    /// The kind of failure of each [`Directive::Finish`] that is pending, and of the last one that was taken.
+    failures: VecDeque<Option<FailureKind>>,
+    last_failure: Option<FailureKind>,
 }
 
 /// The call of the tickets of gates, whose part is the place of the guard.
@@ -69,6 +72,8 @@ impl CallSite {
             work: VecDeque::new(),
             stirred: Vec::new(),
             directives: VecDeque::new(),
+            failures: VecDeque::new(),
+            last_failure: None,
         }
     }
 
@@ -77,7 +82,14 @@ impl CallSite {
         self.balancer.list(count);
     }
 
-    /// Begins a call that may take `patience` in all, and answers its number. It asks the replica `first`, if one is given.
+    /// Takes over what callers know now: which replicas are listed, and which requests need the leader. Pass
+    /// [`Context::directory`](partita_host::Context::directory) before each [`Self::begin`], [`Self::answered`] and [`Self::woken`].
+    pub fn refresh(&mut self, directory: &Directory) {
+        self.balancer.refresh(directory);
+    }
+
+    /// Begins a call that may take `patience` in all, and returns its number. It asks the replica `first`, if that is listed and not
+    /// ejected.
     pub fn begin(
         &mut self,
         request: &Request,
@@ -91,6 +103,7 @@ impl CallSite {
         let call = ActiveCall {
             is_read: request.is_read(),
             key: request.key(),
+            needs_leader: self.balancer.needs_leader(request),
             first,
             began: now,
             until: now + patience,
@@ -102,73 +115,6 @@ impl CallSite {
         self.work.push_back(Transition::Enter(number, None));
         self.run((now, draws));
         number
-    }
-
-    /// Takes the result of a request that was sent.
-    pub fn answered(&mut self, ticket: Ticket, result: Result<&Reply, CallError>, now: Time, draws: &mut dyn Draw) {
-        let Some(call) = self.calls.get_mut(ticket.call) else { return };
-        let Some(place) = call.place(ticket.part) else { return };
-        let (parent, until) = (call.layers[place].parent, call.layers[place].until);
-        let LayerState::Asks(asked) = &mut call.layers[place].state else { return };
-        let Some(&replica) = asked.last() else { return };
-        let refusal = match result {
-            Ok(Reply::NotDone(NotDone::Redirect(named))) => Some((*named, "no replica serves")),
-            Ok(Reply::NotDone(NotDone::Unavailable)) => Some((None, "the service is unavailable")),
-            Err(error) if error.certainly_not_done() => Some((None, "the service is unreachable")),
-            _ => None,
-        };
-        let outcome = match (refusal, result) {
-            (Some((named, why)), _) => {
-                // The named replica may be asked again later, so a redirect is no failure.
-                self.balancer.end(replica, Some(named.is_none()), now);
-                if now < until
-                    && let Some(other) = self.balancer.instead(asked, named)
-                {
-                    asked.push(other);
-                    self.balancer.begin(other);
-                    let timeout = until.since(now);
-                    self.directives.push_back(Directive::Send { call: ticket.call, ticket, to: other, timeout });
-                    return;
-                }
-                Conclusion::Failed(FailureKind::Unavailable, why.to_owned())
-            }
-            (None, Ok(Reply::Ok(value))) => Conclusion::Ok(value.clone()),
-            (None, Ok(Reply::No(value))) => Conclusion::No(value.clone()),
-            (None, Ok(Reply::Message(_))) => Conclusion::Ok(Value::Nil),
-            (None, Ok(Reply::Degraded(value))) => Conclusion::Degraded(value.clone()),
-            (None, Ok(Reply::NotDone(NotDone::Unsupported))) => Conclusion::Unsupported,
-            (None, Ok(Reply::NotDone(NotDone::Overloaded))) => {
-                Conclusion::Failed(FailureKind::Overloaded, OVERLOADED.to_owned())
-            }
-            (None, Ok(Reply::NotDone(_))) => {
-                Conclusion::Failed(FailureKind::Unavailable, "a service behind it has failed".to_owned())
-            }
-            (None, Ok(Reply::Unknown(reason))) => Conclusion::Failed(FailureKind::Lost, reason.clone()),
-            (None, Err(CallError::Timeout)) => {
-                self.balancer.end(replica, Some(true), now);
-                call.may_have_changed |= !call.is_read;
-                call.layers[place].state = LayerState::Within;
-                // A clock fault may make it a little early.
-                let now = now.max(until);
-                self.expire(ticket, now);
-                return self.run((now, draws));
-            }
-            (None, Err(error)) => Conclusion::Failed(FailureKind::Lost, error.to_string()),
-            #[cfg(not(clippy))]
-            _ => unreachable!("clippy checks that each variant has an arm"),
-        };
-        if refusal.is_none() {
-            let has_failed = match &outcome {
-                Conclusion::Failed(..) => Some(true),
-                Conclusion::Unsupported => None,
-                _ => Some(false),
-            };
-            self.balancer.end(replica, has_failed, now);
-        }
-        call.may_have_changed |= !call.is_read && matches!(outcome, Conclusion::Failed(FailureKind::Lost, _));
-        call.layers.remove(place);
-        self.work.push_back(Transition::Leave(ticket.call, parent, outcome));
-        self.run((now, draws));
     }
 
     /// The time of a [`Directive::Wake`] has come.
@@ -206,14 +152,24 @@ impl CallSite {
 
     /// Gives up a call: its result does not matter any more, and nothing is reported.
     pub fn give_up(&mut self, call: u64, now: Time, draws: &mut dyn Draw) {
-        self.drop_within(call, None, now);
+        self.drop_within(call, None, Feedback::Nothing, now);
         self.calls.remove(call);
         self.run((now, draws));
     }
 
     /// The next thing to do.
     pub fn next_directive(&mut self) -> Option<Directive> {
-        self.directives.pop_front()
+        let directive = self.directives.pop_front()?;
+        if let Directive::Finish { .. } = directive {
+            self.last_failure = self.failures.pop_front().flatten();
+        }
+        Some(directive)
+    }
+
+    /// How the call of the last [`Directive::Finish`] failed, if it did.
+    #[doc(hidden)]
+    pub const fn last_failure(&self) -> Option<FailureKind> {
+        self.last_failure
     }
 
     fn run(&mut self, (now, draws): Present<'_>) {
@@ -247,33 +203,7 @@ impl CallSite {
                 let outcome = Conclusion::Failed(FailureKind::Timeout, "no time was left".to_owned());
                 return self.work.push_back(Transition::Leave(number, parent, outcome));
             }
-            let Some(guard) = self.guards.get(level) else {
-                let asked = call.layers.iter().filter_map(|layer| match &layer.state {
-                    LayerState::Asks(asked) => asked.last().copied(),
-                    _ => None,
-                });
-                let chosen = self.balancer.choose_beside(&asked.collect::<Vec<_>>(), call.key, now, draws);
-                // A choice that was made before leaves the balancer as this one does: a replayed operation shifts no later choice.
-                let to = call.first.take().unwrap_or(chosen);
-                if to != chosen {
-                    self.balancer.has_chosen(to);
-                }
-                self.balancer.begin(to);
-                call.layers.push(Layer {
-                    number: part,
-                    parent,
-                    level,
-                    since: now,
-                    until,
-                    state: LayerState::Asks(vec![to]),
-                });
-                return self.directives.push_back(Directive::Send {
-                    call: number,
-                    ticket,
-                    to,
-                    timeout: until.since(now),
-                });
-            };
+            let Some(guard) = self.guards.get(level) else { return self.send(ticket, parent, until, (now, draws)) };
             let mut in_line = None;
             let state = match &mut self.memories[level] {
                 GuardState::Nothing(tally) => {
@@ -402,14 +332,17 @@ impl CallSite {
                 LayerState::Repeats { made, under_way, last_wait, is_planned, failed },
             ) => {
                 *under_way -= 1;
-                let Conclusion::Failed(kind, reason) = &outcome else {
-                    if !matches!(outcome, Conclusion::Unsupported) {
+                let failure =
+                    if let Conclusion::Failed(kind, reason) = &outcome { Some((kind, reason)) } else { None };
+                let Some((kind, reason)) = failure.filter(|(kind, _)| !repeater.is_fatal(**kind)) else {
+                    if failure.is_none() && !matches!(outcome, Conclusion::Unsupported) {
                         repeater.answered(now.since(since));
                     }
+                    tally.failed += u64::from(outcome.feedback().has_failed());
                     if *is_planned {
                         self.directives.push_back(Directive::Forget { ticket });
                     }
-                    self.drop_within(number, Some(part), now);
+                    self.drop_within(number, Some(part), Feedback::Nothing, now);
                     return self.pass_on(number, part, outcome);
                 };
                 let may = call.is_read || repeater.resends_writes() || !call.may_have_changed && *under_way == 0;
@@ -450,7 +383,8 @@ impl CallSite {
         self.work.push_back(Transition::Leave(number, parent, outcome));
     }
 
-    /// Time is up for a part. The outermost timeout that has passed ends everything within it.
+    /// Time is up for a part. The outermost timeout that has passed ends everything within it. If the caller's patience
+    /// has ended before any timeout, the failure passes through all guards.
     fn expire(&mut self, ticket: Ticket, now: Time) {
         let Some(call) = self.calls.get_mut(ticket.call) else { return };
         let reason = format!("no answer in {}", now.since(call.began));
@@ -459,7 +393,7 @@ impl CallSite {
         let mut next = Some(ticket.part);
         while let Some(place) = next.and_then(|part| call.place(part)) {
             let part = &call.layers[place];
-            if part.until <= now && matches!(self.guards.get(part.level), Some(Guard::Timeout(_))) {
+            if matches!(self.guards.get(part.level), Some(&Guard::Timeout(limit)) if part.since + limit <= now) {
                 ended = part.number;
             }
             next = part.parent;
@@ -469,12 +403,12 @@ impl CallSite {
         {
             tally.deeds += 1;
         }
-        self.drop_within(ticket.call, Some(ended), now);
+        self.drop_within(ticket.call, Some(ended), Feedback::GivenUp, now);
         self.pass_on(ticket.call, ended, outcome);
     }
 
-    /// Gives up everything within a part, or the whole call: gates learn nothing from it.
-    fn drop_within(&mut self, number: u64, part: Option<u32>, now: Time) {
+    /// Gives up everything within a part, or the whole call. Gates get this feedback.
+    fn drop_within(&mut self, number: u64, part: Option<u32>, feedback: Feedback, now: Time) {
         let Some(call) = self.calls.get_mut(number) else { return };
         let mut dropped: Vec<u32> = part.into_iter().collect();
         // A part stands after the one that it is within.
@@ -485,12 +419,12 @@ impl CallSite {
                 place += 1;
                 continue;
             }
-            let Layer { number: part, level, state, .. } = call.layers.remove(place);
+            let Layer { number: part, level, since, state, .. } = call.layers.remove(place);
             dropped.push(part);
             let ticket = Ticket { call: number, part };
             match (state, self.memories.get_mut(level)) {
                 (LayerState::Admitted(permit), Some(GuardState::Gate(line))) => {
-                    line.settle(permit, Feedback::GivenUp, now);
+                    line.settle(permit, feedback, now);
                     self.stirred.push(level);
                 }
                 (LayerState::InLine, Some(GuardState::Gate(line))) => {
@@ -503,7 +437,7 @@ impl CallSite {
                 (LayerState::Asks(asked), _) => {
                     call.may_have_changed |= !call.is_read;
                     if let Some(&replica) = asked.last() {
-                        self.balancer.end(replica, None, now);
+                        self.balancer.end(replica, None, since, now);
                     }
                     self.directives.push_back(Directive::Forget { ticket });
                 }
@@ -553,6 +487,7 @@ impl CallSite {
     fn finish(&mut self, number: u64, outcome: Conclusion) {
         let Some(call) = self.calls.remove(number) else { return };
         let is_degraded = matches!(outcome, Conclusion::Degraded(_));
+        self.failures.push_back(if let Conclusion::Failed(kind, _) = outcome { Some(kind) } else { None });
         let failed = |reason: String| match call.may_have_changed {
             true => Done::Unknown(reason),
             false => Done::NotDone(reason),

@@ -70,6 +70,7 @@ pub struct Ticket {
 pub(super) struct ActiveCall {
     pub(super) is_read: bool,
     pub(super) key: Option<Key>,
+    pub(super) needs_leader: bool,
     /// The replica to ask first, if the caller has said so.
     pub(super) first: Option<NodeId>,
     pub(super) began: Time,
@@ -131,6 +132,15 @@ pub(super) fn rejection(guard: &Guard) -> Conclusion {
 }
 
 impl ActiveCall {
+    /// The replicas that its attempts wait for.
+    pub(super) fn occupied(&self) -> Vec<NodeId> {
+        let asked = self.layers.iter().filter_map(|layer| match &layer.state {
+            LayerState::Asks(asked) => asked.last().copied(),
+            _ => None,
+        });
+        asked.collect()
+    }
+
     pub(super) fn place(&self, part: u32) -> Option<usize> {
         self.layers.iter().position(|known| known.number == part)
     }

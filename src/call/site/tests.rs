@@ -11,7 +11,7 @@ use crate::{
     Backoff, BreakerWindow, Bulkhead, CircuitBreaker, CoDel, Failures, Fallback, Hedge, HedgeAfter, Jitter,
     RateLimit, Retry, RetryBudget,
 };
-use partita_host::{GuardAccount, Key};
+use partita_host::{CallError, GuardAccount, Key, NotDone, Reply, Value};
 use partita_kernel::SplitMix64;
 
 const fn ms(milliseconds: u64) -> Span {

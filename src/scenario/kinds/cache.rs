@@ -19,7 +19,8 @@ pub(super) fn cache(fields: &mut Fields<'_>) -> Option<EitherProtocol<Cache, Cac
     );
     let ttl = fields.required(
         "ttl",
-        "How long an object is fresh, from the time at which it was requested.",
+        "How long an object is fresh: with `of`, from the time at which it was requested; beside a service, from the time at which \
+         it was put in.",
         positive_duration(),
     );
     let ttl_jitter = fields.optional(

@@ -9,6 +9,7 @@ use partita_service::{Aside, Deadlines, Handler, HandlerStep, Work};
 
 use super::super::balance::balance;
 use super::super::distribution::distribution;
+use super::super::guard_remarks::of_line;
 use super::super::guards::{entry_guards, guards, line};
 use super::super::input::{
     Fields, Kind, Shape, boolean, count, either, kind, list, name, named, non_empty_list, object, one_of,
@@ -67,6 +68,9 @@ pub(super) fn handler(fields: &mut Fields<'_>) -> Option<Handler> {
         });
     }
     let bulkhead = Bulkhead { max_concurrent, max_waiting: max_waiting.unwrap_or(u32::MAX), ..line };
+    if let Some((says, help)) = of_line(&bulkhead) {
+        fields.check(|place, problems| problems.remark(Problem::new(place, says).help(help)));
+    }
     let guards = guards?.iter().cloned().chain([Guard::Bulkhead(bulkhead)]).collect();
     Some(Handler { guards, deadlines: deadlines?, steps: steps?, work: work? })
 }

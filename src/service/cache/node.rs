@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use partita_call::{CallSite, Directive, Done, Ticket};
 use partita_host::{
     Birth, CallError, CallId, CausalContext, Context, GuardAccount, Key, Node, NotDone, Reply, Request, RequestId,
-    Terms, Value, View,
+    Terms, Trail, Value, View,
 };
 use partita_kernel::{Draw, Purpose, Span, Time};
 
-use super::super::call_site;
 use super::super::circuits::{Circuits, has_breaker};
+use super::super::{call_site, patience_without_deadline, refreshed};
 use super::memory::{Lru, Remembered};
 use super::{Cache, CacheWrites, reply, sooner};
 
@@ -36,17 +36,38 @@ pub struct CacheNode {
     reads: BTreeMap<Key, (u32, u64)>,
     /// The values that were acknowledged and are not passed on yet.
     behind: BTreeMap<Key, Behind>,
-    /// Other changes of such objects, which go on after the value: their caller, request, terms and deadline.
-    held: BTreeMap<Key, Vec<(RequestId, Request, Terms, u64)>>,
+    /// Other changes of such objects, which go on after the value: their caller, request and deadline.
+    held: BTreeMap<Key, Vec<(RequestId, Forwarded, u64)>>,
     /// Numbers calls and writes in their order.
     steps: u64,
+}
+
+/// A request for the service behind, with everything that travels with it.
+#[derive(Clone, Debug)]
+struct Forwarded {
+    request: Request,
+    terms: Terms,
+    version: u32,
+    trail: Trail,
+}
+
+impl Forwarded {
+    /// The request that is being handled.
+    fn of(id: RequestId, request: Request, cx: &Context<'_, CacheNode>) -> Self {
+        let trail = cx.trail(id);
+        Self {
+            request,
+            terms: cx.terms().clone(),
+            version: cx.version(id),
+            trail: Trail { hops: trail.hops + 1, ..trail },
+        }
+    }
 }
 
 /// A call to the service behind.
 #[derive(Clone, Debug)]
 struct Fetch {
-    request: Request,
-    terms: Terms,
+    forwarded: Forwarded,
     /// The requests that wait for the answer, and until when.
     waiting: Vec<(RequestId, u64)>,
     asked: Time,
@@ -60,7 +81,7 @@ struct Fetch {
 #[derive(Clone, Debug)]
 struct Behind {
     value: Value,
-    terms: Terms,
+    write: Forwarded,
     step: u64,
 }
 
@@ -114,24 +135,25 @@ impl CacheNode {
         };
         reply(id, Reply::Ok(known.value), known.seen, cx);
         if (age >= ttl || is_early) && !self.fetching.contains_key(&key) {
-            self.fetch(Vec::new(), (Request::Read { key }, cx.terms().for_call(1)), None, cx);
+            let refresh = Forwarded { terms: cx.terms().for_call(1), ..Forwarded::of(id, Request::Read { key }, cx) };
+            self.fetch(Vec::new(), refresh, None, cx);
         }
     }
 
     /// Asks the service behind for a caller.
     fn ask(&mut self, id: RequestId, request: &Request, cx: &mut Context<'_, Self>) {
-        let until = cx.monotonic_now().saturating_add(cx.time_left().unwrap_or(LONGEST).as_nanos());
-        self.fetch(vec![(id, until)], (request.clone(), cx.terms().clone()), None, cx);
+        self.fetch(vec![(id, deadline(cx))], Forwarded::of(id, request.clone(), cx), None, cx);
     }
 
     /// Asks the service behind, or waits for an answer that is on its way.
     fn fetch(
         &mut self,
         waiting: Vec<(RequestId, u64)>,
-        (request, terms): (Request, Terms),
+        forwarded: Forwarded,
         behind: Option<u64>,
         cx: &mut Context<'_, Self>,
     ) {
+        let Forwarded { request, terms, .. } = &forwarded;
         let key = request.key().filter(|_| request.is_read());
         let under_way = key.filter(|_| self.settings.coalesces).and_then(|key| self.fetching.get(&key));
         if let Some(fetch) = under_way.and_then(|call| self.calls.get_mut(call)) {
@@ -140,23 +162,23 @@ impl CacheNode {
         let monotonic = cx.monotonic_now();
         let now = Time::from_nanos(monotonic);
         let last = waiting.iter().map(|&(_, until)| until).max();
-        let until = last.unwrap_or_else(|| monotonic.saturating_add(LONGEST.as_nanos()));
+        let until = last
+            .unwrap_or_else(|| (now + patience_without_deadline(&self.settings.guards, DEFAULT_TIMEOUT)).as_nanos());
         if self.site.is_none() {
             let Cache { of, guards, balance, .. } = &self.settings;
             self.site = call_site((of, guards, balance), self.replica, cx);
         }
-        let Some(site) = &mut self.site else {
+        let Some(site) = refreshed(&mut self.site, cx) else {
             return waiting.into_iter().for_each(|(id, _)| cx.reply(id, Reply::NotDone(NotDone::Failed)));
         };
-        cx.listed(&self.settings.of).into_iter().for_each(|count| site.list(count));
         let mut draws = cx.chance(GUARDS, terms.idempotency, 0);
-        let call = site.begin(&request, Span::from_nanos(until.saturating_sub(monotonic)), None, now, &mut draws);
+        let call = site.begin(request, Span::from_nanos(until.saturating_sub(monotonic)), None, now, &mut draws);
         if let Some(key) = key {
             self.fetching.insert(key, call);
             self.reads.entry(key).or_default().0 += 1;
         }
         self.steps += 1;
-        self.calls.insert(call, Fetch { request, terms, waiting, asked: now, until, step: self.steps, behind });
+        self.calls.insert(call, Fetch { forwarded, waiting, asked: now, until, step: self.steps, behind });
         self.follow(None, cx);
     }
 
@@ -165,8 +187,10 @@ impl CacheNode {
         while let Some(directive) = self.site.as_mut().and_then(CallSite::next_directive) {
             match directive {
                 Directive::Send { call, ticket, to, timeout } => {
-                    let Some(Fetch { request, terms, .. }) = self.calls.get(&call) else { continue };
-                    let id = cx.call_on_terms(to, request.clone(), terms.for_call(0), timeout);
+                    let Some(fetch) = self.calls.get(&call) else { continue };
+                    let Forwarded { request, terms, version, trail } = &fetch.forwarded;
+                    let id = cx.call_in_version(to, (request.clone(), *version), terms.for_call(0), timeout);
+                    cx.leave_trail(id, *trail);
                     self.asked.insert(id, ticket);
                 }
                 Directive::Wake { ticket, after } => cx.set_timer(CacheTimer::Call(ticket), after),
@@ -190,7 +214,8 @@ impl CacheNode {
         cx: &mut Context<'_, Self>,
     ) {
         let Some(fetch) = self.calls.remove(&call) else { return };
-        let Fetch { request, terms, mut waiting, asked, until, step, behind } = fetch;
+        let Fetch { forwarded, mut waiting, asked, until, step, behind } = fetch;
+        let Forwarded { request, terms, .. } = &forwarded;
         let now = Time::from_nanos(cx.monotonic_now());
         let key = request.key();
         if request.is_read()
@@ -199,9 +224,7 @@ impl CacheNode {
             let is_current = self.end_read(key, call, step) || !self.settings.leases;
             match &done {
                 Done::Ok(value) if !is_degraded && is_current => {
-                    let (value, took) = (value.clone(), now.since(asked));
-                    let sooner = sooner((self.settings.ttl, self.settings.ttl_jitter), terms.idempotency, cx);
-                    self.memory.put(key, Remembered { value, seen: seen.cloned(), asked, sooner, took });
+                    self.remember((key, value), seen, (asked, now.since(asked)), terms, cx);
                 }
                 Done::NotDone(_) | Done::Unknown(_) => {
                     if let Some(old) = self.stale(key, now) {
@@ -215,20 +238,20 @@ impl CacheNode {
                     if until > now.as_nanos() {
                         waiting.extend(later);
                     } else if !later.is_empty() {
-                        self.fetch(later, (request, terms), None, cx);
+                        self.fetch(later, forwarded, None, cx);
                     }
                 }
                 _ => {}
             }
         } else if let Some(key) = key {
-            self.note_write(key, &request, (&done, is_degraded, behind), seen, now);
+            self.note_write(key, (&forwarded, asked), (&done, is_degraded, behind), seen, cx);
             if let (Some(step), CacheWrites::Behind(after)) = (behind, self.settings.writes) {
                 let is_done = matches!(done, Done::Ok(_) | Done::No(_)) && !is_degraded;
                 match self.behind.get(&key) {
                     Some(newest) if is_done && newest.step == step => {
                         self.behind.remove(&key);
-                        for (id, request, terms, until) in self.held.remove(&key).unwrap_or_default() {
-                            self.fetch(vec![(id, until)], (request, terms), None, cx);
+                        for (id, held, until) in self.held.remove(&key).unwrap_or_default() {
+                            self.fetch(vec![(id, until)], held, None, cx);
                         }
                     }
                     _ => cx.set_timer(CacheTimer::Behind(key.0), after),
@@ -244,6 +267,19 @@ impl CacheNode {
             Done::Unknown(reason) => Reply::Unknown(reason),
         };
         waiting.into_iter().for_each(|(id, _)| reply(id, answer.clone(), seen.cloned(), cx));
+    }
+
+    /// Caches the value of an object. It was `asked` for on these terms, and a read of it `took` so long.
+    fn remember(
+        &mut self,
+        (key, value): (Key, &Value),
+        seen: Option<&CausalContext>,
+        (asked, took): (Time, Span),
+        terms: &Terms,
+        cx: &mut Context<'_, Self>,
+    ) {
+        let sooner = sooner((self.settings.ttl, self.settings.ttl_jitter), terms.idempotency, cx);
+        self.memory.put(key, Remembered { value: value.clone(), seen: seen.cloned(), asked, sooner, took });
     }
 
     /// The old value of an object, if it may stand in for an error.
@@ -281,21 +317,17 @@ impl CacheNode {
     fn note_write(
         &mut self,
         key: Key,
-        request: &Request,
+        (write, asked): (&Forwarded, Time),
         (done, is_degraded, behind): (&Done, bool, Option<u64>),
         seen: Option<&CausalContext>,
-        now: Time,
+        cx: &mut Context<'_, Self>,
     ) {
         self.outdate_reads(key);
-        match (self.settings.writes, request, done) {
+        match (self.settings.writes, &write.request, done) {
             // It is known since it was acknowledged.
             _ if behind.is_some() => {}
             (CacheWrites::Through, Request::Write { value, .. }, Done::Ok(_)) if !is_degraded => {
-                let value = value.clone();
-                self.memory.put(
-                    key,
-                    Remembered { value, seen: seen.cloned(), asked: now, sooner: Span::ZERO, took: Span::ZERO },
-                );
+                self.remember((key, value), seen, (asked, Span::ZERO), &write.terms, cx);
             }
             (_, _, Done::NotDone(_)) => {}
             _ => self.memory.forget(key),
@@ -306,32 +338,32 @@ impl CacheNode {
     fn write_behind(&mut self, id: RequestId, (key, value): (Key, &Value), after: Span, cx: &mut Context<'_, Self>) {
         let now = Time::from_nanos(cx.monotonic_now());
         self.outdate_reads(key);
-        self.memory.put(
-            key,
-            Remembered { value: value.clone(), seen: None, asked: now, sooner: Span::ZERO, took: Span::ZERO },
-        );
-        let newest = Behind { value: value.clone(), terms: cx.terms().clone(), step: self.steps };
+        self.remember((key, value), None, (now, Span::ZERO), cx.terms(), cx);
+        let write = Forwarded::of(id, Request::Write { key, value: value.clone() }, cx);
+        let newest = Behind { value: value.clone(), write, step: self.steps };
         if self.behind.insert(key, newest).is_none() {
             cx.set_timer(CacheTimer::Behind(key.0), after);
         }
         cx.reply(id, Reply::Ok(Value::Nil));
     }
-}
 
-impl CacheNode {
     /// Asks for a change of an object whose value is not passed on yet: after the value, which therefore goes on at once.
     fn ask_after(&mut self, id: RequestId, (key, request): (Key, &Request), cx: &mut Context<'_, Self>) {
-        let until = cx.monotonic_now().saturating_add(cx.time_left().unwrap_or(LONGEST).as_nanos());
-        self.held.entry(key).or_default().push((id, request.clone(), cx.terms().clone(), until));
-        let is_under_way = |fetch: &Fetch| fetch.behind.is_some() && fetch.request.key() == Some(key);
+        self.held.entry(key).or_default().push((id, Forwarded::of(id, request.clone(), cx), deadline(cx)));
+        let is_under_way = |fetch: &Fetch| fetch.behind.is_some() && fetch.forwarded.request.key() == Some(key);
         if !self.calls.values().any(is_under_way) {
             cx.set_timer(CacheTimer::Behind(key.0), Span::ZERO);
         }
     }
 }
 
-/// The time of a call that nothing else limits.
-const LONGEST: Span = Span::from_secs(10);
+/// The timeout of a refresh or of a write in the background, if no `timeout` guard limits it.
+const DEFAULT_TIMEOUT: Span = Span::from_secs(10);
+
+/// When the caller of the request that is being handled stops waiting.
+fn deadline(cx: &mut Context<'_, CacheNode>) -> u64 {
+    cx.monotonic_now().saturating_add(cx.time_left().unwrap_or(DEFAULT_TIMEOUT).as_nanos())
+}
 
 impl Node for CacheNode {
     type Message = std::convert::Infallible;
@@ -359,7 +391,7 @@ impl Node for CacheNode {
         let Some(ticket) = self.asked.remove(&call) else { return };
         let (now, seen) = (Time::from_nanos(cx.monotonic_now()), cx.terms().seen.as_ref());
         let mut draws = cx.chance(GUARDS, None, 0);
-        self.site.iter_mut().for_each(|site| site.answered(ticket, result, now, &mut draws));
+        refreshed(&mut self.site, cx).into_iter().for_each(|site| site.answered(ticket, result, now, &mut draws));
         self.follow(seen, cx);
     }
 
@@ -367,13 +399,13 @@ impl Node for CacheNode {
         match timer {
             CacheTimer::Call(ticket) => {
                 let (now, mut draws) = (Time::from_nanos(cx.monotonic_now()), cx.chance(GUARDS, None, 0));
-                self.site.iter_mut().for_each(|site| site.woken(ticket, now, &mut draws));
+                refreshed(&mut self.site, cx).into_iter().for_each(|site| site.woken(ticket, now, &mut draws));
                 self.follow(None, cx);
             }
             CacheTimer::Behind(key) => {
                 let key = Key(key);
-                if let Some(Behind { value, terms, step }) = self.behind.get(&key).cloned() {
-                    self.fetch(Vec::new(), (Request::Write { key, value }, terms), Some(step), cx);
+                if let Some(Behind { write, step, .. }) = self.behind.get(&key).cloned() {
+                    self.fetch(Vec::new(), write, Some(step), cx);
                 }
             }
         }

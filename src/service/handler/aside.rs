@@ -1,7 +1,7 @@
 //! Cache-aside calls: readers ask the cache first and fill it, and writers invalidate it.
 
-use partita_host::{CallError, CallId, Context, Key, NodeId, Reply, Request, Terms, Value};
-use partita_kernel::{Span, stable_hash};
+use partita_host::{CallError, CallId, Context, Key, Reply, Request, Terms, Value};
+use partita_kernel::Span;
 
 use super::node::HandlerNode;
 use super::strand::{Awaited, PartialAnswer};
@@ -115,7 +115,7 @@ impl HandlerNode {
         let Aside { service, timeout } = self.program.caches.get(place)?.as_ref()?;
         let key = request.key()?;
         // Not another one if that is down: then there would be two places for the object, and an old value in one.
-        let replica = cx.service(service)?.max_by_key(|&NodeId(node)| stable_hash(&(key.0, node)))?;
+        let replica = cx.service(service)?.max_by_key(|&replica| cx.directory().affinity(Some(key), replica))?;
         let timeout = left.min(*timeout);
         (!timeout.is_zero()).then(|| cx.call_on_terms(replica, request, terms, timeout))
     }

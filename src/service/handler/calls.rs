@@ -1,16 +1,16 @@
 //! The calls of a handler to other services, through their guards.
 
-use partita_call::{CallSite, Directive, Done};
+use partita_call::{CallSite, Directive, Done, FailureKind};
 use partita_host::{CausalContext, Context};
 use partita_kernel::{Span, Time};
 
-use super::super::call_site;
+use super::super::{call_site, patience_without_deadline, refreshed};
 use super::Deadlines;
 use super::node::{GUARDS, HandlerNode, HandlerTimer};
 use super::strand::{Awaited, PartialAnswer};
 
-/// The time of a call that nothing else limits: an answer may never come.
-const LONGEST: Span = Span::from_secs(60);
+/// The timeout of a call that has neither a deadline nor a `timeout` guard.
+const DEFAULT_TIMEOUT: Span = Span::from_secs(60);
 
 /// What tells the chances of a call's guards from those of the guards at the entry.
 pub(super) const fn site_number(place: usize) -> u64 {
@@ -22,18 +22,17 @@ impl HandlerNode {
         let now = cx.monotonic_now();
         let Some(strand) = self.strands.get_mut(number) else { return };
         let Some(job) = self.jobs.get(strand.job) else { return };
+        let (service, guards, balance) = &self.program.calls[place];
         let patience = match self.deadlines {
-            Deadlines::Propagate => Span::from_nanos(job.expires.saturating_sub(now)).min(LONGEST),
-            Deadlines::Ignore => LONGEST,
+            Deadlines::Propagate if job.expires < u64::MAX => Span::from_nanos(job.expires.saturating_sub(now)),
+            _ => patience_without_deadline(guards, DEFAULT_TIMEOUT),
         };
         if self.sites[place].is_none() {
-            let (service, guards, balance) = &self.program.calls[place];
             self.sites[place] = call_site((service, guards, balance), self.replica, cx);
         }
-        let Some(site) = self.sites[place].as_mut().filter(|_| !patience.is_zero()) else {
-            return self.fail(number, "no time was left", cx);
+        let Some(site) = refreshed(&mut self.sites[place], cx).filter(|_| !patience.is_zero()) else {
+            return self.fail(number, ("no time was left", Some(FailureKind::Timeout)), cx);
         };
-        cx.listed(&self.program.calls[place].0).into_iter().for_each(|count| site.list(count));
         let mut draws = cx.chance(GUARDS, job.terms.idempotency, site_number(place));
         let call = site.begin(&job.request, patience, None, Time::from_nanos(now), &mut draws);
         strand.awaits = Some(Awaited::Call(place, call));
@@ -61,7 +60,8 @@ impl HandlerNode {
                 Directive::Waited { figure, time } => cx.spend(figure, time),
                 Directive::Finish { call, done, is_degraded } => {
                     if let Some(strand) = self.calling[place].remove(call) {
-                        self.take_answer(strand, done, is_degraded, seen, cx);
+                        let failure = self.sites[place].as_ref().and_then(CallSite::last_failure);
+                        self.take_answer(strand, (done, failure), is_degraded, seen, cx);
                     }
                 }
                 #[cfg(not(clippy))]
@@ -74,7 +74,7 @@ impl HandlerNode {
     fn take_answer(
         &mut self,
         number: u64,
-        done: Done,
+        (done, failure): (Done, Option<FailureKind>),
         is_degraded: bool,
         seen: Option<&CausalContext>,
         cx: &mut Context<'_, Self>,
@@ -91,7 +91,7 @@ impl HandlerNode {
                 if let Some(Awaited::Call(place, _)) = called.filter(|_| has_effect) {
                     self.let_forget(number, place, cx);
                 }
-                return self.fail(number, &reason, cx);
+                return self.fail(number, (&reason, failure), cx);
             }
         };
         strand.answer = PartialAnswer {

@@ -1,11 +1,11 @@
 //! Admission of requests through the guards at a handler's entry.
 
-use partita_call::{Came, Feedback};
+use partita_call::{Came, FailureKind, Feedback};
 use partita_host::{Context, NotDone, REQUESTS, Reply, WAITED, WAITING};
 use partita_kernel::{Span, Time};
 
 use super::Deadlines;
-use super::node::{ActiveRequest, EXPIRED, GUARDS, HandlerNode, HandlerTimer, REFUSED};
+use super::node::{ActiveRequest, EXPIRED, EXPIRED_IN_LINE, GUARDS, HandlerNode, HandlerTimer, REFUSED};
 
 impl HandlerNode {
     pub(super) fn accept(&mut self, job: ActiveRequest, cx: &mut Context<'_, Self>) {
@@ -26,7 +26,9 @@ impl HandlerNode {
                 Came::Passes(_, permit) => job.permits.push(permit),
                 Came::Refused(_) => return self.refuse(number, cx),
                 Came::Waits => {
-                    let end = line.end_of_wait(now);
+                    job.wait_ends = line.end_of_wait(now);
+                    let deadline = if self.deadlines == Deadlines::Propagate { job.expires } else { u64::MAX };
+                    let end = job.wait_ends.min(Time::from_nanos(deadline));
                     if end < Time::MAX {
                         cx.set_timer(HandlerTimer::Job(number), end.since(now));
                     }
@@ -46,7 +48,27 @@ impl HandlerNode {
     pub(super) fn refuse(&mut self, number: u64, cx: &mut Context<'_, Self>) {
         cx.reached(REFUSED);
         cx.count("refused_at_entry");
-        self.end(number, Reply::NotDone(NotDone::Overloaded), None, cx);
+        self.end(number, (Reply::NotDone(NotDone::Overloaded), Feedback::Failure(FailureKind::Rejected)), None, cx);
+    }
+
+    /// Takes a request out of its line: it has waited as long as the guard allows, or its deadline has passed.
+    pub(super) fn end_wait(&mut self, number: u64, cx: &mut Context<'_, Self>) {
+        let Some(job) = self.jobs.get(number) else { return };
+        let Some(line) = self.entry.get_mut(job.permits.len()) else { return };
+        if self.deadlines == Deadlines::Propagate && job.expires < job.wait_ends.as_nanos() {
+            line.leave(&number);
+            self.drop_expired(number, EXPIRED_IN_LINE, cx);
+        } else {
+            line.turn_away(&number);
+            self.refuse(number, cx);
+        }
+    }
+
+    /// Drops a request whose deadline has passed, and counts it under this name. For the guards at the entry it has timed out.
+    pub(super) fn drop_expired(&mut self, number: u64, count: &'static str, cx: &mut Context<'_, Self>) {
+        cx.reached(EXPIRED);
+        cx.count(count);
+        self.forget(number, Feedback::Failure(FailureKind::Timeout), cx);
     }
 
     /// Lets requests go on that wait at the entry, as long as there is room.
@@ -61,11 +83,7 @@ impl HandlerNode {
                 let is_late = self.deadlines == Deadlines::Propagate && job.expires <= now.as_nanos();
                 match permit {
                     None => self.refuse(number, cx),
-                    Some(_) if is_late => {
-                        cx.reached(EXPIRED);
-                        cx.count("expired_while_waiting");
-                        self.forget(number, Feedback::GivenUp, cx);
-                    }
+                    Some(_) if is_late => self.drop_expired(number, EXPIRED_IN_LINE, cx),
                     Some(_) => self.admit(number, cx),
                 }
             }

@@ -15,7 +15,7 @@ mod worker;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use partita_call::{Fallback, Guard};
+use partita_call::{FailureKind, Fallback, Guard};
 use partita_host::{Birth, NodeId, NodeSet, Request};
 use partita_kernel::Span;
 use partita_store::{Crashes, Dependency, Protocol, Tolerance};
@@ -191,7 +191,7 @@ impl Wanted {
     /// Whether something takes the place of a call with these guards and this cache.
     fn does_without(self, guards: &[Guard], cache: Option<&Aside>) -> bool {
         let falls_back = |is_enough: fn(&Fallback) -> bool| {
-            guards.iter().any(|guard| matches!(guard, Guard::Fallback(fallback) if is_enough(fallback)))
+            guards.iter().any(|guard| matches!(guard, Guard::Fallback(it) if is_enough(it) && covers_outage(it)))
         };
         match self {
             Self::All => false,
@@ -199,6 +199,11 @@ impl Wanted {
             Self::Changes => falls_back(|fallback| fallback.writes),
         }
     }
+}
+
+/// Whether a fallback answers for a service that is down or out of reach.
+fn covers_outage(fallback: &Fallback) -> bool {
+    fallback.on.contains(FailureKind::Timeout) || fallback.on.contains(FailureKind::Unavailable)
 }
 
 /// Adds the wanted calls of these steps.

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-use partita_call::{CallSite, FailureKind, Feedback, GateLine, Permit, Ticket};
+use partita_call::{Balancer, CallSite, Feedback, GateLine, Permit, Ticket};
 use partita_host::{
     Birth, CallError, CallId, CausalContext, ComputationId, Context, EXPIRED_AT_WORK, GuardAccount, IdempotencyKey,
     Node, NodeId, NotDone, Reply, Request, RequestId, Terms, Trail, View,
@@ -12,9 +12,11 @@ use partita_host::{
 use partita_kernel::{Purpose, Span, Table, Time};
 
 use super::super::circuits::Circuits;
+use super::super::refreshed;
 use super::calls::site_number;
 use super::program::HandlerProgram;
 use super::strand::{Awaited, Strand};
+use super::worker::QueueCall;
 use super::{Deadlines, Handler, Work};
 
 /// A request was dropped because its caller no longer waited when its turn came.
@@ -23,6 +25,9 @@ pub(super) const EXPIRED: &str = "handler.expired_while_waiting";
 pub(super) const REFUSED: &str = "handler.refused";
 /// A request was answered when its caller no longer waited.
 pub(super) const TOO_LATE: &str = "handler.answered_too_late";
+
+/// The name of the count of requests whose deadline passed while they waited for their turn.
+pub(super) const EXPIRED_IN_LINE: &str = "expired_while_waiting";
 
 /// How many services may pass a request on: it goes round in a circle, and would do so for ever.
 const MOST_HOPS: u32 = 100;
@@ -52,11 +57,13 @@ pub struct HandlerNode {
     /// The strands that ask caches.
     pub(super) looks: Table<CallId, u64>,
     pub(super) work: Option<Work>,
-    /// The calls that wait for a message, and those that acknowledge one, with the receipt and the target.
-    pub(super) takes: Table<CallId, (NodeId, Option<u64>)>,
-    /// The replica of the queue that leads, as another has said.
-    pub(super) leader: Option<NodeId>,
-    /// How often the queue could not be reached: the number of a timer.
+    /// The open calls to the queue.
+    pub(super) takes: Table<CallId, QueueCall>,
+    /// The choice of the queue's replica; known from the first poll on.
+    pub(super) queue: Option<Balancer>,
+    /// How many polls in a row have timed out.
+    pub(super) poll_timeouts: u32,
+    /// How often a poll was put off: the number of a timer.
     pub(super) missed: u64,
     /// Until when it remembers messages that it has done, and their order.
     pub(super) done: BTreeMap<IdempotencyKey, u64>,
@@ -85,6 +92,8 @@ pub(super) struct ActiveRequest {
     /// When it came, and when its caller stops waiting, on this node's monotonic clock.
     pub(super) came: u64,
     pub(super) expires: u64,
+    /// When the guard at which it waits refuses it.
+    pub(super) wait_ends: Time,
     /// The leave of the guards at the entry that it has passed. It is served once it has passed all.
     pub(super) permits: Vec<Permit>,
     /// Whether something may have been changed for it.
@@ -99,7 +108,7 @@ pub(super) struct ActiveRequest {
 pub enum HandlerTimer {
     /// A strand has waited.
     Strand(u64),
-    /// A request has waited at the entry as long as it may.
+    /// A request has waited at the entry as long as it may, or until its deadline.
     Job(u64),
     /// A guard at the entry wants to be asked again.
     Entry(u32),
@@ -127,7 +136,8 @@ impl HandlerNode {
             looks: Table::new(),
             work: settings.work.clone(),
             takes: Table::new(),
-            leader: None,
+            queue: None,
+            poll_timeouts: 0,
             missed: 0,
             done: BTreeMap::new(),
             oldest: VecDeque::new(),
@@ -139,29 +149,27 @@ impl HandlerNode {
         self.begun
     }
 
-    /// Answers a request, and forgets what is still done for it.
-    pub(super) fn end(&mut self, number: u64, reply: Reply, seen: Option<CausalContext>, cx: &mut Context<'_, Self>) {
+    /// Answers a request, gives the guards at the entry their feedback, and forgets what is still done for it.
+    pub(super) fn end(
+        &mut self,
+        number: u64,
+        (reply, feedback): (Reply, Feedback),
+        seen: Option<CausalContext>,
+        cx: &mut Context<'_, Self>,
+    ) {
         let Some(job) = self.jobs.get(number) else { return };
         if job.expires <= cx.monotonic_now() {
             cx.reached(TOO_LATE);
             cx.count("answered_too_late");
         }
-        let feedback = match &reply {
-            Reply::Ok(_) | Reply::Degraded(_) => Feedback::Success,
-            Reply::Unknown(_) => Feedback::Failure(FailureKind::Lost),
-            Reply::NotDone(NotDone::Failed) => Feedback::Failure(FailureKind::Unavailable),
-            Reply::No(_) | Reply::NotDone(_) | Reply::Message(_) => Feedback::Nothing,
-            #[cfg(not(clippy))]
-            _ => unreachable!("clippy checks that each variant has an arm"),
-        };
         let key = job.terms.idempotency;
         match (job.origin, seen) {
             (Origin::Caller(id), Some(seen)) => cx.reply_seen(id, reply, seen),
             (Origin::Caller(id), None) => cx.reply(id, reply),
             // A message that could not be done comes back.
-            (Origin::Queue { node, receipt: Some(receipt) }, _) if matches!(reply, Reply::Ok(_) | Reply::No(_)) => {
+            (Origin::Queue { node, receipt }, _) if matches!(reply, Reply::Ok(_) | Reply::No(_)) => {
                 self.remember(key, cx);
-                self.acknowledge(node, receipt, cx);
+                receipt.into_iter().for_each(|receipt| self.acknowledge(node, receipt, cx));
             }
             (Origin::Queue { .. }, _) => {}
         }
@@ -203,7 +211,9 @@ impl HandlerNode {
                 Awaited::Call(place, call) => {
                     if self.calling[place].remove(call).is_some() {
                         let mut draws = cx.chance(GUARDS, job.terms.idempotency, site_number(place));
-                        self.sites[place].iter_mut().for_each(|site| site.give_up(call, now, &mut draws));
+                        refreshed(&mut self.sites[place], cx)
+                            .into_iter()
+                            .for_each(|site| site.give_up(call, now, &mut draws));
                         self.follow(place, None, cx);
                     }
                 }
@@ -244,6 +254,7 @@ impl Node for HandlerNode {
                 version,
                 came,
                 expires,
+                wait_ends: Time::MAX,
                 permits: Vec::new(),
                 has_effect: false,
                 strands: Vec::new(),
@@ -257,13 +268,16 @@ impl Node for HandlerNode {
             return self.take_message(asked, result, cx);
         }
         if let Some(strand) = self.looks.remove(call) {
-            return self.take_cached(strand, result, cx);
+            self.take_cached(strand, result, cx);
+            return self.admit_waiting(cx);
         }
         let Some((place, ticket)) = self.asked.remove(call) else { return };
         let now = Time::from_nanos(cx.monotonic_now());
         let seen = cx.terms().seen.as_ref();
         let mut draws = cx.chance(GUARDS, None, site_number(place));
-        self.sites[place].iter_mut().for_each(|site| site.answered(ticket, result, now, &mut draws));
+        refreshed(&mut self.sites[place], cx)
+            .into_iter()
+            .for_each(|site| site.answered(ticket, result, now, &mut draws));
         self.follow(place, seen, cx);
         self.admit_waiting(cx);
     }
@@ -279,9 +293,7 @@ impl Node for HandlerNode {
         let expires = job.and_then(|job| self.jobs.get(job)).map_or(u64::MAX, |job| job.expires);
         match job {
             Some(job) if self.deadlines == Deadlines::Propagate && expires <= cx.monotonic_now() => {
-                cx.reached(EXPIRED);
-                cx.count(if was_skipped { "expired_while_waiting" } else { EXPIRED_AT_WORK });
-                self.forget(job, Feedback::GivenUp, cx);
+                self.drop_expired(job, if was_skipped { EXPIRED_IN_LINE } else { EXPIRED_AT_WORK }, cx);
             }
             _ => self.go_on(number, cx),
         }
@@ -293,15 +305,14 @@ impl Node for HandlerNode {
             HandlerTimer::Strand(strand) => self.go_on(strand, cx),
             HandlerTimer::Entry(_) => {}
             HandlerTimer::Take(_) => self.take(cx),
-            HandlerTimer::Job(job) => {
-                self.entry.iter_mut().for_each(|line| line.turn_away(&job));
-                self.refuse(job, cx);
-            }
+            HandlerTimer::Job(job) => self.end_wait(job, cx),
             HandlerTimer::Call(place, ticket) => {
                 let place = place as usize;
                 let now = Time::from_nanos(cx.monotonic_now());
                 let mut draws = cx.chance(GUARDS, None, site_number(place));
-                self.sites[place].iter_mut().for_each(|site| site.woken(ticket, now, &mut draws));
+                refreshed(&mut self.sites[place], cx)
+                    .into_iter()
+                    .for_each(|site| site.woken(ticket, now, &mut draws));
                 self.follow(place, None, cx);
             }
         }

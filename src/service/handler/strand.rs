@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use partita_call::{FailureKind, Feedback};
 use partita_host::{CallId, CausalContext, ComputationId, Context, NotDone, Reply, Value};
 use partita_kernel::Purpose;
 
@@ -13,6 +14,9 @@ use super::program::Instruction;
 /// The random durations of computations and of waits.
 const WORK: Purpose = Purpose::new("handler work");
 const WAIT: Purpose = Purpose::new("handler wait");
+
+/// Why a step failed, and the kind of failure if it was a call.
+pub(super) type StepFailure<'a> = (&'a str, Option<FailureKind>);
 
 /// What is done for a request at one time: a request has as many strands as it does things in parallel.
 #[derive(Clone, Debug)]
@@ -99,7 +103,7 @@ impl HandlerNode {
                 Instruction::Understands(version) => {
                     if job.version > *version {
                         cx.count("not_understood");
-                        return self.fail(number, "its version is not understood", cx);
+                        return self.fail(number, ("its version is not understood", None), cx);
                     }
                 }
                 Instruction::Fork(starts, after) => {
@@ -128,9 +132,9 @@ impl HandlerNode {
                     let (job, PartialAnswer { is_no, is_degraded, value, seen }) =
                         (strand.job, std::mem::take(&mut strand.answer));
                     let reply = match (is_degraded, is_no) {
-                        (true, _) => Reply::Degraded(value),
-                        (false, true) => Reply::No(value),
-                        (false, false) => Reply::Ok(value),
+                        (true, _) => (Reply::Degraded(value), Feedback::Success),
+                        (false, true) => (Reply::No(value), Feedback::Nothing),
+                        (false, false) => (Reply::Ok(value), Feedback::Success),
                     };
                     return self.end(job, reply, seen, cx);
                 }
@@ -140,13 +144,13 @@ impl HandlerNode {
 
     /// Ends a strand beside others, perhaps because it has `failed`; the last one lets their parent go on. Without the strand that has
     /// the answer the parent fails, too; without another the answer is degraded.
-    fn join(&mut self, number: u64, failed: Option<&str>, cx: &mut Context<'_, Self>) {
+    fn join(&mut self, number: u64, failed: Option<StepFailure<'_>>, cx: &mut Context<'_, Self>) {
         let Some(Strand { parent: Some((parent, has_answer)), answer, .. }) = self.strands.remove(number) else {
             return;
         };
         let Some(waiting) = self.strands.get_mut(parent) else { return };
         match failed {
-            Some(reason) if has_answer => return self.fail(parent, reason, cx),
+            Some(failure) if has_answer => return self.fail(parent, failure, cx),
             Some(_) => waiting.answer.is_degraded = true,
             None if has_answer => {
                 let is_degraded = waiting.answer.is_degraded || answer.is_degraded;
@@ -161,11 +165,11 @@ impl HandlerNode {
     }
 
     /// Ends a strand that cannot go on. If no other takes its place, the request is answered with what is certain.
-    pub(super) fn fail(&mut self, number: u64, reason: &str, cx: &mut Context<'_, Self>) {
+    pub(super) fn fail(&mut self, number: u64, failure: StepFailure<'_>, cx: &mut Context<'_, Self>) {
         self.give_lease_back(number, cx);
         let Some(strand) = self.strands.get(number) else { return };
         if strand.parent.is_some() {
-            return self.join(number, Some(reason), cx);
+            return self.join(number, Some(failure), cx);
         }
         let job = strand.job;
         let Some(ActiveRequest { request, has_effect, strands, .. }) = self.jobs.get(job) else { return };
@@ -173,10 +177,13 @@ impl HandlerNode {
         let calls =
             |&strand: &u64| matches!(self.strands.get(strand), Some(Strand { awaits: Some(Awaited::Call(..)), .. }));
         let may_change = !request.is_read() && strands.iter().any(calls);
-        let reply = match *has_effect || may_change {
-            true => Reply::Unknown(reason.to_owned()),
-            false => Reply::NotDone(NotDone::Failed),
+        let (reason, kind) = failure;
+        let (reply, usual) = match *has_effect || may_change {
+            true => (Reply::Unknown(reason.to_owned()), FailureKind::Lost),
+            false => (Reply::NotDone(NotDone::Failed), FailureKind::Unavailable),
         };
-        self.end(job, reply, None, cx);
+        // For the guards at the entry, `rejected` means that a guard at the entry has refused the request.
+        let kind = kind.filter(|&kind| kind != FailureKind::Rejected).unwrap_or(usual);
+        self.end(job, (reply, Feedback::Failure(kind)), None, cx);
     }
 }

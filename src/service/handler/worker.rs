@@ -1,7 +1,8 @@
 //! A handler as the worker of a queue, which takes and acknowledges messages.
 
+use partita_call::{Balance, Balancer, OutlierDetection, ReplicaQuery};
 use partita_host::{CallError, Context, IdempotencyKey, NodeId, NotDone, QueuedRequest, Reply, Request, Trail};
-use partita_kernel::Span;
+use partita_kernel::{Span, SplitMix64, Time};
 
 use super::Work;
 use super::node::{ActiveRequest, HandlerNode, HandlerTimer, Origin};
@@ -10,21 +11,65 @@ use super::node::{ActiveRequest, HandlerNode, HandlerTimer, Origin};
 const LONG_POLL: Span = Span::from_secs(20);
 const ASK_AGAIN: Span = Span::from_secs(1);
 
+/// The timeout of a poll while the leader is unknown, so that a silent replica costs little time. It doubles with each timeout in a
+/// row, for slow networks.
+const SHORT_POLL: Span = Span::from_secs(2);
+
+/// An open call to a replica of the queue: a poll, or the acknowledgement of a receipt.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct QueueCall {
+    replica: NodeId,
+    receipt: Option<u64>,
+    sent: Time,
+}
+
+/// The replicas of a queue are polled in turn until one names the leader. One that lets a poll time out is ejected, because each
+/// further poll there would cost as much time again.
+fn queue_balance() -> Balance {
+    let outliers = OutlierDetection { consecutive_failures: 1, success_rate: None, ..OutlierDetection::default() };
+    Balance { outlier_detection: Some(outliers), ..Balance::default() }
+}
+
 impl HandlerNode {
-    /// Asks the queue for a message, and waits for it.
+    /// Polls the queue for a message.
     pub(super) fn take(&mut self, cx: &mut Context<'_, Self>) {
-        let replicas = self.work.as_ref().and_then(|work| cx.service(&work.from));
-        // One replica after the other, until one is the leader or names it.
-        let next =
-            replicas.and_then(|mut replicas| replicas.nth((self.missed % replicas.len().max(1) as u64) as usize));
-        if let Some(queue) = self.leader.or(next) {
-            self.takes.insert(cx.call(queue, Request::Take, LONG_POLL), (queue, None));
+        if cx.is_draining(cx.me()) {
+            // The autoscaler may want it again.
+            return self.take_later(cx);
+        }
+        if self.queue.is_none() {
+            let replicas = self.work.as_ref().and_then(|work| cx.service(&work.from)).filter(|all| all.len() > 0);
+            self.queue = replicas.map(|replicas| Balancer::new(replicas.collect(), queue_balance(), 0));
+        }
+        let Some(queue) = &mut self.queue else { return };
+        queue.refresh(cx.directory());
+        let (query, now) =
+            (ReplicaQuery { needs_leader: true, ..ReplicaQuery::default() }, Time::from_nanos(cx.monotonic_now()));
+        // Round robin draws nothing.
+        match queue.choose(query, now, &mut SplitMix64::new(0)) {
+            Some(replica) => self.call_queue(replica, None, cx),
+            None => self.take_later(cx),
         }
     }
 
-    pub(super) fn acknowledge(&mut self, queue: NodeId, receipt: u64, cx: &mut Context<'_, Self>) {
-        let call = cx.call(queue, Request::Acknowledge { receipt }, LONG_POLL);
-        self.takes.insert(call, (queue, Some(receipt)));
+    fn take_later(&mut self, cx: &mut Context<'_, Self>) {
+        self.missed += 1;
+        cx.set_timer(HandlerTimer::Take(self.missed), ASK_AGAIN);
+    }
+
+    pub(super) fn acknowledge(&mut self, replica: NodeId, receipt: u64, cx: &mut Context<'_, Self>) {
+        self.call_queue(replica, Some(receipt), cx);
+    }
+
+    fn call_queue(&mut self, replica: NodeId, receipt: Option<u64>, cx: &mut Context<'_, Self>) {
+        let request = receipt.map_or(Request::Take, |receipt| Request::Acknowledge { receipt });
+        let sent = Time::from_nanos(cx.monotonic_now());
+        let Some(queue) = &mut self.queue else { return };
+        queue.begin(replica);
+        let is_search = receipt.is_none() && !queue.is_known_to_serve(replica);
+        let timeout =
+            if is_search { SHORT_POLL.times(1 << self.poll_timeouts.min(4)).min(LONG_POLL) } else { LONG_POLL };
+        self.takes.insert(cx.call(replica, request, timeout), QueueCall { replica, receipt, sent });
     }
 
     /// Notes that a message is done, and forgets those whose time is over.
@@ -44,25 +89,33 @@ impl HandlerNode {
     /// Takes what the queue has answered: a message, or whether one is done.
     pub(super) fn take_message(
         &mut self,
-        (queue, receipt): (NodeId, Option<u64>),
+        QueueCall { replica, receipt, sent }: QueueCall,
         result: Result<&Reply, CallError>,
         cx: &mut Context<'_, Self>,
     ) {
-        let leads = if let Ok(Reply::NotDone(NotDone::Redirect(named))) = result { *named } else { None };
+        let Some(queue) = &mut self.queue else { return };
+        let has_timed_out = receipt.is_none() && result == Err(CallError::Timeout);
+        queue.end(replica, Some(has_timed_out), sent, Time::from_nanos(cx.monotonic_now()));
+        self.poll_timeouts = if has_timed_out { self.poll_timeouts.saturating_add(1) } else { 0 };
+        if let Ok(Reply::Message(_) | Reply::No(_)) = result {
+            // Only the leader answers.
+            queue.redirected(Some(replica), &[]);
+        }
+        let leader = match result {
+            Ok(Reply::NotDone(NotDone::Redirect(named))) => queue.redirected(*named, &[replica]),
+            _ => None,
+        };
+        if let Some(leader) = leader {
+            return self.call_queue(leader, receipt, cx);
+        }
         match (result, receipt) {
-            (Ok(Reply::Message(delivery)), None) => self.work_on(queue, delivery, cx),
-            (_, Some(receipt)) if let Some(leader) = leads => self.acknowledge(leader, receipt, cx),
-            // Otherwise the message comes back.
+            // If an acknowledgement fails, the message comes back.
             (_, Some(_)) => {}
-            (_, None) if leads.is_some() => {
-                self.leader = leads;
-                self.take(cx);
-            }
+            (Ok(Reply::Message(delivery)), None) => self.work_on(replica, delivery, cx),
             (Ok(Reply::No(_)) | Err(CallError::Timeout), None) => self.take(cx),
             (_, None) => {
-                self.leader = None;
-                self.missed += 1;
-                cx.set_timer(HandlerTimer::Take(self.missed), ASK_AGAIN);
+                queue.forget_leader(replica);
+                self.take_later(cx);
             }
         }
     }
@@ -90,6 +143,7 @@ impl HandlerNode {
                 version,
                 came: cx.monotonic_now(),
                 expires: u64::MAX,
+                wait_ends: Time::MAX,
                 permits: Vec::new(),
                 has_effect: false,
                 strands: Vec::new(),

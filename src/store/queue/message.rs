@@ -45,8 +45,10 @@ pub(crate) enum QueueRecord {
     Captured(u64, QueueItem),
     /// The message of this number was given out so often.
     Delivered(u64, u32),
-    /// A message with this key was captured, and is done.
+    /// A message with this key was captured, and has left the queue.
     Known(IdempotencyKey),
+    /// The last message with this key is a dead letter.
+    Dead(IdempotencyKey),
     /// The message of this number is done, or is a dead letter.
     Removed(u64),
 }
@@ -75,6 +77,7 @@ const INSERT: u64 = 3;
 const ADD: u64 = 4;
 const DELIVERED: u64 = 5;
 const KNOWN: u64 = 6;
+const DEAD: u64 = 7;
 
 /// What the kind of a message has in addition if its sender is to be told.
 const NOTIFIED: u64 = 8;
@@ -94,8 +97,9 @@ impl LogRecord for QueueRecord {
                     .into_iter()
                     .for_each(|field| put_number(field, bytes));
             }
-            Self::Known(key) => {
-                return [KNOWN, key.session, key.number].into_iter().for_each(|field| put_number(field, bytes));
+            Self::Known(key) | Self::Dead(key) => {
+                let kind = if matches!(self, Self::Dead(_)) { DEAD } else { KNOWN };
+                return [kind, key.session, key.number].into_iter().for_each(|field| put_number(field, bytes));
             }
         };
         let (kind, argument) = match request {
@@ -127,6 +131,7 @@ impl LogRecord for QueueRecord {
             REMOVED => return Some(Self::Removed(number)),
             DELIVERED => return Some(Self::Delivered(number, u32::try_from(fields.number()?).ok()?)),
             KNOWN => return Some(Self::Known(IdempotencyKey { session: number, number: fields.number()? })),
+            DEAD => return Some(Self::Dead(IdempotencyKey { session: number, number: fields.number()? })),
             _ => {}
         }
         let (key, argument) = (Key(fields.number()?), fields.number()?.cast_signed());

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use crate::log::{LogRecord, RecordReader, put_number};
-use partita_host::{QueuedRequest, ReplyTo};
+use partita_host::{IdempotencyKey, QueuedRequest, ReplyTo};
 use partita_kernel::{Span, Time};
 
 use super::Queue;
@@ -36,8 +36,8 @@ pub(crate) struct PendingMessage {
 pub(crate) enum NextDelivery {
     /// A message for a worker, and how long it has waited.
     Given(QueuedRequest, Span),
-    /// The message of this number was given out as often as it may be. It still has to be [forgotten](Messages::forget).
-    Dead(u64),
+    /// The message with this number and key was given out as often as it may be. It still has to be [forgotten](Messages::forget).
+    Dead(u64, Option<IdempotencyKey>),
 }
 
 impl Messages {
@@ -71,7 +71,7 @@ impl Messages {
         let number = self.lines.take()?;
         let kept = self.all.get_mut(&number)?;
         if self.max_receives.is_some_and(|most| kept.deliveries >= most) {
-            return Some(NextDelivery::Dead(number));
+            return Some(NextDelivery::Dead(number, kept.message.idempotency));
         }
         kept.deliveries += 1;
         kept.is_away = true;

@@ -8,6 +8,7 @@ mod lines;
 pub(super) mod message;
 pub(super) mod messages;
 pub(super) mod node;
+pub(super) mod polls;
 pub(super) mod recognised;
 
 use crate::{Crashes, Protocol, Tolerance};
@@ -76,6 +77,13 @@ impl Default for Queue {
             deduplicate_for: Span::ZERO,
             replies: QueueReplies::Captured,
         }
+    }
+}
+
+impl Queue {
+    /// Whether a sender that asks again has to learn that its message is a dead letter.
+    pub(crate) const fn reports_dead_letters(&self) -> bool {
+        matches!(self.replies, QueueReplies::Done | QueueReplies::Polled) && !self.deduplicate_for.is_zero()
     }
 }
 

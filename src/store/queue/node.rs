@@ -1,15 +1,16 @@
 //! The one node of a queue.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 
 use crate::log::{Acceptance, Log, LogEvent, LogFailure};
 use partita_host::{
     Context, DiskId, DiskResult, MESSAGES, Node, NotDone, Reply, Request, RequestId, Value, View, WAITED,
 };
-use partita_kernel::{Span, Time};
+use partita_kernel::Time;
 
 use super::message::{QueueItem, QueueRecord};
 use super::messages::{Messages, NextDelivery, RECEIVES};
+use super::polls::Polls;
 use super::recognised::{Known, RecentKeys};
 use super::{Queue, QueueReplies};
 
@@ -39,8 +40,7 @@ pub struct QueueNode {
     captured: u64,
     accepted: u64,
     messages: Messages,
-    /// Workers that wait for a message, and until when.
-    takers: VecDeque<(RequestId, u64)>,
+    polls: Polls,
     /// Senders that wait for the disk, by the record, with the number of their message.
     waiting: BTreeMap<u64, Vec<(RequestId, u64)>>,
     /// Senders that wait until their message is done.
@@ -64,7 +64,7 @@ impl QueueNode {
             captured: 0,
             accepted: 0,
             messages: Messages::new(&settings),
-            takers: VecDeque::new(),
+            polls: Polls::default(),
             waiting: BTreeMap::new(),
             senders: BTreeMap::new(),
             recognised: RecentKeys::new(settings.deduplicate_for),
@@ -78,8 +78,11 @@ impl QueueNode {
             return cx.reply(id, Reply::NotDone(NotDone::Unsupported));
         };
         let now = Time::from_nanos(cx.monotonic_now());
-        if let Some(Known { record, number, .. }) = self.recognised.find(message.idempotency, now) {
+        if let Some(Known { record, number, is_dead, .. }) = self.recognised.find(message.idempotency, now) {
             cx.reached(TWICE);
+            if is_dead {
+                return cx.reply(id, Reply::Unknown(GIVEN_UP.to_owned()));
+            }
             // It may be on its way to the disk.
             return self.answer_when_written((id, number), record, cx);
         }
@@ -90,7 +93,7 @@ impl QueueNode {
         let (number, key) = (self.captured + 1, message.idempotency);
         if !self.settings.durable {
             self.captured = number;
-            self.recognised.add(key, Known { record: 0, number, at: now });
+            self.recognised.add(key, Known::new(0, number, now));
             self.keep(number, message, now);
             self.answer(id, number, cx);
             return self.hand_out(cx);
@@ -98,7 +101,7 @@ impl QueueNode {
         match self.push(QueueRecord::Captured(number, message), cx) {
             Some(record) => {
                 self.captured = number;
-                self.recognised.add(key, Known { record, number, at: now });
+                self.recognised.add(key, Known::new(record, number, now));
                 self.answer_when_written((id, number), record, cx);
             }
             None => cx.reply(id, Reply::NotDone(NotDone::Unavailable)),
@@ -141,7 +144,11 @@ impl QueueNode {
 
     /// What the disk has to know: the keys that are recognised, and the messages with their deliveries.
     fn entries(&self) -> Vec<QueueRecord> {
-        let mut entries: Vec<_> = self.recognised.keys().map(QueueRecord::Known).collect();
+        let mut entries = Vec::new();
+        for (key, is_dead) in self.recognised.keys() {
+            entries.push(QueueRecord::Known(key));
+            entries.extend(is_dead.then_some(QueueRecord::Dead(key)));
+        }
         for (number, kept) in self.messages.iter() {
             entries.push(QueueRecord::Captured(number, kept.message.clone()));
             if kept.deliveries > 0 {
@@ -166,11 +173,12 @@ impl QueueNode {
             match entry {
                 QueueRecord::Captured(number, message) => {
                     self.captured = self.captured.max(number);
-                    self.recognised.add(message.idempotency, Known { record, number, at: now });
+                    self.recognised.add(message.idempotency, Known::new(record, number, now));
                     self.keep(number, message, now);
                 }
                 QueueRecord::Delivered(number, times) => self.messages.delivered(number, times),
-                QueueRecord::Known(key) => self.recognised.add(Some(key), Known { record, number: 0, at: now }),
+                QueueRecord::Known(key) => self.recognised.add(Some(key), Known::new(record, 0, now)),
+                QueueRecord::Dead(key) => drop(self.recognised.mark_dead(key, None)),
                 QueueRecord::Removed(number) => self.messages.forget(number),
             }
         }
@@ -190,17 +198,23 @@ impl QueueNode {
     /// Gives messages to the workers that wait for them.
     fn hand_out(&mut self, cx: &mut Context<'_, Self>) {
         let now = cx.monotonic_now();
-        self.takers.retain(|&(taker, until)| until > now && cx.is_awaited(taker));
-        while !self.takers.is_empty() {
+        self.polls.prune(cx);
+        while !self.polls.is_empty() {
             match self.messages.next(Time::from_nanos(now)) {
                 None => break,
-                Some(NextDelivery::Dead(number)) => {
+                Some(NextDelivery::Dead(number, key)) => {
                     cx.reached(DEAD);
                     cx.count(DEAD_LETTERS);
+                    if let Some(key) = key.filter(|_| self.settings.reports_dead_letters())
+                        && self.recognised.mark_dead(key, Some(number))
+                        && self.settings.durable
+                    {
+                        self.push(QueueRecord::Dead(key), cx);
+                    }
                     self.remove(number, &Reply::Unknown(GIVEN_UP.to_owned()), cx);
                 }
                 Some(NextDelivery::Given(delivery, waited)) => {
-                    let Some((taker, _)) = self.takers.pop_front() else { return };
+                    let Some(taker) = self.polls.pop() else { return };
                     let (number, deliveries) = (delivery.receipt >> RECEIVES, delivery.deliveries);
                     cx.measure(WAITED, waited);
                     cx.reply(taker, Reply::Message(Box::new(delivery)));
@@ -238,6 +252,7 @@ impl Node for QueueNode {
         } else {
             // The numbers of an earlier process must not come again: it may still get acknowledgements.
             self.captured = cx.monotonic_now() / 1_000;
+            cx.gauge(MESSAGES, 0);
             cx.ready();
         }
     }
@@ -245,9 +260,7 @@ impl Node for QueueNode {
     fn request(&mut self, id: RequestId, request: &Request, cx: &mut Context<'_, Self>) {
         match request {
             Request::Take => {
-                let left = cx.time_left().unwrap_or(Span::MAX);
-                let until = cx.monotonic_now().saturating_add(left.as_nanos());
-                self.takers.push_back((id, until));
+                self.polls.add(id, cx);
                 self.hand_out(cx);
             }
             Request::Acknowledge { receipt } => self.acknowledge(id, *receipt, cx),
@@ -259,7 +272,10 @@ impl Node for QueueNode {
         let now = Time::from_nanos(cx.monotonic_now());
         match self.log.disk(operation, result, cx) {
             LogEvent::Nothing => {}
-            LogEvent::Opened => cx.ready(),
+            LogEvent::Opened => {
+                cx.gauge(MESSAGES, self.messages.len() as u64);
+                cx.ready();
+            }
             LogEvent::Recovered(entries) => self.recover(entries, now),
             LogEvent::Accepted(entries) => {
                 for (_, entry) in entries {

@@ -18,9 +18,17 @@ pub(crate) struct RecentKeys {
 pub(crate) struct Known {
     /// Where the log has it.
     pub(crate) record: u64,
-    /// Its number; 0 if it is done for certain.
+    /// Its number; 0 if it has left the queue for certain.
     pub(crate) number: u64,
     pub(crate) at: Time,
+    /// Whether it has left the queue as a dead letter.
+    pub(crate) is_dead: bool,
+}
+
+impl Known {
+    pub(crate) const fn new(record: u64, number: u64, at: Time) -> Self {
+        Self { record, number, at, is_dead: false }
+    }
 }
 
 impl RecentKeys {
@@ -58,8 +66,15 @@ impl RecentKeys {
         self.keys.retain(|_, known| known.record <= record);
     }
 
-    pub(super) fn keys(&self) -> impl Iterator<Item = IdempotencyKey> + '_ {
-        self.keys.keys().copied()
+    /// Notes that the message with this key and number is a dead letter. Returns whether it is still recognised.
+    pub(crate) fn mark_dead(&mut self, key: IdempotencyKey, number: Option<u64>) -> bool {
+        let known = self.keys.get_mut(&key).filter(|known| number.is_none_or(|number| known.number == number));
+        known.map(|known| known.is_dead = true).is_some()
+    }
+
+    /// The keys, each with whether its message is a dead letter.
+    pub(super) fn keys(&self) -> impl Iterator<Item = (IdempotencyKey, bool)> + '_ {
+        self.keys.iter().map(|(&key, known)| (key, known.is_dead))
     }
 
     /// The messages with their keys, in the order of time.

@@ -171,8 +171,16 @@ impl Protocol for Raft {
 
     /// A replica that reaches a majority can be elected. Where members come and go, they are not known here: then a
     /// majority of the first members, or one of all replicas, may do.
+    fn recognises_reads(&self) -> bool {
+        false
+    }
+
+    fn needs_leader(&self, request: &Request) -> bool {
+        !(self.reads == RaftReads::Local && request.is_read())
+    }
+
     fn can_serve(&self, request: &Request, contact: NodeId, reachable: &NodeSet, replicas: &[NodeId]) -> bool {
-        let is_local = self.reads == RaftReads::Local && request.is_read();
+        let is_local = !self.needs_leader(request);
         let first = &replicas[..self.members.map_or(replicas.len(), |count| replicas.len().min(count as usize))];
         reachable.contains(contact) && (is_local || reachable.majority_of(first) || reachable.majority_of(replicas))
     }

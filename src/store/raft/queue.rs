@@ -1,13 +1,14 @@
 //! A queue as the replicated state: each step of a message is an entry of the log, so every replica knows which are done, and another
 //! leader goes on where the last one stopped.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use crate::log::{LogRecord, RecordReader, put_number};
 use crate::queue::message::{QueueItem, QueueRecord};
 use crate::queue::messages::{Messages, NextDelivery};
 use crate::queue::node::{BACK, DEAD, DEAD_LETTERS, GIVEN_UP, NOT_YET, TWICE};
+use crate::queue::polls::Polls;
 use crate::queue::recognised::{Known, RecentKeys};
 use crate::queue::{Queue, QueueReplies};
 use crate::{Crashes, Protocol, RarePoint, Tolerance};
@@ -85,11 +86,14 @@ impl QueueState {
                 let mut number = index;
                 if let Some(known) = self.recognised.find(message.idempotency, self.now) {
                     cx.reached(TWICE);
+                    if known.is_dead {
+                        return Reply::Unknown(GIVEN_UP.to_owned());
+                    }
                     number = known.number;
                 } else if self.settings.capacity.is_some_and(|capacity| self.messages.len() >= capacity as usize) {
                     return Reply::NotDone(NotDone::Overloaded);
                 } else {
-                    self.recognised.add(message.idempotency, Known { record: index, number, at: self.now });
+                    self.recognised.add(message.idempotency, Known::new(index, number, self.now));
                     self.messages.add(index, message.clone(), self.now);
                 }
                 match self.settings.replies {
@@ -122,7 +126,10 @@ impl QueueState {
         loop {
             match self.messages.next(self.now) {
                 None => return Reply::No(Value::Nil),
-                Some(NextDelivery::Dead(number)) => {
+                Some(NextDelivery::Dead(number, key)) => {
+                    if let Some(key) = key.filter(|_| self.settings.reports_dead_letters()) {
+                        self.recognised.mark_dead(key, Some(number));
+                    }
                     cx.reached(DEAD);
                     if reports {
                         cx.count(DEAD_LETTERS);
@@ -148,7 +155,8 @@ impl QueueState {
         self.messages.encode(bytes);
         let known: Vec<_> = self.recognised.iter().collect();
         put_number(known.len() as u64, bytes);
-        for (IdempotencyKey { session, number }, Known { record, at, .. }) in known {
+        for (IdempotencyKey { session, number }, Known { record, at, is_dead, .. }) in known {
+            let record = record | if is_dead { DEAD_BIT } else { 0 };
             [session, number, record, at.as_nanos()].into_iter().for_each(|field| put_number(field, bytes));
         }
     }
@@ -161,11 +169,18 @@ impl QueueState {
         for _ in 0..fields.number()? {
             let key = IdempotencyKey { session: fields.number()?, number: fields.number()? };
             let (record, at) = (fields.number()?, Time::from_nanos(fields.number()?));
-            state.recognised.add(Some(key), Known { record, number: record, at });
+            let (record, is_dead) = (record & !DEAD_BIT, record & DEAD_BIT != 0);
+            state.recognised.add(Some(key), Known { record, number: record, at, is_dead });
         }
         Some(state)
     }
 }
+
+/// In a snapshot, marks the index of a recognised message that is a dead letter.
+const DEAD_BIT: u64 = 1 << 63;
+
+/// How long before its timeout the leader ends an empty poll.
+const POLL_MARGIN: Span = Span::from_secs(1);
 
 const CAPTURE: u64 = 0;
 const TAKE: u64 = 1;
@@ -216,8 +231,7 @@ impl QueueStep {
 /// The workers that wait for a message at the leader.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Takers {
-    /// With the time at which each gives up.
-    waiting: VecDeque<(RequestId, u64)>,
+    polls: Polls,
     /// How many entries are on their way that give a message to one.
     proposed: usize,
     /// Senders that wait until their message is done, by its number.
@@ -229,9 +243,7 @@ impl RaftNode {
     pub(super) fn queue(&mut self, id: RequestId, request: &Request, cx: &mut Cx<'_>) {
         let step = match request {
             Request::Take => {
-                let left = cx.time_left().unwrap_or(Span::MAX);
-                let until = cx.monotonic_now().saturating_add(left.as_nanos());
-                self.takers.waiting.push_back((id, until));
+                self.takers.polls.add(id, cx);
                 return self.hand_out(cx);
             }
             Request::Acknowledge { receipt } => QueueStep::Acknowledge(*receipt),
@@ -256,12 +268,11 @@ impl RaftNode {
 
     /// Gives messages to the workers that wait, as far as there are some.
     pub(super) fn hand_out(&mut self, cx: &mut Cx<'_>) {
-        let now = cx.monotonic_now();
-        self.takers.waiting.retain(|&(taker, until)| until > now && cx.is_awaited(taker));
+        self.takers.polls.prune(cx);
         while let Some(state) = self.machine.queue()
             && matches!(self.role, Role::Leader(_))
             && state.messages.ready() > self.takers.proposed
-            && let Some((taker, _)) = self.takers.waiting.pop_front()
+            && let Some(taker) = self.takers.polls.pop()
         {
             self.takers.proposed += 1;
             self.take_step(Some(taker), QueueStep::Take, cx);
@@ -309,6 +320,13 @@ impl RaftNode {
         }
     }
 
+    /// Ends empty polls before they time out: a worker takes a timeout for a leader that is gone.
+    pub(super) fn end_expiring_polls(&mut self, cx: &mut Cx<'_>) {
+        if !self.takers.polls.is_empty() {
+            self.takers.polls.end_expiring(POLL_MARGIN, cx);
+        }
+    }
+
     /// A worker has not acknowledged in time.
     pub(super) fn take_back(&mut self, receipt: u64, cx: &mut Cx<'_>) {
         let is_away = self.machine.queue().is_some_and(|state| state.messages.received(receipt).is_some());
@@ -319,8 +337,10 @@ impl RaftNode {
 
     /// Sends the workers that wait to the new leader.
     pub(super) fn refuse_takers(&mut self, cx: &mut Cx<'_>) {
-        let Takers { waiting, senders, .. } = std::mem::take(&mut self.takers);
-        waiting.into_iter().for_each(|(taker, _)| cx.reply(taker, Reply::NotDone(NotDone::Redirect(self.leader))));
+        let Takers { mut polls, senders, .. } = std::mem::take(&mut self.takers);
+        while let Some(taker) = polls.pop() {
+            cx.reply(taker, Reply::NotDone(NotDone::Redirect(self.leader)));
+        }
         for sender in senders.into_values().flatten() {
             cx.reply(sender, Reply::Unknown("another replica leads".to_owned()));
         }

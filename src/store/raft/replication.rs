@@ -220,6 +220,7 @@ impl RaftNode {
             return self.follow(self.term, None, cx);
         }
         self.check_joining(cx);
+        self.end_expiring_polls(cx);
         cx.set_timer(RaftTimer::Heartbeat, self.settings.heartbeat);
         if cx.maybe(points::HAND_OVER.name) {
             self.hand_over(cx);

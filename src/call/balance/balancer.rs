@@ -1,0 +1,276 @@
+//! The choice of a replica, for first attempts, failovers, retries, hedges and the polls of workers.
+
+use std::sync::Arc;
+
+use partita_host::{Directory, Key, NodeId, Request};
+use partita_kernel::{Draw, Span, Time};
+
+use super::outliers::Outliers;
+use super::{Balance, BalanceBy};
+
+/// The weight of a replica after its slow start, and at its beginning.
+const FULL_WEIGHT: u64 = 1_000_000_000;
+const LEAST_WEIGHT: u64 = FULL_WEIGHT / 10;
+
+/// What one caller knows of the replicas of a service. Within it, a replica is an index into `replicas`.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct Balancer {
+    by: BalanceBy,
+    slow_start: Option<Span>,
+    outliers: Option<Outliers>,
+    /// Never empty.
+    replicas: Arc<[NodeId]>,
+    known: Vec<KnownReplica>,
+    directory: Directory,
+    /// Replicas from this one on are not listed, whatever the directory says.
+    limit: usize,
+    /// In ascending order, and never empty.
+    listed: Vec<usize>,
+    /// The position among the listed replicas at which the turns begin.
+    first: usize,
+    /// The next in turn for a new attempt, and for a failover. With one turn for both, a replica that is down would be asked more often.
+    turns: [Option<usize>; 2],
+    /// Whether a replica has redirected a request, and the leader that was named last.
+    has_leaders: bool,
+    leader: Option<NodeId>,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct KnownReplica {
+    /// This caller's requests in flight.
+    in_flight: u32,
+    /// When it was listed, if not from the beginning. [`Time::MAX`]: at the next choice.
+    joined: Option<Time>,
+}
+
+/// The request for which a replica is chosen.
+#[derive(Clone, Copy, Debug, Default)]
+#[doc(hidden)]
+#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
+pub struct ReplicaQuery<'a> {
+    pub key: Option<Key>,
+    pub needs_leader: bool,
+    /// The replicas that could not serve this attempt, in order. None of them is chosen.
+    pub refused: &'a [NodeId],
+    /// The replicas that other attempts of the request wait for. One of them is chosen only if there is no other.
+    pub occupied: &'a [NodeId],
+}
+
+impl Balancer {
+    /// A balancer whose turns begin with listed replica number `first`, counted around.
+    ///
+    /// # Panics
+    /// If there are no replicas.
+    pub fn new(replicas: Arc<[NodeId]>, balance: Balance, first: usize) -> Self {
+        assert!(!replicas.is_empty(), "a service has replicas");
+        let count = replicas.len();
+        Self {
+            by: balance.by,
+            slow_start: balance.slow_start.filter(|_| balance.by != BalanceBy::ByKey),
+            outliers: balance.outlier_detection.map(|settings| Outliers::new(settings, count)),
+            replicas,
+            known: vec![KnownReplica::default(); count],
+            directory: Directory::default(),
+            limit: count,
+            listed: (0..count).collect(),
+            first,
+            turns: [None; 2],
+            has_leaders: false,
+            leader: None,
+        }
+    }
+
+    /// The first replica, which stands for the service.
+    pub(crate) fn service(&self) -> NodeId {
+        self.replicas[0]
+    }
+
+    /// Lists only the first `count` replicas, and at least one.
+    pub(crate) fn list(&mut self, count: usize) {
+        if std::mem::replace(&mut self.limit, count) != count {
+            self.relist();
+        }
+    }
+
+    /// Takes over the present directory.
+    pub fn refresh(&mut self, directory: &Directory) {
+        if self.directory != *directory {
+            self.directory = directory.clone();
+            self.relist();
+        }
+    }
+
+    fn relist(&mut self) {
+        let within_limit = 0..self.replicas.len().min(self.limit);
+        let mut listed: Vec<_> =
+            within_limit.filter(|&index| self.directory.is_listed(self.replicas[index])).collect();
+        if listed.is_empty() {
+            listed.push(0);
+        }
+        for &index in listed.iter().filter(|index| self.listed.binary_search(index).is_err()) {
+            self.known[index].joined = Some(Time::MAX);
+            self.outliers.iter_mut().for_each(|outliers| outliers.forget(index));
+        }
+        self.listed = listed;
+    }
+
+    /// Whether a request has to reach the leader, if the service has one.
+    pub(crate) fn needs_leader(&self, request: &Request) -> bool {
+        self.directory.needs_leader(self.service(), request)
+    }
+
+    /// Whether a replica is among those to choose from.
+    pub(crate) fn is_usable(&self, replica: NodeId, now: Time) -> bool {
+        self.usable(now).into_iter().any(|index| self.replicas[index] == replica)
+    }
+
+    fn usable(&self, now: Time) -> Vec<usize> {
+        self.outliers.as_ref().map_or_else(|| self.listed.clone(), |outliers| outliers.usable(&self.listed, now))
+    }
+
+    /// Chooses among the listed replicas that are not ejected and have not refused the request; `None` if there is none.
+    pub fn choose(&mut self, query: ReplicaQuery<'_>, now: Time, draws: &mut dyn Draw) -> Option<NodeId> {
+        let mut candidates = self.usable(now);
+        candidates.retain(|&index| !query.refused.contains(&self.replicas[index]));
+        candidates.first()?;
+        let after_refusal = query.refused.last().and_then(|&last| self.index(last)).map(|last| last + 1);
+        if let Some(next) = after_refusal.filter(|_| query.needs_leader && self.has_leaders) {
+            // A search for the leader spreads no load, so it goes through the list in order.
+            return candidates
+                .into_iter()
+                .min_by_key(|&index| self.distance(next, index))
+                .map(|index| self.replicas[index]);
+        }
+        let warming = self.apply_slow_start(&mut candidates, now, draws);
+        let is_free = |index: &usize| !query.occupied.contains(&self.replicas[*index]);
+        if candidates.iter().any(is_free) {
+            candidates.retain(is_free);
+        }
+        let warming = warming.filter(is_free);
+        let is_candidate = |leader: &NodeId| candidates.iter().any(|&index| self.replicas[index] == *leader);
+        if let Some(leader) = self.leader.filter(|leader| query.needs_leader && is_candidate(leader)) {
+            return Some(leader);
+        }
+        let chosen = self.apply_rule(&candidates, query.key, after_refusal, draws)?;
+        let chosen = warming.filter(|&it| self.known[it].in_flight <= self.known[chosen].in_flight).unwrap_or(chosen);
+        Some(self.replicas[chosen])
+    }
+
+    /// The candidate that the rule chooses. For a failover, `after_refusal` is the replica behind the one that refused.
+    fn apply_rule(
+        &mut self,
+        candidates: &[usize],
+        key: Option<Key>,
+        after_refusal: Option<usize>,
+        draws: &mut dyn Draw,
+    ) -> Option<usize> {
+        let in_flight = |&index: &usize| self.known[index].in_flight;
+        let mut below = |count: usize| draws.below(count as u64) as usize;
+        let all = candidates.iter().copied();
+        match self.by {
+            BalanceBy::Random => Some(candidates[below(candidates.len())]),
+            BalanceBy::TwoChoices if candidates.len() > 1 => {
+                let first = below(candidates.len());
+                let second = (first + 1 + below(candidates.len() - 1)) % candidates.len();
+                [candidates[first], candidates[second]].into_iter().min_by_key(in_flight)
+            }
+            BalanceBy::ByKey => all.max_by_key(|&index| self.directory.affinity(key, self.replicas[index])),
+            BalanceBy::RoundRobin | BalanceBy::TwoChoices | BalanceBy::LeastRequest => {
+                let which = usize::from(after_refusal.is_some());
+                let turn = self.turns[which].or(after_refusal).unwrap_or(self.listed[self.first % self.listed.len()]);
+                let load = |index: &usize| if self.by == BalanceBy::LeastRequest { in_flight(index) } else { 0 };
+                let chosen = all.min_by_key(|index| (load(index), self.distance(turn, *index)))?;
+                self.turns[which] = Some(chosen + 1);
+                Some(chosen)
+            }
+        }
+    }
+
+    /// The number of steps from one replica to another, counted around.
+    fn distance(&self, from: usize, to: usize) -> usize {
+        (to + self.replicas.len() - from) % self.replicas.len()
+    }
+
+    /// Gives the replicas in their slow start their weight, by leaving them out of most choices.
+    ///
+    /// A rule that compares loads would give such a replica nearly every choice in which it takes part. So there they are all left out,
+    /// and one is returned with the probability of its share of all weights: it replaces the rule's choice unless it has more to do.
+    fn apply_slow_start(&mut self, candidates: &mut Vec<usize>, now: Time, draws: &mut dyn Draw) -> Option<usize> {
+        let window = self.slow_start?;
+        let weights: Vec<_> = candidates.iter().map(|&index| (index, self.weight(index, window, now))).collect();
+        let compares_loads = matches!(self.by, BalanceBy::LeastRequest | BalanceBy::TwoChoices);
+        let mut takes_part = |weight: u64| weight == FULL_WEIGHT || !compares_loads && draws.chance(weight);
+        let taking_part: Vec<_> = weights.iter().filter(|(_, weight)| takes_part(*weight)).map(|it| it.0).collect();
+        if taking_part.is_empty() || taking_part.len() == candidates.len() {
+            return None;
+        }
+        *candidates = taking_part;
+        let mut lot = compares_loads.then(|| draws.below(weights.iter().map(|(_, weight)| weight).sum()))?;
+        for (index, weight) in weights.into_iter().filter(|(_, weight)| *weight < FULL_WEIGHT) {
+            let Some(rest) = lot.checked_sub(weight) else { return Some(index) };
+            lot = rest;
+        }
+        None
+    }
+
+    fn weight(&mut self, index: usize, window: Span, now: Time) -> u64 {
+        let joined = &mut self.known[index].joined;
+        *joined = joined.map(|joined| joined.min(now));
+        let Some(came) = (*joined).max(self.outliers.as_ref().and_then(|outliers| outliers.returned(index))) else {
+            return FULL_WEIGHT;
+        };
+        let share =
+            u128::from(now.since(came).as_nanos()) * u128::from(FULL_WEIGHT) / u128::from(window.as_nanos().max(1));
+        u64::try_from(share).unwrap_or(FULL_WEIGHT).clamp(LEAST_WEIGHT, FULL_WEIGHT)
+    }
+
+    /// The caller has chosen this replica itself: where replicas take turns, the next one follows it.
+    pub(crate) fn has_chosen(&mut self, replica: NodeId) {
+        if let (BalanceBy::RoundRobin | BalanceBy::LeastRequest, Some(index)) = (self.by, self.index(replica)) {
+            self.turns[0] = Some(index + 1);
+        }
+    }
+
+    /// A replica has redirected a request. Returns the leader that it named, unless that one has `refused` the request already.
+    pub fn redirected(&mut self, named: Option<NodeId>, refused: &[NodeId]) -> Option<NodeId> {
+        self.has_leaders = true;
+        let named = named.filter(|named| self.replicas.contains(named) && !refused.contains(named));
+        self.leader = named.or(self.leader);
+        named
+    }
+
+    /// Whether a replica is the only one, or the leader as far as this caller knows.
+    pub fn is_known_to_serve(&self, replica: NodeId) -> bool {
+        self.replicas.len() == 1 || self.leader == Some(replica)
+    }
+
+    /// Forgets the leader, if it is this replica.
+    pub fn forget_leader(&mut self, replica: NodeId) {
+        self.leader = self.leader.filter(|&leader| leader != replica);
+    }
+
+    /// A request leaves for a replica.
+    pub fn begin(&mut self, replica: NodeId) {
+        if let Some(index) = self.index(replica) {
+            self.known[index].in_flight += 1;
+        }
+    }
+
+    /// A request that was `sent` to a replica has ended. `has_failed` is `None` if its result says nothing about the replica.
+    pub fn end(&mut self, replica: NodeId, has_failed: Option<bool>, sent: Time, now: Time) {
+        if has_failed == Some(true) {
+            self.forget_leader(replica);
+        }
+        let Some(index) = self.index(replica) else { return };
+        self.known[index].in_flight = self.known[index].in_flight.saturating_sub(1);
+        if let Some(outliers) = &mut self.outliers {
+            has_failed.into_iter().for_each(|has_failed| outliers.count(index, has_failed, sent, &self.listed, now));
+            outliers.compare(&self.listed, now);
+        }
+    }
+
+    fn index(&self, replica: NodeId) -> Option<usize> {
+        self.replicas.iter().position(|&other| other == replica)
+    }
+}

@@ -1,0 +1,110 @@
+//! Outlier detection: the ejection of replicas that fail.
+
+use partita_kernel::Time;
+
+use super::OutlierDetection;
+
+/// The recent results of one caller's requests to one replica.
+#[derive(Clone, Copy, Debug, Default)]
+struct ReplicaHealth {
+    failures_in_a_row: u32,
+    ejections_in_a_row: u32,
+    ejected_until: Time,
+    /// The requests since the success rates were last compared, and how many of them have failed.
+    ended: u32,
+    failed: u32,
+}
+
+/// The ejections of one caller. Replicas are given by their index; `listed` has the indices of those that callers know.
+#[derive(Clone, Debug)]
+pub(super) struct Outliers {
+    settings: OutlierDetection,
+    health: Vec<ReplicaHealth>,
+    next_comparison: Time,
+}
+
+impl Outliers {
+    pub(super) fn new(settings: OutlierDetection, replicas: usize) -> Self {
+        Self { settings, health: vec![ReplicaHealth::default(); replicas], next_comparison: Time::ZERO }
+    }
+
+    /// Forgets the past of a replica that joins.
+    pub(super) fn forget(&mut self, replica: usize) {
+        self.health[replica] = ReplicaHealth::default();
+    }
+
+    /// The end of a replica's last ejection, if it had one.
+    pub(super) fn returned(&self, replica: usize) -> Option<Time> {
+        Some(self.health[replica].ejected_until).filter(|&end| end > Time::ZERO)
+    }
+
+    /// The listed replicas that are not ejected; all listed ones if too few are left.
+    pub(super) fn usable(&self, listed: &[usize], now: Time) -> Vec<usize> {
+        let left: Vec<_> = self.not_ejected(listed, now).collect();
+        if share(left.len(), listed.len()) >= self.settings.panic_below { left } else { listed.to_vec() }
+    }
+
+    fn not_ejected(&self, listed: &[usize], now: Time) -> impl Iterator<Item = usize> {
+        listed.iter().copied().filter(move |&replica| self.health[replica].ejected_until <= now)
+    }
+
+    /// Counts the result of a request. One that was sent before the end of an ejection says nothing about the replica since.
+    pub(super) fn count(&mut self, replica: usize, has_failed: bool, sent: Time, listed: &[usize], now: Time) {
+        let health = &mut self.health[replica];
+        if sent < health.ejected_until {
+            return;
+        }
+        health.ended += 1;
+        if !has_failed {
+            (health.failures_in_a_row, health.ejections_in_a_row) = (0, 0);
+            return;
+        }
+        health.failed += 1;
+        health.failures_in_a_row += 1;
+        if health.failures_in_a_row >= self.settings.consecutive_failures {
+            self.eject(replica, listed, now);
+        }
+    }
+
+    /// Ejects the replicas that have failed more often than the others, if a comparison is due.
+    pub(super) fn compare(&mut self, listed: &[usize], now: Time) {
+        let Some(rule) = self.settings.success_rate.filter(|_| now >= self.next_comparison) else { return };
+        if std::mem::replace(&mut self.next_comparison, now + rule.interval) == Time::ZERO {
+            return;
+        }
+        let rate = |replica: usize| {
+            let ReplicaHealth { ended, failed, .. } = self.health[replica];
+            (ended >= rule.min_requests.max(1)).then(|| (replica, 1.0 - f64::from(failed) / f64::from(ended)))
+        };
+        let rates: Vec<_> = self.not_ejected(listed, now).filter_map(rate).collect();
+        self.health.iter_mut().for_each(|health| (health.ended, health.failed) = (0, 0));
+        if rates.len() < rule.min_replicas.max(1) as usize {
+            return;
+        }
+        let mean_of = |values: &mut dyn Iterator<Item = f64>| values.sum::<f64>() / rates.len() as f64;
+        let mean = mean_of(&mut rates.iter().map(|&(_, rate)| rate));
+        let deviation = mean_of(&mut rates.iter().map(|&(_, rate)| (rate - mean) * (rate - mean))).sqrt();
+        let lowest = mean - deviation * rule.deviations as f64 / 1e9;
+        for (replica, _) in rates.into_iter().filter(|&(_, rate)| rate < lowest) {
+            self.eject(replica, listed, now);
+        }
+    }
+
+    /// Ejects a replica, unless too many are ejected already.
+    fn eject(&mut self, replica: usize, listed: &[usize], now: Time) {
+        let OutlierDetection { ejected_for, ejected_for_at_most, max_ejected, .. } = self.settings;
+        let ejected = listed.len() - self.not_ejected(listed, now).count();
+        if ejected == 0 || share(ejected + 1, listed.len()) <= max_ejected {
+            let health = &mut self.health[replica];
+            health.ejections_in_a_row += 1;
+            let length = ejected_for.times(u64::from(health.ejections_in_a_row));
+            health.ejected_until = now + length.min(ejected_for_at_most.max(ejected_for));
+            health.failures_in_a_row = 0;
+        }
+    }
+}
+
+/// A part as a share of the whole, in parts per billion.
+const fn share(part: usize, whole: usize) -> u64 {
+    part as u64 * 1_000_000_000 / whole as u64
+}

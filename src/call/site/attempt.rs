@@ -1,0 +1,107 @@
+//! The attempts of a call, below all guards: the first replica, failovers, and the meaning of a result.
+
+use partita_host::{CallError, NodeId, NotDone, Reply, Value};
+use partita_kernel::{Draw, Time};
+
+use super::super::ReplicaQuery;
+use super::super::driver::{OVERLOADED, REFUSED_BY};
+use super::super::guard::FailureKind;
+use super::parts::{Conclusion, Layer, LayerState, Transition};
+use super::{CallSite, Directive, Present, Ticket};
+
+impl CallSite {
+    /// Sends an attempt that has passed all guards to a replica.
+    pub(super) fn send(&mut self, ticket: Ticket, parent: Option<u32>, until: Time, (now, draws): Present<'_>) {
+        let Some(call) = self.calls.get_mut(ticket.call) else { return };
+        let query =
+            ReplicaQuery { key: call.key, needs_leader: call.needs_leader, refused: &[], occupied: &call.occupied() };
+        let Some(chosen) = self.balancer.choose(query, now, draws) else {
+            self.directives.push_back(Directive::Refused { figure: "refused_by_outlier_detection" });
+            let outcome = Conclusion::Failed(FailureKind::Unavailable, format!("{REFUSED_BY} outlier_detection"));
+            return self.work.push_back(Transition::Leave(ticket.call, parent, outcome));
+        };
+        // The balancer chooses even if the caller has, so that a replayed operation shifts no later choice.
+        let to = call.first.take().filter(|&first| self.balancer.is_usable(first, now)).unwrap_or(chosen);
+        if to != chosen {
+            self.balancer.has_chosen(to);
+        }
+        self.balancer.begin(to);
+        let (level, state) = (self.guards.len(), LayerState::Asks(vec![to]));
+        call.layers.push(Layer { number: ticket.part, parent, level, since: now, until, state });
+        self.directives.push_back(Directive::Send { call: ticket.call, ticket, to, timeout: until.since(now) });
+    }
+
+    /// Takes the result of a request that was sent.
+    pub fn answered(&mut self, ticket: Ticket, result: Result<&Reply, CallError>, now: Time, draws: &mut dyn Draw) {
+        let Some(call) = self.calls.get_mut(ticket.call) else { return };
+        let Some(place) = call.place(ticket.part) else { return };
+        let Layer { parent, since, until, state: LayerState::Asks(ref asked), .. } = call.layers[place] else {
+            return;
+        };
+        let Some(&replica) = asked.last() else { return };
+        let (outcome, may_fail_over) = conclusion(result);
+        let redirect = if let Ok(Reply::NotDone(NotDone::Redirect(named))) = result { Some(*named) } else { None };
+        let has_failed = match &outcome {
+            // A follower that names its leader is healthy.
+            Conclusion::Failed(..) => Some(redirect.flatten().is_none()),
+            Conclusion::Unsupported => None,
+            _ => Some(false),
+        };
+        self.balancer.end(replica, has_failed, since, now);
+        if may_fail_over && now < until {
+            let leader = redirect.and_then(|named| self.balancer.redirected(named, asked));
+            let (key, needs_leader) = (call.key, call.needs_leader);
+            let query = ReplicaQuery { key, needs_leader, refused: asked, occupied: &call.occupied() };
+            if let Some(to) = leader.or_else(|| self.balancer.choose(query, now, draws)) {
+                return self.fail_over(ticket, to, now);
+            }
+        }
+        call.may_have_changed |=
+            !call.is_read && matches!(outcome, Conclusion::Failed(FailureKind::Lost | FailureKind::Timeout, _));
+        if let Conclusion::Failed(FailureKind::Timeout, _) = outcome {
+            call.layers[place].state = LayerState::Within;
+            // A clock fault may make the timeout a little early.
+            let now = now.max(until);
+            self.expire(ticket, now);
+            return self.run((now, draws));
+        }
+        call.layers.remove(place);
+        self.work.push_back(Transition::Leave(ticket.call, parent, outcome));
+        self.run((now, draws));
+    }
+
+    /// Sends an attempt to another replica.
+    fn fail_over(&mut self, ticket: Ticket, to: NodeId, now: Time) {
+        let Some(call) = self.calls.get_mut(ticket.call) else { return };
+        let Some(place) = call.place(ticket.part) else { return };
+        let Layer { since, until, state: LayerState::Asks(asked), .. } = &mut call.layers[place] else { return };
+        asked.push(to);
+        *since = now;
+        self.balancer.begin(to);
+        self.directives.push_back(Directive::Send { call: ticket.call, ticket, to, timeout: until.since(now) });
+    }
+}
+
+/// What a result means for the guards, and whether another replica may do better.
+fn conclusion(result: Result<&Reply, CallError>) -> (Conclusion, bool) {
+    let failed = |kind, reason: &str| Conclusion::Failed(kind, reason.to_owned());
+    let unavailable = |reason| (failed(FailureKind::Unavailable, reason), true);
+    let outcome = match result {
+        Ok(Reply::NotDone(NotDone::Redirect(_))) => return unavailable("no replica serves"),
+        Ok(Reply::NotDone(NotDone::Unavailable)) => return unavailable("the service is unavailable"),
+        Err(error) if error.certainly_not_done() => return unavailable("the service is unreachable"),
+        Ok(Reply::Ok(value)) => Conclusion::Ok(value.clone()),
+        Ok(Reply::No(value)) => Conclusion::No(value.clone()),
+        Ok(Reply::Message(_)) => Conclusion::Ok(Value::Nil),
+        Ok(Reply::Degraded(value)) => Conclusion::Degraded(value.clone()),
+        Ok(Reply::NotDone(NotDone::Unsupported)) => Conclusion::Unsupported,
+        Ok(Reply::NotDone(NotDone::Overloaded)) => failed(FailureKind::Overloaded, OVERLOADED),
+        Ok(Reply::NotDone(_)) => failed(FailureKind::Unavailable, "a service behind it has failed"),
+        Ok(Reply::Unknown(reason)) => failed(FailureKind::Lost, reason),
+        Err(CallError::Timeout) => failed(FailureKind::Timeout, ""),
+        Err(error) => failed(FailureKind::Lost, &error.to_string()),
+        #[cfg(not(clippy))]
+        _ => unreachable!("clippy checks that each variant has an arm"),
+    };
+    (outcome, false)
+}
