@@ -13,7 +13,7 @@ use super::dials::Dials;
 use super::drive::Drive;
 use super::life::KeptDown;
 use super::run_queue::RunQueue;
-use super::uptime::ProcessState;
+use super::uptime::ProcessCondition;
 use super::{Clock, ClockSync, Disk, Drift, HostSettings, NodeSet, network};
 
 /// What the hot path needs of a node, side by side in one cache line: among many nodes, each line of its own would
@@ -61,7 +61,7 @@ pub(crate) struct NodeParts {
     /// How many crashes met it when it was down already.
     pub(crate) crashed_while_down: u64,
     /// The changes of its process's state, in the order of time.
-    pub(crate) process_states: Vec<(Time, ProcessState)>,
+    pub(crate) process_states: Vec<(Time, ProcessCondition)>,
     pub(crate) is_draining: bool,
     pub(crate) drive: Drive,
     pub(crate) stream: Option<Stream>,

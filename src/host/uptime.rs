@@ -7,7 +7,7 @@ use super::{NodeId, Simulation};
 
 /// The state of a process.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum ProcessState {
+pub(crate) enum ProcessCondition {
     Running,
     Paused,
     Down,
@@ -19,9 +19,9 @@ impl Core {
         let (now, is_up) = (self.now(), self.state(node).is_up);
         let part = self.part(node);
         let state = match (is_up, part.run.pauses.is_empty()) {
-            (false, _) => ProcessState::Down,
-            (true, false) => ProcessState::Paused,
-            (true, true) => ProcessState::Running,
+            (false, _) => ProcessCondition::Down,
+            (true, false) => ProcessCondition::Paused,
+            (true, true) => ProcessCondition::Running,
         };
         part.process_states.push((now, state));
     }
@@ -32,14 +32,14 @@ impl Simulation {
     #[doc(hidden)]
     #[must_use]
     pub fn time_up(&self, node: NodeId, from: Time, to: Time) -> Span {
-        self.time_in(node, from, to, |state| state != ProcessState::Down)
+        self.time_in(node, from, to, |state| state != ProcessCondition::Down)
     }
 
     /// How long a node's process was neither down nor paused between two instants.
     #[doc(hidden)]
     #[must_use]
     pub fn time_responsive(&self, node: NodeId, from: Time, to: Time) -> Span {
-        self.time_in(node, from, to, |state| state == ProcessState::Running)
+        self.time_in(node, from, to, |state| state == ProcessCondition::Running)
     }
 
     /// Whether a node's process is neither down nor paused.
@@ -49,12 +49,12 @@ impl Simulation {
         self.is_up(node) && self.core.parts[node.0 as usize].run.pauses.is_empty()
     }
 
-    fn time_in(&self, node: NodeId, from: Time, to: Time, counts: impl Fn(ProcessState) -> bool) -> Span {
+    fn time_in(&self, node: NodeId, from: Time, to: Time, counts: impl Fn(ProcessCondition) -> bool) -> Span {
         let (changes, to) = (&self.core.parts[node.0 as usize].process_states, to.min(self.now()));
         let first = changes.partition_point(|&(at, _)| at <= from);
-        let mut current = (from, first.checked_sub(1).map_or(ProcessState::Running, |before| changes[before].1));
+        let mut current = (from, first.checked_sub(1).map_or(ProcessCondition::Running, |before| changes[before].1));
         let mut total = Span::ZERO;
-        for &next in changes[first..].iter().take_while(|&&(at, _)| at < to).chain([&(to, ProcessState::Down)]) {
+        for &next in changes[first..].iter().take_while(|&&(at, _)| at < to).chain([&(to, ProcessCondition::Down)]) {
             let (since, state) = std::mem::replace(&mut current, next);
             if counts(state) {
                 total = total + next.0.since(since);

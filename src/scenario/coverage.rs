@@ -90,13 +90,20 @@ impl Covered {
     }
 
     /// What a run covered. A fault that touched nothing hit no node.
-    pub(super) fn by(simulation: &Simulation, homes: &[Home], faults: &[FaultReport]) -> Self {
+    pub(super) fn by(scenario: &Scenario, simulation: &Simulation, homes: &[Home], faults: &[FaultReport]) -> Self {
+        // A replica without a recovery is not ready only in the instant in which another fault lets it start.
+        let is_state = |fault: &FaultReport, of: Option<&str>, state: &str| {
+            let recovers = || scenario.services().any(|(name, kind)| Some(name) == of && kind.recovers());
+            state != RECOVERING || fault.start == Some(Time::ZERO) || recovers()
+        };
         let roles: BTreeSet<_> =
             simulation.roles().iter().map(|taken| (service(homes, taken.node), taken.role)).gather();
         let hits: BTreeSet<_> = faults
             .iter()
             .filter(|fault| fault.touched > 0)
-            .flat_map(|fault| fault.found.iter().map(|&(node, state)| (fault.kind, service(homes, node), state)))
+            .flat_map(|fault| fault.found.iter().map(move |&(node, state)| (fault, service(homes, node), state)))
+            .filter(|&(fault, of, state)| is_state(fault, of, state))
+            .map(|(fault, of, state)| (fault.kind, of, state))
             .gather();
         Self {
             paths: simulation.reached().map(|(name, _)| name.to_owned()).gather(),

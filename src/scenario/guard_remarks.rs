@@ -126,8 +126,10 @@ fn is_only_rejected(failures: Failures) -> bool {
 
 /// The remark on the waiting line of a bulkhead or of a handler.
 pub(super) fn of_line(line: &Bulkhead) -> Option<Remark> {
-    if line.max_waiting == 0 && (line.max_wait.is_some() || line.adaptive_lifo || line.codel.is_some()) {
-        Some(("nothing waits here, so `max_wait`, `order` and `codel` have no effect", "set `max_waiting` above 0"))
+    if line.max_waiting == 0 && line.max_wait.is_some() {
+        Some(("nothing waits here, so `max_wait` has no effect", "set `max_waiting` above 0"))
+    } else if line.max_waiting == 0 && (line.adaptive_lifo || line.codel.is_some()) {
+        Some(("nothing waits here, so `order` and `codel` have no effect", "set `max_waiting` above 0"))
     } else if line.adaptive_lifo && line.codel.is_some() {
         Some((
             "with `adaptive_lifo`, `codel` sees only the short waits of the newest requests, and hardly refuses any",

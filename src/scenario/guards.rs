@@ -212,10 +212,11 @@ fn circuit_breaker(fields: &mut Fields<'_>) -> Option<CircuitBreaker> {
         count(1..=1_000_000),
         usual.half_open_calls,
     );
-    let half_open_for = fields.maybe(
+    let half_open_for = fields.optional(
         "half_open_for",
-        "The longest time that it is half-open, after which it opens again; by default unlimited.",
-        positive_duration(),
+        "The longest time that it is half-open; then it opens again. `0s` means no limit, as in Resilience4j.",
+        duration().map(|limit| Some(limit).filter(|limit| !limit.is_zero())),
+        "0s",
     );
     let slow_after = fields.maybe(
         "slow_after",

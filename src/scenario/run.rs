@@ -448,7 +448,7 @@ impl<'a> ActiveRun<'a> {
         let points = simulation.maybes().map(|(name, point)| (name.to_owned(), point)).collect();
         let (census, events) = (simulation.census(), simulation.events());
         let reached = simulation.reached().collect();
-        let covered = Covered::by(&simulation, &homes, &faults);
+        let covered = Covered::by(scenario, &simulation, &homes, &faults);
         let keeps_records = !simulation.trace().records().is_empty();
         let gauges = if keeps_records { gauges(scenario, &simulation) } else { Vec::new() };
         let exchanges = if keeps_records { simulation.take_exchanges() } else { Vec::new() };

@@ -34,7 +34,7 @@ struct Autoscaler {
     next_look: Time,
     /// When it last measured, and for how long cores had computed by then.
     looked: (Time, u64),
-    /// The recommended number of replicas at each measurement within `stabilize_down`.
+    /// The recommendations within `stabilize_down` that are higher than all later ones, with their times.
     recommendations: VecDeque<(Time, u32)>,
     /// The numbers of replicas that were decided on, and when.
     decided: Vec<(Time, u32)>,
@@ -112,20 +112,27 @@ impl Autoscaler {
         self.next_look = now + self.settings.every;
         simulation.schedule_token(self.next_look, class::CHECK, SCALE);
         let recommended = self.recommend(scenario, simulation);
-        self.recommendations.push_back((now, recommended.unwrap_or(self.wanted)));
-        self.recommendations.retain(|&(at, _)| now.since(at) <= self.settings.stabilize_down);
+        let highest = self.stabilise(recommended.unwrap_or(self.wanted), now);
         let Some(recommended) = recommended else { return };
-        let (before, highest) = (self.wanted, self.recommendations.iter().map(|&(_, count)| count).max());
+        let before = self.wanted;
         // Up at once, to twice as many or four more; down only if that was enough for a while.
         let limit = (before * 2).max(before + 4);
-        self.wanted =
-            if recommended > before { recommended.min(limit) } else { highest.unwrap_or(before).min(before) };
+        self.wanted = if recommended > before { recommended.min(limit) } else { highest.min(before) };
         match self.wanted.cmp(&before) {
             Ordering::Equal => return,
             Ordering::Greater => self.replicas.add(self.wanted - before, simulation),
             Ordering::Less => self.replicas.remove(before - self.wanted, simulation),
         }
         self.decided.push((now, self.wanted));
+    }
+
+    /// Adds a recommendation, and returns the highest one within `stabilize_down`.
+    fn stabilise(&mut self, recommended: u32, now: Time) -> u32 {
+        let is_kept =
+            |&(at, count): &(Time, u32)| count > recommended && now.since(at) <= self.settings.stabilize_down;
+        self.recommendations.retain(is_kept);
+        self.recommendations.push_back((now, recommended));
+        self.recommendations[0].1
     }
 
     /// The number of replicas at which each would have its target; `None` if nothing can be measured.
@@ -150,7 +157,8 @@ impl Autoscaler {
             }
             Target::Messages(each) => {
                 let (queue, each) = (scenario.services[self.service].what.takes_from()?, u128::from(each) * BILLION);
-                (u128::from(backlog(&queue, simulation)?) * BILLION, each, each)
+                let backlog = simulation.gauge_level(serving_replica(&queue, simulation)?, MESSAGES);
+                (u128::from(backlog) * BILLION, each, each)
             }
         };
         let wanted = u128::from(self.wanted);
@@ -165,17 +173,28 @@ impl Autoscaler {
             let missed = now.since(from) - simulation.time_responsive(node, from, now);
             if simulation.is_responsive(node) { u128::from(missed.as_nanos()) } else { time }
         });
-        let at_most = needed(load + missing.sum::<u128>() * full / time).min(wanted);
+        // Workers whose queue was down had nothing to do, which says nothing about their load.
+        let queue = scenario.services[self.service].what.takes_from();
+        let was_starved = queue.is_some_and(|queue| !has_served(&queue, since, simulation));
+        let at_most =
+            if was_starved { wanted } else { needed(load + missing.sum::<u128>() * full / time).min(wanted) };
         let recommended = u32::try_from(needed(load).max(at_most)).unwrap_or(u32::MAX);
         Some(recommended.clamp(self.settings.min, self.replicas.nodes().len() as u32))
     }
 }
 
-/// The messages in a queue, as its leader or its only replica counts them; `None` if that does not answer.
-fn backlog(queue: &str, simulation: &Simulation) -> Option<u64> {
+/// The leader or the only replica of a queue, if it answers.
+fn serving_replica(queue: &str, simulation: &Simulation) -> Option<NodeId> {
     let only = simulation.replicas(queue).next().filter(|_| simulation.replicas(queue).count() == 1);
-    let node = only.or_else(|| simulation.leader(queue))?;
-    (simulation.is_responsive(node) && simulation.is_ready(node)).then(|| simulation.gauge_level(node, MESSAGES))
+    only.or_else(|| simulation.leader(queue))
+        .filter(|&node| simulation.is_responsive(node) && simulation.is_ready(node))
+}
+
+/// Whether the replica that serves a queue now has been running all the time since an instant.
+fn has_served(queue: &str, since: Time, simulation: &Simulation) -> bool {
+    let now = simulation.now();
+    serving_replica(queue, simulation)
+        .is_some_and(|node| simulation.time_responsive(node, since, now) == now.since(since))
 }
 
 /// How many requests were there since a time on average, at all nodes together, in billionths.

@@ -143,3 +143,12 @@ fn the_replica_of_a_key_does_not_depend_on_other_services() {
     };
     assert_eq!(spread(1), spread(2));
 }
+
+#[test]
+fn hedges_that_leave_a_preferred_replica_are_spread() {
+    let mut clients = client(100, json!("round_robin"));
+    (clients["prefer"], clients["guards"]) = (json!("api-1"), json!([{ "hedge": { "after": "50ms" } }]));
+    let faults = json!([{ "crash": { "where": ["api-1"], "at": "0s", "silent": true } }]);
+    let run = traced(&api(5, "5ms"), &json!({ "duration": "4s", "clients": clients, "faults": faults }));
+    assert_eq!(asked(&run, "api", 0..9), [100, 400, 100, 100, 100]);
+}

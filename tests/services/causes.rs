@@ -54,7 +54,7 @@ fn a_refusal_is_explained_by_its_cause() {
     );
     check(
         "patterns/breaker-over-shards",
-        "1960 of 1991 unanswered requests were refused by the circuit breaker of api-0. The 31 failed calls behind it waited for shards-0, which stalled: the fault \"one\" (pause).",
+        "1979 of 1997 unanswered requests were refused by the circuit breaker of api-0. The 18 failed calls behind it waited for shards-0, which stalled: the fault \"one\" (pause).",
     );
     check(
         "patterns/bulkhead-too-small",

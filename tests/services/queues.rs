@@ -81,18 +81,20 @@ fn versions_and_notices_pass_through_a_cache() {
 
 #[test]
 fn replicas_are_not_blamed_for_differing_while_workers_still_write() {
-    // The worker needs 10 s for the messages, and one replica gets each write 300 ms late.
-    let mut services =
-        services(json!({}), json!({ "from": "api", "steps": [{ "wait": "100ms" }, { "call": "db" }] }));
+    // The worker needs 8 s or more for the messages, and one replica gets each write 300 ms late.
+    let mut services = services(
+        json!({}),
+        json!({ "from": { "queue": "api", "at_once": 5 }, "steps": [{ "wait": "100ms" }, { "call": "db" }] }),
+    );
     services["db"] = json!({ "quorum": { "replicas": 3 } });
     let links: Vec<_> =
         ["db-0", "db-1"].iter().map(|from| json!({ "from": from, "to": "db-2", "latency": "300ms" })).collect();
     let parts = |settle: &str| {
         json!({
             "duration": "1s", "settle": settle, "network": { "latency": "1ms", "links": links },
-            "clients": { "operations": script("write", &[500; 100]) }, "hypothesis": { "always": [{ "of": "db", "convergence": {} }] }
+            "clients": { "operations": script("write", &[500; 400]) }, "hypothesis": { "always": [{ "of": "db", "convergence": {} }] }
         })
     };
     assert_eq!(run(&services, &parts("2s")).verdict, Verdict::Inconclusive);
-    assert_eq!(run(&services, &parts("30s")).verdict, Verdict::Holds);
+    assert_eq!(run(&services, &parts("60s")).verdict, Verdict::Holds);
 }

@@ -155,3 +155,13 @@ fn the_backlog_is_read_at_the_leader_of_a_queue() {
         assert_eq!(desired(&run), "Desired replicas of w: 1 at first, 5 from 15s, 1 from 30s.");
     }
 }
+
+#[test]
+fn workers_do_not_shrink_while_their_queue_is_down() {
+    // One job of 900 ms a second needs two workers at 50%.
+    let scale = json!({ "target": { "busy": "50%" }, "every": "5s", "stabilize_down": "0s", "ready_after": "0s" });
+    let (services, clients) = workers(json!({}), json!("api"), json!([{ "work": "900ms" }]), scale);
+    let faults = json!([{ "crash": { "where": ["api-0"], "at": "20s", "for": "14s" } }]);
+    let run = run(&services, &json!({ "duration": "50s", "clients": clients, "faults": faults }));
+    assert_eq!(desired(&run), "Desired replicas of w: 1 at first, 2 from 5s.");
+}

@@ -29,7 +29,7 @@ pub struct Balancer {
     listed: Vec<usize>,
     /// The position among the listed replicas at which the turns begin.
     first: usize,
-    /// The next in turn for a new attempt, and for a failover. With one turn for both, a replica that is down would be asked more often.
+    /// The next in turn for a new attempt, and for a request that leaves a replica. With one turn for both, a replica that is down would be asked more often.
     turns: [Option<usize>; 2],
     /// Whether a replica has redirected a request, and the leader that was named last.
     has_leaders: bool,
@@ -55,6 +55,8 @@ pub struct ReplicaQuery<'a> {
     pub refused: &'a [NodeId],
     /// The replicas that other attempts of the request wait for. One of them is chosen only if there is no other.
     pub occupied: &'a [NodeId],
+    /// The replica that the caller chose itself for the first attempt, against the rule.
+    pub pinned: Option<NodeId>,
 }
 
 impl Balancer {
@@ -152,17 +154,18 @@ impl Balancer {
         if let Some(leader) = self.leader.filter(|leader| query.needs_leader && is_candidate(leader)) {
             return Some(leader);
         }
-        let chosen = self.apply_rule(&candidates, query.key, after_refusal, draws)?;
+        let after = after_refusal.or_else(|| Some(self.index(query.pinned?)? + 1));
+        let chosen = self.apply_rule(&candidates, query.key, after, draws)?;
         let chosen = warming.filter(|&it| self.known[it].in_flight <= self.known[chosen].in_flight).unwrap_or(chosen);
         Some(self.replicas[chosen])
     }
 
-    /// The candidate that the rule chooses. For a failover, `after_refusal` is the replica behind the one that refused.
+    /// The candidate that the rule chooses. For a request that leaves a replica which refused it or was pinned, `after` is the next one.
     fn apply_rule(
         &mut self,
         candidates: &[usize],
         key: Option<Key>,
-        after_refusal: Option<usize>,
+        after: Option<usize>,
         draws: &mut dyn Draw,
     ) -> Option<usize> {
         let in_flight = |&index: &usize| self.known[index].in_flight;
@@ -177,8 +180,8 @@ impl Balancer {
             }
             BalanceBy::ByKey => all.max_by_key(|&index| self.directory.affinity(key, self.replicas[index])),
             BalanceBy::RoundRobin | BalanceBy::TwoChoices | BalanceBy::LeastRequest => {
-                let which = usize::from(after_refusal.is_some());
-                let turn = self.turns[which].or(after_refusal).unwrap_or(self.listed[self.first % self.listed.len()]);
+                let which = usize::from(after.is_some());
+                let turn = self.turns[which].or(after).unwrap_or(self.listed[self.first % self.listed.len()]);
                 let load = |index: &usize| if self.by == BalanceBy::LeastRequest { in_flight(index) } else { 0 };
                 let chosen = all.min_by_key(|index| (load(index), self.distance(turn, *index)))?;
                 self.turns[which] = Some(chosen + 1);

@@ -13,8 +13,13 @@ impl CallSite {
     /// Sends an attempt that has passed all guards to a replica.
     pub(super) fn send(&mut self, ticket: Ticket, parent: Option<u32>, until: Time, (now, draws): Present<'_>) {
         let Some(call) = self.calls.get_mut(ticket.call) else { return };
-        let query =
-            ReplicaQuery { key: call.key, needs_leader: call.needs_leader, refused: &[], occupied: &call.occupied() };
+        let query = ReplicaQuery {
+            key: call.key,
+            needs_leader: call.needs_leader,
+            refused: &[],
+            occupied: &call.occupied(),
+            pinned: call.pinned,
+        };
         let Some(chosen) = self.balancer.choose(query, now, draws) else {
             self.directives.push_back(Directive::Refused { figure: "refused_by_outlier_detection" });
             let outcome = Conclusion::Failed(FailureKind::Unavailable, format!("{REFUSED_BY} outlier_detection"));
@@ -24,6 +29,7 @@ impl CallSite {
         let to = call.first.take().filter(|&first| self.balancer.is_usable(first, now)).unwrap_or(chosen);
         if to != chosen {
             self.balancer.has_chosen(to);
+            call.pinned = Some(to);
         }
         self.balancer.begin(to);
         let (level, state) = (self.guards.len(), LayerState::Asks(vec![to]));
@@ -51,7 +57,8 @@ impl CallSite {
         if may_fail_over && now < until {
             let leader = redirect.and_then(|named| self.balancer.redirected(named, asked));
             let (key, needs_leader) = (call.key, call.needs_leader);
-            let query = ReplicaQuery { key, needs_leader, refused: asked, occupied: &call.occupied() };
+            let query =
+                ReplicaQuery { key, needs_leader, refused: asked, occupied: &call.occupied(), pinned: call.pinned };
             if let Some(to) = leader.or_else(|| self.balancer.choose(query, now, draws)) {
                 return self.fail_over(ticket, to, now);
             }

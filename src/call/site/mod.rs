@@ -105,6 +105,7 @@ impl CallSite {
             key: request.key(),
             needs_leader: self.balancer.needs_leader(request),
             first,
+            pinned: None,
             began: now,
             until: now + patience,
             may_have_changed: false,

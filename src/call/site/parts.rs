@@ -73,6 +73,8 @@ pub(super) struct ActiveCall {
     pub(super) needs_leader: bool,
     /// The replica to ask first, if the caller has said so.
     pub(super) first: Option<NodeId>,
+    /// That replica, once it was asked against the rule.
+    pub(super) pinned: Option<NodeId>,
     pub(super) began: Time,
     pub(super) until: Time,
     /// Whether some attempt may have changed something, or still may.
