@@ -5,16 +5,7 @@ use std::sync::Arc;
 use partita_host::{CallError, NodeId, NotDone, Reply, Request, Value};
 use partita_kernel::Span;
 
-/// Why a request was refused that a service did not take because of its load.
-pub(super) const OVERLOADED: &str = "the service is overloaded";
-
-/// The beginning of the reason if a guard of the caller refused it.
-pub const REFUSED_BY: &str = "refused by the guard";
-
-/// Whether this reason says that a request was refused, and not that something failed.
-pub fn is_refusal(why: &str) -> bool {
-    why.starts_with(OVERLOADED) || why.starts_with(REFUSED_BY)
-}
+use super::Reason;
 
 /// How hard a driver tries.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -70,7 +61,7 @@ impl Done {
     pub fn degraded(self, is_read: bool) -> Self {
         match self {
             Self::Ok(value) if is_read => Self::No(value),
-            Self::Ok(_) => Self::Unknown("a degraded answer does not tell its effect".to_owned()),
+            Self::Ok(_) => Self::Unknown(Reason::DegradedWrite.to_string()),
             other => other,
         }
     }
@@ -227,16 +218,16 @@ impl Driver {
 impl Setback {
     fn not_done(why: &NotDone) -> Self {
         let (reason, redirect) = match why {
-            NotDone::Redirect(to) => ("redirected", *to),
-            NotDone::Unavailable => ("the service is unavailable", None),
-            NotDone::Overloaded => (OVERLOADED, None),
-            NotDone::Unsupported => ("the service has no such operation", None),
-            NotDone::Failed => ("a service behind it has failed", None),
+            NotDone::Redirect(to) => (Reason::Redirected, *to),
+            NotDone::Unavailable => (Reason::Unavailable, None),
+            NotDone::Overloaded => (Reason::Overloaded, None),
+            NotDone::Unsupported => (Reason::Unsupported, None),
+            NotDone::Failed => (Reason::FailedBehind, None),
             #[cfg(not(clippy))]
             _ => unreachable!("clippy checks that each variant has an arm"),
         };
         let is_local = *why != NotDone::Unsupported;
-        Self { reason: reason.to_owned(), is_certain: true, is_local, redirect }
+        Self { reason: reason.to_string(), is_certain: true, is_local, redirect }
     }
 
     const fn unknown(reason: String) -> Self {
@@ -245,10 +236,10 @@ impl Setback {
 
     fn failed(error: CallError, elapsed: Span) -> Self {
         let reason = match error {
-            CallError::Timeout => format!("no answer in {elapsed}"),
-            _ => error.to_string(),
+            CallError::Timeout => Reason::NoAnswerIn(elapsed.to_string()),
+            _ => Reason::Connection(error),
         };
-        Self { reason, is_certain: error.certainly_not_done(), is_local: true, redirect: None }
+        Self { reason: reason.to_string(), is_certain: error.certainly_not_done(), is_local: true, redirect: None }
     }
 }
 

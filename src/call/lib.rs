@@ -10,6 +10,7 @@ mod balance;
 mod driver;
 mod guard;
 mod merge;
+mod reason;
 mod site;
 
 pub use backoff::{Backoff, Jitter};
@@ -17,8 +18,6 @@ pub use balance::{Balance, BalanceBy, OutlierDetection, SuccessRate};
 #[doc(hidden)]
 pub use balance::{Balancer, ReplicaQuery};
 pub use driver::{Attempt, Done, Driver, Next, Policy};
-#[doc(hidden)]
-pub use driver::{REFUSED_BY, is_refusal};
 pub use guard::{
     AdaptiveLimit, Admission, Algorithm, Attempts, BreakerWindow, Bulkhead, Candidate, CircuitBreaker, CoDel,
     FailureKind, Failures, Fallback, Feedback, Gate, Guard, Hedge, HedgeAfter, Permit, RateLimit, Repeater, Retry,
@@ -27,4 +26,6 @@ pub use guard::{
 #[doc(hidden)]
 pub use guard::{Came, GateLine};
 pub use merge::with_element;
+#[doc(hidden)]
+pub use reason::Reason;
 pub use site::{CallSite, Directive, Ticket};

@@ -340,6 +340,7 @@ impl Builder {
             accounts: Vec::new(),
             measures: BTreeMap::new(),
             readings: Readings::default(),
+            spans: None,
             directory,
             listed: BTreeMap::new(),
             limits_callers: false,

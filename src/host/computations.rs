@@ -174,6 +174,7 @@ impl Core {
                 part.computations.skipped.insert(id);
             }
             self.touch_slowdowns(node);
+            self.span_work(node, id, cost);
             let at = self.now() + cost;
             let event = self.schedule(at, class::WORK, node, Event::Computed { node, id });
             let running = RunningComputation { cause, cost, ends: ComputationEnds::At(at, event) };

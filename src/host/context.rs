@@ -186,6 +186,7 @@ impl<'a, N: Node> Context<'a, N> {
     }
 
     fn answer(&mut self, id: RequestId, reply: Reply, seen: Option<CausalContext>) {
+        self.core.span_reply(id.call, self.me, &reply);
         self.core.calls.note_answered(id.call, self.core.agenda.now(), &reply);
         let body = Body::Call(self.core.posts.put(CallPacket::Answer { call: id.call, result: Ok(reply), seen }));
         self.core.outbox.push(Outgoing::Send { to: id.from, body });
@@ -262,6 +263,7 @@ impl<'a, N: Node> Context<'a, N> {
     /// ends it.
     pub fn compute(&mut self, work: Span) -> ComputationId {
         let id = self.core.part(self.me).computations.number();
+        self.core.span_computation(self.me, id);
         self.core.outbox.push(Outgoing::Compute { id, work });
         id
     }

@@ -20,6 +20,7 @@ use super::readings::Readings;
 use super::record::{Census, Tag};
 use super::run_queue::{Job, JobEnd};
 use super::sign::Lookouts;
+use super::spans::SpanRecorder;
 use super::tally::{Tally, Touch};
 use super::{
     Breach, CallError, CallId, Directory, DiskOperation, DropCause, FaultId, GuardAccount, IdempotencyKey, NodeId,
@@ -115,6 +116,8 @@ pub(crate) struct Core {
     pub(crate) disk_operations: Pool<DiskOperation>,
     /// First replica and number of replicas by service, in the order of their names.
     pub(crate) services: BTreeMap<String, (u32, u32)>,
+    /// The record of requests, if it is kept.
+    pub(crate) spans: Option<Box<SpanRecorder>>,
     pub(crate) directory: Directory,
     /// By service that has a list: see [`super::Simulation::listed`].
     pub(crate) listed: BTreeMap<String, u32>,
@@ -402,6 +405,7 @@ impl Core {
             self.touch(fault, Touch::of(packet.body), 1);
             *self.killed.entry(fault).or_default() += 1;
         }
+        self.span_drop(packet, cause, fault);
         let (payload, label) = match packet.body {
             Body::Message(slot) => (bodies.hash(slot), self.trace.is_keeping().then(|| bodies.label(slot))),
             Body::Call(slot) => {
@@ -442,6 +446,7 @@ impl Core {
         let call =
             self.calls.open(OpenCall { caller, callee, cause, tag, gives_up, deadline: None, received: false });
         self.schedule_give_up(caller, call, at);
+        self.span_call(call, (caller, callee), &asked.0);
         let request = Arc::new(asked);
         self.calls.note_asked((caller, callee), &request, now);
         (call, Body::Call(self.posts.put(CallPacket::Request { call, request, expires: Expiry::In(timeout) })))

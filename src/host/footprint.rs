@@ -11,6 +11,8 @@ use super::{NodeId, Reply, Simulation, Value};
 const OPERATION: u64 = 600;
 /// A call that is kept.
 const CALL: u64 = 450;
+/// A span of a request, with its places in the indices.
+const SPAN: u64 = 64;
 /// A reading that is kept.
 const READING: u64 = 24;
 /// An element of a list in a reply.
@@ -109,7 +111,9 @@ impl Simulation {
         let load = Footprint::of_load(self.usage.operations, core.calls.exchanges().len() as u64);
         let open = core.readings.unfinished() + core.calls.open_count();
         Footprint {
-            calls: load.calls + core.readings.count() * READING,
+            calls: load.calls
+                + core.readings.count() * READING
+                + core.spans.as_ref().map_or(0, |spans| spans.len() as u64 * SPAN),
             lists: self.usage.elements * ELEMENT,
             backlog: open.saturating_mul(OPEN_REQUEST).saturating_add(core.agenda.len() as u64 * PENDING_EVENT),
             trace: core.trace.records().len() as u64 * RECORD,

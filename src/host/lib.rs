@@ -70,6 +70,7 @@ mod run_queue;
 mod service;
 mod sign;
 mod simulation;
+mod spans;
 mod stamps;
 mod tally;
 mod terms;
@@ -119,6 +120,9 @@ pub use request::{Key, NotDone, QueuedRequest, Reply, Request, Value};
 pub use service::Birth;
 pub use sign::{Lookout, Sign};
 pub use simulation::{Limits, Simulation, Step};
+pub use spans::{Activity, SpanId};
+#[doc(hidden)]
+pub use spans::{CallLoss, RequestSpan, SpanKind, SpanOutcome, SpanTrees};
 pub use stamps::Stamp;
 pub use tally::{Tally, Touch};
 pub use terms::{CausalContext, IdempotencyKey, Terms};

@@ -65,6 +65,7 @@ impl Simulation {
         let is_held = self.core.part(node).run.is_held();
         self.core.state(node).is_held = is_held;
         self.core.note_process_state(node);
+        self.core.span_crash(node, fault);
         self.core.stop_computations(node);
         self.core.end_gauges(node);
         for job in jobs {

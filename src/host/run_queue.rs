@@ -129,6 +129,7 @@ impl Simulation {
     pub(crate) fn end_work(&mut self, node: NodeId, number: u32) {
         let Some(job) = self.core.part(node).run.end(number) else { return };
         self.core.record(Tag::WorkDone, (node, node, u64::from(number), 0), job.cause, String::new);
+        self.core.span_departures(node, &job.effects);
         self.core.outbox = job.effects;
         let (core, service) = self.parts(node);
         if let Some(service) = service {

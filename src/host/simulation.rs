@@ -17,6 +17,7 @@ use super::point::Point;
 use super::record::{Census, Tag};
 use super::service::{ErasedService, NoBodies};
 use super::sign::SeenSign;
+use super::spans::SpanRecorder;
 use super::{
     CallError, CallId, CausalContext, DropCause, NodeId, NodeSet, Notice, Reply, ReplyTo, Request, RequestId, Terms,
 };
@@ -144,6 +145,7 @@ impl Simulation {
         core.accounts.clear();
         core.measures.clear();
         core.readings.clear();
+        core.spans.iter_mut().for_each(|spans| **spans = SpanRecorder::default());
         core.directory.reset();
         core.listed.clear();
         core.violations.clear();
@@ -441,6 +443,7 @@ impl Simulation {
                 open.callee = to;
             }
             self.core.stamp(to, packet.body);
+            self.core.span_arrival(call, packet);
             self.run_or_wait(to, Task::Packet(packet));
         }
     }
@@ -456,6 +459,7 @@ impl Simulation {
         let Some(call) = self.core.calls.close(id) else { return };
         let now = self.core.now();
         self.core.calls.note_ended(id, now, &result);
+        self.core.span_call_end(id, &result);
         result.iter().for_each(|reply| self.usage.add_reply(reply));
         if let Some((_, deadline)) = call.deadline {
             self.core.agenda.cancel(deadline);
@@ -497,6 +501,7 @@ impl Simulation {
                             core.record(Tag::Request, about, packet.cause, || {
                                 format!("{}\t{request}", request.kind())
                             });
+                            core.span_request(call, node, &asked);
                             let id = RequestId { call, from: packet.from };
                             let expires = if let Expiry::At(at) = expires { Some(at) } else { None };
                             service.request(core, node, id, (request, terms, expires));
@@ -507,10 +512,12 @@ impl Simulation {
             Task::Answer { call, from, result, seen, cause } => {
                 let about = (node, from, call.0, stable_hash(&result));
                 core.record(Tag::Answer, about, cause, || answer_label(&result));
+                core.span_answer(call, &result);
                 service.answer(core, node, call, &result, seen);
             }
             Task::Computed { id, cause } => {
                 core.record(Tag::WorkDone, (node, node, id.0, 0), cause, String::new);
+                core.span_computed(node, id);
                 service.computed(core, node, id);
             }
             Task::Timer { handle } => service.timer(core, node, handle),

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-use partita_call::{Attempt, Balance, Directive, Done, Driver, Guard, Next, Policy, Ticket, with_element};
+use partita_call::{Attempt, Balance, Directive, Done, Driver, Guard, Next, Policy, Reason, Ticket, with_element};
 use partita_host::{
-    CallError, CallId, CausalContext, Directory, GuardAccount, IdempotencyKey, Key, NodeId, Reply, Request, Terms,
-    Value,
+    Activity, CallError, CallId, CausalContext, Directory, GuardAccount, IdempotencyKey, Key, NodeId, Reply, Request,
+    SpanId, Terms, Value,
 };
 use partita_kernel::{Span, StreamClash, Streams, Time};
 
@@ -89,6 +89,7 @@ struct RunningOperation {
     /// By which calls.
     calls: Vec<CallId>,
     step: OperationStep,
+    span: SpanId,
 }
 
 /// What an operation asks for at the moment: an insert by the client has two steps, every other operation one.
@@ -129,6 +130,7 @@ pub(super) struct EndedOperation {
     pub(super) contacts: Vec<NodeId>,
     pub(super) calls: Vec<CallId>,
     pub(super) outcome: Outcome,
+    pub(super) span: SpanId,
 }
 
 /// What a session does after an answer.
@@ -215,7 +217,7 @@ impl Client {
         self.lost.extend(self.waiting.drain(..));
         let mut ended = Vec::new();
         for (&place, session) in &mut self.sessions {
-            match session.end(place, Outcome::Info("its client crashed".to_owned()), now) {
+            match session.end(place, Outcome::Info(Reason::ClientCrashed.to_string()), now) {
                 Some(end) => ended.push(end),
                 None => session.replaced += 1,
             }
@@ -290,7 +292,7 @@ impl Client {
     }
 
     /// Starts an operation on an idle session. Answers what to send, unless guards direct that.
-    pub(super) fn start(&mut self, place: u32, mut planned: Planned, now: Time) -> Option<Attempt> {
+    pub(super) fn start(&mut self, place: u32, mut planned: Planned, span: SpanId, now: Time) -> Option<Attempt> {
         if self.plan.is_generated() {
             self.fill_in(&mut planned.request);
         }
@@ -314,6 +316,7 @@ impl Client {
             contacts: Vec::with_capacity(1),
             calls: Vec::with_capacity(1),
             step,
+            span,
         });
         let first = asks.or(self.targets.prefer);
         let Some(guarded) = &mut self.guarded else { return Some(attempt) };
@@ -334,6 +337,18 @@ impl Client {
             seen: seen.clone().or_else(|| request.key().and_then(|key| self.contexts.get(&key).cloned())),
         };
         Some((request.clone(), terms))
+    }
+
+    /// The span of the operation that a session runs.
+    pub(super) fn span(&self, place: u32) -> SpanId {
+        let running = self.sessions.get(&place).and_then(|session| session.running.as_ref());
+        running.map(|running| running.span).unwrap_or_default()
+    }
+
+    /// Takes the waits and refusals of its guards in their last step, each with the span of its operation.
+    pub(super) fn take_activities(&mut self) -> Vec<(SpanId, Activity)> {
+        let of_sessions = self.guarded.as_mut().map(GuardedCalls::take_activities).unwrap_or_default();
+        of_sessions.into_iter().map(|(place, activity)| (self.span(place), activity)).collect()
     }
 
     /// Notes by which call a session asked.
@@ -519,7 +534,7 @@ impl Client {
         let mut unstarted = std::mem::take(&mut self.lost);
         unstarted.extend(self.waiting.drain(..));
         for (&place, session) in &mut self.sessions {
-            open.extend(session.end(place, Outcome::Info("open when the run ended".to_owned()), now));
+            open.extend(session.end(place, Outcome::Info(Reason::OpenAtEnd.to_string()), now));
             unstarted.extend(session.waiting.drain(..));
         }
         (open, unstarted)
@@ -529,9 +544,19 @@ impl Client {
 impl Session {
     /// Ends what it runs. After an unknown outcome another session takes its place.
     fn end(&mut self, place: u32, outcome: Outcome, now: Time) -> Option<EndedOperation> {
-        let RunningOperation { planned, invoked, contacts, calls, .. } = self.running.take()?;
+        let RunningOperation { planned, invoked, contacts, calls, span, .. } = self.running.take()?;
         let replaced = self.replaced;
         self.replaced += u32::from(matches!(outcome, Outcome::Info(_)));
-        Some(EndedOperation { planned, session: place, replaced, invoked, completed: now, contacts, calls, outcome })
+        Some(EndedOperation {
+            planned,
+            session: place,
+            replaced,
+            invoked,
+            completed: now,
+            contacts,
+            calls,
+            outcome,
+            span,
+        })
     }
 }

@@ -4,13 +4,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use partita_call::{Attempt, Balance, Directive, Guard, Ticket};
-use partita_host::{CallError, CausalContext, GuardAccount, NodeId, Reply, Request, Simulation, class};
+use partita_host::{
+    Activity, CallError, CausalContext, GuardAccount, NodeId, Reply, Request, Simulation, SpanOutcome, class,
+};
 use partita_kernel::{Gather, Streams, Time};
 
 use super::client::{Client, EndedOperation, Reaction};
 use super::operations::MOST_CLIENTS;
 use super::plan::{OperationSource, Planned, SURGE};
-use super::{ClientSettings, LoadError, Recording, Workload};
+use super::{ClientSettings, LoadError, Outcome, Recording, Workload};
 
 /// The clients of a run.
 ///
@@ -181,6 +183,8 @@ impl Load {
                 self.send(simulation, client, session, attempt);
             }
             Some(Reaction::Retry { number, after, attempt }) => {
+                let state = self.client(client);
+                simulation.record_activity(state.node, state.span(session), Activity::Backoff(after));
                 self.due.insert((now + after, client, number), Due::Retry { session, attempt });
                 simulation.schedule_token(now + after, class::CLIENT, TOKEN);
             }
@@ -302,7 +306,9 @@ impl Load {
     }
 
     fn start(&mut self, simulation: &mut Simulation, client: u32, session: u32, planned: Planned) {
-        let attempt = self.client(client).start(session, planned, simulation.now());
+        let Client { node, name, .. } = self.client(client);
+        let span = simulation.begin_operation(*node, (name, planned.number), planned.at);
+        let attempt = self.client(client).start(session, planned, span, simulation.now());
         self.open += 1;
         match attempt {
             Some(attempt) => self.send(simulation, client, session, attempt),
@@ -313,7 +319,13 @@ impl Load {
     /// Does what a client's guards direct. `seen` is what the answer says that has just come.
     fn follow(&mut self, simulation: &mut Simulation, client: u32, seen: Option<&CausalContext>) {
         let now = simulation.now();
-        while let Some(directive) = self.client(client).next_directive() {
+        loop {
+            // The end of one call may begin another, which is a further step of the guards.
+            let state = self.client(client);
+            for (span, activity) in state.take_activities() {
+                simulation.record_activity(state.node, span, activity);
+            }
+            let Some(directive) = state.next_directive() else { break };
             match directive {
                 Directive::Send { call, ticket, to, timeout } => {
                     let Some((session, tag)) = self.client(client).route_call(call, ticket) else { continue };
@@ -373,6 +385,12 @@ impl Load {
     }
 
     fn end(&mut self, simulation: &mut Simulation, client: u32, session: u32, ended: EndedOperation) {
+        let outcome = match ended.outcome {
+            Outcome::No(_) if ended.planned.request.is_read() => SpanOutcome::Degraded,
+            Outcome::Ok(_) | Outcome::No(_) => SpanOutcome::Done,
+            Outcome::Fail(_) | Outcome::Info(_) => SpanOutcome::Failed,
+        };
+        simulation.end_operation(ended.span, outcome);
         self.recording.make_room(ended.completed, self.clients[client as usize].stop);
         self.recording.add(client, ended);
         self.open -= 1;
@@ -389,6 +407,7 @@ impl Load {
         let client = self.client(client);
         if let Some((request, terms)) = client.contact(session, attempt.to) {
             let tag = u64::from(number) << u32::BITS | u64::from(tag);
+            simulation.resume_operation(client.span(session));
             let call = simulation.call_on_terms(client.node, attempt.to, request, terms, attempt.timeout, tag);
             client.asked(session, call);
         }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use partita_call::{Balance, CallSite, Directive, Guard, Ticket};
-use partita_host::{CallError, GuardAccount, NodeId, Reply, Request};
+use partita_host::{Activity, CallError, GuardAccount, NodeId, Reply, Request};
 use partita_kernel::{FateKey, LinkKey, Purpose, Span, SplitMix64, Table, Time, stable_hash_str};
 
 use super::targets::ClientTargets;
@@ -98,6 +98,14 @@ impl GuardedCalls {
     pub(super) fn woken(&mut self, ticket: Ticket, now: Time) {
         let mut draws = self.draws();
         self.site.woken(ticket, now, &mut draws);
+    }
+
+    /// Takes the waits and refusals of the last step, each with its session.
+    pub(super) fn take_activities(&mut self) -> Vec<(u32, Activity)> {
+        self.site
+            .take_activities()
+            .filter_map(|(call, activity)| Some((*self.sessions.get(call)?, activity)))
+            .collect()
     }
 
     pub(super) fn next_directive(&mut self) -> Option<Directive> {

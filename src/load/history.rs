@@ -1,6 +1,6 @@
 //! The history: every operation that clients asked for, in true simulated time, as checkers read it.
 
-use partita_call::is_refusal;
+use partita_call::Reason;
 use partita_host::{Request, Value};
 use partita_kernel::Time;
 
@@ -109,7 +109,7 @@ impl Operation {
     /// Whether a guard or the service refused it because of load: nothing else has failed.
     #[must_use]
     pub fn is_refused(&self) -> bool {
-        matches!(&self.outcome, Outcome::Fail(why) if is_refusal(why))
+        matches!(&self.outcome, Outcome::Fail(why) if Reason::parse(why).is_refusal())
     }
 }
 

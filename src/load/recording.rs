@@ -1,8 +1,9 @@
 //! The recorded results of a load.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use partita_host::{CallId, NodeId};
+use partita_host::{CallId, NodeId, SpanTrees};
 use partita_kernel::{Arrange, Time, permute};
 
 use super::client::EndedOperation;
@@ -23,7 +24,24 @@ pub struct Recording {
     scripted: Vec<(u32, Option<u32>)>,
     /// Operations that were meant to start and never did, with their clients: no session was free in time.
     unstarted: Vec<(u32, ScriptedOperation)>,
+    details: RunDetails,
 }
+
+/// What only some runs keep. Recordings of the same run are equal with and without it.
+#[derive(Clone, Debug, Default)]
+struct RunDetails {
+    spans: Option<Arc<SpanTrees>>,
+    /// By the name of a refuted check.
+    largest_causes: BTreeMap<String, String>,
+}
+
+impl PartialEq for RunDetails {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+impl Eq for RunDetails {}
 
 /// A recording with fewer operations says too little about their rate.
 const SAMPLE: usize = 32;
@@ -62,7 +80,7 @@ impl Recording {
 
     /// Adds an operation that has ended, in whatever order.
     pub(super) fn add(&mut self, client: u32, ended: EndedOperation) {
-        let EndedOperation { planned, session, replaced, invoked, completed, contacts, calls, outcome } = ended;
+        let EndedOperation { planned, session, replaced, invoked, completed, contacts, calls, outcome, .. } = ended;
         let Planned { number, at: intended, request, answers, .. } = planned;
         self.scripted.push((session, answers));
         self.contacts.push(contacts);
@@ -102,6 +120,24 @@ impl Recording {
         self.scripted.extend(later.scripted);
         let unstarted = later.unstarted.into_iter().map(|(client, planned)| (first_client + client, planned));
         self.unstarted.extend(unstarted);
+    }
+
+    /// Adds the trees of the requests, if the run keeps them, and the largest cause of each refuted check by the name of that check.
+    #[doc(hidden)]
+    pub fn set_details(&mut self, spans: Option<SpanTrees>, largest_causes: BTreeMap<String, String>) {
+        self.details = RunDetails { spans: spans.map(Arc::new), largest_causes };
+    }
+
+    /// The trees of the requests, in a run that keeps its trace.
+    #[doc(hidden)]
+    pub fn spans(&self) -> Option<&SpanTrees> {
+        self.details.spans.as_deref()
+    }
+
+    /// The kind of cause that most requests of a refuted check have, without names of nodes and numbers.
+    #[doc(hidden)]
+    pub fn largest_cause(&self, check: &str) -> Option<&str> {
+        self.details.largest_causes.get(check).map(String::as_str)
     }
 
     /// How many operations were meant to start and never did, because no session was free in time. They are not in

@@ -9,7 +9,7 @@ use partita_kernel::Gather;
 use partita_load::{History, Operation, Recording};
 use partita_store::{Crashes, Tolerance};
 
-use super::cause::Causes;
+use super::cause::{Explainer, Symptom};
 use super::chaos::{CHAOS, Chaos};
 use super::evidence::ServiceEvidence;
 use super::hops;
@@ -27,6 +27,8 @@ pub(super) struct Finished<'a> {
     pub(super) recovery: Option<&'a Recovery>,
     pub(super) ended_early: Option<&'a End>,
     pub(super) simulation: &'a Simulation,
+    /// `None` if the run kept no record of its requests.
+    pub(super) explainer: Option<&'a Explainer<'a>>,
 }
 
 /// Judges a run: every expectation, then whether the run came to its end, then whether every fault touched
@@ -202,28 +204,32 @@ fn cause(
     named: Option<Named>,
     verdict: Verdict,
 ) -> Option<String> {
-    let (what, limit) = match (verdict, expectation) {
-        (Verdict::Refuted(_), Expectation::Availability { .. }) => ("unanswered", None),
-        (Verdict::Refuted(_), Expectation::Latency { at_most, .. }) => ("late", Some(*at_most)),
-        (Verdict::Refuted(_), Expectation::Degraded { .. }) => ("degraded", None),
+    let symptom = match (verdict, expectation) {
+        (Verdict::Refuted(_), Expectation::Availability { .. }) => Symptom::Unanswered,
+        (Verdict::Refuted(_), Expectation::Latency { at_most, .. }) => Symptom::Late(*at_most),
+        (Verdict::Refuted(_), Expectation::Degraded { .. }) => Symptom::Degraded,
         _ => return None,
     };
-    let Finished { recording, windows, simulation, faults, .. } = *finished;
+    let Finished { recording, windows, simulation, explainer, .. } = *finished;
+    let subject = match named {
+        None => String::new(),
+        Some(Named::Client(client)) => format!(":{}", scenario.clients[client as usize].name),
+        Some(Named::Service(service)) => {
+            let name = &scenario.services[service].name;
+            // The account is of the clients' operations, so it would not add up to a check that counts other calls too.
+            if scenario.services().any(|(_, caller)| caller.calls().iter().any(|call| call.service == *name)) {
+                return None;
+            }
+            format!(":{name}")
+        }
+    };
     let is_meant = |operation: &Operation| match named {
         None => true,
         Some(Named::Client(client)) => operation.client == client,
         Some(Named::Service(service)) => scenario.service_of(operation.client) == Some(service),
     };
-    let is_wrong = |operation: &Operation| {
-        let is_late = limit.is_some_and(|limit| operation.completed.since(operation.intended) > limit);
-        let is_bad = match expectation {
-            Expectation::Degraded { .. } => operation.is_degraded(),
-            _ => is_late || !operation.outcome.is_answered(),
-        };
-        is_meant(operation) && is_bad
-    };
     let load = StrainJudge { scenario, recording, simulation, intervals: windows.of(phase) };
-    Causes::new(load, faults, phase).why(is_wrong, what)
+    explainer?.explain((format!("{}{subject}", expectation.name()), phase), symptom, load, is_meant)
 }
 
 /// The services that an expectation is about: those that clients call, or all if they call none. What speaks of replicas and not

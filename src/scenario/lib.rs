@@ -55,7 +55,6 @@ mod scaling;
 mod scheduling;
 mod settling;
 mod strain;
-mod time_spent;
 mod topology;
 mod tree;
 mod trigger;

@@ -90,6 +90,17 @@ impl Reach {
         self.contacts.binary_search(&from).map(|index| epoch[index].clone()).unwrap_or_default()
     }
 
+    /// The replicas of a service.
+    pub(super) fn replicas(&self, service: usize) -> &[NodeId] {
+        &self.replicas[service]
+    }
+
+    /// The nodes that a node could talk to at an instant.
+    pub(super) fn reachable_at(&self, from: NodeId, at: Time) -> NodeSet {
+        let epoch = self.epochs.partition_point(|&(since, _)| since <= at).saturating_sub(1);
+        self.reachable(&self.epochs[epoch].1, from)
+    }
+
     /// By operation: whether it was not answered, and at some instant while it was open no replica that its client
     /// could reach could have served it.
     pub(super) fn unavailable_by_design(&self, scenario: &Scenario, history: &History, end: Time) -> Vec<bool> {

@@ -8,6 +8,7 @@ use partita_host::{End, NodeId, Simulation, Step, class};
 use partita_kernel::{Streams, Time};
 use partita_load::Load;
 
+use super::cause::Explainer;
 use super::chaos::Unleashed;
 use super::coverage::Covered;
 use super::deploy::RunOptions;
@@ -45,7 +46,7 @@ impl Scenario {
         self.play(options, true)
     }
 
-    /// [`Self::run`] for a row of a sweep: without notes, the resolved scenario and the hash of the final state.
+    /// [`Self::run`] for a row of a sweep: without notes, causes, the resolved scenario and the hash of the final state.
     #[doc(hidden)]
     pub fn measure(&self, seed: u64) -> Result<Run, RunError> {
         self.play(RunOptions { seed, keep_trace: false }, false)
@@ -59,7 +60,10 @@ impl Scenario {
     }
 
     fn play(&self, options: RunOptions, is_reported: bool) -> Result<Run, RunError> {
-        let run = self.with_driver(options, |driver| ActiveRun { is_reported, ..driver }.drive())?;
+        let run = self.with_driver(options, |mut driver| {
+            driver.simulation.keep_spans(is_reported);
+            ActiveRun { is_reported, ..driver }.drive()
+        })?;
         // Its checks may have given up, too.
         if self.is_cancelled() { Err(RunError::Cancelled) } else { Ok(run) }
     }
@@ -81,7 +85,8 @@ impl Scenario {
     pub(super) fn driver(&self, options: RunOptions, drawn: Option<String>) -> Result<ActiveRun<'_>, RunError> {
         let chaos = self.chaos.map(|chaos| chaos.unleashed(self, options.seed)).transpose();
         let chaos = chaos.map_err(|problems| RunError::Drawn(problems.to_string()))?;
-        let simulation = self.simulation(options, chaos.as_ref()).map_err(RunError::Build)?;
+        let mut simulation = self.simulation(options, chaos.as_ref()).map_err(RunError::Build)?;
+        simulation.keep_spans(true);
         let mut driver = ActiveRun::new(self, simulation, options.seed, chaos)?;
         driver.chaos = [driver.chaos, drawn].into_iter().flatten().reduce(|chaos, drawn| format!("{chaos} {drawn}"));
         Ok(driver)
@@ -380,7 +385,7 @@ impl<'a> ActiveRun<'a> {
             is_reported,
             ..
         } = self;
-        let simulated = simulation.now();
+        let (simulated, spans) = (simulation.now(), simulation.take_spans());
         let mut settled = if let RunStage::Settling(settling) = stage { Some(settling) } else { None };
         let homes = scenario.homes();
         let guards = guard_uses(&homes, &simulation, load.guards(simulated));
@@ -397,7 +402,10 @@ impl<'a> ActiveRun<'a> {
         let windows = Windows::new(warm_up, end, &lasted, scenario.hypothesis.within);
         let services = ServiceEvidence::of_all(scenario, history, &simulation);
         let names: Vec<_> = simulation.nodes().map(|node| simulation.name(node).to_owned()).collect();
+        let explainer =
+            spans.as_ref().map(|spans| Explainer::new(scenario, &simulation, (spans, history), &faults, &reach));
         let finished = Finished {
+            explainer: explainer.as_ref(),
             recording: &recording,
             windows: &windows,
             services: &services,
@@ -442,9 +450,11 @@ impl<'a> ActiveRun<'a> {
             notes.extend(super::judge::chaos_note(&faults));
             notes.extend(scaling.notes(scenario));
             notes.extend(super::points::note(&simulation, &scenario.points));
-            notes.extend(super::time_spent::note(scenario, &simulation));
+            notes.extend(explainer.as_ref().and_then(Explainer::slowest));
             final_state = simulation.final_state();
         }
+        let largest_causes = explainer.map(Explainer::into_largest_causes).unwrap_or_default();
+        let final_reads = history.operations.len() - loaded;
         let points = simulation.maybes().map(|(name, point)| (name.to_owned(), point)).collect();
         let (census, events) = (simulation.census(), simulation.events());
         let reached = simulation.reached().collect();
@@ -452,6 +462,7 @@ impl<'a> ActiveRun<'a> {
         let keeps_records = !simulation.trace().records().is_empty();
         let gauges = if keeps_records { gauges(scenario, &simulation) } else { Vec::new() };
         let exchanges = if keeps_records { simulation.take_exchanges() } else { Vec::new() };
+        recording.set_details(spans.filter(|_| keeps_records), largest_causes);
         let (trace, messages) = simulation.into_trace();
         Run {
             seed,
@@ -459,7 +470,7 @@ impl<'a> ActiveRun<'a> {
             checks,
             notes,
             chaos,
-            final_reads: history.operations.len() - loaded,
+            final_reads,
             unavailable_by_design,
             windows,
             metrics,

@@ -238,6 +238,11 @@ impl<T> GateLine<T> {
         }
     }
 
+    /// The name of its guard.
+    pub const fn guard(&self) -> &'static str {
+        self.name
+    }
+
     pub fn waiting(&self) -> usize {
         self.waiting.len()
     }

@@ -1,13 +1,15 @@
 //! The attempts of a call, below all guards: the first replica, failovers, and the meaning of a result.
 
-use partita_host::{CallError, NodeId, NotDone, Reply, Value};
+use partita_host::{Activity, CallError, NodeId, NotDone, Reply, Value};
 use partita_kernel::{Draw, Time};
 
-use super::super::ReplicaQuery;
-use super::super::driver::{OVERLOADED, REFUSED_BY};
 use super::super::guard::FailureKind;
+use super::super::{Reason, ReplicaQuery};
 use super::parts::{Conclusion, Layer, LayerState, Transition};
 use super::{CallSite, Directive, Present, Ticket};
+
+/// The name under which outlier detection refuses a call that has no replica left.
+const GUARD: &str = "outlier_detection";
 
 impl CallSite {
     /// Sends an attempt that has passed all guards to a replica.
@@ -22,7 +24,9 @@ impl CallSite {
         };
         let Some(chosen) = self.balancer.choose(query, now, draws) else {
             self.directives.push_back(Directive::Refused { figure: "refused_by_outlier_detection" });
-            let outcome = Conclusion::Failed(FailureKind::Unavailable, format!("{REFUSED_BY} outlier_detection"));
+            let outcome = Conclusion::Failed(FailureKind::Unavailable, Reason::RefusedBy(GUARD.to_owned()));
+            self.activities
+                .push((ticket.call, Activity::Refused { guard: GUARD, callee: Some(self.balancer.service()) }));
             return self.work.push_back(Transition::Leave(ticket.call, parent, outcome));
         };
         // The balancer chooses even if the caller has, so that a replayed operation shifts no later choice.
@@ -39,6 +43,7 @@ impl CallSite {
 
     /// Takes the result of a request that was sent.
     pub fn answered(&mut self, ticket: Ticket, result: Result<&Reply, CallError>, now: Time, draws: &mut dyn Draw) {
+        self.activities.clear();
         let Some(call) = self.calls.get_mut(ticket.call) else { return };
         let Some(place) = call.place(ticket.part) else { return };
         let Layer { parent, since, until, state: LayerState::Asks(ref asked), .. } = call.layers[place] else {
@@ -91,22 +96,22 @@ impl CallSite {
 
 /// What a result means for the guards, and whether another replica may do better.
 fn conclusion(result: Result<&Reply, CallError>) -> (Conclusion, bool) {
-    let failed = |kind, reason: &str| Conclusion::Failed(kind, reason.to_owned());
+    let failed = Conclusion::Failed;
     let unavailable = |reason| (failed(FailureKind::Unavailable, reason), true);
     let outcome = match result {
-        Ok(Reply::NotDone(NotDone::Redirect(_))) => return unavailable("no replica serves"),
-        Ok(Reply::NotDone(NotDone::Unavailable)) => return unavailable("the service is unavailable"),
-        Err(error) if error.certainly_not_done() => return unavailable("the service is unreachable"),
+        Ok(Reply::NotDone(NotDone::Redirect(_))) => return unavailable(Reason::NoReplicaServes),
+        Ok(Reply::NotDone(NotDone::Unavailable)) => return unavailable(Reason::Unavailable),
+        Err(error) if error.certainly_not_done() => return unavailable(Reason::Unreachable),
         Ok(Reply::Ok(value)) => Conclusion::Ok(value.clone()),
         Ok(Reply::No(value)) => Conclusion::No(value.clone()),
         Ok(Reply::Message(_)) => Conclusion::Ok(Value::Nil),
         Ok(Reply::Degraded(value)) => Conclusion::Degraded(value.clone()),
         Ok(Reply::NotDone(NotDone::Unsupported)) => Conclusion::Unsupported,
-        Ok(Reply::NotDone(NotDone::Overloaded)) => failed(FailureKind::Overloaded, OVERLOADED),
-        Ok(Reply::NotDone(_)) => failed(FailureKind::Unavailable, "a service behind it has failed"),
-        Ok(Reply::Unknown(reason)) => failed(FailureKind::Lost, reason),
-        Err(CallError::Timeout) => failed(FailureKind::Timeout, ""),
-        Err(error) => failed(FailureKind::Lost, &error.to_string()),
+        Ok(Reply::NotDone(NotDone::Overloaded)) => failed(FailureKind::Overloaded, Reason::Overloaded),
+        Ok(Reply::NotDone(_)) => failed(FailureKind::Unavailable, Reason::FailedBehind),
+        Ok(Reply::Unknown(reason)) => failed(FailureKind::Lost, Reason::Other(reason.clone())),
+        Err(CallError::Timeout) => failed(FailureKind::Timeout, Reason::Connection(CallError::Timeout)),
+        Err(error) => failed(FailureKind::Lost, Reason::Connection(error)),
         #[cfg(not(clippy))]
         _ => unreachable!("clippy checks that each variant has an arm"),
     };

@@ -13,14 +13,14 @@ mod tests;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use partita_host::{Directory, NodeId, Request};
+use partita_host::{Activity, Context, Directory, Node, NodeId, Request, SpanId};
 use partita_kernel::{Draw, Span, Table, Time};
 
 use super::balance::Balancer;
 use super::guard::{Attempts, Came, FailureKind, Feedback};
-use super::{Balance, Done, Guard};
+use super::{Balance, Done, Guard, Reason};
 use memory::{GuardState, note_budget};
-use parts::{ActiveCall, Conclusion, Layer, LayerState, Transition, rejection};
+use parts::{ActiveCall, Conclusion, Layer, LayerState, Transition, rejection, waited_for};
 
 pub use parts::{Directive, Ticket};
 
@@ -47,6 +47,8 @@ pub struct CallSite {
     /// The kind of failure of each [`Directive::Finish`] that is pending, and of the last one that was taken.
     failures: VecDeque<Option<FailureKind>>,
     last_failure: Option<FailureKind>,
+    /// The waits and refusals of the last step, each with the number of its call.
+    activities: Vec<(u64, Activity)>,
 }
 
 /// The call of the tickets of gates, whose part is the place of the guard.
@@ -74,6 +76,7 @@ impl CallSite {
             directives: VecDeque::new(),
             failures: VecDeque::new(),
             last_failure: None,
+            activities: Vec::new(),
         }
     }
 
@@ -98,6 +101,7 @@ impl CallSite {
         now: Time,
         draws: &mut dyn Draw,
     ) -> u64 {
+        self.activities.clear();
         let number = self.begun;
         self.begun += 1;
         let call = ActiveCall {
@@ -120,6 +124,7 @@ impl CallSite {
 
     /// The time of a [`Directive::Wake`] has come.
     pub fn woken(&mut self, ticket: Ticket, now: Time, draws: &mut dyn Draw) {
+        self.activities.clear();
         if ticket.call == GATES {
             self.stirred.push(ticket.part as usize);
             return self.run((now, draws));
@@ -132,6 +137,8 @@ impl CallSite {
                 let waited = now.since(call.layers[place].since);
                 self.directives.push_back(Directive::Waited { figure: self.guards[level].cost(), time: waited });
                 let is_late = until <= now;
+                self.activities
+                    .push((ticket.call, waited_for(&self.guards[level], self.balancer.service(), waited, is_late)));
                 match self.memories.get_mut(level) {
                     Some(GuardState::Gate(line)) if is_late => line.leave(&ticket),
                     Some(GuardState::Gate(line)) => line.turn_away(&ticket),
@@ -141,8 +148,7 @@ impl CallSite {
                     self.expire(ticket, now);
                 } else {
                     call.layers.remove(place);
-                    self.directives.push_back(Directive::Refused { figure: self.guards[level].refusals() });
-                    self.work.push_back(Transition::Leave(ticket.call, parent, rejection(&self.guards[level])));
+                    self.refuse(ticket.call, parent, level);
                 }
             }
             LayerState::Repeats { .. } => self.repeat(ticket, (now, draws)),
@@ -153,9 +159,22 @@ impl CallSite {
 
     /// Gives up a call: its result does not matter any more, and nothing is reported.
     pub fn give_up(&mut self, call: u64, now: Time, draws: &mut dyn Draw) {
+        self.activities.clear();
         self.drop_within(call, None, Feedback::Nothing, now);
         self.calls.remove(call);
         self.run((now, draws));
+    }
+
+    /// Adds the waits and refusals of the last step to the record of requests, so that explanations can name the guards. Call it before
+    /// the directives are carried out; `request` returns the request for which the call with a number is made.
+    pub fn record<N: Node>(&mut self, cx: &mut Context<'_, N>, request: impl Fn(u64) -> Option<SpanId>) {
+        self.take_activities().for_each(|(call, activity)| cx.record(request(call).unwrap_or_default(), activity));
+    }
+
+    /// Takes the waits and refusals of the last step, each with the number of its call.
+    #[doc(hidden)]
+    pub fn take_activities(&mut self) -> impl Iterator<Item = (u64, Activity)> {
+        self.activities.drain(..)
     }
 
     /// The next thing to do.
@@ -201,7 +220,7 @@ impl CallSite {
             call.numbered += 1;
             let ticket = Ticket { call: number, part };
             if until <= now {
-                let outcome = Conclusion::Failed(FailureKind::Timeout, "no time was left".to_owned());
+                let outcome = Conclusion::Failed(FailureKind::Timeout, Reason::NoTimeLeft);
                 return self.work.push_back(Transition::Leave(number, parent, outcome));
             }
             let Some(guard) = self.guards.get(level) else { return self.send(ticket, parent, until, (now, draws)) };
@@ -217,11 +236,7 @@ impl CallSite {
                         in_line = Some((until.min(line.end_of_wait(now)), line.again()));
                         LayerState::InLine
                     }
-                    Came::Refused(_) => {
-                        self.directives.push_back(Directive::Refused { figure: guard.refusals() });
-                        let outcome = rejection(&self.guards[level]);
-                        return self.work.push_back(Transition::Leave(number, parent, outcome));
-                    }
+                    Came::Refused(_) => return self.refuse(number, parent, level),
                 },
                 GuardState::Repeater(repeater, tally) => {
                     repeater.begin(now);
@@ -298,8 +313,9 @@ impl CallSite {
             self.plan_beside(ticket, (now, draws));
         } else if *under_way == 0 {
             tally.failed += 1;
-            let (kind, reason) = failed.take().unwrap_or((FailureKind::Rejected, "refused".to_owned()));
-            let reason = format!("{reason}; the budget for further attempts was spent");
+            let (kind, reason) =
+                failed.take().unwrap_or((FailureKind::Rejected, Reason::Other("refused".to_owned())));
+            let reason = Reason::BudgetSpent(Box::new(reason));
             self.pass_on(ticket.call, ticket.part, Conclusion::Failed(kind, reason));
         }
     }
@@ -355,6 +371,7 @@ impl CallSite {
                 note_budget(&**repeater, tally, now);
                 if let Some(wait) = wait {
                     *last_wait = wait;
+                    self.activities.push((number, Activity::Backoff(wait)));
                     *is_planned = true;
                     *failed = Some((*kind, reason.clone()));
                     self.directives.push_back(Directive::Waited { figure: self.guards[level].cost(), time: wait });
@@ -388,7 +405,7 @@ impl CallSite {
     /// has ended before any timeout, the failure passes through all guards.
     fn expire(&mut self, ticket: Ticket, now: Time) {
         let Some(call) = self.calls.get_mut(ticket.call) else { return };
-        let reason = format!("no answer in {}", now.since(call.began));
+        let reason = Reason::NoAnswerIn(now.since(call.began).to_string());
         let outcome = Conclusion::Failed(FailureKind::Timeout, reason);
         let mut ended = ticket.part;
         let mut next = Some(ticket.part);
@@ -430,6 +447,11 @@ impl CallSite {
                 }
                 (LayerState::InLine, Some(GuardState::Gate(line))) => {
                     line.leave(&ticket);
+                    let timed_out = feedback == Feedback::GivenUp;
+                    self.activities.push((
+                        number,
+                        waited_for(&self.guards[level], self.balancer.service(), now.since(since), timed_out),
+                    ));
                     self.directives.push_back(Directive::Forget { ticket });
                 }
                 (LayerState::Repeats { is_planned: true, .. }, _) => {
@@ -449,27 +471,38 @@ impl CallSite {
 
     /// Lets those go on who wait at a gate, as long as it lets them.
     fn let_go_on(&mut self, level: usize, (now, draws): Present<'_>) {
-        let Some(GuardState::Gate(line)) = self.memories.get_mut(level) else { return };
-        while let Some((ticket, permit)) = line.next(now, draws) {
+        while let Some(GuardState::Gate(line)) = self.memories.get_mut(level) {
+            let Some((ticket, permit)) = line.next(now, draws) else {
+                let again = line.again();
+                return self.wake_gate(level, again, now);
+            };
             let Some(call) = self.calls.get_mut(ticket.call) else { continue };
             let Some(place) = call.place(ticket.part) else { continue };
             let waited = now.since(call.layers[place].since);
             self.directives.push_back(Directive::Waited { figure: self.guards[level].cost(), time: waited });
             self.directives.push_back(Directive::Forget { ticket });
+            self.activities
+                .push((ticket.call, waited_for(&self.guards[level], self.balancer.service(), waited, false)));
             match permit {
                 Some(permit) => {
                     call.layers[place].state = LayerState::Admitted(permit);
                     self.work.push_back(Transition::Enter(ticket.call, Some(ticket.part)));
                 }
                 None => {
-                    self.directives.push_back(Directive::Refused { figure: self.guards[level].refusals() });
                     let parent = call.layers.remove(place).parent;
-                    self.work.push_back(Transition::Leave(ticket.call, parent, rejection(&self.guards[level])));
+                    self.refuse(ticket.call, parent, level);
                 }
             }
         }
-        let again = line.again();
-        self.wake_gate(level, again, now);
+    }
+
+    /// The gate at this level refuses a call.
+    fn refuse(&mut self, call: u64, parent: Option<u32>, level: usize) {
+        let guard = &self.guards[level];
+        self.directives.push_back(Directive::Refused { figure: guard.refusals() });
+        self.activities
+            .push((call, Activity::Refused { guard: guard.name(), callee: Some(self.balancer.service()) }));
+        self.work.push_back(Transition::Leave(call, parent, rejection(guard)));
     }
 
     fn wake_gate(&mut self, level: usize, again: Option<Time>, now: Time) {
@@ -489,14 +522,14 @@ impl CallSite {
         let Some(call) = self.calls.remove(number) else { return };
         let is_degraded = matches!(outcome, Conclusion::Degraded(_));
         self.failures.push_back(if let Conclusion::Failed(kind, _) = outcome { Some(kind) } else { None });
-        let failed = |reason: String| match call.may_have_changed {
-            true => Done::Unknown(reason),
-            false => Done::NotDone(reason),
+        let failed = |reason: Reason| match call.may_have_changed {
+            true => Done::Unknown(reason.to_string()),
+            false => Done::NotDone(reason.to_string()),
         };
         let done = match outcome {
             Conclusion::Ok(value) | Conclusion::Degraded(value) => Done::Ok(value),
             Conclusion::No(value) => Done::No(value),
-            Conclusion::Unsupported => failed("the service has no such operation".to_owned()),
+            Conclusion::Unsupported => failed(Reason::Unsupported),
             Conclusion::Failed(_, reason) => failed(reason),
         };
         self.directives.push_back(Directive::Finish { call: number, done, is_degraded });

@@ -1,11 +1,10 @@
 //! The parts that a call site controls, and its calls in flight.
 
-use partita_host::{Key, NodeId, Value};
+use partita_host::{Activity, Key, NodeId, Value};
 use partita_kernel::{Span, Time};
 
-use super::super::driver::REFUSED_BY;
 use super::super::guard::{FailureKind, Feedback, Permit};
-use super::super::{Done, Guard};
+use super::super::{Done, Guard, Reason};
 
 /// What is to be done for a call site.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -105,7 +104,7 @@ pub(super) enum LayerState {
     /// Is through a gate.
     Admitted(Permit),
     /// Repeats: the attempts made, those under way, whether another is planned, and how the last one failed.
-    Repeats { made: u32, under_way: u32, last_wait: Span, is_planned: bool, failed: Option<(FailureKind, String)> },
+    Repeats { made: u32, under_way: u32, last_wait: Span, is_planned: bool, failed: Option<(FailureKind, Reason)> },
     /// Asks the last of these replicas; the others could not serve.
     Asks(Vec<NodeId>),
 }
@@ -117,7 +116,7 @@ pub(super) enum Conclusion {
     No(Value),
     Degraded(Value),
     Unsupported,
-    Failed(FailureKind, String),
+    Failed(FailureKind, Reason),
 }
 
 /// A step of a call that follows from another.
@@ -130,7 +129,11 @@ pub(super) enum Transition {
 }
 
 pub(super) fn rejection(guard: &Guard) -> Conclusion {
-    Conclusion::Failed(FailureKind::Rejected, format!("{REFUSED_BY} {}", guard.name()))
+    Conclusion::Failed(FailureKind::Rejected, Reason::RefusedBy(guard.name().to_owned()))
+}
+
+pub(super) const fn waited_for(guard: &Guard, callee: NodeId, length: Span, timed_out: bool) -> Activity {
+    Activity::WaitedForGuard { guard: guard.name(), callee, length, timed_out }
 }
 
 impl ActiveCall {

@@ -30,6 +30,8 @@ pub(super) struct Shrinker<'a> {
     /// What gives up a run that is under way.
     cancelled: Option<&'static AtomicBool>,
     target: Failure,
+    /// The largest cause of the original failure, if it has an account of causes.
+    cause: Option<String>,
     pub(super) runs: u64,
     /// After how many runs the present pass has to end.
     last: u64,
@@ -46,6 +48,11 @@ pub(super) struct Shrinker<'a> {
     refused: BTreeSet<u64>,
 }
 
+/// The largest cause of the check that decides the verdict of a run.
+fn largest_cause(run: &Run) -> Option<&str> {
+    run.recording.largest_cause(&Failure::deciding(run.verdict, &run.checks)?.name)
+}
+
 impl<'a> Shrinker<'a> {
     /// A search that begins with a scenario whose run fails by `target`.
     pub(super) fn new(
@@ -60,6 +67,7 @@ impl<'a> Shrinker<'a> {
             settings,
             cancelled,
             target,
+            cause: largest_cause(&run).map(str::to_owned),
             runs: 0,
             last,
             seeds: SEEDS_AT_FIRST,
@@ -224,7 +232,7 @@ impl<'a> Shrinker<'a> {
             let check = Failure::deciding(run.verdict, &run.checks);
             failure.service = check.and_then(|check| check.service.clone());
         }
-        failure.is_like(&self.target)
+        failure.is_like(&self.target) && largest_cause(run) == self.cause.as_deref()
     }
 
     /// The run of the best scenario with its trace.

@@ -1,75 +1,41 @@
-//! The fault that was active where a request ended.
+//! The faults that were active where requests failed or waited.
 
 use std::collections::BTreeSet;
 
-use crate::faults::{Harm, harm};
 use partita_fault::FaultReport;
 use partita_host::NodeId;
 use partita_kernel::{Gather, Time};
 
-use super::trail::Stop;
+use crate::faults::{Harm, harm};
 
-/// One fault, or several of one kind.
-pub(super) struct Blamed<'f>(Vec<&'f FaultReport>);
+/// A node during an interval.
+pub(super) type Whereabouts = (NodeId, (Time, Time));
 
-impl Blamed<'_> {
-    /// How they are called in a sentence.
-    pub(super) fn named(&self) -> String {
-        match self.0.as_slice() {
-            [fault] => named(fault),
-            faults => format!("{} faults ({})", faults.len(), faults.first().map_or("none", |fault| fault.kind)),
-        }
-    }
-
-    /// How many messages they have lost.
-    pub(super) fn dropped(&self) -> u64 {
-        self.0.iter().map(|fault| fault.dropped).sum()
+/// The name of one fault in a sentence, or the number of several; `None` if there is none.
+pub(super) fn named(faults: &[&FaultReport]) -> Option<String> {
+    let kinds: BTreeSet<_> = faults.iter().map(|fault| fault.kind).gather();
+    match faults {
+        [] => None,
+        [fault] => Some(format!("the fault \"{}\" ({})", fault.id, fault.kind)),
+        _ => Some(format!("{} faults ({})", faults.len(), kinds.into_iter().collect::<Vec<_>>().join(", "))),
     }
 }
 
-/// The fault with this effect that was at work at most of these stops: on the node that was asked, or on its links. If none was alone, those
-/// of one kind that were together.
-pub(super) fn at_work<'f>(faults: &'f [FaultReport], stops: &[Stop], wanted: Harm) -> Option<Blamed<'f>> {
-    let candidates: Vec<_> =
-        faults.iter().filter(|fault| fault.touched > 0 && harm(fault.kind) == Some(wanted)).collect();
-    let are_most = |hit: usize| hit > 0 && hit * 2 >= stops.len();
-    let alone = |fault: &FaultReport| stops.iter().filter(|stop| hits(fault, stop)).count();
-    let most = candidates
-        .iter()
-        .map(|fault| (alone(fault), *fault))
-        .reduce(|one, other| if other.0 > one.0 { other } else { one });
-    if let Some((_, fault)) = most.filter(|(hit, _)| are_most(*hit)) {
-        return Some(Blamed(vec![fault]));
-    }
-    let kinds: BTreeSet<_> = candidates.iter().map(|fault| fault.kind).gather();
-    let of_kind = |kind: &str| candidates.iter().copied().filter(|fault| fault.kind == kind).collect::<Vec<_>>();
-    let together =
-        |faults: &[&FaultReport]| stops.iter().filter(|stop| faults.iter().any(|fault| hits(fault, stop))).count();
-    kinds.into_iter().map(of_kind).find(|faults| are_most(together(faults))).map(Blamed)
-}
-
-fn hits(fault: &FaultReport, stop: &Stop) -> bool {
-    let is_there = fault.targets.contains(&stop.callee) || fault.found.iter().any(|(node, _)| *node == stop.callee);
-    is_there && overlaps(fault, (stop.from, stop.to))
-}
-
-fn overlaps(fault: &FaultReport, (from, to): (Time, Time)) -> bool {
-    fault.start.is_some_and(|start| start <= to && fault.end.is_none_or(|end| from < end || start == end))
-}
-
-/// The fault on some of these nodes that began last before or in an interval, and reaches into it.
-pub(super) fn around<'f>(
+/// The faults with these effects that were active at some of the places; none unless together they were at half of them or more.
+pub(super) fn active_at<'f>(
     faults: &'f [FaultReport],
-    nodes: &[NodeId],
-    interval: (Time, Time),
-) -> Option<&'f FaultReport> {
-    let is_meant = |fault: &&FaultReport| {
-        fault.touched > 0 && overlaps(fault, interval) && fault.targets.iter().any(|target| nodes.contains(target))
+    places: &[Whereabouts],
+    harms: &[Harm],
+) -> Vec<&'f FaultReport> {
+    let hits = |fault: &FaultReport, &(node, (from, to)): &Whereabouts| {
+        let overlaps = |start| start <= to && fault.end.is_none_or(|end| from < end || from <= start);
+        fault.start.is_some_and(overlaps)
+            && (fault.targets.contains(&node) || fault.found.iter().any(|it| it.0 == node))
     };
-    faults.iter().filter(is_meant).max_by_key(|fault| fault.start.filter(|&start| start <= interval.0))
-}
-
-/// How a fault is called in a sentence.
-pub(super) fn named(fault: &FaultReport) -> String {
-    format!("the fault \"{}\" ({})", fault.id, fault.kind)
+    let is_wanted =
+        |fault: &&FaultReport| fault.touched > 0 && harm(fault.kind).is_some_and(|it| harms.contains(&it));
+    let active: Vec<_> =
+        faults.iter().filter(is_wanted).filter(|fault| places.iter().any(|at| hits(fault, at))).collect();
+    let covered = places.iter().filter(|at| active.iter().any(|fault| hits(fault, at))).count();
+    if covered * 2 >= places.len() { active } else { Vec::new() }
 }

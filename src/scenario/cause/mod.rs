@@ -1,221 +1,144 @@
-//! Causes of unanswered or late requests: nodes that were down, cut off, halted or overloaded; refusals; periods without a leader.
+//! The causes of unanswered, late and degraded requests, from the trees of their spans.
 //!
-//! Everything said here was observed: the last stop of each request, the faults at work there, and the load. Where that leaves the cause open,
-//! the sentence says only what is known.
+//! An account adds up: each request has exactly one cause, and the parts of a critical path sum to the latency. Where a run has no record
+//! of its requests, there is no account.
 
+mod critical_path;
+mod failure;
 mod faults;
-mod leader;
-mod overload;
-mod trail;
+mod replicas;
+mod sentences;
+mod time_shares;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::cell::{OnceCell, RefCell};
+use std::collections::BTreeMap;
 
-use crate::faults::Harm;
 use partita_check::Phase;
 use partita_fault::FaultReport;
-use partita_host::NodeId;
-use partita_kernel::{Arrange, Gather};
-use partita_load::Operation;
+use partita_host::{NodeId, Simulation, SpanTrees};
+use partita_kernel::{Span, Time};
+use partita_load::{History, Operation};
 
+use super::model::Scenario;
+use super::reach::Reach;
 use super::strain::StrainJudge;
-use trail::{How, Stop, Trails};
+use sentences::{Account, Subject};
 
-/// How many groups of requests are told of.
-const GROUPS: usize = 2;
+/// The share of the answered requests that the note on the slowest ones is about: one in this many.
+const SLOWEST: usize = 100;
 
-/// The smallest part of the requests that is told of, one in ten: a few exceptions explain nothing.
-const SMALLEST: usize = 10;
-
-/// What the causes are looked for in.
-pub(super) struct Causes<'a> {
-    load: StrainJudge<'a>,
+/// The record of a finished run.
+pub(super) struct Explainer<'a> {
+    scenario: &'a Scenario,
+    simulation: &'a Simulation,
+    trees: &'a SpanTrees,
+    history: &'a History,
     faults: &'a [FaultReport],
-    phase: Phase,
-    trails: Trails<'a>,
+    reach: &'a Reach,
+    /// The service of each node.
+    services: Vec<Option<usize>>,
+    /// For each service, the periods without a leader.
+    leaderless: Vec<OnceCell<Vec<(Time, Time)>>>,
+    /// The kind of the largest cause of each check that was explained, by the name of the check.
+    largest: RefCell<BTreeMap<String, String>>,
 }
 
-/// What the requests of a group are called.
-#[derive(Clone, Copy)]
-enum Requests<'a> {
-    /// Those of clients that went wrong in this way.
-    Of(&'a str),
-    /// Calls that a guard has seen fail.
-    BehindGuard,
+/// What went wrong with the requests that are explained.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Symptom {
+    Unanswered,
+    /// Unanswered, or answered after more than this time.
+    Late(Span),
+    Degraded,
 }
 
-impl Requests<'_> {
-    /// The subject of a sentence, and its verb.
-    fn counted(self, part: usize, total: usize) -> (String, &'static str) {
-        let verb = if part == 1 { "was" } else { "were" };
-        let subject = match (self, part == total) {
-            (Self::Of(what), true) if total == 1 => format!("The one {what} request"),
-            (Self::Of(what), true) => format!("All {total} {what} requests"),
-            (Self::Of(what), false) => format!("{part} of {total} {what} requests"),
-            (Self::BehindGuard, true) => format!("The {total} failed calls behind it"),
-            (Self::BehindGuard, false) => format!("{part} of {total} failed calls behind it"),
+impl<'a> Explainer<'a> {
+    pub(super) fn new(
+        scenario: &'a Scenario,
+        simulation: &'a Simulation,
+        (trees, history): (&'a SpanTrees, &'a History),
+        faults: &'a [FaultReport],
+        reach: &'a Reach,
+    ) -> Self {
+        let mut services = vec![None; simulation.nodes().count()];
+        for (place, service) in scenario.services.iter().enumerate() {
+            simulation.replicas(&service.name).for_each(|node| services[node.0 as usize] = Some(place));
+        }
+        let leaderless = vec![OnceCell::new(); scenario.services.len()];
+        Self {
+            scenario,
+            simulation,
+            trees,
+            history,
+            faults,
+            reach,
+            services,
+            leaderless,
+            largest: RefCell::default(),
+        }
+    }
+
+    fn service(&self, node: NodeId) -> Option<usize> {
+        self.services[node.0 as usize]
+    }
+
+    /// The wanted operations, each with the root of its tree.
+    fn operations(&self, is_wanted: impl Fn(&Operation) -> bool) -> Vec<(&'a Operation, usize)> {
+        let roots: Vec<_> = self.history.clients.iter().map(|client| self.trees.roots_of(client)).collect();
+        let wanted = self.history.operations.iter().filter(|operation| is_wanted(operation));
+        wanted
+            .filter_map(|operation| Some((operation, roots[operation.client as usize](operation.number)?)))
+            .collect()
+    }
+
+    /// The account for the check with this name: why some of the operations that it is about have a symptom.
+    pub(super) fn explain(
+        &self,
+        (check, phase): (String, Phase),
+        symptom: Symptom,
+        load: StrainJudge<'a>,
+        is_meant: impl Fn(&Operation) -> bool,
+    ) -> Option<String> {
+        let all = self.operations(|operation| is_meant(operation) && load.counts(operation.intended));
+        let with =
+            |has: &dyn Fn(&Operation) -> bool| all.iter().copied().filter(|(it, _)| has(it)).collect::<Vec<_>>();
+        let (failed, adjective) = match symptom {
+            Symptom::Degraded => (with(&Operation::is_degraded), "degraded"),
+            _ => (with(&|operation| !operation.outcome.is_answered()), "unanswered"),
         };
-        (subject, verb)
-    }
-}
-
-/// A service, if the requests are told apart by it, and how they ended there.
-type Ending = (Option<usize>, How);
-
-impl<'a> Causes<'a> {
-    pub(super) fn new(load: StrainJudge<'a>, faults: &'a [FaultReport], phase: Phase) -> Self {
-        Self { load, faults, phase, trails: Trails::new(load.scenario, load.simulation, load.recording) }
-    }
-
-    /// The causes, in sentences, of what happened to the operations of the phase that went wrong. `what` says how: "unanswered".
-    pub(super) fn why(&self, is_wrong: impl Fn(&Operation) -> bool, what: &str) -> Option<String> {
-        let counts = |operation: &&Operation| self.load.counts(operation.intended);
-        let operations = self.load.recording.history.operations.iter();
-        let wrong = operations.clone().enumerate().filter(|(_, it)| counts(it) && is_wrong(it));
-        let (places, wrong): (Vec<_>, Vec<_>) = wrong.unzip();
-        let stops = places.into_iter().filter_map(|place| self.trails.of_operation(place)).collect();
-        let told = self.explain_stops(stops, Requests::Of(what))?;
-        let kind = one_kind(&wrong, operations.filter(counts)).unwrap_or_default();
-        Some(told + &kind)
+        let late = match symptom {
+            Symptom::Late(limit) => with(&|it| it.outcome.is_answered() && it.completed.since(it.intended) > limit),
+            _ => Vec::new(),
+        };
+        let account = Account { explainer: self, load, phase };
+        let causes = failed.iter().map(|&(operation, root)| self.cause_of(root, &operation.request)).collect();
+        let mut parts = [account.of_failures(causes, Subject::Requests(adjective)), account.of_late_answers(&late)];
+        if late.len() > failed.len() {
+            parts.reverse();
+        }
+        let (largest, _) = parts.iter().flatten().next()?;
+        self.largest.borrow_mut().entry(check).or_insert_with(|| largest.clone());
+        let sentences = parts.into_iter().flatten().map(|(_, sentences)| sentences);
+        let wrong: Vec<_> = failed.iter().chain(&late).map(|&(operation, _)| operation).collect();
+        let all = all.iter().map(|&(operation, _)| operation);
+        Some(sentences.chain(sentences::one_kind(&wrong, all)).collect::<Vec<_>>().join(" "))
     }
 
-    /// The largest groups of requests with one fate, each with its cause.
-    fn explain_stops(&self, stops: Vec<Stop>, requests: Requests<'_>) -> Option<String> {
-        let total = stops.len();
-        let mut groups = self.groups(&stops, true);
-        if groups.first()?.1.len() * 2 < total {
-            groups = self.groups(&stops, false);
-        }
-        let shown = if matches!(requests, Requests::Of(_)) { GROUPS } else { 1 };
-        let mut told = Vec::new();
-        for ((service, how), stops) in groups.into_iter().take(shown) {
-            if stops.len() * SMALLEST < total {
-                break;
-            }
-            told.push(self.group(&requests.counted(stops.len(), total), (service, how), &stops));
-            // What lies behind a guard has been told with it.
-            if how == How::Guarded {
-                break;
-            }
-        }
-        Some(told.join(" "))
+    /// The note on where the slowest answered requests spent their time; nothing if no service calls another.
+    pub(super) fn slowest(&self) -> Option<String> {
+        let load = Time::ZERO + self.scenario.warm_up..Time::ZERO + self.scenario.duration;
+        let counts = |it: &Operation| it.outcome.is_answered() && load.contains(&it.intended);
+        let mut answered = self.scenario.has_calls_between_services().then(|| self.operations(counts))?;
+        let latency = |operation: &Operation| operation.completed.since(operation.intended);
+        answered.sort_unstable_by_key(|&(operation, root)| (std::cmp::Reverse(latency(operation)), root));
+        answered.truncate(answered.len().div_ceil(SLOWEST));
+        let least = latency(answered.last()?.0);
+        let shares = self.time_shares(answered.iter().map(|&(_, root)| root), |_| true).in_words(self)?;
+        Some(format!("The slowest 1% of the answered requests took {least} or more: {shares}."))
     }
 
-    /// The requests by service and fate, the largest group first.
-    fn groups(&self, stops: &[Stop], by_service: bool) -> Vec<(Ending, Vec<Stop>)> {
-        let mut groups: BTreeMap<_, Vec<Stop>> = BTreeMap::new();
-        for stop in stops {
-            let service = if by_service { self.trails.service(stop.callee) } else { None };
-            groups.entry((service, stop.how)).or_default().push(*stop);
-        }
-        let mut groups: Vec<_> = groups.into_iter().collect();
-        groups.arrange_by_key(|(_, stops)| std::cmp::Reverse(stops.len()));
-        groups
+    /// The kind of the largest cause of each check that was explained.
+    pub(super) fn into_largest_causes(self) -> BTreeMap<String, String> {
+        self.largest.into_inner()
     }
-
-    fn group(&self, (subject, verb): &(String, &str), (service, how): Ending, stops: &[Stop]) -> String {
-        let nodes: Vec<NodeId> = stops.iter().map(|stop| stop.callee).gather::<BTreeSet<_>>().into_iter().collect();
-        let (who, was) = (self.who(service, &nodes), if nodes.len() == 1 { "was" } else { "were" });
-        let fault = |deed| faults::at_work(self.faults, stops, deed);
-        if let (Some(down), How::Refused | How::Silent) = (fault(Harm::Kills), how) {
-            return format!("{subject} {verb} sent to {who}, which {was} down: {}.", down.named());
-        }
-        if let Some(gap) = service.and_then(|service| self.without_leader(service, stops)) {
-            return format!("{subject} found no leader: {gap}");
-        }
-        match how {
-            How::Refused => match fault(Harm::Breaks) {
-                Some(breaks) => format!("{subject} lost the connection to {who} due to {}.", breaks.named()),
-                None => format!("{subject} could not connect to {who}."),
-            },
-            How::Unable => format!("{subject} {verb} told by {who} that it cannot serve."),
-            How::Full => {
-                let reason = self.busy(&nodes, stops).or_else(|| self.behind(&nodes));
-                let reason = reason.unwrap_or_else(|| self.entry(service));
-                format!("{subject} {verb} turned away by {who}{reason}")
-            }
-            How::Guarded => {
-                let failed = self.trails.failures(&nodes, |at| self.load.counts(at));
-                let failed = failed.into_iter().filter(|stop| stop.how != How::Guarded).collect();
-                let why = self.explain_stops(failed, Requests::BehindGuard);
-                let why = why.unwrap_or_else(|| "No call behind it had failed.".to_owned());
-                format!("{subject} {verb} refused by {} of {who}. {why}", self.guards(&nodes))
-            }
-            How::Silent => {
-                let is_late = stops.iter().filter(|stop| stop.is_answered_late).count() * 2 > stops.len();
-                let waited = if is_late { "were abandoned before an answer came from" } else { "waited for" };
-                format!("{subject} {waited} {who}{}", self.silence(&nodes, stops))
-            }
-        }
-    }
-
-    /// Why nodes did not answer in time, to end a sentence.
-    fn silence(&self, nodes: &[NodeId], stops: &[Stop]) -> String {
-        let fault = |deed| faults::at_work(self.faults, stops, deed);
-        if let Some(halts) = fault(Harm::Halts) {
-            return format!(", which stalled: {}.", halts.named());
-        }
-        if let Some(cuts) = fault(Harm::Cuts) {
-            return format!(", out of reach: {}.", cuts.named());
-        }
-        if let Some(busy) = self.busy(nodes, stops) {
-            return busy;
-        }
-        if let Some(slows) = fault(Harm::Slows) {
-            return format!(" while {} was active there.", slows.named());
-        }
-        if let Some(loses) = fault(Harm::Loses) {
-            return format!(" while {} lost {} messages.", loses.named(), loses.dropped());
-        }
-        self.crowd(nodes, stops).unwrap_or_else(|| ", where no fault was active.".to_owned())
-    }
-
-    /// The nodes, or their service if they are many.
-    fn who(&self, service: Option<usize>, nodes: &[NodeId]) -> String {
-        const NAMED: usize = 3;
-        let names: Vec<_> = nodes.iter().map(|&node| self.load.simulation.name(node)).collect();
-        match (service, names.split_last()) {
-            (Some(service), _) if names.len() > NAMED => format!("\"{}\"", self.load.scenario.services[service].name),
-            (_, Some(_)) if names.len() > NAMED => format!("one of {} nodes", names.len()),
-            (_, Some((last, []))) if self.leads(nodes[0]) => format!("the leader {last}"),
-            (_, Some((last, []))) => (*last).to_owned(),
-            (_, Some((last, others))) => format!("{} and {last}", others.join(", ")),
-            (_, None) => "no node".to_owned(),
-        }
-    }
-
-    /// What limits the entry of a service, to end a sentence.
-    fn entry(&self, service: Option<usize>) -> String {
-        let service = service.map_or("", |service| &self.load.scenario.services[service].name);
-        let written = self.load.scenario.resolved["services"][service].as_object().into_iter().flatten();
-        let guards = written.filter_map(|(_, settings)| settings["guards"].as_array()).flatten();
-        let names: Vec<_> = guards.filter_map(|guard| guard.as_object()?.keys().next().map(String::as_str)).collect();
-        match names.is_empty() {
-            true => ", which had no room for them.".to_owned(),
-            false => format!(" at its entry, by {}.", names.join(" and ")),
-        }
-    }
-
-    /// The guards of these nodes that let nothing through.
-    fn guards(&self, nodes: &[NodeId]) -> String {
-        let counts = self.load.simulation.counts().filter(|(node, _, count)| nodes.contains(node) && *count > 0);
-        let names: BTreeSet<_> = counts.filter_map(|(_, name, _)| name.strip_prefix("refused_by_")).gather();
-        match names.is_empty() {
-            true => "a guard".to_owned(),
-            false => format!("the {}", names.into_iter().collect::<Vec<_>>().join(" or the ").replace('_', " ")),
-        }
-    }
-}
-
-/// How many of these are reads or writes, in a sentence, if most are of one kind although their clients ask for the other one as often.
-fn one_kind<'a>(wrong: &[&Operation], all: impl Iterator<Item = &'a Operation>) -> Option<String> {
-    let reads = |operations: &[&Operation]| operations.iter().filter(|it| it.request.is_read()).count();
-    let clients: BTreeSet<_> = wrong.iter().map(|operation| operation.client).gather();
-    let all: Vec<_> = all.filter(|it| clients.contains(&it.client)).collect();
-    let kinds =
-        [("reads", reads(wrong), reads(&all)), ("writes", wrong.len() - reads(wrong), all.len() - reads(&all))];
-    let (kind, part, usual) = kinds.into_iter().max_by_key(|&(_, part, _)| part)?;
-    // One or two may be of one kind by chance.
-    let is_striking = wrong.len() >= SMALLEST && part * 4 >= wrong.len() * 3 && usual * 5 <= all.len() * 3;
-    let part = if part == wrong.len() { "All".to_owned() } else { part.to_string() };
-    is_striking.then(|| format!(" {part} are {kind}."))
 }

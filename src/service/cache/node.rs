@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use partita_call::{CallSite, Directive, Done, Ticket};
 use partita_host::{
-    Birth, CallError, CallId, CausalContext, Context, GuardAccount, Key, Node, NotDone, Reply, Request, RequestId,
-    Terms, Trail, Value, View,
+    Activity, Birth, CallError, CallId, CausalContext, Context, GuardAccount, Key, Node, NotDone, Reply, Request,
+    RequestId, Terms, Trail, Value, View,
 };
 use partita_kernel::{Draw, Purpose, Span, Time};
 
@@ -49,6 +49,8 @@ struct Forwarded {
     terms: Terms,
     version: u32,
     trail: Trail,
+    /// The request that a call is recorded for. Others that wait for the call link to it.
+    owner: RequestId,
 }
 
 impl Forwarded {
@@ -59,6 +61,7 @@ impl Forwarded {
             request,
             terms: cx.terms().clone(),
             version: cx.version(id),
+            owner: id,
             trail: Trail { hops: trail.hops + 1, ..trail },
         }
     }
@@ -184,11 +187,15 @@ impl CacheNode {
 
     /// Does what the guards direct. `seen` is what the answer says that has just come.
     fn follow(&mut self, seen: Option<&CausalContext>, cx: &mut Context<'_, Self>) {
+        if let Some(site) = &mut self.site {
+            site.record(cx, |call| Some(self.calls.get(&call)?.forwarded.owner.into()));
+        }
         while let Some(directive) = self.site.as_mut().and_then(CallSite::next_directive) {
             match directive {
                 Directive::Send { call, ticket, to, timeout } => {
                     let Some(fetch) = self.calls.get(&call) else { continue };
-                    let Forwarded { request, terms, version, trail } = &fetch.forwarded;
+                    let Forwarded { request, terms, version, trail, owner } = &fetch.forwarded;
+                    cx.resume(*owner);
                     let id = cx.call_in_version(to, (request.clone(), *version), terms.for_call(0), timeout);
                     cx.leave_trail(id, *trail);
                     self.asked.insert(id, ticket);
@@ -217,6 +224,9 @@ impl CacheNode {
         let Fetch { forwarded, mut waiting, asked, until, step, behind } = fetch;
         let Forwarded { request, terms, .. } = &forwarded;
         let now = Time::from_nanos(cx.monotonic_now());
+        for &(id, _) in waiting.iter().filter(|&&(id, _)| id != forwarded.owner) {
+            cx.record(id, Activity::WaitedFor(forwarded.owner.into()));
+        }
         let key = request.key();
         if request.is_read()
             && let Some(key) = key
@@ -237,8 +247,8 @@ impl CacheNode {
                     let later: Vec<_> = waiting.extract_if(.., |(_, until)| *until > now.as_nanos()).collect();
                     if until > now.as_nanos() {
                         waiting.extend(later);
-                    } else if !later.is_empty() {
-                        self.fetch(later, forwarded, None, cx);
+                    } else if let Some(&(owner, _)) = later.first() {
+                        self.fetch(later, Forwarded { owner, ..forwarded }, None, cx);
                     }
                 }
                 _ => {}

@@ -1,6 +1,6 @@
 //! The calls of a handler to other services, through their guards.
 
-use partita_call::{CallSite, Directive, Done, FailureKind};
+use partita_call::{CallSite, Directive, Done, FailureKind, Reason};
 use partita_host::{CausalContext, Context};
 use partita_kernel::{Span, Time};
 
@@ -31,7 +31,7 @@ impl HandlerNode {
             self.sites[place] = call_site((service, guards, balance), self.replica, cx);
         }
         let Some(site) = refreshed(&mut self.sites[place], cx).filter(|_| !patience.is_zero()) else {
-            return self.fail(number, ("no time was left", Some(FailureKind::Timeout)), cx);
+            return self.fail(number, (&Reason::NoTimeLeft.to_string(), Some(FailureKind::Timeout)), cx);
         };
         let mut draws = cx.chance(GUARDS, job.terms.idempotency, site_number(place));
         let call = site.begin(&job.request, patience, None, Time::from_nanos(now), &mut draws);
@@ -43,11 +43,16 @@ impl HandlerNode {
     /// Does what the guards of a call direct. `seen` is what the answer says that has just come.
     pub(super) fn follow(&mut self, place: usize, seen: Option<&CausalContext>, cx: &mut Context<'_, Self>) {
         let timer = |ticket| HandlerTimer::Call(u32::try_from(place).unwrap_or(u32::MAX), ticket);
+        if let Some(site) = &mut self.sites[place] {
+            let strand = |call| self.strands.get(*self.calling[place].get(call)?);
+            site.record(cx, |call| Some(self.jobs.get(strand(call)?.job)?.span));
+        }
         while let Some(directive) = self.sites[place].as_mut().and_then(CallSite::next_directive) {
             match directive {
                 Directive::Send { call, ticket, to, timeout } => {
                     let strand = self.calling[place].get(call).and_then(|&strand| self.strands.get(strand));
                     let Some(job) = strand.and_then(|strand| self.jobs.get(strand.job)) else { continue };
+                    cx.resume(job.span);
                     let terms = job.terms.for_call(place as u64);
                     let version = self.program.versions[place].unwrap_or(job.version);
                     let id = cx.call_in_version(to, (job.request.clone(), version), terms, timeout);
@@ -82,6 +87,7 @@ impl HandlerNode {
         let Some(strand) = self.strands.get_mut(number) else { return };
         let called = strand.awaits.take();
         let Some(job) = self.jobs.get_mut(strand.job) else { return };
+        cx.resume(job.span);
         let has_effect = !job.request.is_read() && matches!(done, Done::Ok(_) | Done::Unknown(_));
         job.has_effect |= has_effect;
         let (is_no, value) = match done {

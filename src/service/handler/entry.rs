@@ -1,7 +1,7 @@
 //! Admission of requests through the guards at a handler's entry.
 
 use partita_call::{Came, FailureKind, Feedback};
-use partita_host::{Context, NotDone, REQUESTS, Reply, WAITED, WAITING};
+use partita_host::{Activity, Context, NotDone, REQUESTS, Reply, WAITED, WAITING};
 use partita_kernel::{Span, Time};
 
 use super::Deadlines;
@@ -46,6 +46,9 @@ impl HandlerNode {
     }
 
     pub(super) fn refuse(&mut self, number: u64, cx: &mut Context<'_, Self>) {
+        if let Some(job) = self.jobs.get(number) {
+            cx.record(job.span, Activity::Refused { guard: self.entry[job.permits.len()].guard(), callee: None });
+        }
         cx.reached(REFUSED);
         cx.count("refused_at_entry");
         self.end(number, (Reply::NotDone(NotDone::Overloaded), Feedback::Failure(FailureKind::Rejected)), None, cx);
@@ -55,6 +58,7 @@ impl HandlerNode {
     pub(super) fn end_wait(&mut self, number: u64, cx: &mut Context<'_, Self>) {
         let Some(job) = self.jobs.get(number) else { return };
         let Some(line) = self.entry.get_mut(job.permits.len()) else { return };
+        cx.record(job.span, Activity::WaitedAtEntry);
         if self.deadlines == Deadlines::Propagate && job.expires < job.wait_ends.as_nanos() {
             line.leave(&number);
             self.drop_expired(number, EXPIRED_IN_LINE, cx);
@@ -66,6 +70,7 @@ impl HandlerNode {
 
     /// Drops a request whose deadline has passed, and counts it under this name. For the guards at the entry it has timed out.
     pub(super) fn drop_expired(&mut self, number: u64, count: &'static str, cx: &mut Context<'_, Self>) {
+        self.jobs.get(number).into_iter().for_each(|job| cx.record(job.span, Activity::Expired));
         cx.reached(EXPIRED);
         cx.count(count);
         self.forget(number, Feedback::Failure(FailureKind::Timeout), cx);
@@ -79,6 +84,7 @@ impl HandlerNode {
             while let Some((number, permit)) = self.entry[place].next(now, &mut draws) {
                 let Some(job) = self.jobs.get_mut(number) else { continue };
                 cx.cancel_timer(HandlerTimer::Job(number));
+                cx.record(job.span, Activity::WaitedAtEntry);
                 job.permits.extend(permit);
                 let is_late = self.deadlines == Deadlines::Propagate && job.expires <= now.as_nanos();
                 match permit {

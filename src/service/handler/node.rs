@@ -7,7 +7,7 @@ use std::sync::Arc;
 use partita_call::{Balancer, CallSite, Feedback, GateLine, Permit, Ticket};
 use partita_host::{
     Birth, CallError, CallId, CausalContext, ComputationId, Context, EXPIRED_AT_WORK, GuardAccount, IdempotencyKey,
-    Node, NodeId, NotDone, Reply, Request, RequestId, Terms, Trail, View,
+    Node, NodeId, NotDone, Reply, Request, RequestId, SpanId, Terms, Trail, View,
 };
 use partita_kernel::{Purpose, Span, Table, Time};
 
@@ -83,6 +83,7 @@ pub(super) enum Origin {
 #[derive(Clone, Debug)]
 pub(super) struct ActiveRequest {
     pub(super) origin: Origin,
+    pub(super) span: SpanId,
     pub(super) request: Request,
     pub(super) terms: Terms,
     /// What it has passed, this service included.
@@ -162,6 +163,7 @@ impl HandlerNode {
             cx.reached(TOO_LATE);
             cx.count("answered_too_late");
         }
+        cx.resume(job.span);
         let key = job.terms.idempotency;
         match (job.origin, seen) {
             (Origin::Caller(id), Some(seen)) => cx.reply_seen(id, reply, seen),
@@ -179,6 +181,7 @@ impl HandlerNode {
     /// Ends everything that is done for a request.
     pub(super) fn forget(&mut self, number: u64, feedback: Feedback, cx: &mut Context<'_, Self>) {
         let Some(job) = self.jobs.remove(number) else { return };
+        cx.resume(job.span);
         self.measure(cx);
         if let Origin::Queue { .. } = job.origin {
             self.take(cx);
@@ -248,6 +251,7 @@ impl Node for HandlerNode {
         self.accept(
             ActiveRequest {
                 origin,
+                span: id.into(),
                 request,
                 terms,
                 trail,

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use partita_call::{FailureKind, Feedback};
-use partita_host::{CallId, CausalContext, ComputationId, Context, NotDone, Reply, Value};
+use partita_call::{FailureKind, Feedback, Reason};
+use partita_host::{Activity, CallId, CausalContext, ComputationId, Context, NotDone, Reply, Value};
 use partita_kernel::Purpose;
 
 use super::Deadlines;
@@ -70,6 +70,7 @@ impl HandlerNode {
         let program = Arc::clone(&self.program);
         while let Some(strand) = self.strands.get_mut(number) {
             let Some(job) = self.jobs.get(strand.job) else { return };
+            cx.resume(job.span);
             let place = strand.next;
             strand.next += 1;
             match &program.instructions[place] {
@@ -86,6 +87,7 @@ impl HandlerNode {
                 Instruction::Wait(span, each) => {
                     let alone = span.sample(&mut cx.chance(WAIT, job.terms.idempotency, place as u64));
                     let span = alone + each.times(self.jobs.len() as u64);
+                    cx.record(job.span, Activity::Sleep(span));
                     cx.set_timer(HandlerTimer::Strand(number), span);
                     return;
                 }
@@ -103,7 +105,8 @@ impl HandlerNode {
                 Instruction::Understands(version) => {
                     if job.version > *version {
                         cx.count("not_understood");
-                        return self.fail(number, ("its version is not understood", None), cx);
+                        cx.record(job.span, Activity::NotUnderstood);
+                        return self.fail(number, (&Reason::NotUnderstood.to_string(), None), cx);
                     }
                 }
                 Instruction::Fork(starts, after) => {

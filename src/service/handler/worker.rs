@@ -137,6 +137,7 @@ impl HandlerNode {
         self.accept(
             ActiveRequest {
                 origin,
+                span: cx.span(),
                 request,
                 terms,
                 trail: Trail::default(),

@@ -1,0 +1,120 @@
+//! The reasons that a history gives for an operation without an answer.
+//!
+//! A history holds a reason as text, and replies carry that text into the digest. This file has the only code that writes or reads it.
+
+use std::fmt;
+
+use partita_host::CallError;
+
+/// Why a call or an operation has no answer.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[doc(hidden)]
+#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
+pub enum Reason {
+    Redirected,
+    NoReplicaServes,
+    Unavailable,
+    Unreachable,
+    Overloaded,
+    Unsupported,
+    FailedBehind,
+    NoTimeLeft,
+    NotUnderstood,
+    DegradedWrite,
+    ClientCrashed,
+    OpenAtEnd,
+    Connection(CallError),
+    /// After this time, as a [`Span`](partita_kernel::Span) is written.
+    NoAnswerIn(String),
+    /// By the guard of this name.
+    RefusedBy(String),
+    /// A retry would have followed this failure.
+    BudgetSpent(Box<Self>),
+    /// The words of a service.
+    Other(String),
+}
+
+const FIXED: [(Reason, &str); 12] = [
+    (Reason::Redirected, "redirected"),
+    (Reason::NoReplicaServes, "no replica serves"),
+    (Reason::Unavailable, "the service is unavailable"),
+    (Reason::Unreachable, "the service is unreachable"),
+    (Reason::Overloaded, "the service is overloaded"),
+    (Reason::Unsupported, "the service has no such operation"),
+    (Reason::FailedBehind, "a service behind it has failed"),
+    (Reason::NoTimeLeft, "no time was left"),
+    (Reason::NotUnderstood, "its version is not understood"),
+    (Reason::DegradedWrite, "a degraded answer does not tell its effect"),
+    (Reason::ClientCrashed, "its client crashed"),
+    (Reason::OpenAtEnd, "open when the run ended"),
+];
+const NO_ANSWER_IN: &str = "no answer in ";
+const REFUSED_BY: &str = "refused by the guard ";
+const BUDGET_SPENT: &str = "; the budget for further attempts was spent";
+
+impl Reason {
+    /// The reason that has this text.
+    pub fn parse(text: &str) -> Self {
+        let errors = [CallError::Refused, CallError::Reset, CallError::Timeout];
+        if let Some(failure) = text.strip_suffix(BUDGET_SPENT) {
+            Self::BudgetSpent(Box::new(Self::parse(failure)))
+        } else if let Some((reason, _)) = FIXED.iter().find(|(_, fixed)| *fixed == text) {
+            reason.clone()
+        } else if let Some(guard) = text.strip_prefix(REFUSED_BY) {
+            Self::RefusedBy(guard.to_owned())
+        } else if let Some(time) =
+            text.strip_prefix(NO_ANSWER_IN).filter(|time| time.starts_with(|c: char| c.is_ascii_digit()))
+        {
+            Self::NoAnswerIn(time.to_owned())
+        } else {
+            errors
+                .into_iter()
+                .find(|error| error.to_string() == text)
+                .map_or_else(|| Self::Other(text.to_owned()), Self::Connection)
+        }
+    }
+
+    /// Whether a guard or the service refused the request because of load, and nothing has failed.
+    pub fn is_refusal(&self) -> bool {
+        match self {
+            Self::Overloaded | Self::RefusedBy(_) => true,
+            Self::BudgetSpent(failure) => failure.is_refusal(),
+            _ => false,
+        }
+    }
+}
+
+impl fmt::Display for Reason {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Connection(error) => error.fmt(f),
+            Self::NoAnswerIn(time) => write!(f, "{NO_ANSWER_IN}{time}"),
+            Self::RefusedBy(guard) => write!(f, "{REFUSED_BY}{guard}"),
+            Self::BudgetSpent(failure) => write!(f, "{failure}{BUDGET_SPENT}"),
+            Self::Other(text) => f.write_str(text),
+            fixed => f.write_str(FIXED.iter().find(|(reason, _)| reason == fixed).map_or("", |(_, text)| text)),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_reason_is_read_as_it_was_written() {
+        let others = [
+            Reason::Connection(CallError::Refused),
+            Reason::Connection(CallError::Reset),
+            Reason::Connection(CallError::Timeout),
+            Reason::NoAnswerIn("1.5s".to_owned()),
+            Reason::RefusedBy("rate_limit".to_owned()),
+            Reason::Other("the session went on".to_owned()),
+        ];
+        for reason in FIXED.map(|(reason, _)| reason).into_iter().chain(others) {
+            for reason in [reason.clone(), Reason::BudgetSpent(Box::new(reason))] {
+                assert_eq!(Reason::parse(&reason.to_string()), reason);
+            }
+        }
+    }
+}

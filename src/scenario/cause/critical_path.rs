@@ -1,0 +1,99 @@
+//! The critical path of a span: at each instant, the one thing that it waited for.
+
+use partita_host::{NodeId, RequestSpan, SpanKind, SpanOutcome};
+use partita_kernel::{Span, Time};
+
+use super::Explainer;
+
+/// A use of time.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum TimeUse {
+    Network,
+    /// Waiting for a call whose request or reply was dropped, or whose callee died silently.
+    LostCall,
+    /// The time of a span of this kind, without that of its children.
+    Within(SpanKind),
+}
+
+/// A stretch of a critical path.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Stretch {
+    pub(super) used: TimeUse,
+    /// The span that it is part of.
+    pub(super) span: usize,
+    /// The node at which the time was spent; for a call, the callee.
+    pub(super) node: NodeId,
+    pub(super) from: Time,
+    pub(super) to: Time,
+}
+
+impl Stretch {
+    pub(super) fn length(&self) -> Span {
+        self.to.since(self.from)
+    }
+}
+
+impl Explainer<'_> {
+    /// The stretches that cover a span exactly once, in no particular order.
+    pub(super) fn critical_path(&self, span: usize) -> Vec<Stretch> {
+        let spans = self.trees.all();
+        let (mut path, mut open) = (Vec::new(), vec![(span, spans[span].start, spans[span].end)]);
+        while let Some((index, from, to)) = open.pop() {
+            let span = &spans[index];
+            let mut add = |used, node, from, to| {
+                path.extend((from < to).then_some(Stretch { used, span: index, node, from, to }))
+            };
+            if span.kind == SpanKind::Call {
+                let serve = self.trees.children(index).next();
+                let (arrived, replied) = serve.map_or((from, from), |serve| (spans[serve].start, spans[serve].end));
+                let (arrived, replied) = (arrived.clamp(from, to), replied.clamp(from, to));
+                let has_died = serve.is_some_and(|serve| {
+                    spans[serve].outcome == SpanOutcome::Crashed && spans[serve].end <= span.end
+                });
+                let is_lost = span.outcome == SpanOutcome::TimedOut && (span.loss.is_some() || has_died);
+                for (from, to, is_lost) in [(from, arrived, false), (replied, to, is_lost)] {
+                    let (used, node) = self.use_between_hosts(span, is_lost, (from, to));
+                    add(used, node, from, to);
+                }
+                open.extend(serve.map(|serve| (serve, arrived, replied)));
+                continue;
+            }
+            let (owner, mut cursor) = (span.shared().unwrap_or(index), to);
+            while cursor > from {
+                let Some(child) = self.awaited_child(owner, from, cursor) else { break };
+                let (start, end) = (spans[child].start.max(from), spans[child].end.min(cursor));
+                add(TimeUse::Within(span.kind), span.node, end, cursor);
+                open.push((child, start, end));
+                cursor = start;
+            }
+            add(TimeUse::Within(span.kind), span.node, from, cursor);
+        }
+        path
+    }
+
+    /// The use of a part of a call that its serving does not cover, and the node to name for it.
+    fn use_between_hosts(&self, call: &RequestSpan, is_lost: bool, (from, to): (Time, Time)) -> (TimeUse, NodeId) {
+        // A paused client holds its requests and their replies.
+        let is_paused = || self.simulation.time_responsive(call.node, from, to).times(2) < to.since(from);
+        match is_lost {
+            true => (TimeUse::LostCall, call.peer),
+            false if self.service(call.node).is_none() && is_paused() => {
+                (TimeUse::Within(SpanKind::HostWait), call.node)
+            }
+            false => (TimeUse::Network, call.peer),
+        }
+    }
+
+    /// The child for which a span waited up to `cursor`: one that ends just then, or else the longest one that is still open, or else
+    /// the one that ended last.
+    fn awaited_child(&self, span: usize, from: Time, cursor: Time) -> Option<usize> {
+        let spans = self.trees.all();
+        let overlaps = |&child: &usize| spans[child].start < cursor.min(spans[child].end) && spans[child].end > from;
+        let rank = |&child: &usize| {
+            let RequestSpan { start, end, outcome, .. } = spans[child];
+            // Of attempts that end together, the answer counts before a timeout.
+            (end == cursor, end.min(cursor), outcome == SpanOutcome::Done, std::cmp::Reverse(start))
+        };
+        self.trees.children(span).filter(overlaps).max_by_key(rank)
+    }
+}

@@ -1,0 +1,182 @@
+//! The cause of one failed request: the last failed attempt, followed to the deepest failed span.
+
+use std::collections::BTreeMap;
+
+use partita_host::{CallLoss, NodeId, Request, RequestSpan, SpanKind, SpanOutcome};
+use partita_kernel::{Span, Time};
+
+use super::Explainer;
+use super::critical_path::{Stretch, TimeUse};
+
+/// A kind of cause.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum CauseKind {
+    /// The request or the reply did not arrive, or the callee died.
+    Lost(CallLoss),
+    /// The replica could reach only so many replicas of its service, itself included.
+    TooFewReplicas(usize),
+    NoLeader,
+    RefusedAtEntry,
+    /// By a guard of the caller.
+    RefusedByGuard,
+    /// The span ended so, and nothing within it had failed.
+    Ended(SpanOutcome),
+    /// The time ran out, and this was its longest part.
+    Slow(TimeUse),
+}
+
+/// Why one request failed.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Cause<'a> {
+    pub(super) kind: CauseKind,
+    /// The node at which it failed.
+    pub(super) node: NodeId,
+    /// For a guard, a replica of the service behind it.
+    pub(super) behind: NodeId,
+    /// The guard, the fault, or the words of the service.
+    pub(super) name: Option<&'a str>,
+    pub(super) from: Time,
+    pub(super) to: Time,
+    pub(super) request: &'a Request,
+}
+
+/// The next step of the search.
+enum SearchStep<'a> {
+    /// Look at this span, as it was at this time.
+    Descend(usize, Time),
+    Found(Cause<'a>),
+}
+
+impl<'a> Explainer<'a> {
+    /// The cause of the failure of an operation, a call or a serving.
+    pub(super) fn cause_of(&self, span: usize, request: &'a Request) -> Cause<'a> {
+        let mut next = (span, self.trees.all()[span].end);
+        // Each step goes to a child, or to an earlier time.
+        loop {
+            match self.search(next, request) {
+                SearchStep::Descend(span, until) => next = (span, until),
+                SearchStep::Found(cause) => return cause,
+            }
+        }
+    }
+
+    fn cause_at(&self, kind: CauseKind, node: NodeId, span: &RequestSpan, request: &'a Request) -> Cause<'a> {
+        let name = self.trees.name_of(span);
+        Cause { kind, node, behind: span.peer, name, from: span.start, to: span.end, request }
+    }
+
+    fn search(&self, (index, until): (usize, Time), request: &'a Request) -> SearchStep<'a> {
+        let span = &self.trees.all()[index];
+        let found = |kind, node| SearchStep::Found(self.cause_at(kind, node, span, request));
+        match (span.kind, span.outcome) {
+            (SpanKind::Call, _) => self.search_call(index, request),
+            (SpanKind::Failure, SpanOutcome::Refused) if span.peer == span.node => {
+                found(CauseKind::RefusedAtEntry, span.node)
+            }
+            (SpanKind::Failure, SpanOutcome::Refused) => found(CauseKind::RefusedByGuard, span.node),
+            (SpanKind::Operation, SpanOutcome::Open | SpanOutcome::Crashed) => {
+                found(CauseKind::Ended(span.outcome), span.node)
+            }
+            (_, SpanOutcome::Crashed) => found(CauseKind::Lost(CallLoss::Down), span.node),
+            (SpanKind::Serve, SpanOutcome::TimedOut) => self.search_timeout(index, request),
+            _ => match self.last_failure(index, until) {
+                Some((child, _)) if self.is_out_of_time(span, child) => self.search_timeout(index, request),
+                Some((child, until)) => SearchStep::Descend(child, until),
+                None => found(CauseKind::Ended(span.outcome), span.node),
+            },
+        }
+    }
+
+    /// Whether a failed child is a timeout to which all the time of its parent has contributed: that of an operation, or of a wait.
+    fn is_out_of_time(&self, parent: &RequestSpan, child: usize) -> bool {
+        let child = &self.trees.all()[child];
+        let is_own = parent.kind == SpanKind::Operation && child.node == parent.node;
+        child.outcome == SpanOutcome::TimedOut && (is_own || child.kind == SpanKind::GuardWait)
+    }
+
+    /// The child of a span that failed last by a time, with the time of that. Shared work counts as a child.
+    fn last_failure(&self, span: usize, until: Time) -> Option<(usize, Time)> {
+        let spans = self.trees.all();
+        let failure = |child: usize| match spans[child].shared() {
+            Some(owner) => {
+                self.trees.children(owner).rfind(|&it| spans[it].has_failed() && spans[it].end == spans[child].end)
+            }
+            None => Some(child).filter(|_| spans[child].has_failed()),
+        };
+        let failed = self.trees.children(span).filter(|&child| spans[child].end <= until).filter_map(failure);
+        failed.max_by_key(|&child| (spans[child].end, child)).map(|child| (child, spans[child].end))
+    }
+
+    fn search_call(&self, index: usize, request: &'a Request) -> SearchStep<'a> {
+        let spans = self.trees.all();
+        let (call, serve) = (&spans[index], self.trees.children(index).next());
+        let died = serve.map(|serve| &spans[serve]).filter(|serve| serve.outcome == SpanOutcome::Crashed);
+        let (kind, named_by) = match (call.outcome, call.loss, died) {
+            (SpanOutcome::ConnectionReset | SpanOutcome::TimedOut, None, Some(serve)) if serve.end <= call.end => {
+                (CauseKind::Lost(CallLoss::Down), serve)
+            }
+            (SpanOutcome::ConnectionRefused | SpanOutcome::TimedOut, Some(loss), _) => (CauseKind::Lost(loss), call),
+            (SpanOutcome::TimedOut, ..) => return self.search_timeout(index, request),
+            (SpanOutcome::ConnectionReset | SpanOutcome::Redirected | SpanOutcome::Unavailable, ..) => {
+                (CauseKind::Ended(call.outcome), call)
+            }
+            _ => match serve {
+                // A store does not know the outcome of a request if it has lost its majority.
+                Some(serve) if self.last_failure(serve, spans[serve].end).is_none() => {
+                    (CauseKind::Ended(call.outcome), &spans[serve])
+                }
+                Some(serve) => return SearchStep::Descend(serve, spans[serve].end),
+                None => (CauseKind::Ended(call.outcome), call),
+            },
+        };
+        let cause = Cause { from: call.start, to: call.end, ..self.cause_at(kind, call.peer, named_by, request) };
+        SearchStep::Found(self.of_whole_service(cause, index))
+    }
+
+    /// The cause of a timeout: the loss of the call that was awaited in the end, or else the longest part of the critical path.
+    fn search_timeout(&self, index: usize, request: &'a Request) -> SearchStep<'a> {
+        let (spans, path) = (self.trees.all(), self.critical_path(index));
+        let span = &spans[index];
+        let lost = path.iter().find(|stretch| stretch.used == TimeUse::LostCall && stretch.to == span.end);
+        let Some(&stretch) = lost.or_else(|| self.longest_part(&path)) else {
+            return SearchStep::Found(self.cause_at(
+                CauseKind::Ended(SpanOutcome::TimedOut),
+                span.node,
+                span,
+                request,
+            ));
+        };
+        if let Some(failed) = self.failure_behind(&stretch) {
+            return SearchStep::Descend(failed, spans[failed].end);
+        }
+        let part = &spans[stretch.span];
+        let name = self.trees.name_of(part).filter(|_| part.kind == SpanKind::GuardWait);
+        let Stretch { used, node, from, to, .. } = stretch;
+        let cause = Cause { kind: CauseKind::Slow(used), node, behind: part.peer, name, from, to, request };
+        let call = part.parent().filter(|_| used == TimeUse::Within(SpanKind::Serve));
+        SearchStep::Found(call.map_or(cause, |call| self.of_whole_service(cause, call)))
+    }
+
+    /// The failure of which a stretch is the price: a lost call, or the attempt before a backoff.
+    pub(super) fn failure_behind(&self, stretch: &Stretch) -> Option<usize> {
+        let span = &self.trees.all()[stretch.span];
+        match stretch.used {
+            TimeUse::LostCall => Some(stretch.span),
+            TimeUse::Within(SpanKind::Backoff) => {
+                self.last_failure(span.parent()?, span.start).map(|(failed, _)| failed)
+            }
+            _ => None,
+        }
+    }
+
+    /// The longest stretch of the use that took the most time at one service.
+    fn longest_part<'p>(&self, path: &'p [Stretch]) -> Option<&'p Stretch> {
+        let key = |stretch: &Stretch| (stretch.used, self.service(stretch.node));
+        let mut totals = BTreeMap::<_, Span>::new();
+        for stretch in path {
+            let total = totals.entry(key(stretch)).or_default();
+            *total = *total + stretch.length();
+        }
+        path.iter().max_by_key(|stretch| (totals[&key(stretch)], stretch.length(), stretch.to))
+    }
+}

@@ -1,0 +1,82 @@
+//! Causes that concern a replicated service as a whole: a lost majority, and times without a leader.
+
+use partita_check::LEADER;
+use partita_host::{CallLoss, NodeId, SpanKind, SpanOutcome};
+use partita_kernel::{Arrange, Span, Time};
+
+use super::Explainer;
+use super::critical_path::TimeUse;
+use super::failure::{Cause, CauseKind};
+
+impl<'a> Explainer<'a> {
+    /// The cause of a failed call to one replica, or the condition of its service that made this replica's part in it a detail.
+    pub(super) fn of_whole_service(&self, cause: Cause<'a>, call: usize) -> Cause<'a> {
+        use SpanOutcome::{Redirected, Unavailable, Unknown};
+        let was_refused = matches!(cause.kind, CauseKind::Ended(Redirected | Unavailable));
+        let has_stalled =
+            matches!(cause.kind, CauseKind::Slow(TimeUse::Within(SpanKind::Serve)) | CauseKind::Ended(Unknown));
+        let is_gone = matches!(cause.kind, CauseKind::Lost(CallLoss::Down | CallLoss::Cut | CallLoss::NotReady));
+        let Some(service) = self.service(cause.node).filter(|_| was_refused || has_stalled || is_gone) else {
+            return cause;
+        };
+        let spans = self.trees.all();
+        let reached = [cause.from, cause.to]
+            .into_iter()
+            .find_map(|at| self.too_few_replicas(service, spans[call].node, &cause, at));
+        if let Some(reached) = reached {
+            return Cause { kind: CauseKind::TooFewReplicas(reached), name: None, ..cause };
+        }
+        let mut attempts =
+            spans[call].parent().into_iter().flat_map(|parent| self.trees.children(parent)).map(|it| &spans[it]);
+        let redirect = attempts.rfind(|it| it.outcome == Redirected && self.service(it.peer) == Some(service));
+        // The followers of a leader that is gone redirect to it until they notice.
+        let (from, to) = redirect.filter(|_| is_gone).map_or((cause.from, cause.to), |it| (it.start, it.end));
+        let without = self.leaderless_time(service, (from, to));
+        let lacks_leader = match has_stalled {
+            true => without.times(2) > to.since(from),
+            false => (was_refused || redirect.is_some()) && !without.is_zero(),
+        };
+        if lacks_leader { Cause { kind: CauseKind::NoLeader, name: None, from, to, ..cause } } else { cause }
+    }
+
+    /// The number of replicas that could talk to each other at an instant, if that was too few to serve the request: for the replica that
+    /// was asked, or for all that the caller could reach.
+    fn too_few_replicas(&self, service: usize, caller: NodeId, cause: &Cause<'_>, at: Time) -> Option<usize> {
+        let (what, replicas) = (&self.scenario.services[service].what, self.reach.replicas(service));
+        let in_reach = self.reach.reachable_at(caller, at);
+        let asked = if in_reach.contains(cause.node) { std::slice::from_ref(&cause.node) } else { replicas };
+        let mut most = None;
+        for &replica in asked.iter().filter(|&&replica| in_reach.contains(replica)) {
+            let peers = self.reach.reachable_at(replica, at);
+            if what.can_serve(cause.request, replica, &peers, replicas) {
+                return None;
+            }
+            most = most.max(Some(replicas.iter().filter(|&&peer| peers.contains(peer)).count()));
+        }
+        most.filter(|&most| most < replicas.len())
+    }
+
+    /// The periods in which a service that has leaders had none.
+    pub(super) fn leaderless(&self, service: usize) -> &[(Time, Time)] {
+        self.leaderless[service].get_or_init(|| {
+            let roles = self.simulation.roles().iter();
+            let led = roles.filter(|taken| taken.role == LEADER && self.service(taken.node) == Some(service));
+            let mut led: Vec<_> = led.map(|taken| (taken.at, taken.until.unwrap_or(Time::MAX))).collect();
+            if led.is_empty() && !self.scenario.services[service].what.roles().contains(&LEADER) {
+                return Vec::new();
+            }
+            led.arrange();
+            let (mut until, mut gaps) = (Time::ZERO, Vec::new());
+            for (from, to) in led.into_iter().chain([(self.simulation.now(), Time::MAX)]) {
+                gaps.extend((until < from).then_some((until, from)));
+                until = until.max(to);
+            }
+            gaps
+        })
+    }
+
+    fn leaderless_time(&self, service: usize, (from, to): (Time, Time)) -> Span {
+        let overlaps = self.leaderless(service).iter().map(|&(start, end)| end.min(to).since(start.max(from)));
+        overlaps.fold(Span::ZERO, |sum, overlap| sum + overlap)
+    }
+}
