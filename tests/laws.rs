@@ -8,6 +8,7 @@ mod expectations;
 mod generator;
 mod guards;
 mod replicas;
+mod requests;
 
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};

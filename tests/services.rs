@@ -9,6 +9,7 @@ mod notices;
 mod overload;
 mod queueing;
 mod queues;
+mod request_trees;
 mod scaling;
 mod strain;
 mod strategies;

@@ -452,3 +452,18 @@ fn shrinking_what_a_log_forgets_is_sound() {
 fn shrinking_the_failure_of_one_of_two_services_is_sound() {
     check_soundness(&FAMILIES[3]);
 }
+
+/// Without the outage, two requests before the first election fail the expectation too, but for another reason.
+#[test]
+fn the_cause_of_a_failure_stays() {
+    let scenario = read(&json!({
+        "version": 1, "title": "An outage", "duration": "6s",
+        "services": { "store": { "raft": {} }, "api": { "handler": { "steps": [{ "call": "store" }] } } },
+        "clients": { "users": { "calls": "api", "arrivals": { "poisson": "50/s" }, "operations": { "read": 1, "write": 1 }, "guards": [] } },
+        "faults": [{ "id": "outage", "crash": { "where": { "all": { "of": "store" } }, "at": "2s", "for": "2s" } }],
+        "hypothesis": { "always": [{ "availability": { "at_least": "90%" } }] }
+    }));
+    let small = read(&shrunk(&scenario, 400).expect("it fails").scenario);
+    let explanation = &run(&small, small.seed).checks[0].explanation;
+    assert!(explanation.contains("down: the fault \"outage\" (crash)"), "{explanation}");
+}

@@ -46,6 +46,11 @@ fn a_guard_that_cannot_trigger_changes_no_operation_and_no_figure() {
         each_with(&mut file, "steps", &mut |handler| {
             remove(handler, &["max_concurrent", "max_waiting", "max_wait", "order", "codel"]);
         });
+        // A timeout of a cache replaces its default limit, which a run can reach.
+        each_with(&mut file, "ttl", &mut |cache| {
+            let guards = cache.get_mut("guards").and_then(Json::as_array_mut);
+            guards.into_iter().for_each(|guards| guards.retain(|guard| guard.get("timeout").is_none()));
+        });
         // A swarm chooses its faults by the roles of a service, and a circuit breaker has roles.
         let mut file = if file.get("swarm").is_some() { run(&file).resolved } else { file };
         remove(&mut file, &["swarm"]);

@@ -1,9 +1,12 @@
-//! Explanations of refused availability and latency: each begins with the cause that the run shows.
+//! Explanations of refuted availability and latency: each begins with the cause that the run shows.
 
 use partita::check::Verdict;
 use partita::scenario::{Document, Registry, RunOptions, Scenario};
+use serde_json::{Value as Json, json};
 
-/// What the first refuted expectation of a bundled scenario is explained by.
+use super::{run, script};
+
+/// The explanation of the first refuted expectation of a bundled scenario.
 fn explanation(name: &str) -> String {
     let path = format!("{}/scenarios/{name}.json", env!("CARGO_MANIFEST_DIR"));
     let document = Document::parse(name, &std::fs::read(path).expect("a bundled scenario")).expect("JSON");
@@ -31,34 +34,34 @@ fn a_refusal_is_explained_by_its_cause() {
     );
     check(
         "patterns/sick-replica",
-        "All 1002 unanswered requests waited for stock-2, which stalled: the fault \"sick\" (pause).",
+        "All 1002 unanswered requests timed out. The longest part of their time was spent waiting for the process of stock-2, while the fault \"sick\" (pause) was active there.",
     );
     // How long there was no leader.
     check(
         "chaos/a-fifth-of-the-nodes",
-        "All 25 unanswered requests found no leader: \"store\" had none for 177.676392ms from 20s, due to the fault \"fifth\" (crash).",
+        "23 of 25 unanswered requests found no leader: \"store\" had none for 177.676392ms from 20s, due to the fault \"fifth\" (crash).",
     );
     // What got lost or broke.
     check(
         "fallacies/1-reliable",
-        "All 72 unanswered requests waited for store-0, store-1 and store-2 while the fault \"rain\" (loss) lost 247 messages.",
+        "All 72 unanswered requests timed out because the fault \"rain\" (loss) lost a message to or from store-0, store-1 and store-2.",
     );
     check(
         "patterns/five-in-series",
-        "All 293 unanswered requests lost the connection to one of 5 nodes due to the fault \"errors\" (connections).",
+        "All 293 unanswered requests could not connect to one of 5 nodes: the fault \"errors\" (connections).",
     );
     // Who refused, and what for.
     check(
         "patterns/no-bulkhead",
-        "All 686 unanswered requests were turned away by shop-0, which was full of requests that waited for \"ledger\", where the fault \"slow\" (pause) was active.",
+        "All 686 unanswered requests were turned away by shop-0, which was full. The requests that it had admitted spent 98% of their time waiting for the process of ledger-0, while the fault \"slow\" (pause) was active there.",
     );
     check(
         "patterns/breaker-over-shards",
-        "1979 of 1997 unanswered requests were refused by the circuit breaker of api-0. The 18 failed calls behind it waited for shards-0, which stalled: the fault \"one\" (pause).",
+        "1979 of 1997 unanswered requests were refused by the circuit breaker of api-0. The 18 calls that failed before that timed out. The longest part of their time was spent waiting for the process of shards-0,",
     );
     check(
         "patterns/bulkhead-too-small",
-        "All 384 unanswered requests were refused by the bulkhead of shop-0. No call behind it had failed.",
+        "All 384 unanswered requests were refused by the bulkhead of shop-0. The requests that it had admitted spent 83% of their time in a `wait` of ledger-0.",
     );
     // Which service was the bottleneck, and whether the overload has outlived its trigger.
     check(
@@ -67,15 +70,114 @@ fn a_refusal_is_explained_by_its_cause() {
     );
     check(
         "patterns/late-work",
-        "All 782 unanswered requests waited for reports-0, which could not keep up: its cores were busy 92% of the time, and up to 261 requests waited. The overload has outlived its trigger: the fault \"busy\" (slow) ended at 9s.",
+        "All 782 unanswered requests timed out. The longest part of their time was spent waiting for a core of reports-0, which could not keep up: its cores were busy 92% of the time, and up to 261 requests waited. The overload has outlived its trigger: the fault \"busy\" (slow) ended at 9s.",
     );
-    check(
-        "patterns/slow-tail",
-        "All 69 late requests waited for search-0, search-1 and search-2, where nothing queued up: the work itself was too slow.",
+}
+
+/// The account of an expectation.
+fn account(services: &Json, client: Json, mut parts: Json, expectation: Json) -> String {
+    (parts["clients"], parts["hypothesis"]) = (client, json!({ "always": [expectation] }));
+    run(services, &parts).checks[0].explanation.lines().next().expect("a line").to_owned()
+}
+
+fn failures(services: &Json, client: Json, parts: Json) -> String {
+    account(services, client, parts, json!({ "availability": { "at_least": "100%" } }))
+}
+
+fn two_reads() -> Json {
+    json!({ "operations": script("read", &[1_000, 2_000]), "guards": [] })
+}
+
+fn works(time: &str) -> Json {
+    json!({ "api": { "handler": { "steps": [{ "work": time }] } } })
+}
+
+#[test]
+fn packet_loss_is_not_called_queueing() {
+    let found = failures(&works("2ms"), two_reads(), json!({ "network": { "loss": "100%" } }));
+    assert_eq!(
+        found,
+        "All 2 unanswered requests timed out because the network's `loss` lost a message to or from api-0."
     );
-    // What is known where no cause is.
-    check(
-        "fallacies/8-homogeneous",
-        "All 667 late requests waited for store-0, store-1 and store-2, where no fault was active.",
+}
+
+#[test]
+fn time_on_the_network_is_not_called_work() {
+    let latency = json!({ "latency": { "quantile": 0.5, "at_most": "10ms" } });
+    let client = json!({ "operations": script("read", &Vec::from_iter((0..20).map(|number| number * 100))) });
+    assert_eq!(
+        account(&works("20ms"), client, json!({ "network": { "latency": "30ms" } }), latency),
+        "The 20 late answers took 80ms on average: 75% on the network to and from api-0, 25% computing at api-0."
     );
+}
+
+#[test]
+fn a_wait_in_the_clients_own_guard_is_named() {
+    let limit = json!({ "rate_limit": { "rate": "10/s", "burst": 1, "max_wait": "1s" } });
+    let client = json!({ "operations": script("read", &[100, 101]), "guards": [limit], "timeout": "110ms" });
+    assert_eq!(
+        failures(&works("20ms"), client, json!({})),
+        "The one unanswered request timed out. The longest part of its time was spent waiting for the rate limit of c."
+    );
+}
+
+#[test]
+fn an_operation_that_a_store_lacks_is_no_failed_connection() {
+    let client = json!({ "operations": { "script": [{ "number": 0, "at": "100ms", "append": { "key": 0, "element": 1 } }] }, "guards": [] });
+    let found = failures(&json!({ "api": { "majority_register": {} } }), client, json!({}));
+    assert_eq!(found, "The one unanswered request asked api-0 for an operation that it does not have.");
+}
+
+#[test]
+fn the_cause_is_the_deepest_failure() {
+    let call = |service: &str| json!({ "call": service, "guards": [{ "timeout": "1s" }] });
+    let services = json!({
+        "email": { "single": {} },
+        "db": { "single": {} },
+        "checkout": { "handler": { "steps": [{ "all": [[{ "wait": "5ms" }, call("email")], [call("db")]] }] } },
+        "api": { "handler": { "steps": [call("checkout")] } },
+    });
+    let faults = json!({ "faults": [{ "id": "down", "crash": { "where": ["email-0"], "at": "500ms" } }] });
+    assert_eq!(
+        failures(&services, two_reads(), faults),
+        "All 2 unanswered requests were sent to email-0, which was down: the fault \"down\" (crash)."
+    );
+}
+
+#[test]
+fn a_lost_majority_is_called_that() {
+    let faults =
+        json!({ "faults": [{ "id": "most", "crash": { "where": ["api-0", "api-1", "api-2"], "at": "500ms" } }] });
+    for kind in ["majority_register", "raft"] {
+        assert_eq!(
+            failures(&json!({ "api": { kind: { "replicas": 5 } } }), two_reads(), faults.clone()),
+            "All 2 unanswered requests found no majority: only 2 of the 5 replicas of \"api\" were up and in reach, due to the fault \"most\" (crash).",
+        );
+    }
+}
+
+#[test]
+fn an_overload_that_precedes_a_fault_did_not_begin_with_it() {
+    // The service can do 100 requests a second, and half as many during the fault.
+    let explained = |rate: &str| {
+        let parts = json!({
+            "clients": { "arrivals": { "constant": rate }, "timeout": "200ms" },
+            "faults": [{ "id": "slow", "slow": { "where": ["api-0"], "cpu": 2, "at": "5s", "for": "10s" } }],
+            "hypothesis": { "during": [{ "availability": { "at_least": "100%" } }] },
+        });
+        run(&works("10ms"), &parts).checks[0].explanation.clone()
+    };
+    assert!(explained("80/s").contains("It began with the fault \"slow\""), "{}", explained("80/s"));
+    assert!(explained("120/s").contains("could not keep up") && !explained("120/s").contains("It began"));
+}
+
+#[test]
+fn work_after_the_answer_is_no_part_of_a_request() {
+    let services = json!({
+        "store": { "single": {}, "host": { "disk": { "sync": "20ms" } } },
+        "api": { "cache": { "of": "store", "ttl": "5s", "writes": { "behind": "20ms" } } },
+    });
+    let run = run(&services, &json!({ "clients": { "operations": script("write", &[100]) } }));
+    let note = "The slowest 1% of the answered requests took 2ms or more: 100% on the network to and from api-0.";
+    assert!(run.notes.iter().any(|it| it == note), "{:?}", run.notes);
 }

@@ -260,7 +260,7 @@ fn requests(name: &str, run: &Run, shown: &[usize], texts: &mut TextPool) -> Vec
 
 fn leg(leg: &Leg<'_>, texts: &mut TextPool) -> Value {
     json!([
-        leg.kind.name(),
+        leg.kind,
         leg.node,
         leg.peer,
         integer(leg.start.as_nanos()),

@@ -5,7 +5,7 @@
 //! | service, client | process; all clients share one |
 //! | replica | thread |
 //! | event | complete slice (`X`) of at most a microsecond: shorter if the next event is closer, and without a length if another one has the same instant |
-//! | operation | asynchronous span (`b`, `e`) of the category `operation`, with its calls inside |
+//! | operation | asynchronous span (`b`, `e`) of the category `operation`, and one with the id `OPERATION/N` for each of its calls |
 //! | work of a processor | asynchronous span of the category `work` |
 //! | fault | asynchronous span in the process `faults` |
 //! | message | flow (`s`, `f`) from the slice that sent it to the one that it caused; if dropped, to a slice in the process `network` |
@@ -22,6 +22,7 @@ use crate::kernel::{Arrange, Gather, Time};
 
 use super::file::{TraceFile, TraceOperation, TracedFault};
 use super::reading::{Flight, Happening, Lane, TraceReading};
+use super::stored_spans::LegKind;
 use super::window::Window;
 
 /// How long an event is drawn at most, in nanoseconds: what has a length is easier to see, and to point an arrow at.
@@ -177,25 +178,26 @@ fn span(category: &str, name: &str, id: &str, pid: u32, (start, end): (Time, Tim
     ]
 }
 
-/// Operations, and inside them the calls by which they asked, one after the other.
+/// Operations and their calls. Each call has its own id, because hedged calls overlap.
 fn operations<'a>(
     reading: &'a TraceReading<'_>,
     processes: &'a Processes,
     window: Window,
 ) -> impl Iterator<Item = Value> + 'a {
     let pid = processes.clients;
-    let spans = move |operation: &TraceOperation| {
+    let spans = move |operation: &'a TraceOperation| {
         let ends = operation.ends();
-        let args = json!({ "request": operation.request, "outcome": operation.outcome, "reason": operation.reason });
+        let args = json!({ "request": operation.request, "outcome": operation.outcome, "reason": operation.reason, "degraded": operation.degraded });
         let name = operation.request.split(' ').next().unwrap_or("operation");
         let [begins, over] = span("operation", name, &operation.id, pid, ends, args);
         let mut events = vec![begins];
-        for leg in reading.legs(operation).iter().filter(|leg| leg.parent.is_none()) {
+        let legs = reading.legs(operation);
+        for (attempt, leg) in (1..).zip(legs.iter().filter(|leg| leg.parent.is_none() && leg.kind == LegKind::Call)) {
             let name = format!("ask {}", reading.file.name(leg.peer));
             // An answer may come to a client whose operation was over by then.
             let ends = (leg.start.clamp(ends.0, ends.1), leg.end.clamp(ends.0, ends.1));
-            let args = json!({ "failure": leg.failure });
-            events.extend(span("operation", &name, &operation.id, pid, ends, args));
+            let args = json!({ "operation": operation.id, "failure": leg.failure });
+            events.extend(span("operation", &name, &format!("{}/{attempt}", operation.id), pid, ends, args));
         }
         events.push(over);
         events

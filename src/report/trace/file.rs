@@ -1,17 +1,18 @@
 //! The file of a trace: a header that maps numbers to names, then the records as the kernel keeps them.
 
 use std::borrow::Cow;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::host::Tag;
 use crate::kernel::{DecodedTrace, Gather, Record, Time, TraceError, stable_hash_str};
-use crate::load::Outcome;
+use crate::load::{Operation, Outcome};
 use crate::scenario::Run;
 
 use super::super::json::{digest, integer};
+use super::stored_spans::StoredSpan;
 
 /// What a trace's records speak of.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
@@ -59,6 +60,11 @@ pub(super) struct TraceOperation {
     /// The calls by which it asked, attempt by attempt.
     /// The load notes them, because times alone cannot tell two sessions apart that ask for the same at once.
     pub(super) calls: Vec<u64>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) degraded: bool,
+    /// The node of its client. Files from before 0.3.0 have neither this nor the spans.
+    pub(super) client: Option<u32>,
+    pub(super) spans: Option<Vec<StoredSpan>>,
 }
 
 impl TraceOperation {
@@ -100,7 +106,13 @@ fn faults(run: &Run) -> Vec<TracedFault> {
 
 fn operations(run: &Run) -> Vec<TraceOperation> {
     let history = run.history();
-    let operation = |(operation, calls): (&crate::load::Operation, &Vec<crate::host::CallId>)| {
+    let trees = run.recording.spans();
+    let finders: Vec<_> = history.clients.iter().map(|client| trees.map(|trees| trees.roots_of(client))).collect();
+    let root_of = |operation: &Operation| finders[operation.client as usize].as_ref()?(operation.number);
+    let places = history.operations.iter().enumerate();
+    let places: BTreeMap<_, _> = places.filter_map(|(place, operation)| Some((root_of(operation)?, place))).gather();
+    let operation = |(operation, calls): (&Operation, &Vec<crate::host::CallId>)| {
+        let tree = trees.zip(root_of(operation));
         let (outcome, reason) = match &operation.outcome {
             Outcome::Ok(_) => ("ok", None),
             Outcome::No(_) => ("no", None),
@@ -115,6 +127,9 @@ fn operations(run: &Run) -> Vec<TraceOperation> {
             outcome: outcome.to_owned(),
             reason,
             calls: calls.iter().map(|call| call.number()).collect(),
+            degraded: operation.is_degraded(),
+            client: tree.map(|(trees, root)| trees.all()[root].node.0),
+            spans: tree.map(|(trees, root)| StoredSpan::below(trees, root, |root| places.get(&root).copied())),
         }
     };
     history.operations.iter().zip(&run.recording.calls).map(operation).collect()

@@ -1,5 +1,5 @@
-//! The parts of one operation: the client's calls, what the nodes did for them, the messages between replicas, their
-//! disks. It includes every record that its calls caused before it ended.
+//! The parts of one operation: the spans that the run recorded, and below each serving the messages between replicas and the work of
+//! their disks, which the causes of the events show.
 
 use std::collections::BTreeSet;
 
@@ -7,52 +7,39 @@ use crate::host::Tag;
 use crate::kernel::Time;
 
 use super::file::{TraceFile, TraceOperation};
-use super::reading::TraceReading;
-
-/// What a leg is.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(in crate::report) enum LegKind {
-    /// A call, from its request to its end, as the caller sees it.
-    Call,
-    /// A node has a request, from its receipt until the answer leaves.
-    Serve,
-    /// A message between replicas, from its sending to its receipt.
-    Message,
-    /// A disk at work.
-    Disk,
-    /// A processor at work.
-    Work,
-}
-
-impl LegKind {
-    /// Its name on pages.
-    pub(in crate::report) const fn name(self) -> &'static str {
-        match self {
-            Self::Call => "call",
-            Self::Serve => "serve",
-            Self::Message => "message",
-            Self::Disk => "disk",
-            Self::Work => "work",
-        }
-    }
-}
+use super::reading::{TraceReading, TracedCall};
+use super::stored_spans::{LegKind, StoredSpan};
 
 /// A part of an operation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(in crate::report) struct Leg<'a> {
     pub(in crate::report) kind: LegKind,
-    /// Who does it; of a message, who sends it.
+    /// For a message, the sender.
     pub(in crate::report) node: u32,
-    /// Its partner; of a message, the receiver.
+    /// For a message, the receiver.
     pub(in crate::report) peer: u32,
     pub(in crate::report) start: Time,
     pub(in crate::report) end: Time,
-    /// The leg that it is a part of, by place; `None`: of the operation itself.
+    /// The place of the leg that it is a part of; `None` for the operation itself.
     pub(in crate::report) parent: Option<usize>,
-    /// What is said: the kind of a message or request.
+    /// The kind of a message or request, or what a wait was for.
     pub(in crate::report) said: &'a str,
-    /// Why it came to nothing, if it did.
+    /// The error with which it ended.
     pub(in crate::report) failure: Option<String>,
+    /// The span that the run recorded.
+    pub(super) span: Option<&'a StoredSpan>,
+}
+
+impl<'a> Leg<'a> {
+    pub(super) const fn new(
+        kind: LegKind,
+        (node, peer): (u32, u32),
+        (start, end): (Time, Time),
+        parent: Option<usize>,
+        said: &'a str,
+    ) -> Self {
+        Self { kind, node, peer, start, end, parent, said, failure: None, span: None }
+    }
 }
 
 impl TraceFile {
@@ -65,172 +52,143 @@ impl TraceFile {
 }
 
 impl<'a> TraceReading<'a> {
-    /// The legs of an operation, parents before their parts.
-    pub(super) fn legs(&self, operation: &TraceOperation) -> Vec<Leg<'a>> {
-        let (_, until) = operation.ends();
-        let mut legs = Legs { reading: self, until, legs: Vec::new(), unanswered: Vec::new(), open: Vec::new() };
-        for &call in &operation.calls {
-            legs.call(call, None);
-            legs.follow();
-        }
-        legs.finish()
+    /// The legs of an operation, each after its parent.
+    pub(super) fn legs(&self, operation: &'a TraceOperation) -> Vec<Leg<'a>> {
+        self.request_tree(operation).legs
     }
 
-    /// The records of an operation: of its calls, and of what they led to until it ended.
-    pub(super) fn records_of(&self, operation: &TraceOperation) -> BTreeSet<usize> {
-        let (_, until) = operation.ends();
-        let calls = operation.calls.iter().filter_map(|call| self.calls.get(call));
-        let mut open: Vec<_> = calls
-            .flat_map(|call| [call.request, call.lost_request, call.answer, call.lost_answer, call.given_up])
-            .flatten()
-            .collect();
-        let mut found = BTreeSet::new();
-        while let Some(record) = open.pop() {
-            if found.insert(record) && self.time(record) <= until && self.leads_on(record) {
-                open.extend(self.effects(record));
-            }
-        }
-        found
+    /// The records of an operation.
+    pub(super) fn records_of(&self, operation: &'a TraceOperation) -> BTreeSet<usize> {
+        let mut tree = self.request_tree(operation);
+        tree.add_ends_of_spans();
+        tree.records
     }
 
-    /// Whether what a record leads to is done for the same operation. A client goes on to others, and a timer is its
-    /// node's own.
-    fn leads_on(&self, record: usize) -> bool {
-        let fact = &self.record(record).fact;
-        let is_of_service = self.file.service(fact.a).is_some();
-        is_of_service && self.tag(record) != Some(Tag::Timer)
+    fn request_tree(&self, operation: &'a TraceOperation) -> RequestTree<'_, 'a> {
+        let (_, until) = operation.ends();
+        let mut tree = RequestTree { reading: self, legs: Vec::new(), records: BTreeSet::new() };
+        match &operation.spans {
+            Some(spans) => tree.add_spans(spans, until),
+            None => tree.infer(&operation.calls, until),
+        }
+        tree
     }
 }
 
-struct Legs<'r, 'a> {
-    reading: &'r TraceReading<'a>,
-    /// When the operation ended: what starts later is no part of it.
-    until: Time,
-    legs: Vec<Leg<'a>>,
-    /// The places of what a node never answered: it lasts as long as its parts.
-    unanswered: Vec<usize>,
-    /// Records that were not followed yet, with the leg that what they lead to is part of.
-    open: Vec<(usize, usize)>,
+/// The legs and the records of an operation.
+pub(super) struct RequestTree<'r, 'a> {
+    pub(super) reading: &'r TraceReading<'a>,
+    pub(super) legs: Vec<Leg<'a>>,
+    pub(super) records: BTreeSet<usize>,
 }
 
-impl<'a> Legs<'_, 'a> {
-    /// A call and what it led to.
-    fn call(&mut self, number: u64, parent: Option<usize>) {
+impl<'a> RequestTree<'_, 'a> {
+    fn add_spans(&mut self, spans: &'a [StoredSpan], until: Time) {
         let reading = self.reading;
-        let Some(call) = reading.calls.get(&number) else { return };
-        let sent = call.request.or(call.lost_request);
-        let (caller, callee, said, start) = match (sent.and_then(|sent| reading.message(sent)), call.given_up) {
-            (Some(message), _) => (message.from, message.to, message.kind, message.sent),
-            // The request was on its way when the run ended.
-            (None, Some(given_up)) => {
-                let fact = &reading.record(given_up).fact;
-                let start = reading.file.cause(given_up).map_or(fact.time, |cause| reading.time(cause));
-                (fact.a, fact.b, "request", start)
-            }
-            (None, None) => return,
-        };
-        let told = call.answer.or(call.given_up);
-        let end = told.map_or(self.until, |told| reading.time(told)).max(start);
-        let failure = match (call.answer, call.lost_request.or(call.lost_answer)) {
-            (Some(answer), _) => {
-                let (kind, _) = reading.file.label(reading.record(answer));
-                (kind != "reply").then(|| kind.to_owned())
-            }
-            (None, lost) => {
-                let death = lost.and_then(|lost| reading.message(lost)?.death);
-                Some(death.map_or("timeout".to_owned(), |death| format!("timeout: {death}")))
-            }
-        };
-        let place = self.legs.len();
-        self.legs.push(Leg { kind: LegKind::Call, node: caller, peer: callee, start, end, parent, said, failure });
-        if let Some(request) = call.request {
-            let answered = call.answer.or(call.lost_answer).and_then(|answer| reading.file.cause(answer));
-            let start = reading.time(request);
-            let (kind, parent) = (LegKind::Serve, Some(place));
-            let end = answered.map_or(start, |answered| reading.time(answered).max(start));
-            let served = self.legs.len();
-            self.legs.push(Leg { kind, node: callee, peer: caller, start, end, parent, said, failure: None });
-            self.open.push((request, served));
-            if answered.is_none() {
-                self.unanswered.push(served);
-            }
+        let call_of = |span: &StoredSpan| reading.calls.get(&span.call?).copied();
+        let mut served = Vec::new();
+        for (place, span) in spans.iter().enumerate() {
+            // A damaged file cannot make a cycle.
+            let parent = span.parent.filter(|&parent| parent < place);
+            let call = call_of(span).unwrap_or_default();
+            let said = match span.kind {
+                LegKind::Call => {
+                    call.request.map_or("request", |request| reading.file.label(reading.record(request)).0)
+                }
+                LegKind::Serve | LegKind::Delivery => parent.map_or("request", |parent| self.legs[parent].said),
+                LegKind::Work => "work",
+                _ => &span.name,
+            };
+            let times = (Time::from_nanos(span.ns.0), Time::from_nanos(span.ns.1.max(span.ns.0)));
+            let failure = span.is_error().then(|| match self.death_of(&call).filter(|_| call.answer.is_none()) {
+                Some(death) => format!("{}: {death}", span.outcome),
+                None => span.outcome.clone(),
+            });
+            self.legs.push(Leg { failure, span: Some(span), ..Leg::new(span.kind, span.at, times, parent, said) });
+            self.add_records_of(&call);
+            let request = parent.and_then(|parent| call_of(&spans[parent])?.request);
+            served.extend(request.filter(|_| span.kind == LegKind::Serve).map(|request| (request, place)));
+        }
+        for (request, place) in served {
+            let serve = &self.legs[place];
+            let until = if serve.start <= until { until } else { serve.end };
+            self.add_replication(request, place, until);
         }
     }
 
-    /// What open records led to.
-    fn follow(&mut self) {
+    pub(super) fn add_records_of(&mut self, call: &TracedCall) {
+        let records = [call.request, call.lost_request, call.answer, call.lost_answer, call.given_up];
+        self.records.extend(records.into_iter().flatten());
+    }
+
+    /// Why the request or the reply of a call was dropped.
+    pub(super) fn death_of(&self, call: &TracedCall) -> Option<&'static str> {
+        self.reading.message(call.lost_request.or(call.lost_answer)?)?.death
+    }
+
+    /// Adds the messages and the work of disks that a request has caused up to a time, and the work of the other replicas.
+    fn add_replication(&mut self, request: usize, serve: usize, until: Time) {
         let reading = self.reading;
-        while let Some((record, parent)) = self.open.pop() {
-            if reading.time(record) > self.until {
-                continue;
-            }
-            for &effect in reading.effects(record) {
+        let mut open = vec![(request, serve)];
+        while let Some((record, parent)) = open.pop() {
+            for &effect in reading.effects(record).iter().filter(|_| reading.time(record) <= until) {
                 let next = match reading.tag(effect) {
-                    Some(Tag::Deliver | Tag::Drop) => self.message(effect, parent),
-                    Some(Tag::Disk) => Some(self.own(LegKind::Disk, record, effect, parent)),
-                    Some(Tag::WorkDone) => Some(self.own(LegKind::Work, record, effect, parent)),
-                    Some(Tag::Request) => {
-                        self.call(reading.record(effect).fact.c, Some(parent));
-                        None
+                    Some(Tag::Deliver | Tag::Drop) if reading.call_of(reading.record(effect)).is_none() => {
+                        self.add_message(effect, parent)
                     }
-                    // The reply to the call that is being served is its end; one to a call of a node's own goes on.
-                    Some(Tag::Answer) if reading.file.service(reading.record(effect).fact.a).is_some() => {
-                        Some(parent)
-                    }
+                    Some(Tag::Disk) => Some(self.add_own(LegKind::Disk, record, effect, parent)),
+                    // The work that follows other work is for another request.
+                    Some(Tag::WorkDone) if reading.tag(record) == Some(Tag::WorkDone) => None,
+                    Some(Tag::WorkDone) if parent == serve => Some(parent),
+                    Some(Tag::WorkDone) => Some(self.add_own(LegKind::Work, record, effect, parent)),
                     _ => None,
                 };
-                self.open.extend(next.map(|parent| (effect, parent)));
+                open.extend(next.map(|parent| (effect, parent)));
             }
         }
     }
 
-    fn finish(self) -> Vec<Leg<'a>> {
-        let Self { mut legs, unanswered, .. } = self;
-        let mut latest: Vec<_> = legs.iter().map(|leg| leg.end).collect();
-        for place in (0..legs.len()).rev() {
-            if let Some(parent) = legs[place].parent {
-                latest[parent] = latest[parent].max(latest[place]);
+    /// Adds the records that end work and waits, and those that begin deliveries.
+    fn add_ends_of_spans(&mut self) {
+        let (reading, records) = (self.reading, self.reading.file.records());
+        for leg in self.legs.iter().filter(|leg| leg.span.is_some()) {
+            let (tag, at) = match leg.kind {
+                LegKind::Work => (Tag::WorkDone, leg.end),
+                LegKind::Wait if matches!(leg.said, "step" | "backoff") => (Tag::Timer, leg.end),
+                LegKind::Delivery => (Tag::Answer, leg.start),
+                _ => continue,
+            };
+            let first = records.partition_point(|record| record.fact.time < at);
+            let instant = (first..records.len()).take_while(|&number| reading.time(number) == at);
+            let is_match = |&number: &usize| reading.tag(number) == Some(tag) && records[number].fact.a == leg.node;
+            let mut matches: Vec<_> = instant.filter(is_match).collect();
+            // Of several at one instant, only its causes and effects show which one belongs to the operation.
+            if matches.len() > 1 {
+                let neighbours =
+                    |number: usize| reading.effects(number).iter().copied().chain(reading.file.cause(number));
+                matches.retain(|&number| neighbours(number).any(|other| self.records.contains(&other)));
             }
+            self.records.extend(matches);
         }
-        for place in unanswered {
-            legs[place].end = latest[place];
-        }
-        legs
     }
 
-    /// A message; answers the leg that what it leads to is part of, if it arrived.
-    fn message(&mut self, end: usize, parent: usize) -> Option<usize> {
+    /// Adds a message, and returns the place of its leg if it arrived.
+    pub(super) fn add_message(&mut self, end: usize, parent: usize) -> Option<usize> {
         let message = self.reading.message(end)?;
-        if let Some(call) = self.reading.call_of(self.reading.record(end)) {
-            // A part of a call that died: told by the call, if it is not the one being served.
-            if self.reading.calls.get(&call).is_some_and(|call| call.lost_request == Some(end)) {
-                self.call(call, Some(parent));
-            }
-            return None;
-        }
+        let (nodes, times) = ((message.from, message.to), (message.sent, message.ended));
         let failure = message.death.map(str::to_owned);
-        self.legs.push(Leg {
-            kind: LegKind::Message,
-            node: message.from,
-            peer: message.to,
-            start: message.sent,
-            end: message.ended,
-            parent: Some(parent),
-            said: message.kind,
-            failure,
-        });
+        self.legs.push(Leg { failure, ..Leg::new(LegKind::Message, nodes, times, Some(parent), message.kind) });
+        self.records.insert(end);
         message.death.is_none().then_some(self.legs.len() - 1)
     }
 
-    /// Something that a node does by itself; answers the leg that what follows is part of.
-    fn own(&mut self, kind: LegKind, from: usize, to: usize, parent: usize) -> usize {
+    /// Adds work of a disk or a core between two records, and returns `parent`, of which their effects are parts too.
+    pub(super) fn add_own(&mut self, kind: LegKind, from: usize, to: usize, parent: usize) -> usize {
         let node = self.reading.record(to).fact.a;
-        let (start, end) = (self.reading.time(from), self.reading.time(to));
-        let said = match kind {
-            LegKind::Disk => "disk",
-            _ => "work",
-        };
-        self.legs.push(Leg { kind, node, peer: node, start, end, parent: Some(parent), said, failure: None });
+        let times = (self.reading.time(from), self.reading.time(to));
+        let said = if kind == LegKind::Disk { "disk" } else { "work" };
+        self.legs.push(Leg::new(kind, (node, node), times, Some(parent), said));
+        self.records.insert(to);
         parent
     }
 }

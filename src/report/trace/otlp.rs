@@ -1,19 +1,22 @@
 //! OTLP in JSON: each operation of a client is a trace.
 //!
-//! Its root is the operation, as a client of a database (`CLIENT`). Below it are the calls (`CLIENT`), the work on them (`SERVER`),
-//! messages between replicas (`PRODUCER`, from sending to receipt), disks and processors (`INTERNAL`). Each replica is a resource
+//! Its root is the operation, as a client of a database (`CLIENT`). Below it are the calls (`CLIENT`, or `PRODUCER` for a message to a
+//! queue), their serving (`SERVER`), deliveries to workers (`CONSUMER`), messages between replicas (`PRODUCER`, from sending to receipt),
+//! and work, waits and refusals (`INTERNAL`). Each replica is a resource
 //! (`service.name`, `service.instance.id`, `host.name`, `cloud.availability_zone`). Attributes follow OpenTelemetry's semantic
 //! conventions where these have one, else they begin with `partita.`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
 
-use crate::kernel::{Time, stable_hash_str};
+use crate::host::Request;
+use crate::kernel::{Gather, Time, stable_hash_str};
 
 use super::file::{TraceFile, TraceOperation};
-use super::legs::{Leg, LegKind};
+use super::legs::Leg;
 use super::reading::TraceReading;
+use super::stored_spans::{DEGRADED, LegKind};
 use super::window::Window;
 
 /// OpenTelemetry's numbers of span kinds.
@@ -21,6 +24,7 @@ const INTERNAL: u32 = 1;
 const SERVER: u32 = 2;
 const CLIENT: u32 = 3;
 const PRODUCER: u32 = 4;
+const CONSUMER: u32 = 5;
 
 /// The status of a span that failed.
 const ERROR: u32 = 2;
@@ -30,21 +34,25 @@ pub(super) fn write(file: &TraceFile, window: Window) -> String {
     let reading = TraceReading::new(file);
     // As texts: a tree of values would take many times their size.
     let mut spans: BTreeMap<u32, Vec<String>> = BTreeMap::new();
-    let mut made = 0;
+    let queues = queues(&reading);
     // Of this run alone: two runs of one scenario may stand beside each other in one tool.
     let run = stable_hash_str(&format!("{} {:016x}", file.header.scenario, file.trace.digest));
     let operations = file.header.operations.iter().enumerate();
     for (place, operation) in operations.filter(|(_, operation)| window.overlaps(operation.ends())) {
         let legs = reading.legs(operation);
-        // An operation that never left its client, since the run ended, has nothing to show.
-        let Some(client) = legs.first().map(|leg| leg.node) else { continue };
-        let trace = format!("{run:016x}{:016x}", place + 1);
-        let root = made + 1;
-        made += 1 + legs.len() as u64;
-        spans.entry(client).or_default().push(root_span(operation, &trace, root).to_string());
+        // In an older file, an operation without calls does not name its client.
+        let Some(client) = operation.client.or(legs.first().map(|leg| leg.node)) else { continue };
+        let (trace, root) = ids(run, place);
+        // It begins when it was due, before it waited for a session.
+        let start = legs.iter().map(|leg| leg.start).fold(operation.ends().0, Time::min);
+        spans.entry(client).or_default().push(root_span(operation, &trace, root, start).to_string());
         for (number, leg) in (root + 1..).zip(&legs) {
             let parent = leg.parent.map_or(root, |parent| root + 1 + parent as u64);
-            spans.entry(leg.node).or_default().push(span(file, leg, &trace, (number, parent)).to_string());
+            let mut span = span(file, leg, &queues, &trace, (number, parent));
+            if let Some((trace, root)) = leg.span.and_then(|span| span.shared).map(|place| ids(run, place)) {
+                span["links"] = json!([{ "traceId": trace, "spanId": format!("{root:016x}") }]);
+            }
+            spans.entry(leg.node).or_default().push(span.to_string());
         }
     }
     let scope = json!({ "name": "partita", "version": env!("CARGO_PKG_VERSION") });
@@ -54,6 +62,32 @@ pub(super) fn write(file: &TraceFile, window: Window) -> String {
     };
     let resources: Vec<_> = spans.into_iter().map(resource).collect();
     format!("{{\"resourceSpans\":[{}]}}\n", resources.join(","))
+}
+
+/// The id of the trace of the operation at this place, and that of its root span.
+fn ids(run: u64, place: usize) -> (String, u64) {
+    let number = (place as u64).wrapping_add(1);
+    (format!("{run:016x}{number:016x}"), number << 32)
+}
+
+/// The services that workers poll for messages.
+fn queues<'a>(reading: &TraceReading<'a>) -> BTreeSet<&'a str> {
+    let requests = reading.calls.values().filter_map(|call| Some(reading.record(call.request?)));
+    let polls = requests.filter(|request| reading.file.label(request).0 == Request::Take.kind());
+    polls.filter_map(|poll| reading.file.service(poll.fact.a)).gather()
+}
+
+fn messaging(operation: &str, name: &str, destination: &str) -> Vec<Value> {
+    vec![
+        text("messaging.system", "partita"),
+        text("messaging.operation.type", operation),
+        text("messaging.operation.name", name),
+        text("messaging.destination.name", destination),
+    ]
+}
+
+fn degraded() -> Value {
+    json!({ "key": "partita.degraded", "value": { "boolValue": true } })
 }
 
 fn resource(file: &TraceFile, node: u32) -> Vec<Value> {
@@ -73,7 +107,7 @@ fn text(key: &str, value: &str) -> Value {
     json!({ "key": key, "value": { "stringValue": value } })
 }
 
-fn root_span(operation: &TraceOperation, trace: &str, id: u64) -> Value {
+fn root_span(operation: &TraceOperation, trace: &str, id: u64, start: Time) -> Value {
     let name = operation.request.split(' ').next().unwrap_or("operation");
     let mut attributes = vec![
         text("db.system.name", "partita"),
@@ -84,12 +118,22 @@ fn root_span(operation: &TraceOperation, trace: &str, id: u64) -> Value {
     ];
     let reason = operation.reason.as_deref().filter(|_| !operation.is_answered());
     attributes.extend(reason.map(|reason| text("error.type", reason)));
-    finished(trace, (id, None), (name, CLIENT), operation.ends(), attributes, reason)
+    attributes.extend(operation.degraded.then(degraded));
+    finished(trace, (id, None), (name, CLIENT), (start, operation.ends().1), attributes, reason)
 }
 
-fn span(file: &TraceFile, leg: &Leg<'_>, trace: &str, (id, parent): (u64, u64)) -> Value {
+fn span(file: &TraceFile, leg: &Leg<'_>, queues: &BTreeSet<&str>, trace: &str, (id, parent): (u64, u64)) -> Value {
     let peer = file.name(leg.peer);
+    let service = file.service(leg.peer).unwrap_or(&peer);
     let (kind, name, mut attributes) = match leg.kind {
+        LegKind::Call if queues.contains(service) => {
+            let is_acknowledgement = leg.said == "acknowledge";
+            let (kind, operation) = if is_acknowledgement { (CLIENT, "settle") } else { (PRODUCER, "send") };
+            let mut about = messaging(operation, leg.said, service);
+            about.push(text("server.address", &peer));
+            (kind, format!("{operation} {service}"), about)
+        }
+        LegKind::Delivery => (CONSUMER, format!("process {service}"), messaging("process", "process", service)),
         LegKind::Call => {
             let about = vec![text("server.address", &peer), text("rpc.system.name", "partita")];
             (CLIENT, format!("call {peer}"), about)
@@ -98,18 +142,15 @@ fn span(file: &TraceFile, leg: &Leg<'_>, trace: &str, (id, parent): (u64, u64)) 
             let about = vec![text("client.address", &peer), text("rpc.system.name", "partita")];
             (SERVER, leg.said.to_owned(), about)
         }
-        LegKind::Message => {
-            let about = vec![
-                text("messaging.system", "partita"),
-                text("messaging.operation.type", "send"),
-                text("messaging.operation.name", leg.said),
-                text("messaging.destination.name", &peer),
-            ];
-            (PRODUCER, format!("{} {peer}", leg.said), about)
-        }
+        LegKind::Message => (PRODUCER, format!("{} {peer}", leg.said), messaging("send", leg.said, &peer)),
+        LegKind::Wait => (INTERNAL, format!("wait {}", leg.said), Vec::new()),
+        LegKind::Failure => (INTERNAL, "refusal".to_owned(), Vec::new()),
         LegKind::Disk | LegKind::Work => (INTERNAL, leg.said.to_owned(), Vec::new()),
     };
     attributes.extend(leg.failure.as_ref().map(|failure| text("error.type", failure)));
+    if let Some(span) = leg.span.filter(|span| !span.outcome.is_empty() && !span.is_error()) {
+        attributes.push(if span.outcome == DEGRADED { degraded() } else { text("partita.outcome", &span.outcome) });
+    }
     let times = (leg.start, leg.end);
     finished(trace, (id, Some(parent)), (&name, kind), times, attributes, leg.failure.as_deref())
 }

@@ -3,7 +3,7 @@
 use partita_host::{NodeId, RequestSpan, SpanKind, SpanOutcome};
 use partita_kernel::{Span, Time};
 
-use super::Explainer;
+use super::explainer::Explainer;
 
 /// A use of time.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -15,9 +15,9 @@ pub(super) enum TimeUse {
     Within(SpanKind),
 }
 
-/// A stretch of a critical path.
+/// A segment of a critical path.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Stretch {
+pub(super) struct PathSegment {
     pub(super) used: TimeUse,
     /// The span that it is part of.
     pub(super) span: usize,
@@ -27,21 +27,21 @@ pub(super) struct Stretch {
     pub(super) to: Time,
 }
 
-impl Stretch {
+impl PathSegment {
     pub(super) fn length(&self) -> Span {
         self.to.since(self.from)
     }
 }
 
 impl Explainer<'_> {
-    /// The stretches that cover a span exactly once, in no particular order.
-    pub(super) fn critical_path(&self, span: usize) -> Vec<Stretch> {
+    /// The segments that cover a span exactly once, in no particular order.
+    pub(super) fn critical_path(&self, span: usize) -> Vec<PathSegment> {
         let spans = self.trees.all();
         let (mut path, mut open) = (Vec::new(), vec![(span, spans[span].start, spans[span].end)]);
         while let Some((index, from, to)) = open.pop() {
             let span = &spans[index];
             let mut add = |used, node, from, to| {
-                path.extend((from < to).then_some(Stretch { used, span: index, node, from, to }))
+                path.extend((from < to).then_some(PathSegment { used, span: index, node, from, to }))
             };
             if span.kind == SpanKind::Call {
                 let serve = self.trees.children(index).next();

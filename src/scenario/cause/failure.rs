@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use partita_host::{CallLoss, NodeId, Request, RequestSpan, SpanKind, SpanOutcome};
 use partita_kernel::{Span, Time};
 
-use super::Explainer;
-use super::critical_path::{Stretch, TimeUse};
+use super::critical_path::{PathSegment, TimeUse};
+use super::explainer::Explainer;
 
 /// A kind of cause.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -137,8 +137,8 @@ impl<'a> Explainer<'a> {
     fn search_timeout(&self, index: usize, request: &'a Request) -> SearchStep<'a> {
         let (spans, path) = (self.trees.all(), self.critical_path(index));
         let span = &spans[index];
-        let lost = path.iter().find(|stretch| stretch.used == TimeUse::LostCall && stretch.to == span.end);
-        let Some(&stretch) = lost.or_else(|| self.longest_part(&path)) else {
+        let lost = path.iter().find(|segment| segment.used == TimeUse::LostCall && segment.to == span.end);
+        let Some(&segment) = lost.or_else(|| self.longest_part(&path)) else {
             return SearchStep::Found(self.cause_at(
                 CauseKind::Ended(SpanOutcome::TimedOut),
                 span.node,
@@ -146,22 +146,22 @@ impl<'a> Explainer<'a> {
                 request,
             ));
         };
-        if let Some(failed) = self.failure_behind(&stretch) {
+        if let Some(failed) = self.failure_behind(&segment) {
             return SearchStep::Descend(failed, spans[failed].end);
         }
-        let part = &spans[stretch.span];
+        let part = &spans[segment.span];
         let name = self.trees.name_of(part).filter(|_| part.kind == SpanKind::GuardWait);
-        let Stretch { used, node, from, to, .. } = stretch;
+        let PathSegment { used, node, from, to, .. } = segment;
         let cause = Cause { kind: CauseKind::Slow(used), node, behind: part.peer, name, from, to, request };
         let call = part.parent().filter(|_| used == TimeUse::Within(SpanKind::Serve));
         SearchStep::Found(call.map_or(cause, |call| self.of_whole_service(cause, call)))
     }
 
-    /// The failure of which a stretch is the price: a lost call, or the attempt before a backoff.
-    pub(super) fn failure_behind(&self, stretch: &Stretch) -> Option<usize> {
-        let span = &self.trees.all()[stretch.span];
-        match stretch.used {
-            TimeUse::LostCall => Some(stretch.span),
+    /// The failure of which a segment is the price: a lost call, or the attempt before a backoff.
+    pub(super) fn failure_behind(&self, segment: &PathSegment) -> Option<usize> {
+        let span = &self.trees.all()[segment.span];
+        match segment.used {
+            TimeUse::LostCall => Some(segment.span),
             TimeUse::Within(SpanKind::Backoff) => {
                 self.last_failure(span.parent()?, span.start).map(|(failed, _)| failed)
             }
@@ -169,14 +169,14 @@ impl<'a> Explainer<'a> {
         }
     }
 
-    /// The longest stretch of the use that took the most time at one service.
-    fn longest_part<'p>(&self, path: &'p [Stretch]) -> Option<&'p Stretch> {
-        let key = |stretch: &Stretch| (stretch.used, self.service(stretch.node));
+    /// The longest segment of the use that took the most time at one service.
+    fn longest_part<'p>(&self, path: &'p [PathSegment]) -> Option<&'p PathSegment> {
+        let key = |segment: &PathSegment| (segment.used, self.service(segment.node));
         let mut totals = BTreeMap::<_, Span>::new();
-        for stretch in path {
-            let total = totals.entry(key(stretch)).or_default();
-            *total = *total + stretch.length();
+        for segment in path {
+            let total = totals.entry(key(segment)).or_default();
+            *total = *total + segment.length();
         }
-        path.iter().max_by_key(|stretch| (totals[&key(stretch)], stretch.length(), stretch.to))
+        path.iter().max_by_key(|segment| (totals[&key(segment)], segment.length(), segment.to))
     }
 }

@@ -4,44 +4,25 @@
 //! of its requests, there is no account.
 
 mod critical_path;
+mod explainer;
 mod failure;
 mod faults;
 mod replicas;
 mod sentences;
 mod time_shares;
 
-use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
 
 use partita_check::Phase;
-use partita_fault::FaultReport;
-use partita_host::{NodeId, Simulation, SpanTrees};
 use partita_kernel::{Span, Time};
-use partita_load::{History, Operation};
+use partita_load::Operation;
 
-use super::model::Scenario;
-use super::reach::Reach;
 use super::strain::StrainJudge;
-use sentences::{Account, Subject};
+pub(crate) use explainer::Explainer;
+use sentences::{Account, FailureSubject};
 
 /// The share of the answered requests that the note on the slowest ones is about: one in this many.
 const SLOWEST: usize = 100;
-
-/// The record of a finished run.
-pub(super) struct Explainer<'a> {
-    scenario: &'a Scenario,
-    simulation: &'a Simulation,
-    trees: &'a SpanTrees,
-    history: &'a History,
-    faults: &'a [FaultReport],
-    reach: &'a Reach,
-    /// The service of each node.
-    services: Vec<Option<usize>>,
-    /// For each service, the periods without a leader.
-    leaderless: Vec<OnceCell<Vec<(Time, Time)>>>,
-    /// The kind of the largest cause of each check that was explained, by the name of the check.
-    largest: RefCell<BTreeMap<String, String>>,
-}
 
 /// What went wrong with the requests that are explained.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -53,44 +34,6 @@ pub(super) enum Symptom {
 }
 
 impl<'a> Explainer<'a> {
-    pub(super) fn new(
-        scenario: &'a Scenario,
-        simulation: &'a Simulation,
-        (trees, history): (&'a SpanTrees, &'a History),
-        faults: &'a [FaultReport],
-        reach: &'a Reach,
-    ) -> Self {
-        let mut services = vec![None; simulation.nodes().count()];
-        for (place, service) in scenario.services.iter().enumerate() {
-            simulation.replicas(&service.name).for_each(|node| services[node.0 as usize] = Some(place));
-        }
-        let leaderless = vec![OnceCell::new(); scenario.services.len()];
-        Self {
-            scenario,
-            simulation,
-            trees,
-            history,
-            faults,
-            reach,
-            services,
-            leaderless,
-            largest: RefCell::default(),
-        }
-    }
-
-    fn service(&self, node: NodeId) -> Option<usize> {
-        self.services[node.0 as usize]
-    }
-
-    /// The wanted operations, each with the root of its tree.
-    fn operations(&self, is_wanted: impl Fn(&Operation) -> bool) -> Vec<(&'a Operation, usize)> {
-        let roots: Vec<_> = self.history.clients.iter().map(|client| self.trees.roots_of(client)).collect();
-        let wanted = self.history.operations.iter().filter(|operation| is_wanted(operation));
-        wanted
-            .filter_map(|operation| Some((operation, roots[operation.client as usize](operation.number)?)))
-            .collect()
-    }
-
     /// The account for the check with this name: why some of the operations that it is about have a symptom.
     pub(super) fn explain(
         &self,
@@ -112,7 +55,8 @@ impl<'a> Explainer<'a> {
         };
         let account = Account { explainer: self, load, phase };
         let causes = failed.iter().map(|&(operation, root)| self.cause_of(root, &operation.request)).collect();
-        let mut parts = [account.of_failures(causes, Subject::Requests(adjective)), account.of_late_answers(&late)];
+        let mut parts =
+            [account.of_failures(causes, FailureSubject::Requests(adjective)), account.of_late_answers(&late)];
         if late.len() > failed.len() {
             parts.reverse();
         }

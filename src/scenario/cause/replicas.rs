@@ -4,8 +4,8 @@ use partita_check::LEADER;
 use partita_host::{CallLoss, NodeId, SpanKind, SpanOutcome};
 use partita_kernel::{Arrange, Span, Time};
 
-use super::Explainer;
 use super::critical_path::TimeUse;
+use super::explainer::Explainer;
 use super::failure::{Cause, CauseKind};
 
 impl<'a> Explainer<'a> {

@@ -9,8 +9,8 @@ use partita_kernel::{Arrange, Gather, Span, Time};
 use partita_load::Operation;
 
 use super::super::strain::StrainJudge;
-use super::Explainer;
-use super::critical_path::{Stretch, TimeUse};
+use super::critical_path::{PathSegment, TimeUse};
+use super::explainer::Explainer;
 use super::failure::{Cause, CauseKind};
 use super::faults::{Whereabouts, active_at, named};
 use crate::faults::Harm;
@@ -24,6 +24,9 @@ const SMALLEST: usize = 10;
 /// From this share of the time on, in percent, cores have no time left.
 const BUSY: u128 = 85;
 
+/// The time before a fault that shows whether an overload began with it.
+const RECENT: Span = Span::from_secs(2);
+
 /// The effects of the faults that can keep the replicas of a service from each other.
 const SEPARATING: [Harm; 3] = [Harm::Kills, Harm::Halts, Harm::Cuts];
 
@@ -32,7 +35,7 @@ pub(super) type Explanation = (String, String);
 
 /// The failures that an account is about.
 #[derive(Clone, Copy)]
-pub(super) enum Subject {
+pub(super) enum FailureSubject {
     /// Operations of clients, with an adjective.
     Requests(&'static str),
     /// The failed calls that made a guard refuse or a caller back off.
@@ -62,13 +65,13 @@ fn with_fault(faults: &[&FaultReport], clause: impl FnOnce(String) -> String) ->
 
 impl<'a> Account<'_, 'a> {
     /// The largest groups of failures with one cause, and the number of the others.
-    pub(super) fn of_failures(&self, causes: Vec<Cause<'a>>, subject: Subject) -> Option<Explanation> {
+    pub(super) fn of_failures(&self, causes: Vec<Cause<'a>>, subject: FailureSubject) -> Option<Explanation> {
         let total = causes.len();
         let mut groups = self.groups(&causes, true);
         if groups.first()?.len() * 2 < total {
             groups = self.groups(&causes, false);
         }
-        let shown = if matches!(subject, Subject::Requests(_)) { GROUPS } else { 1 };
+        let shown = if matches!(subject, FailureSubject::Requests(_)) { GROUPS } else { 1 };
         let mut told = 0;
         let mut sentences = Vec::new();
         for group in groups.iter().take(shown) {
@@ -78,18 +81,22 @@ impl<'a> Account<'_, 'a> {
             told += group.len();
             let count = group.len();
             let counted = match subject {
-                Subject::Requests(adjective) if total == 1 => format!("The one {adjective} request"),
-                Subject::Requests(adjective) if count == total => format!("All {total} {adjective} requests"),
-                Subject::Requests(adjective) if count == told => format!("{count} of {total} {adjective} requests"),
-                Subject::Requests(_) => format!("Another {count}"),
-                Subject::EarlierFailures if total == 1 => "The one call that failed before that".to_owned(),
-                Subject::EarlierFailures if count == total => format!("The {total} calls that failed before that"),
-                Subject::EarlierFailures => format!("{count} of the {total} calls that failed before that"),
+                FailureSubject::Requests(adjective) if total == 1 => format!("The one {adjective} request"),
+                FailureSubject::Requests(adjective) if count == total => format!("All {total} {adjective} requests"),
+                FailureSubject::Requests(adjective) if count == told => {
+                    format!("{count} of {total} {adjective} requests")
+                }
+                FailureSubject::Requests(_) => format!("Another {count}"),
+                FailureSubject::EarlierFailures if total == 1 => "The one call that failed before that".to_owned(),
+                FailureSubject::EarlierFailures if count == total => {
+                    format!("The {total} calls that failed before that")
+                }
+                FailureSubject::EarlierFailures => format!("{count} of the {total} calls that failed before that"),
             };
             sentences.push(format!("{counted} {}", self.predicate(group, subject)));
         }
         match total - told {
-            _ if matches!(subject, Subject::EarlierFailures) => {}
+            _ if matches!(subject, FailureSubject::EarlierFailures) => {}
             0 => {}
             1 => sentences.push("One had another cause.".to_owned()),
             others => sentences.push(format!("The other {others} had other causes.")),
@@ -129,12 +136,12 @@ impl<'a> Account<'_, 'a> {
     }
 
     /// What happened to a group of failures, from the verb on.
-    fn predicate(&self, group: &[Cause<'a>], subject: Subject) -> String {
+    fn predicate(&self, group: &[Cause<'a>], subject: FailureSubject) -> String {
         let (first, nodes) = (group[0], nodes_of(group));
         let (who, faults) = (self.explainer.who(&nodes), self.explainer.faults);
         let (were, their) = if group.len() == 1 { ("was", "its") } else { ("were", "their") };
         let guard = first.name.unwrap_or("guard").replace('_', " ");
-        let is_detailed = matches!(subject, Subject::Requests(_));
+        let is_detailed = matches!(subject, FailureSubject::Requests(_));
         let behind = || if is_detailed { self.behind_guard(group) } else { String::new() };
         match first.kind {
             CauseKind::Lost(loss) => self.loss(loss, group, &nodes),
@@ -142,6 +149,8 @@ impl<'a> Account<'_, 'a> {
             CauseKind::NoLeader => self.no_leader(group),
             CauseKind::RefusedAtEntry => match self.saturation(&nodes, &places_of(group)) {
                 Some(saturation) => format!("{were} turned away by {who}{saturation}"),
+                // `max_concurrent` is a bulkhead too.
+                None if guard == "bulkhead" => format!("{were} turned away by {who}, which was full.{}", behind()),
                 None => format!("{were} turned away at the entry of {who}, by its {guard}.{}", behind()),
             },
             CauseKind::RefusedByGuard => format!("{were} refused by the {guard} of {who}.{}", behind()),
@@ -241,7 +250,12 @@ impl<'a> Account<'_, 'a> {
             others => format!(", and {others} more times for less"),
         };
         // A leader that is cut off steps down some time after the fault has begun.
-        let due_to = with_fault(&self.separating(replicas, (start, end)), |fault| format!(", due to {fault}"));
+        let due_to = named(&self.separating(replicas, (start, end))).map(|fault| format!(", due to {fault}"));
+        let due_to = due_to.unwrap_or_else(|| {
+            let places: Vec<_> = replicas.iter().map(|&replica| (replica, (start, end))).collect();
+            let active = active_at(self.explainer.faults, &places, &[Harm::Slows, Harm::Loses]);
+            with_fault(&active, |fault| format!(", during {fault}"))
+        });
         let since = if start == Time::ZERO { "the start".to_owned() } else { start.to_string() };
         format!("found no leader: \"{name}\" had none for {} from {since}{due_to}{others}.", end.since(start))
     }
@@ -275,6 +289,7 @@ impl<'a> Account<'_, 'a> {
         let first = places.iter().map(|&(_, (_, to))| to).min();
         let began = |fault: &&FaultReport| fault.touched > 0 && fault.start.is_some_and(|start| Some(start) <= first);
         let last = self.explainer.faults.iter().filter(began).max_by_key(|fault| fault.start);
+        let last = last.filter(|fault| fault.start.is_some_and(|start| self.was_calm(nodes, start)));
         let trigger = last.map_or(String::new(), |last| {
             with_fault(&[last], |fault| match last.end.filter(|_| self.phase == Phase::After) {
                 Some(end) => format!(" The overload has outlived its trigger: {fault} ended at {end}."),
@@ -284,6 +299,26 @@ impl<'a> Account<'_, 'a> {
         (busy >= BUSY).then(|| {
             format!(", which could not keep up: {its} cores were busy {busy}% of the time{waiting}.{trigger}")
         })
+    }
+
+    /// Whether these nodes kept up shortly before an instant. The share of the requests that wait is about that of the time in which a
+    /// server is busy.
+    fn was_calm(&self, nodes: &[NodeId], until: Time) -> bool {
+        let (trees, spans) = (self.explainer.trees, self.explainer.trees.all());
+        let is_recent = |span: &RequestSpan| span.start < until && until.since(span.start) <= RECENT;
+        let is_request = |span: &RequestSpan| matches!(span.kind, SpanKind::Serve | SpanKind::Delivery);
+        let requests =
+            spans.iter().enumerate().filter(|(_, it)| is_request(it) && is_recent(it) && nodes.contains(&it.node));
+        let is_delay = |child: usize| {
+            matches!(
+                spans[child].kind,
+                SpanKind::CoreWait | SpanKind::EntryWait | SpanKind::HostWait | SpanKind::Failure
+            )
+        };
+        let (all, delayed) = requests.fold((0, 0), |(all, delayed), (index, _)| {
+            (all + 1, delayed + u128::from(trees.children(index).any(is_delay)))
+        });
+        delayed * 100 <= all * BUSY
     }
 
     /// Why a guard refused or delayed a group of requests: the failures that it had seen, or what those did that it had admitted.
@@ -316,13 +351,13 @@ impl<'a> Account<'_, 'a> {
                         && cause.kind == CauseKind::RefusedAtEntry
                         && sites.iter().any(|site| site.0 == cause.node)
                 };
-                let account =
-                    self.of_failures(causes.filter(|cause| !is_own(cause)).collect(), Subject::EarlierFailures);
+                let account = self
+                    .of_failures(causes.filter(|cause| !is_own(cause)).collect(), FailureSubject::EarlierFailures);
                 account.map_or(String::new(), |(_, sentences)| format!(" {sentences}"))
             }
             _ => {
                 let admitted = guarded.filter(|&index| spans[index].end >= first);
-                let is_inside = |it: &Stretch| {
+                let is_inside = |it: &PathSegment| {
                     !(is_entry
                         && it.used == TimeUse::Within(SpanKind::EntryWait)
                         && explainer.service(it.node) == explainer.service(group[0].node))
@@ -331,7 +366,7 @@ impl<'a> Account<'_, 'a> {
                 let Some((largest, percent)) = shares.0.first().zip(shares.percentages().first().copied()) else {
                     return String::new();
                 };
-                let places: Vec<_> = largest.stretches.iter().map(|it| (it.node, (it.from, it.to))).collect();
+                let places: Vec<_> = largest.segments.iter().map(|it| (it.node, (it.from, it.to))).collect();
                 let (nodes, used) = (largest.nodes(), largest.used);
                 let (place, condition) =
                     (explainer.use_in_words(used, &nodes, largest.guard), self.condition(used, &nodes, &places));
@@ -353,11 +388,11 @@ impl<'a> Account<'_, 'a> {
             format!("The {} late answers took {mean} on average", late.len())
         };
         let (nodes, used) = (largest.nodes(), largest.used);
-        // Stretches weigh by their length: the few long ones show the cause.
+        // Segments weigh by their length: the few long ones show the cause.
         let long = largest
-            .stretches
+            .segments
             .iter()
-            .filter(|it| u128::from(it.length().as_nanos()) * largest.stretches.len() as u128 >= largest.nanos);
+            .filter(|it| u128::from(it.length().as_nanos()) * largest.segments.len() as u128 >= largest.nanos);
         let places: Vec<_> = long.map(|it| (it.node, (it.from, it.to))).collect();
         let detail = match used {
             TimeUse::LostCall | TimeUse::Within(SpanKind::Backoff) => {
@@ -378,11 +413,11 @@ impl<'a> Account<'_, 'a> {
     fn failures_before(&self, operations: &[(&'a Operation, usize)], used: TimeUse) -> Option<Explanation> {
         let (explainer, mut causes) = (self.explainer, Vec::new());
         for &(operation, root) in operations {
-            let stretches = explainer.critical_path(root).into_iter().filter(|stretch| stretch.used == used);
-            let failed = stretches.filter_map(|stretch| explainer.failure_behind(&stretch));
+            let segments = explainer.critical_path(root).into_iter().filter(|segment| segment.used == used);
+            let failed = segments.filter_map(|segment| explainer.failure_behind(&segment));
             causes.extend(failed.map(|span| explainer.cause_of(span, &operation.request)));
         }
-        self.of_failures(causes, Subject::EarlierFailures)
+        self.of_failures(causes, FailureSubject::EarlierFailures)
     }
 }
 

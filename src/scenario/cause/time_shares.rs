@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use partita_host::{NodeId, SpanKind};
 use partita_kernel::{Arrange, Gather};
 
-use super::Explainer;
-use super::critical_path::{Stretch, TimeUse};
+use super::critical_path::{PathSegment, TimeUse};
+use super::explainer::Explainer;
 
 /// The number of uses that a sentence names.
 const NAMED: usize = 3;
@@ -16,13 +16,13 @@ pub(super) struct TimeShare<'a> {
     pub(super) used: TimeUse,
     /// The guard that was waited for.
     pub(super) guard: Option<&'a str>,
-    pub(super) stretches: Vec<Stretch>,
+    pub(super) segments: Vec<PathSegment>,
     pub(super) nanos: u128,
 }
 
 impl TimeShare<'_> {
     pub(super) fn nodes(&self) -> Vec<NodeId> {
-        self.stretches.iter().map(|stretch| stretch.node).gather::<BTreeSet<_>>().into_iter().collect()
+        self.segments.iter().map(|segment| segment.node).gather::<BTreeSet<_>>().into_iter().collect()
     }
 }
 
@@ -34,16 +34,16 @@ impl<'a> Explainer<'a> {
     pub(super) fn time_shares(
         &self,
         spans: impl Iterator<Item = usize>,
-        counts: impl Fn(&Stretch) -> bool,
+        counts: impl Fn(&PathSegment) -> bool,
     ) -> TimeShares<'a> {
         let mut shares = BTreeMap::new();
-        for stretch in spans.flat_map(|span| self.critical_path(span)).filter(counts) {
-            let span = &self.trees.all()[stretch.span];
-            let (used, guard) = (stretch.used, self.trees.name_of(span).filter(|_| span.kind == SpanKind::GuardWait));
-            let share = shares.entry((used, self.service(stretch.node), guard));
-            let share = share.or_insert_with(|| TimeShare { used, guard, stretches: Vec::new(), nanos: 0 });
-            share.nanos += u128::from(stretch.length().as_nanos());
-            share.stretches.push(stretch);
+        for segment in spans.flat_map(|span| self.critical_path(span)).filter(counts) {
+            let span = &self.trees.all()[segment.span];
+            let (used, guard) = (segment.used, self.trees.name_of(span).filter(|_| span.kind == SpanKind::GuardWait));
+            let share = shares.entry((used, self.service(segment.node), guard));
+            let share = share.or_insert_with(|| TimeShare { used, guard, segments: Vec::new(), nanos: 0 });
+            share.nanos += u128::from(segment.length().as_nanos());
+            share.segments.push(segment);
         }
         let mut shares: Vec<_> = shares.into_values().collect();
         shares.arrange_by_key(|share| std::cmp::Reverse(share.nanos));

@@ -12,10 +12,25 @@ const NAMES_WIDE = 250;
 /** What each kind of leg looks like and is called. @type {Record<string, { tone: string, says: string }>} */
 const LEG_KINDS = {
     call: { tone: 'k0', says: 'call' },
-    serve: { tone: 'k2', says: 'work on it' },
+    serve: { tone: 'k2', says: 'serving' },
+    delivery: { tone: 'k2', says: 'delivery' },
     message: { tone: 'k4', says: 'message' },
     disk: { tone: 'k3', says: 'disk' },
     work: { tone: 'k5', says: 'processor' },
+    wait: { tone: 'k1', says: 'wait' },
+    failure: { tone: 'loss', says: 'refusal' },
+};
+
+/** What a node does during each kind of wait; any other name is that of a guard. @type {Record<string, string>} */
+const WAITS = {
+    queue: 'holds the message',
+    step: 'waits',
+    session: 'waits for a session',
+    entry: 'lets it wait',
+    core: 'waits for a core',
+    process: 'is busy or paused',
+    backoff: 'backs off',
+    shared: 'waits for shared work',
 };
 
 /**
@@ -30,6 +45,12 @@ function legWords(run, leg) {
             return `${node} asks ${peer}`;
         case 'serve':
             return `${node} serves`;
+        case 'delivery':
+            return `${node} takes it from ${peer}`;
+        case 'wait':
+            return `${node} ${WAITS[leg.said] ?? `waits for its ${leg.said.replaceAll('_', ' ')}`}`;
+        case 'failure':
+            return `${node} refuses`;
         case 'message':
             return `${leg.said}: ${node} → ${peer}`;
         default:
@@ -61,6 +82,16 @@ function inOrder(legs) {
         open.push(...(parts.get(place) ?? []).sort((a, b) => legs[b].start - legs[a].start));
     }
     return order;
+}
+
+/**
+ * When an operation was due: before its invocation if it waited for a session.
+ * @param {import('./model.js').Run} run
+ * @param {number} operation
+ * @param {import('./model.js').Leg[]} legs
+ */
+function startOf(run, operation, legs) {
+    return legs.reduce((first, leg) => Math.min(first, leg.start), run.operations.invoked[operation]);
 }
 
 class Requests {
@@ -139,7 +170,7 @@ class Requests {
         const used = Object.entries(LEG_KINDS).filter(([kind]) => legs.some((leg) => leg.kind === kind));
         const key = used.map(([, { tone, says }]) => element('span', { class: 'chip still' }, element('span', { class: 'swatch', style: `background: var(--${tone})` }), says));
         const order = inOrder(legs);
-        const zero = this.run.operations.invoked[operation];
+        const zero = startOf(this.run, operation, legs);
         const rows = order.map((place) => {
             const leg = legs[place];
             return [legWords(this.run, leg), timeWords(leg.start - zero), timeWords(leg.end - leg.start), leg.failure ?? ''];
@@ -154,8 +185,8 @@ class Requests {
      * @param {number[]} order
      */
     waterfall(operation, legs, order) {
-        const { invoked, completed } = this.run.operations;
-        const zero = invoked[operation];
+        const { completed } = this.run.operations;
+        const zero = startOf(this.run, operation, legs);
         const length = Math.max(legs.reduce((last, leg) => Math.max(last, leg.end), completed[operation]) - zero, 1);
         const names = Math.min(NAMES_WIDE, this.width * 0.4);
         const x = (/** @type {number} */ time) => names + ((time - zero) / length) * (this.width - names - 70);
@@ -202,7 +233,7 @@ class Requests {
 export const REQUESTS = {
     id: 'requests',
     title: 'Requests',
-    lead: 'The slowest operations and those that were not answered, each with its legs: the client’s calls, the work on them, messages between replicas, disks.',
+    lead: 'The slowest operations and those that were not answered, each with its legs: calls, waits, work, deliveries from queues, messages between replicas, and disks.',
     requests: null,
     isWanted: (run) => run.requests.length > 0,
     mount(place, run, bus) {

@@ -2,8 +2,8 @@
 
 use super::*;
 use crate::host::Tag;
-use crate::report::trace::legs::LegKind;
 use crate::report::trace::reading::TraceReading;
+use crate::report::trace::stored_spans::LegKind;
 
 #[test]
 fn a_chain_goes_from_the_first_cause_to_the_event() {

@@ -1,0 +1,182 @@
+//! The record of each request is complete, and the accounts that are made from it add up and name the right cause.
+
+use std::collections::BTreeSet;
+
+use partita::explore::shrink;
+use partita::host::{Request, SpanKind};
+use partita::kernel::Span;
+use partita::load::Operation;
+use partita::scenario::{Registry, Run};
+use serde_json::{Value as Json, json};
+
+use super::{each_with, for_all, healthy, read, remove, run, traced};
+
+#[test]
+fn every_call_is_in_the_tree_of_its_request_or_is_background_work() {
+    for_all(|file| {
+        let run = traced(file);
+        let (trees, history) = (run.recording.spans().expect("spans"), run.history());
+        let spans = trees.all();
+        let calls: Vec<_> = (0..spans.len()).filter(|&index| spans[index].kind == SpanKind::Call).collect();
+        let numbers: BTreeSet<_> = calls.iter().map(|&index| spans[index].call()).collect();
+        assert_eq!((calls.len(), numbers.len()), (run.exchanges.len(), run.exchanges.len()));
+        let mut operations = vec![None; spans.len()];
+        for (client, name) in history.clients.iter().enumerate() {
+            let root_of = trees.roots_of(name);
+            for operation in history.operations.iter().filter(|it| it.client as usize == client) {
+                let root = root_of(operation.number).expect("each operation has a tree");
+                assert_eq!(operations[root].replace(operation), None);
+            }
+        }
+        for index in 0..spans.len() {
+            operations[index] = operations[index].or(spans[index].parent().and_then(|parent| operations[parent]));
+        }
+        let has_caches = file.to_string().contains("\"cache\"");
+        for (&index, exchange) in calls.iter().zip(&run.exchanges) {
+            let (span, request) = (&spans[index], &exchange.asked.0);
+            assert_eq!((span.node, span.peer), (exchange.caller, exchange.callee));
+            assert!(span.parent().is_none_or(|parent| spans[parent].node == span.node), "{exchange:?}");
+            // Every generated service passes on the request that it got, so a call in the wrong tree has the wrong request.
+            match operations[index].filter(|_| request.key().is_some()) {
+                Some(operation) if matches!(request, Request::Forget { .. } | Request::Fill { .. }) => {
+                    assert_eq!(operation.request.key(), request.key())
+                }
+                Some(operation) => assert_eq!(&operation.request, request, "{exchange:?}"),
+                // Only polls, a cache's own work and what follows from that are for no request.
+                None if span.parent().is_none() => {
+                    let service = run.homes[span.node.0 as usize].service.as_ref().expect("no client");
+                    let is_of_cache = file["services"][service].get("cache").is_some();
+                    assert!(is_of_cache || *request == Request::Take, "{exchange:?}");
+                }
+                None => assert!(has_caches || request.key().is_none(), "{exchange:?}"),
+            }
+        }
+        true
+    });
+}
+
+/// The operations that an expectation for the whole run is about.
+fn counted<'r>(run: &'r Run, file: &Json) -> Vec<&'r Operation> {
+    let scenario = read(file);
+    let load = scenario.warm_up.as_nanos()..scenario.duration.as_nanos();
+    run.history().operations.iter().filter(|it| load.contains(&it.intended.as_nanos())).collect()
+}
+
+/// The account of the only expectation, which is this one.
+fn account(file: &Json, expectation: Json) -> (Run, String) {
+    let mut file = file.clone();
+    file["hypothesis"] = json!({ "always": [expectation] });
+    let run = run(&file);
+    let check = run.checks.iter().find(|check| expectation.get(check.name.as_str()).is_some()).expect("the check");
+    let account = check.explanation.lines().next().unwrap_or_default().to_owned();
+    (run, account)
+}
+
+fn failures(file: &Json) -> (Run, String) {
+    account(file, json!({ "availability": { "at_least": "100%" } }))
+}
+
+#[test]
+fn the_counts_of_the_causes_sum_to_the_failed_requests() {
+    for_all(|file| {
+        let (run, account) = failures(file);
+        let failed = counted(&run, file).iter().filter(|it| !it.outcome.is_answered()).count();
+        let count = |sentence: &str| match sentence.split(' ').collect::<Vec<_>>()[..] {
+            ["The", "one", "unanswered", ..] | ["One", "had", ..] => Some(1),
+            ["All", count, "unanswered", ..] | [count, "of", _, "unanswered", ..] => count.parse::<usize>().ok(),
+            ["Another", count, ..] | ["The", "other", count, ..] => count.parse().ok(),
+            _ => None,
+        };
+        assert_eq!(account.split(". ").filter_map(count).sum::<usize>(), failed, "{account}");
+        failed > 0
+    });
+}
+
+#[test]
+fn the_parts_of_the_critical_paths_sum_to_the_latencies() {
+    for_all(|file| {
+        let (run, account) = account(file, json!({ "latency": { "quantile": 1, "at_most": "1us" } }));
+        let answered = counted(&run, file).into_iter().filter(|it| it.outcome.is_answered());
+        let late: Vec<_> =
+            answered.map(|it| it.completed.since(it.intended).as_nanos()).filter(|&it| it > 1_000).collect();
+        if late.len() < 2 {
+            return false;
+        }
+        let mean = Span::from_nanos(late.iter().sum::<u64>() / late.len() as u64 / 1_000 * 1_000);
+        let beginning = format!("The {} late answers took {mean} on average: ", late.len());
+        let (_, shares) = account.split_once(&beginning).unwrap_or_else(|| panic!("{beginning}\n{account}"));
+        let shares = shares.split(". ").next().expect("a sentence").split(' ');
+        assert_eq!(
+            shares.filter_map(|word| word.strip_suffix('%')?.parse::<u64>().ok()).sum::<u64>(),
+            100,
+            "{account}"
+        );
+        true
+    });
+}
+
+#[test]
+fn a_planted_cause_is_named_and_no_other() {
+    for_all(|file| {
+        let mut file = healthy(file);
+        each_with(&mut file, "guards", &mut |owner| owner["guards"] = json!([]));
+        each_with(&mut file, "balance", &mut |owner| remove(owner, &["balance"]));
+        file["clients"] = json!({ "u0": file["clients"]["u0"] });
+        remove(&mut file["clients"]["u0"], &["attempts", "attempt_timeout", "resend_writes"]);
+        file["clients"]["u0"]["guards"] = json!([]);
+        let (sound, _) = failures(&file);
+        if counted(&sound, &file).iter().any(|it| !it.outcome.is_answered()) {
+            return false;
+        }
+        let entry = file["clients"]["u0"]["calls"].as_str().expect("a name").to_owned();
+        let mut plant_step = |step: Json| {
+            let front = json!({ "handler": { "steps": [step, { "call": entry }] } });
+            file["services"]["front"] = front;
+            file["clients"]["u0"]["calls"] = json!("front");
+        };
+        let cause = match sound.seed % 5 {
+            0 => {
+                plant_step(json!({ "wait": "5s" }));
+                "timed out. The longest part of their time was spent in a `wait` of front-0."
+            }
+            1 => {
+                plant_step(json!({ "understands": 1 }));
+                file["services"]["new"] = json!({ "handler": { "steps": [{ "call": "front", "version": 2 }] } });
+                file["clients"]["u0"]["calls"] = json!("new");
+                "had a newer version than front-0 can understand (`understands`)."
+            }
+            2 => {
+                file["faults"] =
+                    json!([{ "id": "planted", "crash": { "where": { "all": { "of": entry } }, "at": "500ms" } }]);
+                "down: the fault \"planted\" (crash)."
+            }
+            3 => {
+                file["faults"] = json!([{ "id": "planted", "loss": { "share": "100%", "at": "500ms" } }]);
+                "timed out because the fault \"planted\" (loss) lost a message"
+            }
+            _ => {
+                file["clients"]["u0"]["guards"] = json!([{ "rate_limit": { "rate": "1/h", "burst": 1 } }]);
+                "were refused by the rate limit of u0."
+            }
+        };
+        let (_, account) = failures(&file);
+        assert!(account.starts_with("All ") && account.contains(cause), "{cause}\n{account}");
+        true
+    });
+}
+
+#[test]
+fn a_shrunk_scenario_fails_for_the_same_largest_cause() {
+    for_all(|file| {
+        let mut file = file.clone();
+        file["hypothesis"] = json!({ "always": [{ "availability": { "at_least": "100%" } }] });
+        let (scenario, run) = (read(&file), run(&file));
+        // Shrinking costs dozens of runs, so a third of the cases do.
+        let Some(cause) = run.recording.largest_cause("availability").filter(|_| run.seed % 3 == 0) else {
+            return false;
+        };
+        let small = shrink(&scenario, scenario.seed, &Registry::standard(), 12).expect("it fails").scenario;
+        assert_eq!(super::run(&small).recording.largest_cause("availability"), Some(cause));
+        true
+    });
+}
