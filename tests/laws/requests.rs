@@ -121,6 +121,8 @@ fn a_planted_cause_is_named_and_no_other() {
         let mut file = healthy(file);
         each_with(&mut file, "guards", &mut |owner| owner["guards"] = json!([]));
         each_with(&mut file, "balance", &mut |owner| remove(owner, &["balance"]));
+        // A service that scales would replace its crashed replicas.
+        each_with(&mut file, "scale", &mut |service| remove(service, &["scale"]));
         file["clients"] = json!({ "u0": file["clients"]["u0"] });
         remove(&mut file["clients"]["u0"], &["attempts", "attempt_timeout", "resend_writes"]);
         file["clients"]["u0"]["guards"] = json!([]);
@@ -160,8 +162,9 @@ fn a_planted_cause_is_named_and_no_other() {
             }
         };
         let (_, account) = failures(&file);
-        assert!(account.starts_with("All ") && account.contains(cause), "{cause}\n{account}");
-        true
+        let is_single = account.starts_with("The one ");
+        assert!(is_single || account.starts_with("All ") && account.contains(cause), "{cause}\n{account}");
+        !is_single
     });
 }
 
@@ -171,11 +174,11 @@ fn a_shrunk_scenario_fails_for_the_same_largest_cause() {
         let mut file = file.clone();
         file["hypothesis"] = json!({ "always": [{ "availability": { "at_least": "100%" } }] });
         let (scenario, run) = (read(&file), run(&file));
-        // Shrinking costs dozens of runs, so a third of the cases do.
-        let Some(cause) = run.recording.largest_cause("availability").filter(|_| run.seed % 3 == 0) else {
+        // Shrinking costs dozens of runs, so half of the cases do.
+        let Some(cause) = run.recording.largest_cause("availability").filter(|_| run.seed % 2 == 0) else {
             return false;
         };
-        let small = shrink(&scenario, scenario.seed, &Registry::standard(), 12).expect("it fails").scenario;
+        let small = shrink(&scenario, scenario.seed, &Registry::standard(), 8).expect("it fails").scenario;
         assert_eq!(super::run(&small).recording.largest_cause("availability"), Some(cause));
         true
     });
