@@ -11,6 +11,7 @@ mod driver;
 mod guard;
 mod merge;
 mod reason;
+mod refusals;
 mod site;
 
 pub use backoff::{Backoff, Jitter};
@@ -28,4 +29,6 @@ pub use guard::{Came, GateLine};
 pub use merge::with_element;
 #[doc(hidden)]
 pub use reason::Reason;
+#[doc(hidden)]
+pub use refusals::refusal_counts;
 pub use site::{CallSite, Directive, Ticket};

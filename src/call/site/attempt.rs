@@ -23,7 +23,7 @@ impl CallSite {
             pinned: call.pinned,
         };
         let Some(chosen) = self.balancer.choose(query, now, draws) else {
-            self.directives.push_back(Directive::Refused { figure: "refused_by_outlier_detection" });
+            self.directives.push_back(Directive::Refused { figure: crate::refusals::ALL_EJECTED });
             let outcome = Conclusion::Failed(FailureKind::Unavailable, Reason::RefusedBy(GUARD.to_owned()));
             self.activities
                 .push((ticket.call, Activity::Refused { guard: GUARD, callee: Some(self.balancer.service()) }));
