@@ -38,4 +38,4 @@ pub use crate::host::{
 };
 pub use crate::kernel::{Draw, Purpose, Span};
 pub use crate::scenario::Registry;
-pub use crate::store::{Crashes, Dependency, Promise, Protocol, RarePoint, Tolerance};
+pub use crate::store::{Crashes, Declaration, Dependency, Promise, Protocol, RarePoint, Tolerance};

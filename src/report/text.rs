@@ -52,7 +52,7 @@ fn happened(text: &mut String, scenario: &Scenario, run: &Run) {
             text,
             "runs      {name}: {} of {}",
             count(u64::from(replicas), "replica"),
-            service_kind(scenario, name)
+            scenario.kind_of(name).unwrap_or("?")
         );
     }
     let all = run.load_operations().len() as u64;
@@ -159,12 +159,6 @@ fn measured(text: &mut String, scenario: &Scenario, run: &Run) {
             let _ = writeln!(text, "          {}", more.join(", "));
         }
     }
-}
-
-fn service_kind<'a>(scenario: &'a Scenario, name: &str) -> &'a str {
-    let service = scenario.resolved["services"][name].as_object();
-    let kind = |key: &&String| !matches!(key.as_str(), "host" | "note");
-    service.and_then(|service| service.keys().find(kind)).map_or("?", String::as_str)
 }
 
 /// What broke.

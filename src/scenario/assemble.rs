@@ -89,15 +89,18 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
     if written.breaks.chaos.chaos.is_some() {
         warnings::spared_by_chaos(written_services, &mut warnings);
     }
-    let flow = Flow::new(written_services, &resolved);
+    let flow = Flow::new(written_services);
     flow.find_circles(problems, &mut warnings);
     flow.find_wrong_caches(problems);
     flow.find_idle(&mut warnings);
-    flow.find_refused(written_clients.iter().map(|(client, _)| client), &mut warnings);
+    for (name, client) in written_clients {
+        let Some(client) = client else { continue };
+        flow.find_refused((name, client), &resolved["clients"][&name.value]["operations"], &mut warnings);
+    }
     let mut services = services(written_services, &placement, &mut layout, problems);
     for ServiceSpec { name, what, operated, .. } in &services {
         if let Some(scale) = &operated.scale {
-            scale.value.warn(&scale.place, (name, &**what), &resolved["services"][name], &mut warnings);
+            scale.value.warn(&scale.place, (name, &**what), &mut warnings);
         }
     }
     let clients = clients(written_clients, written_services, &mut layout, problems);

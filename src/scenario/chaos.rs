@@ -81,6 +81,7 @@ fn subject<'a>(service: &'a ServiceSpec, scenario: &'a Scenario) -> ChaosTarget<
         zones: if zones.len() > 1 { zones.into_values().collect() } else { Vec::new() },
         clients: clients.map(|client| client.name.as_str()).collect(),
         is_in_front: !service.what.calls().is_empty(),
+        kind: scenario.kind_of(&service.name).unwrap_or_default(),
         written: &scenario.resolved["services"][service.name.as_str()],
     }
 }

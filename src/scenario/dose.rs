@@ -78,6 +78,8 @@ pub(super) struct ChaosTarget<'a> {
     pub(super) clients: Vec<&'a str>,
     /// Whether it calls other services.
     pub(super) is_in_front: bool,
+    /// The name of its kind.
+    pub(super) kind: &'a str,
     /// Its settings in the file, with all defaults.
     pub(super) written: &'a Value,
 }
@@ -110,18 +112,15 @@ impl ChaosTarget<'_> {
 
     /// Its settings with longer timings, as far as these may differ between replicas.
     pub(super) fn slower(&self, times: u64) -> Value {
-        let mut other = self.written.clone();
-        other.as_object_mut().and_then(|service| service.shift_remove("host"));
-        for (_, kind) in other.as_object_mut().into_iter().flatten() {
-            for name in self.tolerance.timings {
-                if let Some(span) = kind.pointer_mut(&format!("/{name}"))
-                    && let Some(Ok(read)) = span.as_str().map(duration)
-                {
-                    *span = json!(Span::from_nanos(read.as_nanos().saturating_mul(times)).to_string());
-                }
+        let mut settings = self.written[self.kind].clone();
+        for name in self.tolerance.timings {
+            if let Some(span) = settings.pointer_mut(&format!("/{name}"))
+                && let Some(Ok(read)) = span.as_str().map(duration)
+            {
+                *span = json!(Span::from_nanos(read.as_nanos().saturating_mul(times)).to_string());
             }
         }
-        other
+        json!({ self.kind: settings })
     }
 }
 

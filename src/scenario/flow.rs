@@ -6,8 +6,10 @@ use serde_json::Value;
 
 use partita_host::{Key, Request, Value as Held};
 use partita_kernel::Gather;
-use partita_load::OperationKind;
+use partita_load::{Inserts, OperationKind};
+use partita_store::Declaration;
 
+use super::clients::WrittenClient;
 use super::input::Spanned;
 use super::problem::{Problem, Problems, quoted};
 use super::topology::circles;
@@ -17,17 +19,17 @@ use super::written::Deployed;
 pub(super) struct Flow<'a> {
     written: &'a [(Spanned<String>, Option<Deployed>)],
     known: BTreeMap<&'a str, &'a Deployed>,
-    resolved: &'a Value,
 }
 
 impl<'a> Flow<'a> {
-    pub(super) fn new(written: &'a [(Spanned<String>, Option<Deployed>)], resolved: &'a Value) -> Self {
+    pub(super) fn new(written: &'a [(Spanned<String>, Option<Deployed>)]) -> Self {
         let known = written.iter().filter_map(|(name, deployed)| Some((name.value.as_str(), deployed.as_ref()?)));
-        Self { written, known: known.gather(), resolved }
+        Self { written, known: known.gather() }
     }
 
-    fn is(&self, kind: &str, service: &str) -> bool {
-        self.resolved["services"][service].get(kind).is_some()
+    /// Whether there is such a service, and its declaration passes a test.
+    fn is(&self, service: &str, test: fn(&Declaration) -> bool) -> bool {
+        self.known.get(service).is_some_and(|(what, ..)| test(what.declaration()))
     }
 
     /// The handlers that work on the messages of a queue.
@@ -41,8 +43,8 @@ impl<'a> Flow<'a> {
         let (key, value) = (Key(0), Held::Int(1));
         let certain = [Request::Read { key }, Request::Write { key, value }].into_iter().flat_map(|request| {
             // Those of other kinds may depend on more than that.
-            let handlers = self.known.iter().filter(|(name, _)| self.is("handler", name));
-            let needed = handlers.flat_map(|(name, (what, ..))| {
+            let routers = self.known.iter().filter(|(_, (what, ..))| what.declaration().is_router());
+            let needed = routers.flat_map(|(name, (what, ..))| {
                 what.needs_at_first(&request).into_iter().map(|needed| (*name, needed.service))
             });
             let needed: Vec<_> = needed.collect();
@@ -51,7 +53,7 @@ impl<'a> Flow<'a> {
         let certain: BTreeSet<_> = certain.gather();
         let mut calls = Vec::new();
         for (name, (what, ..)) in &self.known {
-            let queue = what.takes_from().filter(|queue| self.is("queue", queue));
+            let queue = what.takes_from().filter(|queue| self.is(queue, Declaration::is_queue));
             let mut called: Vec<_> = what.calls().into_iter().map(|call| call.service).collect();
             // To take a message is no request that goes on from there; the message comes to the worker.
             if let Some(place) = called.iter().rposition(|called| queue.as_ref() == Some(called)) {
@@ -67,7 +69,7 @@ impl<'a> Flow<'a> {
         for circle in &possible {
             let Some(first) = place(circle) else { continue };
             let name = quoted(&first.value);
-            if let Some(queue) = circle.iter().find(|service| self.is("queue", service)) {
+            if let Some(queue) = circle.iter().find(|service| self.is(service, Declaration::is_queue)) {
                 let says = format!("the workers of {} put messages back into it", quoted(queue));
                 warnings.add(Problem::new(&first.place, says).help("each message leads to another one, forever"));
             } else if certain.iter().any(|sure| sure.iter().all(|service| circle.contains(service))) {
@@ -88,14 +90,14 @@ impl<'a> Flow<'a> {
     pub(super) fn find_idle(&self, warnings: &mut Problems) {
         for (service, deployed) in self.written {
             let (name, Some((what, ..))) = (&service.value, deployed) else { continue };
-            if self.is("queue", name) && self.workers(name).next().is_none() {
+            if what.declaration().is_queue() && self.workers(name).next().is_none() {
                 let says = format!("no handler consumes the queue {}", quoted(name));
                 let help = format!("give a handler \"from\": {}", quoted(name));
                 warnings.add(Problem::new(&service.place, says).help(help));
             }
             if let Some(from) = what.takes_from()
-                && self.resolved["services"][name]["handler"]["from"]["acknowledge"] == "before"
-                && self.resolved["services"][&from]["queue"]["replies"].as_str().is_some_and(|it| it != "captured")
+                && what.declaration().acknowledges_before_work()
+                && self.is(&from, Declaration::reports_completion)
             {
                 let says = format!(
                     "{} acknowledges before the work, so the senders to {} are told \"done\" too early",
@@ -104,8 +106,7 @@ impl<'a> Flow<'a> {
                 );
                 warnings.add(Problem::new(&service.place, says).help("acknowledge `after` the work"));
             }
-            let is_known = |from: &String| self.known.contains_key(from.as_str()) && !self.is("queue", from);
-            if let Some(from) = what.takes_from().filter(is_known) {
+            if let Some(from) = what.takes_from().filter(|from| self.is(from, |it| !it.is_queue())) {
                 let says = format!("{} takes its work from {}, which is not a queue", quoted(name), quoted(&from));
                 warnings.add(Problem::new(&service.place, says).help("to call a store, use a step"));
             }
@@ -114,11 +115,13 @@ impl<'a> Flow<'a> {
 
     /// Calls with a cache that is none, or that stands in front of its store.
     pub(super) fn find_wrong_caches(&self, problems: &mut Problems) {
-        for (service, _) in self.written {
-            let mut named = BTreeSet::new();
-            caches(&self.resolved["services"][&service.value]["handler"]["steps"], &mut named);
-            for cache in named.into_iter().filter(|cache| self.known.contains_key(cache) && !self.is_beside(cache)) {
-                let why = if self.is("cache", cache) { "stands in front of a service" } else { "is not a cache" };
+        for (service, deployed) in self.written {
+            let Some((what, ..)) = deployed else { continue };
+            let named: BTreeSet<_> = what.declaration().caches().iter().map(String::as_str).gather();
+            let is_wrong = |cache: &&str| self.is(cache, |it| !it.is_cache_beside());
+            for cache in named.into_iter().filter(is_wrong) {
+                let is_cache = self.is(cache, Declaration::is_cache);
+                let why = if is_cache { "stands in front of a service" } else { "is not a cache" };
                 let says =
                     format!("{} names {} as the cache of a call, which {why}", quoted(&service.value), quoted(cache));
                 problems
@@ -127,49 +130,38 @@ impl<'a> Flow<'a> {
         }
     }
 
-    fn is_beside(&self, service: &str) -> bool {
-        self.is("cache", service) && self.resolved["services"][service]["cache"].get("of").is_none()
-    }
-
-    /// Clients who ask for what some service on the way does not have.
-    pub(super) fn find_refused<'c>(
+    /// Warns if a client asks for what some service on the way does not have. `operations` is that field of the resolved client.
+    pub(super) fn find_refused(
         &self,
-        clients: impl Iterator<Item = &'c Spanned<String>>,
+        (name, client): (&Spanned<String>, &WrittenClient),
+        operations: &Value,
         warnings: &mut Problems,
     ) {
-        for client in clients {
-            let written = &self.resolved["clients"][&client.value];
-            let Some(service) = written["calls"].as_str() else { continue };
-            if self.is_beside(service) {
-                let says = format!(
-                    "{} calls {}, a cache without a service behind it",
-                    quoted(&client.value),
-                    quoted(service)
-                );
-                let help = format!(
-                    "name its service with \"of\", or let a handler call the service with \"cache\": {}",
-                    quoted(service)
-                );
-                warnings.add(Problem::new(&client.place, says).help(help));
-                continue;
-            }
-            let script = written["operations"]["script"].as_array().map_or(&[][..], Vec::as_slice);
-            let is_asked = |kind: &OperationKind| {
-                let weight = written["operations"][kind.name()].as_f64();
-                weight.is_some_and(|weight| weight > 0.0) || script.iter().any(|it| it.get(kind.name()).is_some())
-            };
-            for kind in OperationKind::ALL.into_iter().filter(is_asked) {
-                if let Some(refuses) = self.refuses(service, &kind.example(), &mut BTreeSet::new()) {
-                    let says = format!(
-                        "{} requests `{}`, but {} has no such operation",
-                        quoted(&client.value),
-                        kind.name(),
-                        quoted(refuses)
-                    );
-                    let has = OperationKind::ALL.into_iter().filter(|kind| self.has(refuses, *kind));
-                    let has: Vec<_> = has.map(|kind| format!("`{}`", kind.name())).collect();
-                    warnings.add(Problem::new(&client.place, says).help(format!("it has {}", has.join(", "))));
-                }
+        let (who, service) = (quoted(&name.value), client.calls.value.as_str());
+        if self.is(service, Declaration::is_cache_beside) {
+            let says = format!("{who} calls {}, a cache without a service behind it", quoted(service));
+            let help = format!(
+                "name its service with \"of\", or let a handler call the service with \"cache\": {}",
+                quoted(service)
+            );
+            return warnings.add(Problem::new(&name.place, says).help(help));
+        }
+        let script = operations["script"].as_array().map_or(&[][..], Vec::as_slice);
+        let is_asked = |kind: &OperationKind| {
+            let weight = operations[kind.name()].as_f64();
+            weight.is_some_and(|weight| weight > 0.0) || script.iter().any(|it| it.get(kind.name()).is_some())
+        };
+        for asked in OperationKind::ALL.into_iter().filter(is_asked) {
+            let is_by_client = asked == OperationKind::Insert && client.inserts == Inserts::ByClient;
+            let sent: &[_] = if is_by_client { &[OperationKind::Read, OperationKind::Write] } else { &[asked] };
+            for kind in sent {
+                let Some(refuses) = self.refuses(service, &kind.example(), &mut BTreeSet::new()) else { continue };
+                let purpose = if is_by_client { " for each `insert`" } else { "" };
+                let says =
+                    format!("{who} requests `{}`{purpose}, but {} has no such operation", kind.name(), quoted(refuses));
+                let has = OperationKind::ALL.into_iter().filter(|kind| self.has(refuses, *kind));
+                let has: Vec<_> = has.map(|kind| format!("`{}`", kind.name())).collect();
+                warnings.add(Problem::new(&name.place, says).help(format!("it has {}", has.join(", "))));
             }
         }
     }
@@ -190,21 +182,6 @@ impl<'a> Flow<'a> {
         let needed = what.needs_at_first(request).into_iter().map(|needed| needed.service);
         let next: Vec<String> = needed.chain(self.workers(service).map(str::to_owned)).collect();
         next.iter().find_map(|next| self.refuses(next, request, visited))
-    }
-}
-
-/// The caches that steps name.
-fn caches<'v>(steps: &'v Value, found: &mut BTreeSet<&'v str>) {
-    match steps {
-        Value::Object(members) => {
-            if members.contains_key("call") {
-                let cache = members.get("cache");
-                found.extend(cache.and_then(|cache| cache.as_str().or_else(|| cache["service"].as_str())));
-            }
-            members.values().for_each(|member| caches(member, found));
-        }
-        Value::Array(items) => items.iter().for_each(|item| caches(item, found)),
-        _ => {}
     }
 }
 

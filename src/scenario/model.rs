@@ -10,6 +10,7 @@ use partita_fault::Plan;
 use partita_host::{Limits, Link, NodeId, PrioritySettings, Request, Simulation, ZoneId};
 use partita_kernel::{Span, Time};
 use partita_load::{ClientSettings, Load};
+use partita_store::Declaration;
 
 use super::chaos::Chaos;
 use super::clients::WrittenClient;
@@ -179,11 +180,22 @@ impl Scenario {
     /// What to do if requests to a service lead to no store, and to none of a kind that may have objects.
     pub(super) fn without_store(&self, service: &str) -> Option<String> {
         let place = self.services.iter().position(|known| known.name == service)?;
-        let last = &self.services[self.holder(place)].name;
-        let is = |kind: &str| self.resolved["services"][last].get(kind).is_some();
-        let who = if is("queue") { "workers" } else { "steps" };
-        let keeps_none = is("queue") || is("handler") || is("cache");
+        let ServiceSpec { name: last, what, .. } = &self.services[self.holder(place)];
+        let who = if what.declaration().is_queue() { "workers" } else { "steps" };
+        let keeps_none = !what.declaration().may_hold_objects();
         keeps_none.then(|| format!("No store is behind \"{last}\": let its {who} call one."))
+    }
+
+    /// Returns the declaration of the service of this name.
+    pub(super) fn declaration(&self, service: &str) -> Option<&Declaration> {
+        self.services.iter().find(|known| known.name == service).map(|known| known.what.declaration())
+    }
+
+    /// Returns the name of a service's kind, for display. What the service does is in its [declaration](Deployable::declaration).
+    #[doc(hidden)]
+    pub fn kind_of(&self, service: &str) -> Option<&str> {
+        let written = &self.resolved["services"][service];
+        self.kinds.iter().map(|kind| kind.name.as_str()).find(|kind| written.get(kind).is_some())
     }
 
     /// Which requests to a service may read or change objects that some service holds.
@@ -194,7 +206,7 @@ impl Scenario {
 
     /// Whether services call others.
     pub(super) fn has_calls_between_services(&self) -> bool {
-        self.services.iter().any(|service| !service.what.calls().is_empty())
+        self.services.iter().any(|service| !service.what.declaration().calls().is_empty())
     }
 
     /// The service that a client of a history calls: one of the scenario's clients, or behind them, in the order of

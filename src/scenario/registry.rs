@@ -6,11 +6,11 @@
 use std::any::Any;
 use std::collections::BTreeMap;
 use std::ops::{Range, RangeInclusive};
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use partita_check::{AnyModel, Model};
 use partita_host::{Builder, HostSettings, Invariants, Key, NodeId, NodeSet, Request, ZoneId};
-use partita_store::{Dependency, Promise, Protocol, RarePoint, Tolerance};
+use partita_store::{Declaration, Dependency, Promise, Protocol, RarePoint, Tolerance};
 
 use super::input::{Fields, Kind, count, kind, object};
 
@@ -43,6 +43,11 @@ pub trait Deployable: Send + Sync {
         others: &[Arc<dyn Deployable>],
         builder: &mut Builder,
     ) -> Range<u32>;
+    /// What it is. See [`Protocol::declaration`].
+    fn declaration(&self) -> &Declaration {
+        static STORE: LazyLock<Declaration> = LazyLock::new(Declaration::default);
+        &STORE
+    }
     /// Whether it has invariants. See [`Protocol::invariants`].
     fn has_invariants(&self) -> bool;
     /// Its rare paths. See [`Protocol::rare_paths`].
@@ -126,6 +131,7 @@ pub trait Deployable: Send + Sync {
 
 struct Deployment<P> {
     protocol: Arc<P>,
+    declaration: Declaration,
     replicas: u32,
     model: Option<AnyModel>,
 }
@@ -164,6 +170,10 @@ impl<P: Protocol> Deployable for Deployment<P> {
             move |birth| protocols[birth.settings as usize].node(birth),
             watch,
         )
+    }
+
+    fn declaration(&self) -> &Declaration {
+        &self.declaration
     }
 
     fn has_invariants(&self) -> bool {
@@ -223,7 +233,7 @@ impl<P: Protocol> Deployable for Deployment<P> {
     }
 
     fn calls(&self) -> Vec<Dependency> {
-        self.protocol.calls()
+        self.declaration.calls().to_vec()
     }
 
     fn needs(&self, request: &Request) -> Vec<Dependency> {
@@ -239,19 +249,19 @@ impl<P: Protocol> Deployable for Deployment<P> {
     }
 
     fn answers_from(&self) -> Vec<String> {
-        self.protocol.answers_from()
+        self.declaration.answers_from().to_vec()
     }
 
     fn takes_from(&self) -> Option<String> {
-        self.protocol.takes_from()
+        self.declaration.takes_from().map(str::to_owned)
     }
 
     fn scales(&self) -> bool {
-        self.protocol.scales()
+        self.declaration.scales()
     }
 
     fn applies_once(&self) -> bool {
-        self.protocol.applies_once()
+        self.declaration.applies_once()
     }
 
     fn recognises_reads(&self) -> bool {
@@ -271,7 +281,10 @@ impl<P: Protocol> Deployable for Deployment<P> {
 fn deploy<P: Protocol>(protocol: P, replicas: u32, model: Option<AnyModel>) -> Result<Arc<dyn Deployable>, String> {
     match protocol.refuses(replicas) {
         Some(reason) => Err(reason),
-        None => Ok(Arc::new(Deployment { protocol: Arc::new(protocol), replicas, model })),
+        None => {
+            let declaration = protocol.declaration();
+            Ok(Arc::new(Deployment { protocol: Arc::new(protocol), declaration, replicas, model }))
+        }
     }
 }
 

@@ -1,7 +1,6 @@
 //! The settings of `scale`: how the number of a service's replicas follows its load.
 
 use partita_kernel::Span;
-use serde_json::Value;
 
 use super::input::{Fields, count, duration, kind, positive_duration, ratio, tagged};
 use super::problem::{Place, Problem, Problems};
@@ -48,31 +47,21 @@ impl ScaleSpec {
         problems.add(Problem::new(place, says));
     }
 
-    /// Warns of settings with which the number of replicas never changes. `service` is the resolved service.
+    /// Warns of settings with which the number of replicas never changes.
     pub(super) fn warn(
         &self,
         place: &Place,
         (name, what): (&str, &dyn Deployable),
-        service: &Value,
         warnings: &mut Problems,
     ) {
         if self.min == what.replicas() {
             let says =
                 format!("the number of replicas of \"{name}\" cannot change: `min` equals `replicas`, the maximum");
             warnings.add(Problem::new(place, says).help("raise `replicas`"));
-        } else if matches!(self.target, Target::Busy(_)) && service.get("handler").is_some_and(|it| !has_work(it)) {
+        } else if matches!(self.target, Target::Busy(_)) && !what.declaration().may_compute() {
             let says = format!("\"{name}\" has no `work` step, so for the autoscaler its cores are never busy");
             warnings.add(Problem::new(place, says).help("scale by another target, such as { \"requests\": 10 }"));
         }
-    }
-}
-
-/// Whether settings contain a `work` step.
-fn has_work(settings: &Value) -> bool {
-    match settings {
-        Value::Object(members) => members.contains_key("work") || members.values().any(has_work),
-        Value::Array(items) => items.iter().any(has_work),
-        _ => false,
     }
 }
 

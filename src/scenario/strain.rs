@@ -145,10 +145,7 @@ impl<'a> StrainJudge<'a> {
         } else {
             None
         };
-        let notifies = |&service: &usize| {
-            let name = &self.scenario.services[service].name;
-            self.scenario.resolved["services"][name]["queue"]["replies"] == "notified"
-        };
+        let notifies = |&service: &usize| self.scenario.services[service].what.declaration().notifies();
         let mut captured: BTreeMap<ReplyTo, Time> = BTreeMap::new();
         for exchange in queues.filter(notifies).flat_map(|service| self.received(service)) {
             let caller = || exchange.asked.1.idempotency.map(|key| ReplyTo { client: exchange.caller, key });

@@ -8,6 +8,7 @@ use petgraph::graph::{DiGraph, NodeIndex};
 use partita_call::Guard;
 use partita_host::{Key, NodeId, NodeSet, Request, Value};
 use partita_kernel::{Arrange, Span};
+use partita_load::{Inserts, OperationKind};
 
 use super::model::{Scenario, ServiceSpec};
 use super::reach::Connections;
@@ -112,15 +113,19 @@ impl Scenario {
         let kinds = [("reads", Request::Read { key }), ("writes", Request::Write { key, value: Value::Int(1) })];
         // What a script or a transaction asks for may be either.
         let is_any = asked.is_empty() || asked.iter().any(|name| ["transaction", "custom"].contains(name));
-        let is_asked = |kind: &str| is_any || asked.iter().any(|&name| (name == "read") == (kind == "reads"));
-        kinds.into_iter().filter(|(kind, _)| is_asked(kind)).collect()
+        let reads_to_insert = asked.contains(&OperationKind::Insert.name())
+            && self.clients.iter().any(|known| known.name == client && known.written.inserts == Inserts::ByClient);
+        let reads = reads_to_insert || asked.contains(&OperationKind::Read.name());
+        let writes = asked.iter().any(|&name| name != OperationKind::Read.name());
+        let is_asked = |request: &Request| is_any || if request.is_read() { reads } else { writes };
+        kinds.into_iter().filter(|(_, request)| is_asked(request)).collect()
     }
 
     /// From each queue to those who work on it, and how often they may get one message, as far as there is a limit.
     fn deliveries(&self) -> impl Iterator<Item = (String, &str, u64)> + '_ {
         self.services.iter().filter_map(|worker| {
             let queue = worker.what.takes_from()?;
-            let most = self.resolved["services"][&queue]["queue"]["max_receives"].as_u64().unwrap_or(1);
+            let most = self.declaration(&queue)?.max_deliveries().map_or(1, u64::from);
             Some((queue, worker.name.as_str(), most))
         })
     }

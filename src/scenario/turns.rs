@@ -6,7 +6,9 @@ use partita_check::Phase;
 use partita_host::{Exchange, FOR_CORE, Key, MESSAGES, NodeId, Tag, WAITING};
 use partita_kernel::{Gather, Record, Span, Time};
 use partita_load::Operation;
+use partita_store::Declaration;
 
+use super::model::Scenario;
 use super::outcome::Run;
 
 /// Into how many slices the load is cut, to compare one with another.
@@ -100,14 +102,14 @@ impl RequestSlice {
 impl Run {
     /// The turning points of a run that has kept its trace, the most telling first.
     #[doc(hidden)]
-    pub fn turns(&self) -> Vec<Turn> {
+    pub fn turns(&self, scenario: &Scenario) -> Vec<Turn> {
         let slices = slices(&self.judged().map(|(_, operation)| operation).collect::<Vec<_>>());
         let mut turns = self.singles();
         if !self.faults.iter().any(|fault| fault.kind == "surge") {
             turns.extend(load(&slices));
         }
         turns.extend(self.circuits());
-        turns.extend(self.herd());
+        turns.extend(self.herd(scenario));
         turns.extend(self.burst());
         turns.extend(self.operation(|_, operation| !operation.outcome.is_answered(), TurnEvent::Unanswered));
         turns.extend(self.longest());
@@ -191,8 +193,8 @@ impl Run {
     }
 
     /// The first time that everyone asks a cache for an object that it does not have: the calls that it makes before it has an answer.
-    fn herd(&self) -> Option<Turn> {
-        let is_cache = |service: &str| self.resolved["services"][service]["cache"].is_object();
+    fn herd(&self, scenario: &Scenario) -> Option<Turn> {
+        let is_cache = |service: &str| scenario.declaration(service).is_some_and(Declaration::is_cache);
         let from = self.records(Tag::Request).next()?.fact.time;
         // By caller and object: the first call, the first answer, and the number of calls between them.
         let mut open: BTreeMap<Asked<'_>, (Time, Time, u64)> = BTreeMap::new();
@@ -374,7 +376,7 @@ mod tests {
         let scenario =
             Scenario::read(&document, &Registry::standard()).unwrap_or_else(|problems| panic!("{problems:?}"));
         let run = scenario.run(RunOptions { seed: 1, keep_trace: true }).expect("a run");
-        run.turns().into_iter().map(|turn| turn.change).collect()
+        run.turns(&scenario).into_iter().map(|turn| turn.change).collect()
     }
 
     #[test]

@@ -2,6 +2,7 @@
 //!
 //! Absent here: JSON, checkers, and any way to time, chance, disk or network but the `Context`.
 
+mod declaration;
 #[cfg(test)]
 mod disk_trials;
 #[cfg(test)]
@@ -15,6 +16,7 @@ mod raft;
 mod single;
 mod transactional;
 
+pub use declaration::Declaration;
 pub use majority_register::{MajorityRegister, MajorityRegisterNode, MajorityRegisterSafeguard};
 pub use protocol::{Crashes, Dependency, Promise, Protocol, RarePoint, Tolerance};
 pub use queue::{Queue, QueueNode, QueueOrder, QueueReplies, QueueTimer};

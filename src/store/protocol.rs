@@ -4,6 +4,8 @@
 use partita_host::{Birth, Key, Node, NodeId, NodeSet, Request, Watch};
 use partita_kernel::Span;
 
+use crate::declaration::Declaration;
+
 /// A kind of service with its settings: builds replicas, and declares what may be expected of them.
 ///
 /// Declarations are checked, not trusted: a promise is what a checker tests. `can_serve` explains an unanswered
@@ -15,6 +17,12 @@ pub trait Protocol: Send + Sync + 'static {
 
     /// Builds a replica, at every start.
     fn node(&self, birth: Birth) -> Self::Node;
+
+    /// What the service is with these settings: a store, a router, a cache or a queue, and what it counts. By default a store, with
+    /// what the other methods declare. Start from [`Declaration::of`].
+    fn declaration(&self) -> Declaration {
+        Declaration::of(self)
+    }
 
     /// What it promises with these settings; by default nothing.
     fn promises(&self) -> Vec<Promise> {

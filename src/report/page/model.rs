@@ -196,8 +196,7 @@ fn keys(object: &Value) -> Vec<&str> {
 
 fn services(scenario: &Scenario) -> Vec<Value> {
     let service = |(name, what): (&str, &dyn crate::scenario::Deployable)| {
-        let kind = keys(&scenario.resolved["services"][name]).into_iter().find(|&key| key != "host" && key != "note");
-        json!({ "name": name, "kind": kind, "replicas": what.replicas() })
+        json!({ "name": name, "kind": scenario.kind_of(name), "replicas": what.replicas() })
     };
     scenario.services().map(service).collect()
 }

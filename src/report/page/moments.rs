@@ -88,7 +88,7 @@ pub(super) fn moments(scenario: &Scenario, run: &Run, shown: &[usize]) -> Vec<Va
     moments.extend(run.beginning().map(|turn| turning(run, &turn, shown)));
     moments.extend(faults(run, is_about_leaders));
     moments.truncate(MOST - 1);
-    for turn in run.turns() {
+    for turn in run.turns(scenario) {
         let room = match turn.change {
             TurnEvent::Single(_) => MOST,
             TurnEvent::Usual(_) | TurnEvent::Tail { .. } | TurnEvent::Rare { .. } => FEW,

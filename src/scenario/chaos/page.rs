@@ -77,6 +77,7 @@ pub(super) fn example(written: &Value) -> ChaosTarget<'_> {
         zones: vec![vec!["store-0".to_owned()], vec!["store-1".to_owned()], vec!["store-2".to_owned()]],
         clients: vec!["shoppers"],
         is_in_front: true,
+        kind: written.as_object().and_then(|service| service.keys().next()).map_or("", String::as_str),
         written,
     }
 }

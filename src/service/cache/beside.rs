@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use partita_host::{Birth, Context, Key, Node, NodeId, NodeSet, NotDone, Reply, Request, RequestId, Value, View};
 use partita_kernel::{Span, Time};
-use partita_store::{Crashes, Protocol, Tolerance};
+use partita_store::{Crashes, Declaration, Protocol, Tolerance};
 
 use super::memory::{Lru, Remembered};
 use super::{reply, sooner};
@@ -36,6 +36,10 @@ impl Protocol for CacheBeside {
 
     fn node(&self, _: Birth) -> CacheBesideNode {
         CacheBesideNode::new(self.clone())
+    }
+
+    fn declaration(&self) -> Declaration {
+        Declaration::of(self).cache().counting(["cache_hits", "cache_misses", "cache_outdated_fills"])
     }
 
     fn understands(&self, request: &Request) -> bool {

@@ -9,10 +9,10 @@ mod node;
 
 use std::sync::Arc;
 
-use partita_call::{Balance, Guard};
+use partita_call::{Balance, Guard, refusal_counts};
 use partita_host::{Birth, CausalContext, Context, IdempotencyKey, Node, NodeId, NodeSet, Reply, Request, RequestId};
 use partita_kernel::{Draw, Purpose, Span};
-use partita_store::{Crashes, Dependency, Protocol, Tolerance};
+use partita_store::{Crashes, Declaration, Dependency, Protocol, Tolerance};
 
 use super::circuits;
 
@@ -69,6 +69,11 @@ impl Protocol for Cache {
 
     fn node(&self, birth: Birth) -> CacheNode {
         CacheNode::new(self.clone(), birth)
+    }
+
+    fn declaration(&self) -> Declaration {
+        let counts = ["cache_hits", "cache_misses", "cache_stale_answers"];
+        Declaration::of(self).cache().counting(counts).counting(refusal_counts(&self.guards, &self.balance))
     }
 
     fn tolerates(&self) -> Tolerance {

@@ -6,6 +6,7 @@
 
 mod aside;
 mod calls;
+mod declaration;
 mod entry;
 mod node;
 mod program;
@@ -18,7 +19,7 @@ use std::sync::Arc;
 use partita_call::{FailureKind, Fallback, Guard};
 use partita_host::{Birth, NodeId, NodeSet, Request};
 use partita_kernel::Span;
-use partita_store::{Crashes, Dependency, Protocol, Tolerance};
+use partita_store::{Crashes, Declaration, Dependency, Protocol, Tolerance};
 
 use super::circuits;
 
@@ -71,6 +72,10 @@ impl Protocol for Handler {
 
     fn node(&self, birth: Birth) -> HandlerNode {
         HandlerNode::new(self, Arc::new(HandlerProgram::new(&self.steps)), birth)
+    }
+
+    fn declaration(&self) -> Declaration {
+        declaration::declaration(self)
     }
 
     fn tolerates(&self) -> Tolerance {

@@ -11,7 +11,7 @@ pub(super) mod node;
 pub(super) mod polls;
 pub(super) mod recognised;
 
-use crate::{Crashes, Protocol, Tolerance};
+use crate::{Crashes, Declaration, Protocol, Tolerance};
 use partita_host::{Birth, NodeId, NodeSet, Request};
 use partita_kernel::Span;
 
@@ -92,6 +92,10 @@ impl Protocol for Queue {
 
     fn node(&self, _: Birth) -> QueueNode {
         QueueNode::new(self.clone())
+    }
+
+    fn declaration(&self) -> Declaration {
+        Declaration::of(self).queue(self.replies, self.max_receives).counting([node::DEAD_LETTERS])
     }
 
     fn understands(&self, request: &Request) -> bool {

@@ -356,6 +356,10 @@ impl Protocol for ReplicatedQueue {
         node
     }
 
+    fn declaration(&self) -> crate::Declaration {
+        self.queue.declaration()
+    }
+
     fn understands(&self, request: &Request) -> bool {
         self.queue.understands(request)
     }

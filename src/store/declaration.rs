@@ -1,0 +1,181 @@
+//! The description of a configured service, from which warnings, the call graph and explanations are derived.
+
+use crate::protocol::{Dependency, Protocol};
+use crate::queue::QueueReplies;
+
+/// What a service is, as [`Protocol::declaration`] returns it.
+///
+/// Partita knows no kind by its name: a kind that declares itself a queue, a cache or a router is treated like the built-in one.
+///
+/// ```
+/// # mod partita { pub use partita_store as store; }
+/// # use partita::store::{Declaration, Protocol, QueueReplies};
+/// fn declaration(protocol: &impl Protocol) -> Declaration {
+///     Declaration::of(protocol).queue(QueueReplies::Captured, Some(3)).counting(["dead_letters"])
+/// }
+/// ```
+#[derive(Clone, Debug, Default)]
+pub struct Declaration {
+    function: Function,
+    calls: Vec<Dependency>,
+    answers_from: Vec<String>,
+    takes_from: Option<String>,
+    scales: bool,
+    applies_once: bool,
+    acknowledges_before_work: bool,
+    never_computes: bool,
+    caches: Vec<String>,
+    counts: Vec<String>,
+}
+
+/// The part that a service plays in a system.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+enum Function {
+    /// It may hold objects.
+    #[default]
+    Store,
+    Router,
+    Cache,
+    Queue {
+        replies: QueueReplies,
+        max_deliveries: Option<u32>,
+    },
+}
+
+impl Declaration {
+    /// Collects what the other methods of a protocol declare. The service counts as a store until a method below says otherwise.
+    #[must_use]
+    pub fn of<P: Protocol + ?Sized>(protocol: &P) -> Self {
+        Self {
+            calls: protocol.calls(),
+            answers_from: protocol.answers_from(),
+            takes_from: protocol.takes_from(),
+            scales: protocol.scales(),
+            applies_once: protocol.applies_once(),
+            ..Self::default()
+        }
+    }
+
+    /// It holds no objects, and passes every request to all services that [`Protocol::needs_at_first`] returns for it. So a cycle
+    /// of routers is an error.
+    #[must_use]
+    pub fn router(self) -> Self {
+        Self { function: Function::Router, ..self }
+    }
+
+    /// It holds only copies of objects. It stands in front of the service that [`Protocol::passes_on_to`] returns, or else beside
+    /// a service: then its callers fill it.
+    #[must_use]
+    pub fn cache(self) -> Self {
+        Self { function: Function::Cache, ..self }
+    }
+
+    /// It keeps requests for the services that [take from it](Protocol::takes_from). `replies` is what it tells the senders, and
+    /// `max_deliveries` how often it hands out one message, if there is a limit.
+    #[must_use]
+    pub fn queue(self, replies: QueueReplies, max_deliveries: Option<u32>) -> Self {
+        Self { function: Function::Queue { replies, max_deliveries }, ..self }
+    }
+
+    /// It acknowledges the messages of its queue before it works on them.
+    #[must_use]
+    pub fn acknowledging_before_work(self) -> Self {
+        Self { acknowledges_before_work: true, ..self }
+    }
+
+    /// It never uses a core, so the autoscaler cannot follow its load by `busy`.
+    #[must_use]
+    pub fn without_computation(self) -> Self {
+        Self { never_computes: true, ..self }
+    }
+
+    /// It reads and fills these services as caches beside those that it calls.
+    #[must_use]
+    pub fn using_caches(mut self, services: impl IntoIterator<Item = impl Into<String>>) -> Self {
+        self.caches.extend(services.into_iter().map(Into::into));
+        self
+    }
+
+    /// Its replicas may count events of these names ([`Context::count`](partita_host::Context::count)). The expectation `figure`
+    /// takes such a count as 0 in a run without the event; any other missing figure is inconclusive.
+    #[must_use]
+    pub fn counting(mut self, names: impl IntoIterator<Item = impl Into<String>>) -> Self {
+        self.counts.extend(names.into_iter().map(Into::into));
+        self
+    }
+}
+
+/// What the upper layers read.
+#[doc(hidden)]
+impl Declaration {
+    pub fn calls(&self) -> &[Dependency] {
+        &self.calls
+    }
+
+    pub fn answers_from(&self) -> &[String] {
+        &self.answers_from
+    }
+
+    pub fn takes_from(&self) -> Option<&str> {
+        self.takes_from.as_deref()
+    }
+
+    pub const fn scales(&self) -> bool {
+        self.scales
+    }
+
+    pub const fn applies_once(&self) -> bool {
+        self.applies_once
+    }
+
+    pub fn may_hold_objects(&self) -> bool {
+        self.function == Function::Store
+    }
+
+    pub fn is_router(&self) -> bool {
+        self.function == Function::Router
+    }
+
+    pub fn is_cache(&self) -> bool {
+        self.function == Function::Cache
+    }
+
+    /// Whether it is a cache without a service behind it.
+    pub fn is_cache_beside(&self) -> bool {
+        self.is_cache() && self.answers_from.is_empty()
+    }
+
+    pub const fn is_queue(&self) -> bool {
+        matches!(self.function, Function::Queue { .. })
+    }
+
+    /// Whether it is a queue that sends a notice when a message is done.
+    pub const fn notifies(&self) -> bool {
+        matches!(self.function, Function::Queue { replies: QueueReplies::Notified, .. })
+    }
+
+    /// Whether it is a queue that tells senders in some way that their message is done.
+    pub fn reports_completion(&self) -> bool {
+        matches!(self.function, Function::Queue { replies, .. } if replies != QueueReplies::Captured)
+    }
+
+    pub const fn max_deliveries(&self) -> Option<u32> {
+        if let Function::Queue { max_deliveries, .. } = self.function { max_deliveries } else { None }
+    }
+
+    pub const fn acknowledges_before_work(&self) -> bool {
+        self.acknowledges_before_work
+    }
+
+    pub const fn may_compute(&self) -> bool {
+        !self.never_computes
+    }
+
+    pub fn caches(&self) -> &[String] {
+        &self.caches
+    }
+
+    pub fn counts(&self) -> &[String] {
+        &self.counts
+    }
+}
