@@ -37,7 +37,7 @@ const NAMED: usize = 10;
 /// Bad operations that the least conclusive window lets pass: availability needs `1/(1-target)` operations.
 const AVAILABILITY_ALLOWANCE: u64 = 1;
 
-/// One thing that is to hold.
+/// One thing that is to hold. Scenario files have further expectations, which only the run of a scenario can judge.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Expectation {
@@ -411,6 +411,16 @@ fn in_phase(phase: Phase, verdict: Verdict, explanation: String) -> (Verdict, St
             (Verdict::Inconclusive, format!("The steady state never held. {explanation}"))
         }
         (_, verdict) => (verdict, explanation),
+    }
+}
+
+impl Check {
+    /// Makes a refutation of availability or latency before the first fault inconclusive.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn unless_before_steady_state(self) -> Self {
+        let (verdict, explanation) = in_phase(self.phase, self.verdict, self.explanation);
+        Self { verdict, explanation, ..self }
     }
 }
 

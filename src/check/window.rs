@@ -31,7 +31,8 @@ impl Phase {
     }
 
     /// The window in a sentence: "operations due ...".
-    pub(super) const fn words(self) -> &'static str {
+    #[doc(hidden)]
+    pub const fn words(self) -> &'static str {
         match self {
             Self::Before => "before the first fault",
             Self::During => "during the faults",

@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
-use partita_check::Expectation;
 use partita_host::{Link, NodeId, ZoneId};
 use partita_kernel::Gather;
 use partita_load::Workload;
@@ -17,7 +16,6 @@ use super::faults::{self, Services};
 use super::flow::Flow;
 use super::grid::WrittenGrid;
 use super::holders::holders;
-use super::hypothesis::Hypothesis;
 use super::input::Spanned;
 use super::layout::Layout;
 use super::model::{ClientSpec, Scenario, ServiceSpec};
@@ -117,7 +115,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
     if written.services.is_some() && written.clients.is_some() {
         let clients: Vec<_> = written_clients.iter().map(|(name, _)| name.value.as_str()).collect();
         let services: Vec<_> = written_services.iter().map(|(name, _)| name.value.as_str()).collect();
-        subjects(&written.hypothesis, &services, &clients, problems);
+        written.hypothesis.check_subjects(&services, &clients, problems);
         let operated = written_services.iter().filter_map(|(_, deployed)| Some(&deployed.as_ref()?.2));
         for caller in operated.filter_map(|operated| operated.callers.as_ref()).flatten() {
             let mut known = services.iter().chain(&clients).copied();
@@ -172,32 +170,6 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         warnings::large_load(&mut scenario, written_clients.iter().map(|(name, _)| name));
     }
     scenario
-}
-
-/// Finds expectations of clients and services that there are not, or that they cannot be about.
-fn subjects(hypothesis: &Hypothesis, services: &[&str], clients: &[&str], problems: &mut Problems) {
-    for ((_, expectation), subject) in hypothesis.expectations.iter().zip(&hypothesis.subjects) {
-        let Some(Spanned { value: name, place }) = subject else { continue };
-        let (is_service, is_client) = (services.contains(&name.as_str()), clients.contains(&name.as_str()));
-        let is_of_services = matches!(
-            expectation,
-            Expectation::Busy { .. }
-                | Expectation::Waiting { .. }
-                | Expectation::Waited { .. }
-                | Expectation::Hits { .. }
-        );
-        let may_be_client =
-            expectation.is_of_load() && !is_of_services || matches!(expectation, Expectation::Age { .. });
-        if matches!(expectation, Expectation::Liveness { .. }) {
-            problems.add(Problem::new(place, "\"liveness\" always applies to all clients: leave out \"of\""));
-        } else if !is_service && !is_client {
-            let known = services.iter().chain(clients).copied();
-            problems.add(Problem::unknown_name(place, "service or client", name, known));
-        } else if !is_service && !may_be_client {
-            let says = format!("\"{}\" applies only to a service, but \"{name}\" is a client", expectation.name());
-            problems.add(Problem::new(place, says));
-        }
-    }
 }
 
 /// Finds roles that no service has. Where no kind declares any, only a run shows which are taken on.

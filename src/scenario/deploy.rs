@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use partita_check::Expectation;
 use partita_host::{BuildError, Builder, NodeSet, Simulation};
 
 use super::chaos::Unleashed;
@@ -41,7 +40,6 @@ impl Scenario {
         if options.keep_trace {
             builder.keep_trace();
         }
-        let expects = |is: fn(&Expectation) -> bool| self.hypothesis.expectations.iter().any(|(_, what)| is(what));
         if self.keeps_calls() {
             builder.keep_calls();
         }
@@ -51,10 +49,8 @@ impl Scenario {
         if let Some(priorities) = self.priorities {
             builder.prioritize(priorities);
         }
-        let watched = Watched {
-            invariants: expects(|what| *what == Expectation::Invariants),
-            order: expects(Expectation::may_be_belied),
-        };
+        let needs = self.hypothesis.needs();
+        let watched = Watched { invariants: needs.invariants, order: needs.order };
         for (number, service) in self.services.iter().enumerate() {
             let others = chaos.and_then(|chaos| chaos.others.get(number)).unwrap_or(&service.others);
             let ServiceSpec { name, what, machine, placement, .. } = service;
@@ -82,8 +78,7 @@ impl Scenario {
     pub(super) fn keeps_calls(&self) -> bool {
         let scales = self.services.iter().any(|service| service.operated.scale.is_some());
         let has_guards = self.clients.iter().any(|client| client.written.guarded.is_some());
-        let judges_strain = self.hypothesis.expectations.iter().any(|(_, what)| what.is_of_strain());
-        self.has_calls_between_services() || scales || has_guards || judges_strain
+        self.has_calls_between_services() || scales || has_guards || self.hypothesis.needs().load
     }
 
     /// Lets only those call a service that may.

@@ -157,8 +157,11 @@ impl<'a> Flow<'a> {
             for kind in sent {
                 let Some(refuses) = self.refuses(service, &kind.example(), &mut BTreeSet::new()) else { continue };
                 let purpose = if is_by_client { " for each `insert`" } else { "" };
-                let says =
-                    format!("{who} requests `{}`{purpose}, but {} has no such operation", kind.name(), quoted(refuses));
+                let says = format!(
+                    "{who} requests `{}`{purpose}, but {} has no such operation",
+                    kind.name(),
+                    quoted(refuses)
+                );
                 let has = OperationKind::ALL.into_iter().filter(|kind| self.has(refuses, *kind));
                 let has: Vec<_> = has.map(|kind| format!("`{}`", kind.name())).collect();
                 warnings.add(Problem::new(&name.place, says).help(format!("it has {}", has.join(", "))));

@@ -1,448 +1,174 @@
 //! The `hypothesis` part of a scenario: the expectations and their phases.
 
-use partita_check::transactions::{Criterion, IsolationLevel, Level, Order};
-use partita_check::{Consistency, Expectation, Guarantees, Phase, QueueAnomaly, QueueLimits, RoleLimit, Together};
+use std::sync::Arc;
+
+use partita_check::{Expectation, Phase};
 use partita_kernel::Span;
 
-use super::distribution::weight_ppb;
-use super::input::{
-    Fields, Kind, Shape, Spanned, bare, count, duration, either, integer, kind, list, name, named, non_empty_list,
-    number, object, one_of, positive_duration, ratio, service_name, text, untagged,
-};
+use super::expectations::{Descriptor, Needs, Scope, described, in_role, standard};
+use super::input::{Fields, Kind, Shape, Spanned, duration, either, kind, list, name, named, object, untagged};
+use super::problem::{Problem, Problems};
 
 /// What is expected to hold in a run.
 #[derive(Clone, Debug, Default)]
 pub struct Hypothesis {
-    /// Expectations with their phase, in the order of the file.
+    /// The expectations that are variants of [`Expectation`], with their phase, in the order of the file. `figure` and those added
+    /// to the [registry](crate::Registry::with_expectation) are judged too, but are not in this list.
     pub expectations: Vec<(Phase, Expectation)>,
     /// How long after the last fault's end the phase "after" begins.
     pub within: Span,
     /// The roles that expectations name.
     pub(super) roles: Vec<Spanned<String>>,
-    /// By expectation: the client or service that it is about, if it names one.
-    pub(super) subjects: Vec<Option<Spanned<String>>>,
+    /// For each of `expectations`: the client or service that it is about, if it names one.
+    subjects: Vec<Option<Spanned<String>>>,
+    /// The other expectations, each with its place among all.
+    others: Vec<(usize, Clause)>,
 }
 
-/// An expectation, and the role that it names.
-type Named = (Expectation, Option<Spanned<String>>);
+/// One expectation of a hypothesis.
+#[derive(Clone, Debug)]
+pub(super) struct Clause {
+    pub(super) phase: Phase,
+    /// The client or service that it is about, if it names one.
+    pub(super) subject: Option<Spanned<String>>,
+    pub(super) what: Descriptor,
+}
 
-/// The same with the client or service that it is about, if it names one.
-type WrittenExpectation = (Named, Option<Spanned<String>>);
+impl Hypothesis {
+    /// Returns all expectations in the order of the file. They are converted anew, because a program may change `expectations`.
+    pub(super) fn clauses(&self) -> Vec<Clause> {
+        let clause = |(place, (phase, expectation)): (usize, &(Phase, Expectation))| Clause {
+            phase: *phase,
+            subject: self.subjects.get(place).cloned().flatten(),
+            what: expectation.into(),
+        };
+        let mut clauses: Vec<_> = self.expectations.iter().enumerate().map(clause).collect();
+        for (place, clause) in &self.others {
+            clauses.insert(clauses.len().min(*place), clause.clone());
+        }
+        clauses
+    }
 
-pub(super) fn hypothesis() -> Shape<Hypothesis> {
-    object(|fields| {
-        let none = || serde_json::json!([]);
-        let before =
-            fields.optional("before", "What holds before the first fault: the steady state.", expectations(), none());
-        let during = fields.optional("during", "What holds while at least one fault lasts.", expectations(), none());
-        let after = fields.maybe("after", "What holds again after the last fault.", object(after));
-        let always = fields.optional("always", "What holds over the whole run.", expectations(), none());
+    /// Returns the evidence that a run has to gather.
+    pub(super) fn needs(&self) -> Needs {
+        self.clauses().iter().fold(Needs::default(), |needs, clause| needs.and(clause.what.needs))
+    }
+
+    /// Finds expectations of clients and services that do not exist, or that they cannot be about.
+    pub(super) fn check_subjects(&self, services: &[&str], clients: &[&str], problems: &mut Problems) {
+        for Clause { subject, what, .. } in self.clauses() {
+            let Some(Spanned { value: name, place }) = &subject else { continue };
+            let (is_service, is_client) = (services.contains(&name.as_str()), clients.contains(&name.as_str()));
+            if what.scope == Scope::AllClients {
+                let says = format!("\"{}\" always applies to all clients: leave out \"of\"", what.name);
+                problems.add(Problem::new(place, says));
+            } else if !is_service && !is_client {
+                let known = services.iter().chain(clients).copied();
+                problems.add(Problem::unknown_name(place, "service or client", name, known));
+            } else if !is_service && what.scope == Scope::Service {
+                let says = format!("\"{}\" applies only to a service, but \"{name}\" is a client", what.name);
+                problems.add(Problem::new(place, says));
+            }
+        }
+    }
+
+    fn add(&mut self, phase: Phase, (expectation, subject): WrittenClause) {
+        match expectation {
+            WrittenExpectation::Variant(expectation, role) => {
+                self.expectations.push((phase, expectation));
+                self.roles.extend(role);
+                self.subjects.push(subject);
+            }
+            WrittenExpectation::Described(what) => {
+                let place = self.expectations.len() + self.others.len();
+                self.others.push((place, Clause { phase, subject, what }));
+            }
+        }
+    }
+}
+
+#[derive(Clone)]
+enum WrittenExpectation {
+    /// One for the public list, and the role that it names.
+    Variant(Expectation, Option<Spanned<String>>),
+    Described(Descriptor),
+}
+
+/// An expectation, and the client or service that it names.
+type WrittenClause = (WrittenExpectation, Option<Spanned<String>>);
+
+/// The expectations that were added to a registry.
+pub(super) type AddedExpectations = Arc<[Kind<Descriptor>]>;
+
+pub(super) fn hypothesis(added: AddedExpectations) -> Shape<Hypothesis> {
+    let expectations = list(named("expectation", move || expectation(&added)).spanned());
+    object(move |fields| {
+        let listed = |fields: &mut Fields<'_>, name, doc| {
+            fields.optional(name, doc, expectations.clone(), serde_json::json!([]))
+        };
+        let before = listed(fields, "before", "What holds before the first fault: the steady state.");
+        let during = listed(fields, "during", "What holds while at least one fault lasts.");
+        let after = fields.maybe("after", "What holds again after the last fault.", after(expectations.clone()));
+        let always = listed(fields, "always", "What holds over the whole run.");
         let (within, after) = after?.unwrap_or_default();
         let phases =
             [(Phase::Before, before?), (Phase::During, during?), (Phase::After, after), (Phase::Always, always?)];
         let mut hypothesis = Hypothesis { within, ..Hypothesis::default() };
         for (phase, written) in phases {
-            for ((expectation, role), subject) in written {
-                hypothesis.expectations.push((phase, expectation));
-                hypothesis.roles.extend(role);
-                hypothesis.subjects.push(subject);
+            for Spanned { value, place } in written {
+                if let (WrittenExpectation::Described(what), _) = &value
+                    && !what.has_phases
+                    && phase != Phase::Always
+                {
+                    let says = format!("\"{}\" is measured over the whole run, not {}", what.name, phase.words());
+                    fields
+                        .check(|_, problems| problems.add(Problem::new(&place, says).help("move it to \"always\"")));
+                }
+                hypothesis.add(phase, value);
             }
         }
         Some(hypothesis)
     })
 }
 
-fn after(fields: &mut Fields<'_>) -> Option<(Span, Vec<WrittenExpectation>)> {
-    let within =
-        fields.optional("within", "The time allowed for recovery after the end of the last fault.", duration(), "0s");
-    let hold = fields.required("hold", "What holds from then on.", expectations());
-    Some((within?, hold?))
-}
-
-fn expectations() -> Shape<Vec<WrittenExpectation>> {
-    list(named("expectation", || {
-        let alone = |Kind { name, doc, settings }| kind(name, doc, settings.map(|expectation| (expectation, None)));
-        let kinds: Vec<Kind<Named>> = kinds().into_iter().map(alone).chain([in_role()]).collect();
-        let name_alone = untagged("expectation", kinds.clone()).map(|expectation| (expectation, None));
-        let in_full = object(move |fields| {
-            let subject = fields.maybe(
-                "of",
-                "The service that it applies to, as its callers see it; or, for expectations of availability, \
-                 latency and load, a client. By default all clients, and the services that they call.",
-                name().spanned(),
-            );
-            let expectation = fields.kind_among("expectation", &kinds);
-            Some((expectation?, subject?))
-        });
-        either(name_alone, in_full)
-    }))
-}
-
-/// How many replicas may be in a role together.
-fn in_role() -> Kind<Named> {
-    kind(
-        "in_role",
-        "A limit on the replicas that are in one role together, as they declare it (`Context::role`), whatever \
-         their kind. Inconclusive if no replica takes the role.",
-        object(|fields| {
-            let role = fields.required(
-                "role",
-                "The role; it is an error if kinds in the file declare roles, but not this one.",
-                text().spanned(),
-            );
-            let at_most =
-                fields.required("at_most", "The largest number of replicas.", count(1..=u64::from(u32::MAX)));
-            let per = fields.optional(
-                "per",
-                "Which replicas count together: those in the role at one instant, or those of one epoch (term, \
-                 view, ballot).",
-                one_of([("instant", Together::Instant), ("epoch", Together::Epoch)]),
-                "instant",
-            );
-            let (role, at_most, per) = (role?, at_most?, per?);
-            let limit = RoleLimit { role: role.value.clone(), at_most, per };
-            Some((Expectation::InRole(limit), Some(role)))
-        }),
-    )
-}
-
-fn kinds() -> Vec<Kind<Expectation>> {
-    vec![
-        kind(
-            "availability",
-            "The share of the operations that are answered, a definite \"no\" included.",
-            object(|fields| {
-                let at_least = fields.required("at_least", "The smallest share.", ratio());
-                Some(Expectation::Availability { at_least: at_least? })
-            }),
-        ),
-        kind(
-            "latency",
-            "A quantile of the latency, measured from the time at which an operation is due; an unanswered \
-             operation has infinite latency.",
-            object(|fields| {
-                let quantile = fields.optional(
-                    "quantile",
-                    "The share of the operations that have to be in time.",
-                    ratio(),
-                    0.99,
-                );
-                let at_most =
-                    fields.required("at_most", "The largest latency at this quantile.", positive_duration());
-                Some(Expectation::Latency { quantile: quantile?, at_most: at_most? })
-            }),
-        ),
-        kind(
-            "degraded",
-            "The share of degraded answers among the answers to reads: those of a `fallback`, and partial answers.",
-            object(|fields| {
-                let at_most = fields.required("at_most", "The largest share.", ratio());
-                Some(Expectation::Degraded { at_most: at_most? })
-            }),
-        ),
-        kind(
-            "attempts",
-            "The number of requests that are sent for each operation, on average.",
-            object(|fields| {
-                let at_most = fields.required("at_most", "The largest number, such as 1.1.", number(0.0..=1e6));
-                Some(Expectation::Attempts { at_most: weight_ppb(at_most?) })
-            }),
-        ),
-        kind(
-            "busy",
-            "The share of the time in which the cores of a service are busy. Applies to `handler` services.",
-            object(|fields| {
-                let at_most = fields.required("at_most", "The largest share.", ratio());
-                Some(Expectation::Busy { at_most: at_most? })
-            }),
-        ),
-        kind(
-            "wasted",
-            "The share of the answers that came after the caller had given up, or after another attempt had been answered: wasted work.",
-            object(|fields| {
-                let at_most = fields.required("at_most", "The largest share.", ratio());
-                Some(Expectation::Wasted { at_most: at_most? })
-            }),
-        ),
-        kind(
-            "hits",
-            "The share of the reads that a cache answers from memory.",
-            object(|fields| {
-                let at_least = fields.required("at_least", "The smallest share.", ratio());
-                Some(Expectation::Hits { at_least: at_least? })
-            }),
-        ),
-        kind(
-            "waiting",
-            "The number of requests that wait at one replica, at its entry or for a core; for a queue, the number \
-             of its messages. With `\"at_most\": 0` in `after`: whether a backlog is gone in time.",
-            object(|fields| {
-                let at_most = fields.required("at_most", "The largest number.", count(0..=u64::MAX));
-                Some(Expectation::Waiting { at_most: at_most? })
-            }),
-        ),
-        kind(
-            "waited",
-            "How long a request waits at an entry or for a core, or a message in a queue, before it is served.",
-            object(|fields| {
-                let at_most = fields.required("at_most", "The longest time.", duration());
-                Some(Expectation::Waited { at_most: at_most? })
-            }),
-        ),
-        kind(
-            "notified",
-            "The share of the captured requests whose callers are notified of completion. Applies to queues with \
-             `\"replies\": \"notified\"`.",
-            object(|fields| {
-                let within = fields.maybe(
-                    "within",
-                    "The longest time from the early answer to the notice; by default any.",
-                    positive_duration(),
-                );
-                let at_least = fields.optional("at_least", "The smallest share.", ratio(), 1);
-                Some(Expectation::Notified { within: within?, at_least: at_least? })
-            }),
-        ),
-        bare(
-            "linearizable",
-            "Every object behaves as if operations took effect one after the other, each between its start and its \
-             answer. The object is a register, or the log, set, counter, queue or lock that operations treat it as.",
-            Expectation::Linearizable,
-        ),
-        kind(
-            "lost_writes",
-            "Acknowledged writes that are lost.",
-            object(|fields| Some(Expectation::LostWrites { at_most: at_most(fields)? })),
-        ),
-        kind(
-            "doubled",
-            "Elements that are in a log more than once at the end, although one operation appended each.",
-            object(|fields| Some(Expectation::Doubled { at_most: at_most(fields)? })),
-        ),
-        kind(
-            "stale_reads",
-            "Reads that return a value that had been overwritten before they began.",
-            object(|fields| Some(Expectation::StaleReads { at_most: at_most(fields)? })),
-        ),
-        kind(
-            "versions_behind",
-            "The number of versions, newer than the one returned, that had been acknowledged before the read began.",
-            object(|fields| Some(Expectation::VersionsBehind { at_most: at_most(fields)? })),
-        ),
-        kind(
-            "age",
-            "The age of answers from caches, views and queues: how long the value that a read returned had been \
-             overwritten at its store when the read began.",
-            object(|fields| {
-                let at_most = fields.required("at_most", "The largest age.", duration());
-                let against = fields.maybe(
-                    "against",
-                    "The source of truth: the service whose callers' writes count. By default the store behind the \
-                     called service.",
-                    service_name(),
-                );
-                Some(Expectation::Age { at_most: at_most?, against: against? })
-            }),
-        ),
-        kind(
-            "resurrected",
-            "Values present at the end although their write failed, or although a read had returned a newer one.",
-            object(|fields| Some(Expectation::Resurrected { at_most: at_most(fields)? })),
-        ),
-        kind(
-            "conflicting_reads",
-            "Reads that return several values at once, because the store could not order their writes.",
-            object(|fields| Some(Expectation::ConflictingReads { at_most: at_most(fields)? })),
-        ),
-        kind(
-            "t_visibility",
-            "The share of fresh reads among those that begin some time after a write of their object was \
-             acknowledged: they return that write or a newer one.",
-            object(|fields| {
-                let after =
-                    fields.required("after", "The time between the acknowledgement and the read.", duration());
-                let at_least = fields.required("at_least", "The smallest share.", ratio());
-                Some(Expectation::TVisibility { after: after?, at_least: at_least? })
-            }),
-        ),
-        bare(
-            "invariants",
-            "The internal invariants that a kind of service declares, checked after every event; inconclusive if \
-             it declares none.",
-            Expectation::Invariants,
-        ),
-        kind(
-            "liveness",
-            "After faults have healed, every client completes an operation on every object that it uses.",
-            object(|fields| {
-                let within = fields.required("within", "The time allowed for that.", positive_duration());
-                Some(Expectation::Liveness { within: within? })
-            }),
-        ),
-        bare("convergence", "All live replicas hold the same values at the end.", Expectation::Convergence),
-    ]
-    .into_iter()
-    .chain(consistency_kinds())
-    .chain(contract_kinds())
-    .chain(isolation_kinds())
-    .collect()
-}
-
-/// Consistency models weaker than linearizability, for registers.
-fn consistency_kinds() -> Vec<Kind<Expectation>> {
-    let model = |name: &str, doc: &str, model: Consistency| bare(name, doc, Expectation::Consistent(model));
-    let guarantees = Guarantees::EACH.map(|guarantee| (guarantee.to_string().replace(' ', "_"), guarantee));
-    vec![
-        model(
-            "sequential",
-            "One order of all operations explains every answer and keeps the order of each session.",
-            Consistency::Sequential,
-        ),
-        model(
-            "causal",
-            "A session that sees a write sees everything that happened before it: all four session guarantees \
-             together. Also applies to transactions.",
-            Consistency::Causal,
-        ),
-        model(
-            "read_atomic",
-            "Sessions see their own writes, in one order of all writes; they see all or none of a transaction's \
-             writes.",
-            Consistency::ReadAtomic,
-        ),
-        model(
-            "read_committed",
-            "Reads return values that were written and not rolled back, and never a value from their own future. \
-             With transactions: the isolation level.",
-            Consistency::ReadCommitted,
-        ),
-        kind(
-            "session_guarantees",
-            "A list of guarantees that hold together.",
-            non_empty_list(one_of(guarantees)).map(|chosen| {
-                let together = chosen.into_iter().fold(Guarantees::NONE, Guarantees::and);
-                Expectation::Consistent(Consistency::Session(together))
-            }),
-        ),
-        kind(
-            "k_atomic",
-            "A read returns one of the last values of its object.",
-            object(|fields| {
-                let versions = fields.required("versions", "The number of these values.", count(1..=1_000));
-                Some(Expectation::Consistent(Consistency::KAtomic(versions?)))
-            }),
-        ),
-        kind(
-            "delta_atomic",
-            "Every object would be linearizable if each read had begun earlier.",
-            object(|fields| {
-                let at_most =
-                    fields.required("at_most", "The longest time by which a read may be moved earlier.", duration());
-                Some(Expectation::Consistent(Consistency::DeltaAtomic(at_most?)))
-            }),
-        ),
-    ]
-}
-
-/// What is asked of objects that need not be linearizable, and of who leads.
-fn contract_kinds() -> Vec<Kind<Expectation>> {
-    vec![
-        kind(
-            "queue",
-            "Every element of a queue comes out once and in order, up to a number of anomalies.",
-            object(|fields| {
-                let limit = |fields: &mut Fields<'_>, anomaly: QueueAnomaly, doc: &str| {
-                    fields.optional(anomaly.name(), doc, count(0..=u64::MAX), 0)
-                };
-                let limits = [
-                    (QueueAnomaly::Lost, "Acknowledged elements that never come out."),
-                    (QueueAnomaly::Duplicated, "Deliveries of one element to two consumers at once."),
-                    (QueueAnomaly::Reordered, "Elements that come out after later ones."),
-                    (QueueAnomaly::Redelivered, "Deliveries of an element after it was delivered."),
-                    (QueueAnomaly::Unexpected, "Deliveries of something that is not in the queue."),
-                ]
-                .map(|(anomaly, doc)| Some((anomaly, limit(fields, anomaly, doc)?)));
-                let limits = limits.into_iter().collect::<Option<Vec<_>>>()?;
-                let none = QueueLimits::default();
-                Some(Expectation::Queue(
-                    limits.into_iter().fold(none, |all, (anomaly, limit)| all.with(anomaly, limit)),
-                ))
-            }),
-        ),
-        kind(
-            "counter_bounds",
-            "No reading of a counter is below the sum of the additions acknowledged before it, or above that of \
-             the additions requested by then.",
-            object(|fields| {
-                let any = || integer(i64::MIN..=i64::MAX);
-                let at_least = fields.maybe("at_least", "The smallest reading allowed.", any());
-                let at_most = fields.maybe("at_most", "The largest reading allowed.", any());
-                Some(Expectation::CounterBounds { at_least: at_least?, at_most: at_most? })
-            }),
-        ),
-        bare(
-            "mutual_exclusion",
-            "No lock has two holders at once, and its fencing tokens grow; inconclusive if no two sessions took \
-             one lock.",
-            Expectation::MutualExclusion,
-        ),
-        bare("unique_ids", "Every answer to the custom request `generate` is unique.", Expectation::UniqueIds),
-        bare(
-            "one_leader_per_epoch",
-            "No epoch (term, view, ballot) has two leaders: `in_role` with the role `leader`, at most 1 `per` \
-             epoch.",
-            Expectation::OneLeaderPerEpoch,
-        ),
-    ]
-}
-
-/// Isolation levels of transactions, the usual ones by their own names.
-fn isolation_kinds() -> Vec<Kind<Expectation>> {
-    let usual = |name: &str, doc: &str, isolation, order| {
-        bare(name, doc, Expectation::Isolation { at_least: Level { isolation, order } })
-    };
-    vec![
-        kind(
-            "isolation",
-            "The isolation of transactions is this level or a stronger one; a single operation counts as a \
-             transaction of its own.",
-            object(|fields| fields.required("at_least", "The weakest level allowed.", one_of(isolation_levels()))),
-        ),
-        usual(
-            "strict_serializable",
-            "Transactions take effect one after the other, each between its start and its answer.",
-            IsolationLevel::Serializable,
-            Order::Realtime,
-        ),
-        usual(
-            "serializable",
-            "Transactions take effect as if one after the other.",
-            IsolationLevel::Serializable,
-            Order::Any,
-        ),
-        usual(
-            "snapshot_isolation",
-            "Each transaction reads one state, and none overwrites what it has not seen.",
-            IsolationLevel::SnapshotIsolation,
-            Order::Any,
-        ),
-    ]
-}
-
-/// What can be asked of transactions. What registers have a model for has one name, with or without transactions.
-fn isolation_levels() -> impl Iterator<Item = (String, Expectation)> {
-    Criterion::all().map(|criterion| {
-        let expectation = match criterion {
-            Criterion::Level(at_least) => Expectation::Isolation { at_least },
-            Criterion::ReadAtomic => Expectation::Consistent(Consistency::ReadAtomic),
-            Criterion::Causal => Expectation::Consistent(Consistency::Causal),
-            #[cfg(not(clippy))]
-            _ => unreachable!("clippy checks that each variant has an arm"),
-        };
-        (criterion.to_string().replace(' ', "_"), expectation)
+fn after<T: 'static>(expectations: Shape<T>) -> Shape<(Span, T)> {
+    object(move |fields| {
+        let within = fields.optional(
+            "within",
+            "The time allowed for recovery after the end of the last fault.",
+            duration(),
+            "0s",
+        );
+        let hold = fields.required("hold", "What holds from then on.", expectations.clone());
+        Some((within?, hold?))
     })
 }
 
-fn at_most(fields: &mut Fields<'_>) -> Option<u64> {
-    fields.optional("at_most", "The largest number allowed.", count(0..=u64::MAX), 0)
+fn expectation(added: &[Kind<Descriptor>]) -> Shape<WrittenClause> {
+    let kinds = kinds(added);
+    let name_alone = untagged("expectation", kinds.clone()).map(|expectation| (expectation, None));
+    let in_full = object(move |fields| {
+        let subject = fields.maybe(
+            "of",
+            "The service that it applies to, as its callers see it; or, for expectations of availability, \
+             latency and load, a client. By default all clients, and the services that they call.",
+            name().spanned(),
+        );
+        let expectation = fields.kind_among("expectation", &kinds);
+        Some((expectation?, subject?))
+    });
+    either(name_alone, in_full)
+}
+
+/// Returns the built-in expectations, and then the added ones, which replace those of the same name.
+fn kinds(added: &[Kind<Descriptor>]) -> Vec<Kind<WrittenExpectation>> {
+    fn mapped<T: 'static>(of: Kind<T>, into: fn(T) -> WrittenExpectation) -> Kind<WrittenExpectation> {
+        kind(of.name, of.doc, of.settings.map(into))
+    }
+    let variants = standard().into_iter().map(|it| mapped(it, |it| WrittenExpectation::Variant(it, None)));
+    let in_role = mapped(in_role(), |(it, role)| WrittenExpectation::Variant(it, Some(role)));
+    let of_descriptor = |it| mapped(it, WrittenExpectation::Described);
+    let built_in = variants.chain([in_role]).chain(described().into_iter().map(of_descriptor));
+    let kept = built_in.filter(|kind| added.iter().all(|other| other.name != kind.name));
+    kept.chain(added.iter().cloned().map(of_descriptor)).collect()
 }

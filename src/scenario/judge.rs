@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_check::{Check, Class, Evidence, Expectation, Phase, Recovery, Verdict, Windows};
+use partita_check::{Check, Class, Evidence, Expectation, Figure, Phase, Recovery, Verdict, Windows};
 use partita_fault::{Demand, Effect, FaultReport, Targets};
 use partita_host::{End, NodeId, NodeSet, Point, Simulation};
 use partita_kernel::Gather;
@@ -12,9 +12,10 @@ use partita_store::{Crashes, Tolerance};
 use super::cause::{Explainer, Symptom};
 use super::chaos::{CHAOS, Chaos};
 use super::evidence::ServiceEvidence;
+use super::expectations::JudgedBy;
 use super::hops;
-use super::hypothesis::Hypothesis;
 use super::model::Scenario;
+use super::observe::ObservedRun;
 use super::origin::origin;
 use super::strain::{Named, StrainJudge};
 
@@ -23,6 +24,7 @@ pub(super) struct Finished<'a> {
     pub(super) recording: &'a Recording,
     pub(super) windows: &'a Windows,
     pub(super) services: &'a [ServiceEvidence<'a>],
+    pub(super) figures: &'a [Figure],
     pub(super) faults: &'a [FaultReport],
     pub(super) recovery: Option<&'a Recovery>,
     pub(super) ended_early: Option<&'a End>,
@@ -34,17 +36,18 @@ pub(super) struct Finished<'a> {
 /// Judges a run: every expectation, then whether the run came to its end, then whether every fault touched
 /// something.
 pub(super) fn judge(scenario: &Scenario, finished: &Finished<'_>) -> Vec<Check> {
-    let Finished { faults, ended_early, simulation, .. } = *finished;
+    let Finished { recording, windows, figures, faults, ended_early, simulation, .. } = *finished;
     let mut checks = Vec::new();
-    let Hypothesis { expectations, subjects, .. } = &scenario.hypothesis;
-    for (place, (phase, expectation)) in expectations.iter().enumerate() {
-        let subject = subjects.get(place).and_then(|subject| Some(&*subject.as_ref()?.value));
-        if let Expectation::Age { against, .. } = expectation {
-            checks.push(of_two(scenario, finished, (*phase, expectation), subject, against.as_deref()));
-        } else if expectation.is_of_one_service() {
-            checks.extend(of_services(scenario, finished, (*phase, expectation), subject));
-        } else {
-            checks.push(of_callers(scenario, finished, (*phase, expectation), subject));
+    let observed = ObservedRun { scenario, history: &recording.history, windows, figures, simulation };
+    for clause in scenario.hypothesis.clauses() {
+        let (phase, subject) = (clause.phase, clause.subject.as_ref().map(|subject| subject.value.as_str()));
+        match &clause.what.judged_by {
+            JudgedBy::EachService(it) => checks.extend(of_services(scenario, finished, (phase, it), subject)),
+            JudgedBy::AgainstStore(it, store) => {
+                checks.push(of_two(scenario, finished, (phase, it), subject, store.as_deref()));
+            }
+            JudgedBy::Callers(it) => checks.push(of_callers(scenario, finished, (phase, it), subject)),
+            JudgedBy::Observations(judge) => checks.push(observed.check(&clause, &**judge)),
         }
     }
     checks.extend(ended_early.map(|end| ended(end, simulation)));

@@ -1,7 +1,7 @@
 //! Recovery after the load: healing, and the check that clients then make progress.
 
 use partita_call::Policy;
-use partita_check::{Expectation, Recovery, probes};
+use partita_check::{Recovery, probes};
 use partita_host::{CrashKeeps, CrashSettings, FaultId, NodeId, Simulation};
 use partita_kernel::{Draw, Purpose, Span, Streams, Time, stable_hash_str};
 use partita_load::{ClientSettings, Load, ScriptedOperation, Workload};
@@ -52,11 +52,7 @@ const AFTER: Span = Span::from_nanos(1);
 impl Probing {
     /// The clients of a scenario whose hypothesis speaks of liveness, after a load; `None` for any other.
     pub(super) fn new(scenario: &Scenario, load: &Load, seed: u64, simulation: &mut Simulation) -> Option<Self> {
-        let within = scenario.hypothesis.expectations.iter().filter_map(|(_, expectation)| match expectation {
-            Expectation::Liveness { within } => Some(*within),
-            _ => None,
-        });
-        let within = within.max()?;
+        let within = scenario.hypothesis.needs().probes?;
         let healed = simulation.now();
         let deadline = healed + within;
         let history = load.clone().finish(healed).history;

@@ -1,4 +1,4 @@
-//! The registry of the kinds of service that a scenario file can name.
+//! The registry of the kinds of service and the expectations that a scenario file can name.
 //!
 //! A kind is one entry: its name, what it is, how its settings are read, and the [`Protocol`] that they make. The
 //! built-in kinds have nothing that a user's cannot have.
@@ -12,7 +12,9 @@ use partita_check::{AnyModel, Model};
 use partita_host::{Builder, HostSettings, Invariants, Key, NodeId, NodeSet, Request, ZoneId};
 use partita_store::{Declaration, Dependency, Promise, Protocol, RarePoint, Tolerance};
 
-use super::input::{Fields, Kind, count, kind, object};
+use super::expectations::{Descriptor, Judge};
+use super::hypothesis::AddedExpectations;
+use super::input::{Fields, Kind, count, kind, name_flaw, object};
 
 /// The properties of a service that are monitored while it runs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -294,15 +296,16 @@ pub(super) enum EitherProtocol<P, Q> {
     Other(Q),
 }
 
-/// Which kinds of service there are. [`Registry::standard`] has the built-in ones; add your own.
+/// Which kinds of service and expectations there are. [`Registry::standard`] has the built-in ones; add your own.
 #[derive(Clone, Default)]
 pub struct Registry {
     kinds: BTreeMap<String, Kind<Arc<dyn Deployable>>>,
     points: BTreeMap<String, &'static [RarePoint]>,
+    expectations: BTreeMap<String, Kind<Descriptor>>,
 }
 
 impl Registry {
-    /// No kinds at all.
+    /// No kinds of service, and only the built-in expectations.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
@@ -374,6 +377,65 @@ impl Registry {
         })
     }
 
+    /// Adds an expectation: `name` is its key in a `hypothesis` and `doc` one sentence about it; `read` asks for its settings and
+    /// makes its judge. An expectation of the same name is replaced.
+    ///
+    /// ```
+    /// # mod partita { pub use partita_check as check; pub use partita_scenario as scenario; }
+    /// use partita::check::{Class, Verdict};
+    /// use partita::scenario::input::count;
+    /// use partita::scenario::{Assessment, Judge, Observations, Registry, RunOptions, Scenario};
+    ///
+    /// struct Answers(usize);
+    ///
+    /// impl Judge for Answers {
+    ///     fn expected(&self) -> String {
+    ///         format!("at least {} answers", self.0)
+    ///     }
+    ///
+    ///     fn judge(&self, seen: &Observations<'_>) -> Assessment {
+    ///         let answers = seen.operations().filter(|(_, operation)| operation.outcome.is_answered()).count();
+    ///         let (observed, explanation) = (format!("{answers} answers"), format!("{answers} operations were answered."));
+    ///         match answers >= self.0 {
+    ///             true => Assessment::holds(observed, explanation),
+    ///             false => Assessment::refuted(Class::Availability, observed, explanation),
+    ///         }
+    ///     }
+    /// }
+    ///
+    /// let registry = Registry::standard().with_expectation("answers", "The number of answers.", |fields| {
+    ///     Some(Answers(fields.required("at_least", "The smallest number.", count(0..=1_000_000_u32))? as usize))
+    /// });
+    /// let file = br#"{
+    ///     "version": 1, "title": "Ten reads", "duration": "1s",
+    ///     "services": { "store": { "single": {} } },
+    ///     "clients": { "c": { "calls": "store", "arrivals": { "constant": "10/s" }, "operations": { "read": 1 } } },
+    ///     "hypothesis": { "always": [{ "answers": { "at_least": 20 } }] }
+    /// }"#;
+    /// let run = Scenario::parse("a.json", file, &registry)?.run(RunOptions { seed: 1, keep_trace: false })?;
+    /// assert_eq!(run.verdict, Verdict::Refuted(Class::Availability));
+    /// # Ok::<(), Box<dyn std::error::Error>>(())
+    /// ```
+    ///
+    /// # Panics
+    /// If the name does not match `[a-z][a-z0-9_-]*`, or is `of` or `note`, which are fields of every expectation.
+    #[must_use]
+    pub fn with_expectation<J: Judge>(
+        mut self,
+        name: &str,
+        doc: &str,
+        read: impl Fn(&mut Fields<'_>) -> Option<J> + Send + Sync + 'static,
+    ) -> Self {
+        assert!(
+            name_flaw(name).is_none() && !["of", "note"].contains(&name),
+            "an expectation cannot be called {name:?}"
+        );
+        let own = name.to_owned();
+        let settings = object(read).map(move |judge| Descriptor::new(&own, judge));
+        self.expectations.insert(name.to_owned(), kind(name, doc, settings));
+        self
+    }
+
     fn add<S: 'static>(
         mut self,
         name: &str,
@@ -399,6 +461,11 @@ impl Registry {
     /// The kinds in the order of their names.
     pub(super) fn kinds(&self) -> Arc<[Kind<Arc<dyn Deployable>>]> {
         self.kinds.values().cloned().collect()
+    }
+
+    /// The added expectations in the order of their names.
+    pub(super) fn expectations(&self) -> AddedExpectations {
+        self.expectations.values().cloned().collect()
     }
 
     /// The kinds' names and the points that each declares, in the order of the names. See [`Protocol::rare_points`].

@@ -404,11 +404,26 @@ impl<'a> ActiveRun<'a> {
         let names: Vec<_> = simulation.nodes().map(|node| simulation.name(node).to_owned()).collect();
         let explainer =
             spans.as_ref().map(|spans| Explainer::new(scenario, &simulation, (spans, history), &faults, &reach));
+        let metrics = Metrics::of(history, &windows, Phase::Always);
+        let unavailable_by_design = reach.unavailable_by_design(scenario, history, simulated);
+        let mut figures =
+            load_figures_from(&metrics, history, &windows, scenario.clients.len(), &unavailable_by_design);
+        figures.extend(strain::figures(scenario, &recording, &simulation));
+        figures.extend(scaling.figures(scenario, simulated));
+        let called = services.iter().filter(|service| service.is_called()).enumerate();
+        for (place, service) in called.filter(|(_, service)| service.has_data()) {
+            let converged = |replicas: &[_], agree| {
+                let settled = settled.as_ref();
+                settled.map_or(Quantity::Nothing, |settled| settled.converged(place, (replicas, agree), simulated))
+            };
+            figures.extend(service.figures(converged));
+        }
         let finished = Finished {
             explainer: explainer.as_ref(),
             recording: &recording,
             windows: &windows,
             services: &services,
+            figures: &figures,
             faults: &faults,
             recovery: recovery.as_ref(),
             ended_early: ended_early.as_ref(),
@@ -426,20 +441,6 @@ impl<'a> ActiveRun<'a> {
             _ => judge(scenario, &finished),
         };
         let verdict = Check::verdict_of(&checks);
-        let metrics = Metrics::of(history, &windows, Phase::Always);
-        let unavailable_by_design = reach.unavailable_by_design(scenario, history, simulated);
-        let mut figures =
-            load_figures_from(&metrics, history, &windows, scenario.clients.len(), &unavailable_by_design);
-        figures.extend(strain::figures(scenario, &recording, &simulation));
-        figures.extend(scaling.figures(scenario, simulated));
-        let called = services.iter().filter(|service| service.is_called()).enumerate();
-        for (place, service) in called.filter(|(_, service)| service.has_data()) {
-            let converged = |replicas: &[_], agree| {
-                let settled = settled.as_ref();
-                settled.map_or(Quantity::Nothing, |settled| settled.converged(place, (replicas, agree), simulated))
-            };
-            figures.extend(service.figures(converged));
-        }
         let (mut notes, mut resolved, mut final_state) = Default::default();
         if is_reported {
             let drawn = (chaos.as_deref(), points.as_slice());

@@ -48,12 +48,7 @@ impl ScaleSpec {
     }
 
     /// Warns of settings with which the number of replicas never changes.
-    pub(super) fn warn(
-        &self,
-        place: &Place,
-        (name, what): (&str, &dyn Deployable),
-        warnings: &mut Problems,
-    ) {
+    pub(super) fn warn(&self, place: &Place, (name, what): (&str, &dyn Deployable), warnings: &mut Problems) {
         if self.min == what.replicas() {
             let says =
                 format!("the number of replicas of \"{name}\" cannot change: `min` equals `replicas`, the maximum");

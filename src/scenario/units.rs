@@ -138,6 +138,14 @@ pub(super) fn count(number: &str) -> Result<u64, String> {
     Decimal::of_number(number)?.times(1).map_err(|misfit| misfit.says("one"))
 }
 
+/// A JSON number from 0, in billionths.
+pub(super) fn billionths(number: &str) -> Result<u128, String> {
+    if let Ok(whole) = count(number) {
+        return Ok(u128::from(whole) * u128::from(BILLION));
+    }
+    Decimal::of_number(number)?.times(BILLION).map(u128::from).map_err(|misfit| misfit.says("a billionth"))
+}
+
 /// A number without sign and exponent, then one of the units; perhaps with a space between them.
 fn split_unit(text: &str, units: &[Unit]) -> Result<(Decimal, u64), String> {
     let (decimal, name) = split_number(text)?;

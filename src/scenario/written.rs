@@ -139,8 +139,12 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
     let clients =
         fields.optional("clients", "The clients of the services, by name.", map(client().lenient()), empty());
     let breaks = breaks(fields, kinds, &points::all(registry.rare_points().map(|(_, points)| points)));
-    let hypothesis =
-        fields.optional("hypothesis", "The expectations on which the verdict rests.", hypothesis(), empty());
+    let hypothesis = fields.optional(
+        "hypothesis",
+        "The expectations on which the verdict rests.",
+        hypothesis(registry.expectations()),
+        empty(),
+    );
     let grid = fields.maybe("sweep", "The values and seeds of `partita sweep`; `partita run` ignores them.", grid());
     let controls =
         fields.maybe("controls", "The controls that a reader can adjust, by title; a run ignores them.", controls());
@@ -153,9 +157,9 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
         fields.refuse("services", "a scenario needs a service");
     }
     if let (Some(Heal::Nothing), Some(hypothesis)) = (heal, &hypothesis)
-        && let Some((_, expectation)) = hypothesis.expectations.iter().find(|(_, it)| it.needs_healing())
+        && let Some(clause) = hypothesis.clauses().iter().find(|clause| clause.what.needs.healing)
     {
-        let says = format!("\"{}\" can be judged only after faults have healed", expectation.name());
+        let says = format!("\"{}\" can be judged only after faults have healed", clause.what.name);
         fields.refuse("heal", says);
     }
     // These two are only checked.

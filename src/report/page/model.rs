@@ -195,9 +195,7 @@ fn keys(object: &Value) -> Vec<&str> {
 }
 
 fn services(scenario: &Scenario) -> Vec<Value> {
-    let service = |(name, what): (&str, &dyn crate::scenario::Deployable)| {
-        json!({ "name": name, "kind": scenario.kind_of(name), "replicas": what.replicas() })
-    };
+    let service = |(name, what): (&str, &dyn crate::scenario::Deployable)| json!({ "name": name, "kind": scenario.kind_of(name), "replicas": what.replicas() });
     scenario.services().map(service).collect()
 }
 

@@ -56,22 +56,24 @@
 //! accepts everything that the shape reads; of what the shape refuses it lets pass only what a schema cannot
 //! say: sums, overflow, steps finer than the smallest, and what `try_map` and checks add.
 
+mod amount;
 mod compound;
 mod fields;
 mod kinds;
 mod scalars;
 mod shape;
 
+pub(super) use amount::{Amount, amount};
 pub use compound::{by_pointer, either, list, map, named, non_empty_list, service_name};
 pub(super) use compound::{point_names, remarking, titled};
 pub use fields::{Fields, object};
 pub(super) use kinds::untagged;
 pub use kinds::{bare, kind, tagged};
-pub(super) use scalars::hedge_delay;
 pub use scalars::{
     anything, bandwidth, boolean, count, drift, duration, integer, name, number, one_of, positive_duration, rate,
     ratio, signed_duration, size, text,
 };
+pub(super) use scalars::{hedge_delay, name_flaw};
 pub use shape::{Kind, Reading, Shape, Spanned};
 
 #[cfg(test)]

@@ -13,7 +13,7 @@ use partita_host::Drift;
 use partita_kernel::Span;
 
 /// A form without parts.
-trait Scalar<T>: Send + Sync {
+pub(super) trait Scalar<T>: Send + Sync {
     /// The value, or why there is none in a few words, where there is more to say than what is expected.
     fn value(&self, node: &TreeValue) -> Result<T, Option<String>>;
     fn schema(&self) -> Value;
@@ -22,7 +22,7 @@ trait Scalar<T>: Send + Sync {
 }
 
 /// Makes a form of a scalar.
-struct ScalarForm<S>(S);
+pub(super) struct ScalarForm<S>(pub(super) S);
 
 impl<T, S: Scalar<T>> Form<T> for ScalarForm<S> {
     fn read(&self, input: Input<'_>) -> Option<Reading<T>> {
@@ -137,7 +137,7 @@ impl Scalar<String> for Text {
 pub(super) const NAME_PATTERN: &str = "^[a-z][a-z0-9_-]*$";
 
 /// Why a text is no name, if it is none.
-pub(super) fn name_flaw(text: &str) -> Option<&'static str> {
+pub(crate) fn name_flaw(text: &str) -> Option<&'static str> {
     let inner = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '_' || c == '-';
     let good = text.starts_with(|c: char| c.is_ascii_lowercase()) && text.chars().all(inner);
     (!good).then_some("a name must begin with a-z and continue with a-z, 0-9, _ and -")

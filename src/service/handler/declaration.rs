@@ -40,9 +40,11 @@ fn flatten<'s>(steps: &'s [HandlerStep], all: &mut Vec<&'s HandlerStep>) {
     for step in steps {
         all.push(step);
         match step {
-            HandlerStep::Work(_) | HandlerStep::Wait(..) | HandlerStep::Understands(_) | HandlerStep::Call { .. } => {}
+            HandlerStep::Work(_) | HandlerStep::Wait(..) | HandlerStep::Understands(_) | HandlerStep::Call { .. } => {
+            }
             HandlerStep::All(branches) => branches.iter().for_each(|branch| flatten(branch, all)),
-            HandlerStep::ByKind { reads: one, writes: other } | HandlerStep::If { then: one, otherwise: other, .. } => {
+            HandlerStep::ByKind { reads: one, writes: other }
+            | HandlerStep::If { then: one, otherwise: other, .. } => {
                 flatten(one, all);
                 flatten(other, all);
             }

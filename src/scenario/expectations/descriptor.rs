@@ -1,0 +1,93 @@
+//! The internal form of every expectation.
+
+use std::fmt;
+use std::sync::Arc;
+
+use partita_check::Expectation;
+use partita_kernel::Span;
+
+use super::observations::Judge;
+
+/// An expectation with its settings: all that reading a file, setting up a run and judged_by it need to know.
+#[derive(Clone, Debug)]
+pub(crate) struct Descriptor {
+    /// Its key in scenario files, and the name of its checks.
+    pub(crate) name: String,
+    pub(crate) scope: Scope,
+    /// Whether it can be judged for a phase, and not only for the whole run.
+    pub(crate) has_phases: bool,
+    pub(crate) needs: Needs,
+    pub(crate) judged_by: JudgedBy,
+}
+
+/// What `of` may name.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Scope {
+    /// Nothing: it always applies to all clients.
+    AllClients,
+    Service,
+    ServiceOrClient,
+}
+
+/// The evidence that a run gathers only if an expectation asks for it.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Needs {
+    /// The calls and the measurements of services.
+    pub(crate) load: bool,
+    /// The violations of the invariants that kinds declare.
+    pub(crate) invariants: bool,
+    /// The order in which services applied requests.
+    pub(crate) order: bool,
+    /// The state after all faults have healed.
+    pub(crate) healing: bool,
+    /// Probes by the clients after that, which get this much time.
+    pub(crate) probes: Option<Span>,
+}
+
+/// The judge of an expectation, by the evidence that it reads.
+#[derive(Clone)]
+pub(crate) enum JudgedBy {
+    /// The history and final state of each service.
+    EachService(Expectation),
+    /// The reads of some callers, and the writes to this service, by default the store behind them.
+    AgainstStore(Expectation, Option<String>),
+    /// The service that callers got, and the load that they caused.
+    Callers(Expectation),
+    /// The [`Observations`](super::observations::Observations) of the run.
+    Observations(Arc<dyn Judge>),
+}
+
+impl Descriptor {
+    /// An expectation of a client, a service or all clients in any phase, which a judge decides from the observations of the run.
+    pub(crate) fn new(name: &str, judge: impl Judge) -> Self {
+        Self {
+            name: name.to_owned(),
+            scope: Scope::ServiceOrClient,
+            has_phases: true,
+            needs: Needs { load: true, ..Needs::default() },
+            judged_by: JudgedBy::Observations(Arc::new(judge)),
+        }
+    }
+}
+
+impl Needs {
+    /// Returns what two expectations need together.
+    pub(crate) fn and(self, other: Self) -> Self {
+        Self {
+            load: self.load || other.load,
+            invariants: self.invariants || other.invariants,
+            order: self.order || other.order,
+            healing: self.healing || other.healing,
+            probes: self.probes.max(other.probes),
+        }
+    }
+}
+
+impl fmt::Debug for JudgedBy {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::EachService(it) | Self::AgainstStore(it, _) | Self::Callers(it) => it.fmt(f),
+            Self::Observations(judge) => f.write_str(&judge.expected()),
+        }
+    }
+}

@@ -1,0 +1,113 @@
+//! The interface between a run and the judge of an expectation.
+
+use partita_check::{Check, Class, Figure, Phase, Quantity, Subject, Verdict, Windows};
+use partita_load::{History, Operation};
+
+/// An expectation of your own, with its settings. Add it with [`Registry::with_expectation`](crate::Registry::with_expectation).
+///
+/// Both methods must be pure functions of their arguments, or sweeps and shrinking cannot repeat a verdict.
+pub trait Judge: Send + Sync + 'static {
+    /// Returns what is expected in a few words, such as "at most 3 failures in a row".
+    fn expected(&self) -> String;
+
+    /// Judges a finished run.
+    fn judge(&self, observations: &Observations<'_>) -> Assessment;
+}
+
+/// What a run shows of the subject of an expectation: the client or service that its `of` names, or else all clients.
+pub struct Observations<'a> {
+    pub(crate) subject: Subject,
+    pub(crate) phase: Phase,
+    pub(crate) windows: &'a Windows,
+    /// Returns the history of the subject, which is made on first use.
+    pub(crate) history: &'a dyn Fn() -> &'a History,
+    /// The figures of all subjects.
+    pub(crate) figures: &'a [Figure],
+    /// The counts that clients and services declare.
+    pub(crate) counts: &'a [(Subject, &'a str)],
+}
+
+impl<'a> Observations<'a> {
+    /// Returns the operations of the client, or those of all callers of the service, in the whole run.
+    #[must_use]
+    pub fn history(&self) -> &'a History {
+        (self.history)()
+    }
+
+    /// Returns the operations that were due in the phase of the expectation, with their indices in the [history](Self::history).
+    /// The warm-up belongs to no phase.
+    pub fn operations(&self) -> impl Iterator<Item = (usize, &'a Operation)> + use<'a> {
+        let (windows, phase) = (self.windows, self.phase);
+        let operations = self.history().operations.iter().enumerate();
+        operations.filter(move |(_, operation)| windows.contains(phase, operation.intended))
+    }
+
+    /// Returns a figure of the subject, which covers the whole run whatever the phase. A count that its kind
+    /// [declares](partita_store::Declaration::counting) is 0 if it never happened.
+    #[must_use]
+    pub fn figure(&self, name: &str) -> Option<Quantity> {
+        let mut all = self.all_figures();
+        all.find(|&(subject, known, _)| known == name && *subject == self.subject).map(|(.., quantity)| quantity)
+    }
+
+    /// Returns the figures of all subjects, and after them a zero for each declared count.
+    pub(super) fn all_figures(&self) -> impl Iterator<Item = (&'a Subject, &'a str, Quantity)> + use<'a> {
+        let measured = self.figures.iter().map(|figure| (&figure.subject, figure.name, figure.quantity));
+        measured.chain(self.counts.iter().map(|(subject, name)| (subject, *name, Quantity::Count(0))))
+    }
+}
+
+/// The result of a [`Judge`]. `observed` is a few words for the line of the check, and `explanation` has full sentences.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Assessment {
+    verdict: Verdict,
+    observed: String,
+    explanation: String,
+    anomaly: Option<String>,
+    operations: Vec<usize>,
+}
+
+impl Assessment {
+    /// The expectation was put to the test, and held.
+    #[must_use]
+    pub fn holds(observed: impl Into<String>, explanation: impl Into<String>) -> Self {
+        Self::new(Verdict::Holds, observed.into(), explanation.into())
+    }
+
+    /// It did not hold. In the phase `before`, a refutation of availability or latency becomes inconclusive, because the steady
+    /// state was never reached.
+    #[must_use]
+    pub fn refuted(class: Class, observed: impl Into<String>, explanation: impl Into<String>) -> Self {
+        Self::new(Verdict::Refuted(class), observed.into(), explanation.into())
+    }
+
+    /// The run could not have refuted it.
+    #[must_use]
+    pub fn inconclusive(observed: impl Into<String>, explanation: impl Into<String>) -> Self {
+        Self::new(Verdict::Inconclusive, observed.into(), explanation.into())
+    }
+
+    /// Adds the operations that show the result, as indices into [`Observations::history`]. Reports and the page point to them.
+    #[must_use]
+    pub fn with_operations(mut self, operations: impl IntoIterator<Item = usize>) -> Self {
+        self.operations.extend(operations);
+        self
+    }
+
+    /// Names the kind of violation, if there are several. Sweeps group failures by it, and shrinking preserves it.
+    #[must_use]
+    pub fn with_anomaly(self, anomaly: impl Into<String>) -> Self {
+        Self { anomaly: Some(anomaly.into()), ..self }
+    }
+
+    const fn new(verdict: Verdict, observed: String, explanation: String) -> Self {
+        Self { verdict, observed, explanation, anomaly: None, operations: Vec::new() }
+    }
+
+    pub(crate) fn into_check(self, name: &str, phase: Phase, expected: String) -> Check {
+        let Self { verdict, observed, explanation, anomaly, operations } = self;
+        let (name, service, prefix, edges) = (name.to_owned(), None, None, Vec::new());
+        Check { name, service, phase, verdict, observed, expected, explanation, anomaly, prefix, operations, edges }
+            .unless_before_steady_state()
+    }
+}
