@@ -298,3 +298,45 @@ fn messages_have_the_same_size_on_every_platform() {
         assert_eq!(unsized_messages(&source.code), [""; 0], "{}: state size_bytes", source.file.display());
     }
 }
+
+/// The lines of a source that name one of these kinds of service, outside comments and the tests at its end.
+fn mentions_of_kinds<'t>(text: &'t str, kinds: &[&str]) -> Vec<&'t str> {
+    let lines = text.lines().map(str::trim).take_while(|line| *line != "mod tests {");
+    let names = |line: &&str| {
+        let forms = |kind: &&str| [format!("\"{kind}\""), format!("/{kind}/")];
+        !line.starts_with("//") && kinds.iter().flat_map(forms).any(|form| line.contains(&form))
+    };
+    lines.filter(names).collect()
+}
+
+/// Where such a word has another meaning, or is part of an example.
+const NOT_ABOUT_KINDS: [(&str, &str); 8] = [
+    ("scenario/clients", "single"),
+    ("scenario/network", "queue"),
+    ("scenario/faults/links", "queue"),
+    ("scenario/expectations/standard", "queue"),
+    ("scenario/chaos/page", "majority_register"),
+    ("import/meaning", "queue"),
+    ("check/expectation", "queue"),
+    ("fault/links", "queue"),
+];
+
+#[test]
+fn only_its_own_files_know_the_name_of_a_kind() {
+    let sample = "// \"queue\"\nlet a = resolved[\"queue\"];\npointer(\"/a/cache/ttl\");\nmod tests {\n\"queue\"";
+    assert_eq!(mentions_of_kinds(sample, &["queue", "cache"]).len(), 2);
+    let registry = partita::scenario::Registry::standard();
+    let mut wrong = Vec::new();
+    for source in sources() {
+        let place = source.place.join("/");
+        // The lessons and bundled scenarios are files and commands of a user.
+        if ["store", "service", "course"].contains(&&*source.place[0]) || place.starts_with("scenario/kinds") {
+            continue;
+        }
+        let kinds = registry.names().map(|(kind, _)| kind).filter(|kind| !NOT_ABOUT_KINDS.contains(&(&place, kind)));
+        let text = std::fs::read_to_string(&source.file).expect("a readable source");
+        let lines = mentions_of_kinds(&text, &kinds.collect::<Vec<_>>());
+        wrong.extend(lines.into_iter().map(|line| format!("{place}: {line}")));
+    }
+    assert!(wrong.is_empty(), "ask the `Declaration` of the service instead:\n{}", wrong.join("\n"));
+}

@@ -8,6 +8,7 @@ mod families;
 mod faults;
 mod laws;
 mod liveness;
+mod own_expectation;
 mod own_kind;
 mod own_model;
 mod pending;

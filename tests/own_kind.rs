@@ -100,12 +100,17 @@ fn registry() -> Registry {
 
 /// Runs a command line in this process; answers its exit code and what it printed.
 fn run(arguments: &[&str]) -> (u8, String, String) {
+    run_with(&registry(), arguments)
+}
+
+/// The same with another registry.
+pub(crate) fn run_with(registry: &Registry, arguments: &[&str]) -> (u8, String, String) {
     // The panic hook, which a run sets aside, belongs to the whole process.
     static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
     let _guard = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let (mut stdout, mut stderr) = (Vec::new(), Vec::new());
     let arguments = std::iter::once("/somewhere/mine").chain(arguments.iter().copied()).map(Into::into);
-    let code = partita::cli::run_with(&registry(), arguments, &mut stdout, &mut stderr, false);
+    let code = partita::cli::run_with(registry, arguments, &mut stdout, &mut stderr, false);
     let text = |bytes| String::from_utf8(bytes).expect("UTF-8");
     (code, text(stdout), text(stderr))
 }

@@ -1,12 +1,14 @@
 //! Services in front of others: queueing against closed forms, calls, guards, and the hop at which a refutation begins.
 
 mod balancing;
+mod bounded_figures;
 mod caches;
 mod causes;
 mod guards;
 mod hops;
 mod notices;
 mod overload;
+mod own_kinds;
 mod queueing;
 mod queues;
 mod request_trees;
