@@ -33,6 +33,7 @@ struct RunDetails {
     spans: Option<Arc<SpanTrees>>,
     /// By the name of a refuted check.
     largest_causes: BTreeMap<String, String>,
+    latency_note: Option<String>,
 }
 
 impl PartialEq for RunDetails {
@@ -125,7 +126,19 @@ impl Recording {
     /// Adds the trees of the requests, if the run keeps them, and the largest cause of each refuted check by the name of that check.
     #[doc(hidden)]
     pub fn set_details(&mut self, spans: Option<SpanTrees>, largest_causes: BTreeMap<String, String>) {
-        self.details = RunDetails { spans: spans.map(Arc::new), largest_causes };
+        (self.details.spans, self.details.largest_causes) = (spans.map(Arc::new), largest_causes);
+    }
+
+    /// Marks the note of the run that says where its slowest requests spent their time.
+    #[doc(hidden)]
+    pub fn set_latency_note(&mut self, note: Option<String>) {
+        self.details.latency_note = note;
+    }
+
+    /// Returns that note, which short reports leave out.
+    #[doc(hidden)]
+    pub fn latency_note(&self) -> Option<&str> {
+        self.details.latency_note.as_deref()
     }
 
     /// The trees of the requests, in a run that keeps its trace.

@@ -32,17 +32,17 @@ pub(super) fn verdict(verdict: Verdict, paint: Paint) -> String {
     }
 }
 
-/// The command of the run as it is typed again; with a seed, if it needs one.
-pub(super) fn typed(audience: &Audience<'_>, seed: Option<u64>) -> String {
+/// A command for the scenario and options of the run, as it is typed; with a seed, if it needs one.
+pub(super) fn typed(audience: &Audience<'_>, command: &str, seed: Option<u64>) -> String {
     let Audience { program, scenario, options, .. } = audience;
     let seed = seed.map(|seed| ["--seed".to_owned(), seed.to_string()]).into_iter().flatten();
-    let words = [program, "run", scenario].into_iter().map(shell_word).chain(seed);
+    let words = [program, command, scenario].into_iter().map(shell_word).chain(seed);
     words.chain(options.iter().copied().map(shell_word)).collect::<Vec<_>>().join(" ")
 }
 
-/// The command that shrinks the run of this command.
-pub(super) fn shrink_line(run: &str) -> String {
-    format!("shrink:   {} --out small.json\n", run.replacen(" run ", " shrink ", 1))
+/// The command that shrinks the run.
+pub(super) fn shrink_line(audience: &Audience<'_>, seed: Option<u64>) -> String {
+    format!("shrink:   {} --out small.json\n", typed(audience, "shrink", seed))
 }
 
 /// A word as a POSIX shell reads it: in single quotes if anything in it could mean something else.

@@ -301,7 +301,7 @@ fn operations(run: &Run, places: &[usize], width: usize) -> String {
 }
 
 fn noted(run: &Run, width: usize) -> Part {
-    let notes: Vec<_> = run.notes.iter().filter(|note| !note.starts_with("The slowest")).collect();
+    let notes: Vec<_> = run.notes.iter().filter(|note| Some(note.as_str()) != run.recording.latency_note()).collect();
     let shown = |most: usize| {
         let mut text = String::new();
         notes.iter().take(most).for_each(|note| wrap(&mut text, &format!("note: {note}"), "  ", width));
@@ -319,17 +319,18 @@ fn end(scenario: &Scenario, run: &Run, audience: &Audience<'_>, failed: usize) -
         (holding, all) if holding == all => format!("All {all} expectations hold."),
         (holding, all) => format!("{holding} of {all} expectations hold."),
     };
-    let again = typed(audience, (run.seed != scenario.seed).then_some(run.seed));
+    let seed = (run.seed != scenario.seed).then_some(run.seed);
+    let again = typed(audience, "run", seed);
     let verdict = format!("{}  ", verdict(run.verdict, Paint(audience.colour)));
     let mut text = line(&verdict, &format!("{holds}{} The rest: --details", dead_letters(run)), audience.width);
     let _ = writeln!(text, "look:     {again} --report run.html");
     let changed = turned(scenario).or_else(|| change(run)).map_or(String::new(), |change| {
-        let compared = again.replacen(" run ", " compare ", 1);
+        let compared = typed(audience, "compare", seed);
         format!("change:   {compared} --set-b {}\n", shell_word(&change))
     });
     let mut forms = vec![format!("{text}{changed}"), text];
     if let Verdict::Refuted(_) = run.verdict {
-        let shrink = format!("{}{}", forms[0], shrink_line(&again));
+        let shrink = format!("{}{}", forms[0], shrink_line(audience, seed));
         forms.insert(0, shrink);
     }
     Part { spare: forms.len(), forms, weight: 2 }

@@ -264,13 +264,13 @@ fn ended(operation: &Operation) -> String {
 }
 
 fn next_commands(text: &mut String, run: &Run, audience: &Audience<'_>) {
-    let again = typed(audience, Some(run.seed));
+    let again = typed(audience, "run", Some(run.seed));
     if run.verdict != Verdict::Holds {
         let _ = writeln!(text, "again:    {again}");
     }
     let _ = writeln!(text, "look:     {again} --report run.html");
     if let Verdict::Refuted(_) = run.verdict {
-        text.push_str(&shrink_line(&again));
+        text.push_str(&shrink_line(audience, Some(run.seed)));
     }
 }
 

@@ -122,11 +122,17 @@ fn inner(schema: &Value) -> Option<NestedObject<'_>> {
 
 /// What a value is, in a few words.
 fn words(schema: &Value) -> String {
+    noun_phrase(schema, "")
+}
+
+/// The same with an ending for its noun. Alternatives stay in the singular.
+fn noun_phrase(schema: &Value, ending: &str) -> String {
     if let Some(name) = schema["$ref"].as_str().and_then(|path| path.strip_prefix("#/$defs/")) {
-        return if name == SETTINGS { "[service](#services)".to_owned() } else { link(name, name) };
+        let (noun, title) = if name == SETTINGS { ("service", "services") } else { (name, name) };
+        return link(&format!("{noun}{ending}"), title);
     }
     if let Some(title) = schema["title"].as_str() {
-        return title.to_owned();
+        return format!("{title}{ending}");
     }
     if let Some(choices) = schema["anyOf"].as_array() {
         // The names of kinds follow in rows of their own.
@@ -136,39 +142,34 @@ fn words(schema: &Value) -> String {
             names.peek().is_some()
                 && kinds.is_some_and(|kinds| names.all(|name| kinds["properties"].get(name).is_some()))
         };
-        let choices: Vec<_> = choices.iter().filter(|choice| !is_of_kinds(choice)).map(words).collect();
-        return choices.join(" or ");
+        let choices: Vec<_> = choices.iter().filter(|choice| !is_of_kinds(choice)).collect();
+        let ending = if choices.len() == 1 { ending } else { "" };
+        return choices.iter().map(|choice| noun_phrase(choice, ending)).collect::<Vec<_>>().join(" or ");
     }
     if let Some(choices) = schema["enum"].as_array() {
         return choices.iter().map(|choice| format!("`{choice}`")).collect::<Vec<_>>().join(", ");
     }
     let is_filled = schema["minItems"].as_u64().is_some_and(|least| least > 0);
     match schema["type"].as_str() {
-        Some("string") => "text".to_owned(),
+        Some("string") => format!("text{ending}"),
         Some("array") => {
-            format!("{}list of {}", if is_filled { "non-empty " } else { "" }, several(&schema["items"]))
+            format!("{}list{ending} of {}", if is_filled { "non-empty " } else { "" }, several(&schema["items"]))
         }
         Some("object") if schema["additionalProperties"].is_object() => {
             let is_by_pointer = schema["propertyNames"]["pattern"] == "^/";
             let keys = if is_by_pointer { "JSON Pointer" } else { "name" };
             format!("{} by {keys}", several(&schema["additionalProperties"]))
         }
-        Some("object") if schema["oneOf"].is_array() => "object with one kind".to_owned(),
-        Some(number @ ("integer" | "number")) => range(number, schema),
-        Some(other) => other.to_owned(),
-        None => "any value".to_owned(),
+        Some("object") if schema["oneOf"].is_array() => format!("object{ending} with one kind"),
+        Some(number @ ("integer" | "number")) => range(&format!("{number}{ending}"), schema),
+        Some(other) => format!("{other}{ending}"),
+        None => format!("any value{ending}"),
     }
 }
 
 /// Several values of one schema, in a few words.
 fn several(schema: &Value) -> String {
-    let one = words(schema);
-    match one.split_once(']') {
-        _ if one.contains(" or ") || one.starts_with('`') => one,
-        _ if one.contains("list of") => one.replacen("list", "lists", 1),
-        Some((name, target)) => format!("{name}s]{target}"),
-        None => one.replacen("object", "objects", 1) + if one.starts_with("object") { "" } else { "s" },
-    }
+    noun_phrase(schema, "s")
 }
 
 fn range(noun: &str, schema: &Value) -> String {

@@ -441,7 +441,7 @@ impl<'a> ActiveRun<'a> {
             _ => judge(scenario, &finished),
         };
         let verdict = Check::verdict_of(&checks);
-        let (mut notes, mut resolved, mut final_state) = Default::default();
+        let (mut notes, mut latency_note, mut resolved, mut final_state) = Default::default();
         if is_reported {
             let drawn = (chaos.as_deref(), points.as_slice());
             resolved = resolve::resolved(scenario, seed, (&injector.resolved(), &made), drawn, &names);
@@ -451,7 +451,8 @@ impl<'a> ActiveRun<'a> {
             notes.extend(super::judge::chaos_note(&faults));
             notes.extend(scaling.notes(scenario));
             notes.extend(super::points::note(&simulation, &scenario.points));
-            notes.extend(explainer.as_ref().and_then(Explainer::slowest));
+            latency_note = explainer.as_ref().and_then(Explainer::slowest);
+            notes.extend(latency_note.clone());
             final_state = simulation.final_state();
         }
         let largest_causes = explainer.map(Explainer::into_largest_causes).unwrap_or_default();
@@ -464,6 +465,7 @@ impl<'a> ActiveRun<'a> {
         let gauges = if keeps_records { gauges(scenario, &simulation) } else { Vec::new() };
         let exchanges = if keeps_records { simulation.take_exchanges() } else { Vec::new() };
         recording.set_details(spans.filter(|_| keeps_records), largest_causes);
+        recording.set_latency_note(latency_note);
         let (trace, messages) = simulation.into_trace();
         Run {
             seed,

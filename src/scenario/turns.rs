@@ -6,6 +6,7 @@ use partita_check::Phase;
 use partita_host::{Exchange, FOR_CORE, Key, MESSAGES, NodeId, Tag, WAITING};
 use partita_kernel::{Gather, Record, Span, Time};
 use partita_load::Operation;
+use partita_service::CircuitState;
 use partita_store::Declaration;
 
 use super::model::Scenario;
@@ -54,7 +55,7 @@ pub enum TurnEvent {
     /// The load changes from one number of requests in a second to another.
     Load { before: u64, now: u64 },
     /// The circuit breakers of a replica take on a state.
-    Circuit { node: NodeId, state: String },
+    Circuit { node: NodeId, state: CircuitState },
     /// A cache does not have an object, and asks the service behind it several times before the first answer arrives.
     Herd { cache: String, behind: String, key: Key, calls: u64 },
     /// One service asks another more often in this stretch than usually.
@@ -172,15 +173,15 @@ impl Run {
     fn circuits(&self) -> Vec<Turn> {
         let mut turns: Vec<Turn> = Vec::new();
         for record in self.records(Tag::Role) {
-            let Some(state) = self.trace.label(record.label).strip_prefix("circuit ") else { continue };
+            let Some(state) = CircuitState::of_role(self.trace.label(record.label)) else { continue };
             let is_known = turns
                 .iter()
-                .any(|turn| matches!(&turn.change, TurnEvent::Circuit { state: known, .. } if known == state));
-            if is_known || (turns.is_empty() && state == "closed") {
+                .any(|turn| matches!(&turn.change, TurnEvent::Circuit { state: known, .. } if *known == state));
+            if is_known || (turns.is_empty() && state == CircuitState::Closed) {
                 continue;
             }
             let at = record.fact.time;
-            let change = TurnEvent::Circuit { node: NodeId(record.fact.a), state: state.to_owned() };
+            let change = TurnEvent::Circuit { node: NodeId(record.fact.a), state };
             turns.push(Turn { from: at, to: at, change });
         }
         turns
@@ -394,10 +395,10 @@ mod tests {
     fn a_breaker_opens_tries_and_closes() {
         let found = turns(include_bytes!("../../scenarios/patterns/circuit-breaker.json"), "20s");
         let states = found.iter().filter_map(|change| match change {
-            TurnEvent::Circuit { state, .. } => Some(state.as_str()),
+            TurnEvent::Circuit { state, .. } => Some(*state),
             _ => None,
         });
-        assert_eq!(states.collect::<Vec<_>>(), ["open", "half open", "closed"]);
+        assert_eq!(states.collect::<Vec<_>>(), [CircuitState::Open, CircuitState::HalfOpen, CircuitState::Closed]);
     }
 
     #[test]

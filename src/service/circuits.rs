@@ -12,6 +12,28 @@ const CLOSED: &str = "circuit closed";
 const HALF_OPEN: &str = "circuit half open";
 const OPEN: &str = "circuit open";
 
+/// The state of a replica's circuit breakers, as its role shows it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[doc(hidden)]
+#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
+pub enum CircuitState {
+    Closed,
+    HalfOpen,
+    Open,
+}
+
+impl CircuitState {
+    /// Returns the state that a role stands for, if it is one of these roles.
+    pub fn of_role(role: &str) -> Option<Self> {
+        match role {
+            CLOSED => Some(Self::Closed),
+            HALF_OPEN => Some(Self::HalfOpen),
+            OPEN => Some(Self::Open),
+            _ => None,
+        }
+    }
+}
+
 /// Whether one of these guards is a circuit breaker.
 pub(super) fn has_breaker(guards: &[Guard]) -> bool {
     guards.iter().any(|guard| matches!(guard, Guard::CircuitBreaker(_)))

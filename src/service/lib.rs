@@ -13,6 +13,8 @@ use partita_host::{Context, Node};
 use partita_kernel::Span;
 
 pub use cache::{Cache, CacheBeside, CacheBesideNode, CacheBesideTimer, CacheNode, CacheTimer, CacheWrites};
+#[doc(hidden)]
+pub use circuits::CircuitState;
 pub use handler::{Aside, Deadlines, Handler, HandlerNode, HandlerStep, HandlerTimer, Work};
 
 /// The place from which a replica calls a service; `None` if there is no such service.

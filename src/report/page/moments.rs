@@ -201,7 +201,7 @@ fn first_leader(run: &Run, since: Time) -> Option<Scene> {
 /// When replicas began to lead, their names, and their terms.
 fn elections(run: &Run) -> impl Iterator<Item = (Time, &str, u64)> {
     let leads = |record: &&crate::kernel::Record| {
-        Tag::from_number(record.fact.tag) == Some(Tag::Role) && run.trace.label(record.label).contains("leader")
+        Tag::from_number(record.fact.tag) == Some(Tag::Role) && run.trace.label(record.label) == crate::check::LEADER
     };
     let election =
         |record: &crate::kernel::Record| (record.fact.time, run.name(NodeId(record.fact.a)), record.fact.c);

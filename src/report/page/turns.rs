@@ -5,6 +5,7 @@ use crate::host::{FOR_CORE, MESSAGES, Request};
 use crate::kernel::Span;
 use crate::load::{Operation, Outcome};
 use crate::scenario::{Run, Turn, TurnEvent};
+use crate::service::CircuitState;
 
 use super::super::prose::{in_prose, shortened};
 
@@ -33,10 +34,10 @@ pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
         TurnEvent::Circuit { node, state } => {
             let (node, does) = (
                 run.name(*node),
-                match state.as_str() {
-                    "open" => "opens: calls fail at once, without waiting",
-                    "half open" => "is half open: a few trial calls pass",
-                    _ => "closes: calls pass again",
+                match state {
+                    CircuitState::Open => "opens: calls fail at once, without waiting",
+                    CircuitState::HalfOpen => "is half open: a few trial calls pass",
+                    CircuitState::Closed => "closes: calls pass again",
                 },
             );
             format!("The circuit breaker of {node} {does}.")
