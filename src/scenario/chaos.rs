@@ -3,7 +3,7 @@
 //! Swarm testing: Groce, Zhang, Eide, Chen and Regehr, Swarm Testing, ISSTA 2012. A configuration without some
 //! features finds bugs that one with all of them hides, because faults also suppress each other.
 //!
-//! Both write nemeses as JSON, which are read like those of a file. The entry of each family in `faults/` has its doses.
+//! Both write nemeses as JSON, which are read like those of a file. The entry of each family in `faults/` has its templates.
 
 mod page;
 mod settings;
@@ -18,7 +18,7 @@ use partita_kernel::{Arrange, Draw, Purpose, Span, Stream, Streams, Time};
 use partita_store::Crashes;
 
 use super::document::Document;
-use super::dose::{ChaosTarget, Dose, Keeps, Knob};
+use super::dose::{ChaosTarget, FaultTemplate, Keeps, Knob};
 use super::faults::{Timing, entries};
 use super::layout::Layout;
 use super::model::{ClientSpec, Scenario, ServiceSpec};
@@ -45,22 +45,25 @@ pub(super) struct Unleashed {
 /// The nemesis to which all of these faults belong.
 pub(super) const CHAOS: &str = "chaos";
 
-/// The order in which runs list the faults of chaos. New doses follow.
+/// The order in which runs list the faults of chaos. New templates follow.
 const ORDER: &str = "crash power restart pause split one-way drift step clog swizzle loss copies slow calls offset strobe \
                      no-time sure gray disk-errors sync-errors disk-full disk-slow disk-stall rot astray panic memory \
                      settings halves split-one groups bridge ring cut-off flaps bursts reorder corrupt narrow refusals \
                      resets stale-name loop together rolling upgrade zone pauses wiped restored client-pause client-crash surge \
                      switch";
 
-/// Every dose, with the name of its family.
-fn doses() -> Vec<(&'static str, &'static Dose)> {
-    let doses = entries(Timing::Nemesis).flat_map(|entry| entry.chaos.iter().map(|dose| (entry.family.name, dose)));
-    let mut doses: Vec<_> = doses.collect();
-    doses.arrange_by_key(|(_, dose)| ORDER.split(' ').position(|name| name == dose.name).unwrap_or(usize::MAX));
-    doses
+/// Every template, with the name of its family.
+fn templates() -> Vec<(&'static str, &'static FaultTemplate)> {
+    let templates =
+        entries(Timing::Nemesis).flat_map(|entry| entry.chaos.iter().map(|template| (entry.family.name, template)));
+    let mut templates: Vec<_> = templates.collect();
+    templates.arrange_by_key(|(_, template)| {
+        ORDER.split(' ').position(|name| name == template.name).unwrap_or(usize::MAX)
+    });
+    templates
 }
 
-/// The properties of a service that the doses use.
+/// The properties of a service that the templates use.
 fn subject<'a>(service: &'a ServiceSpec, scenario: &'a Scenario) -> ChaosTarget<'a> {
     let calls_it = |client: &&ClientSpec| scenario.services[client.service].name == service.name;
     let clients = scenario.clients.iter().filter(calls_it);
@@ -86,7 +89,7 @@ fn subject<'a>(service: &'a ServiceSpec, scenario: &'a Scenario) -> ChaosTarget<
     }
 }
 
-/// The source of the numbers of a dose.
+/// The source of the numbers of a template.
 enum Dial {
     Fixed(Intensity),
     Drawn(Box<Stream>, Intensity),
@@ -112,13 +115,13 @@ const PERMILLE: Knob = [1, 10, 100];
 const PARTS: u64 = 10;
 
 impl Chaos {
-    /// The dial of a dose or a point; `None` if the swarm leaves it out.
+    /// The dial of a template or a point; `None` if the swarm leaves it out.
     fn dial(self, streams: &mut Streams, purpose: Purpose, name: &str) -> Option<Dial> {
         match self {
             Self::Preset(level) => Some(Dial::Fixed(level)),
             Self::Swarm(level) => {
                 let mut stream = streams.open(purpose, name).ok()?;
-                // Each dose has its own stream, so its draws do not depend on the others.
+                // Each template has its own stream, so its draws do not depend on the others.
                 (stream.below(2) == 0).then_some(Dial::Drawn(Box::new(stream), level))
             }
         }
@@ -127,7 +130,7 @@ impl Chaos {
     /// The chaos of a run with this seed.
     ///
     /// # Errors
-    /// If a nemesis is invalid, because of a bug in a dose or a wrong tolerance of a kind.
+    /// If a nemesis is invalid, because of a bug in a template or a wrong tolerance of a kind.
     pub(super) fn unleashed(self, scenario: &Scenario, seed: u64) -> Result<Unleashed, Problems> {
         let mut streams = Streams::new(seed);
         let measured = scenario.duration.as_nanos() - scenario.warm_up.as_nanos();
@@ -146,22 +149,22 @@ impl Chaos {
                 drop(layout.add_settings(&service.name, other));
             }
             let subject = subject(service, scenario);
-            for (family, dose) in doses().into_iter().filter(|(_, dose)| (dose.tolerated)(&subject)) {
-                let name = format!("{CHAOS}-{}-{}", service.name, dose.name);
+            for (family, template) in templates().into_iter().filter(|(_, template)| (template.tolerated)(&subject)) {
+                let name = format!("{CHAOS}-{}-{}", service.name, template.name);
                 let Some(mut dial) = self.dial(&mut streams, SWARM, &name) else { continue };
-                let every = chaos.as_nanos() / dial.read(dose.faults);
+                let every = chaos.as_nanos() / dial.read(template.faults);
                 let every = Span::from_millis((every / 1_000_000).max(1));
-                let lasts = dose.lasts_ms.map(|knob| Span::from_millis(dial.read(knob)));
-                let strength = dose.strength.map(|(knob, unit)| (dial.read(knob), unit));
-                let settings = (dose.settings)(&subject, strength.map_or(0, |(strength, _)| strength));
+                let lasts = template.lasts_ms.map(|knob| Span::from_millis(dial.read(knob)));
+                let strength = template.strength.map(|(knob, unit)| (dial.read(knob), unit));
+                let settings = (template.settings)(&subject, strength.map_or(0, |(strength, _)| strength));
                 let mut nemesis = json!({ family: settings });
-                let mut described = format!("{} {} about every {every}", service.name, dose.name);
+                let mut described = format!("{} {} about every {every}", service.name, template.name);
                 nemesis["every"] = json!({ "exponential": { "mean": every.to_string() } });
                 if let Some(lasts) = lasts {
                     nemesis["for"] = json!({ "exponential": { "mean": lasts.to_string(), "floor": "1ms" } });
                     described += &format!(" for {lasts}");
                 }
-                if dose.one_at_a_time {
+                if template.one_at_a_time {
                     nemesis["gap"] = json!("1ms");
                 }
                 if let Some((strength, unit)) = strength {
@@ -169,7 +172,7 @@ impl Chaos {
                 }
                 words.push(described);
                 let is_harsh = self.level() == Intensity::Harsh;
-                let is_kept = match dose.keeps {
+                let is_kept = match template.keeps {
                     Keeps::AsTolerated => !is_harsh || subject.tolerance.crashes != Crashes::All,
                     Keeps::UnlessHarsh => !is_harsh,
                     Keeps::Needless => false,

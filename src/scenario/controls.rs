@@ -67,13 +67,13 @@ impl Control {
 pub(super) struct WrittenControl {
     title: Spanned<String>,
     at: Vec<Spanned<String>>,
-    turns: Turns,
+    options: ControlValues,
 }
 
 pub(super) type WrittenControls = Vec<WrittenControl>;
 
 /// What a control can set. Values without a label are their own.
-enum Turns {
+enum ControlValues {
     Values(Vec<(Option<String>, Spanned<Value>)>),
     Range(Spanned<Value>, Spanned<Value>, Range),
     Switch(Spanned<Value>),
@@ -84,11 +84,11 @@ const FIXED: [&str; 4] = ["controls", "seed", "sweep", "version"];
 
 pub(super) fn controls() -> Shape<WrittenControls> {
     titled(object(control)).map(|controls| {
-        controls.into_iter().map(|(title, (at, turns))| WrittenControl { title, at, turns }).collect()
+        controls.into_iter().map(|(title, (at, options))| WrittenControl { title, at, options }).collect()
     })
 }
 
-fn control(fields: &mut Fields<'_>) -> Option<(Vec<Spanned<String>>, Turns)> {
+fn control(fields: &mut Fields<'_>) -> Option<(Vec<Spanned<String>>, ControlValues)> {
     let pointer = || text().try_map(pointer).spanned();
     let at = fields.required(
         "at",
@@ -117,22 +117,22 @@ fn control(fields: &mut Fields<'_>) -> Option<(Vec<Spanned<String>>, Turns)> {
          of the same kind.",
         anything().spanned(),
     );
-    let turns = match (values?, from?, to?, switch?) {
-        (Some(values), None, None, None) => Turns::Values(values),
+    let options = match (values?, from?, to?, switch?) {
+        (Some(values), None, None, None) => ControlValues::Values(values),
         (None, Some(from), Some(to), None) => match Range::between(&from.value, &to.value, 0) {
-            Ok(range) => Turns::Range(from, to, range),
+            Ok(range) => ControlValues::Range(from, to, range),
             Err((name, says)) => {
                 fields.refuse(name, says);
                 return None;
             }
         },
-        (None, None, None, Some(switch)) => Turns::Switch(switch),
+        (None, None, None, Some(switch)) => ControlValues::Switch(switch),
         _ => {
             fields.refuse("", "a control has either \"values\", or \"from\" and \"to\", or \"switch\"");
             return None;
         }
     };
-    Some((at?, turns))
+    Some((at?, options))
 }
 
 fn pointer(text: String) -> Result<String, String> {
@@ -154,17 +154,17 @@ type Labelled = Vec<(Option<String>, Value)>;
 impl WrittenControl {
     /// The control in a file that reads to `resolved`, with its ends.
     pub(super) fn control(self, file: &Tree, resolved: &Value) -> Result<(Control, Extremes), Problem> {
-        let Self { title, mut at, turns } = self;
+        let Self { title, mut at, options } = self;
         let mut place = None;
-        for at in at.iter_mut().filter(|_| matches!(turns, Turns::Switch(_))) {
+        for at in at.iter_mut().filter(|_| matches!(options, ControlValues::Switch(_))) {
             if let Some((list, index)) = in_list(file, &at.value) {
                 (at.value, place) = (list, Some(index));
             }
         }
-        let takes_away = match &turns {
-            Turns::Values(values) => values.iter().any(|(_, value)| value.value.is_null()),
-            Turns::Range(..) => false,
-            Turns::Switch(_) => true,
+        let takes_away = match &options {
+            ControlValues::Values(values) => values.iter().any(|(_, value)| value.value.is_null()),
+            ControlValues::Range(..) => false,
+            ControlValues::Switch(_) => true,
         };
         let found = |pointer: &str| match file.pointer(pointer) {
             Some(tree) => tree.to_value(),
@@ -180,7 +180,7 @@ impl WrittenControl {
             );
             return Err(Problem::new(&other.place, says));
         }
-        let (kind, settings, mut ends) = turns.settings(&here, place)?;
+        let (kind, settings, mut ends) = options.settings(&here, place)?;
         ends.retain(|(_, value)| *value != here);
         if ends.is_empty() {
             return Err(Problem::new(
@@ -198,7 +198,7 @@ impl WrittenControl {
     }
 }
 
-impl Turns {
+impl ControlValues {
     /// All settings, among them what the file has, and the ends. A switch of an element sets the list in which the element has a place.
     fn settings(self, here: &Value, place: Option<usize>) -> Result<(ControlKind, Labelled, Extremes), Problem> {
         Ok(match self {

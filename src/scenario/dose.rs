@@ -1,4 +1,4 @@
-//! Doses: the frequency, length and strength with which `chaos` and `swarm` use a family of faults, and the eligible services.
+//! Fault templates: the frequency, length and strength with which `chaos` and `swarm` use a family of faults, and the eligible services.
 
 use serde_json::{Value, json};
 
@@ -12,7 +12,7 @@ pub(super) type Knob = [u64; 3];
 
 /// A use of a family by `chaos` and `swarm`.
 #[derive(Clone, Copy)]
-pub(super) struct Dose {
+pub(super) struct FaultTemplate {
     /// Its name, a part of the names of its nemeses.
     pub(super) name: &'static str,
     /// Whether a service tolerates it.
@@ -31,13 +31,13 @@ pub(super) struct Dose {
     pub(super) settings: fn(&ChaosTarget<'_>, u64) -> Value,
 }
 
-/// A dose with the most frequent numbers, which takes no node out.
-pub(super) const fn dose(
+/// A template with the most frequent numbers, which takes no node out.
+pub(super) const fn template(
     name: &'static str,
     tolerated: fn(&ChaosTarget<'_>) -> bool,
     settings: fn(&ChaosTarget<'_>, u64) -> Value,
-) -> Dose {
-    Dose {
+) -> FaultTemplate {
+    FaultTemplate {
         name,
         tolerated,
         faults: [1, 2, 6],
@@ -49,7 +49,7 @@ pub(super) const fn dose(
     }
 }
 
-/// When a dose spares a majority of a service.
+/// When a template spares a majority of a service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Keeps {
     /// Unless the chaos is harsh and the service tolerates a crash of all replicas.

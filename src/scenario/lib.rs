@@ -80,7 +80,7 @@ pub use expectations::{Assessment, Judge, Observations};
 pub use faults::is_fault;
 pub use gauges::Gauge;
 #[doc(hidden)]
-pub use glance::{Glance, newest};
+pub use glance::{ReplicaState, newest};
 pub use grid::{Dimension, Grid, check_pointer};
 pub use guard_uses::GuardUse;
 pub use hypothesis::Hypothesis;

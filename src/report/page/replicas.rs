@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::host::{Key, NodeId, View};
 use crate::kernel::{Arrange, Gather, Time};
-use crate::scenario::{Glance, Run, Scenario, newest};
+use crate::scenario::{ReplicaState, Run, Scenario, newest};
 
 use super::super::prose::shortened;
 
@@ -23,18 +23,18 @@ pub(super) fn replicas(scenario: &Scenario, run: &Run, moments: &[(Time, Option<
     let mut instants: Vec<_> = moments.iter().map(|&(at, _)| at).filter(|&at| at < run.simulated).collect();
     instants.arrange();
     instants.dedup();
-    let glances = if count > MOST_REPLICAS { Ok(Vec::new()) } else { scenario.glances(run.seed, &instants) };
-    let glances: BTreeMap<_, _> = instants.into_iter().zip(glances.unwrap_or_default()).gather();
+    let states = if count > MOST_REPLICAS { Ok(Vec::new()) } else { scenario.replica_states(run.seed, &instants) };
+    let states: BTreeMap<_, _> = instants.into_iter().zip(states.unwrap_or_default()).gather();
     let rows = |&(at, key): &(Time, Option<Key>)| {
-        let glances = glances.get(&at).map_or(&[][..], Vec::as_slice);
-        let rows: Vec<_> = glances.iter().map(|glance| row(glance, key)).collect();
-        (Value::from(rows), key.map_or_else(Vec::new, |key| newest(glances, key)))
+        let states = states.get(&at).map_or(&[][..], Vec::as_slice);
+        let rows: Vec<_> = states.iter().map(|state| row(state, key)).collect();
+        (Value::from(rows), key.map_or_else(Vec::new, |key| newest(states, key)))
     };
     moments.iter().map(rows).collect()
 }
 
-fn row(glance: &Glance, key: Option<Key>) -> Value {
-    let Glance { node, is_up, role, view } = glance;
+fn row(state: &ReplicaState, key: Option<Key>) -> Value {
+    let ReplicaState { node, is_up, role, view } = state;
     let mut cells = serde_json::Map::new();
     let mut tell = |name: &str, says: String| cells.insert(name.to_owned(), shortened(&says).into());
     if !is_up {

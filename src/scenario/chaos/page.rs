@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use super::doses;
+use super::templates;
 use crate::dose::{ChaosTarget, Knob};
 use partita_store::{Crashes, Tolerance};
 
@@ -89,12 +89,13 @@ pub fn chaos_page() -> String {
     let subject = example(&written);
     let knob = |[calm, realistic, harsh]: Knob| format!("{calm} / {realistic} / {harsh}");
     let mut page = INTRO.to_owned();
-    for (family, dose) in doses() {
-        let settings = (dose.settings)(&subject, dose.strength.map_or(0, |([_, realistic, _], _)| realistic));
+    for (family, template) in templates() {
+        let settings = (template.settings)(&subject, template.strength.map_or(0, |([_, realistic, _], _)| realistic));
         let example = json!({ family: settings });
-        let lasts = dose.lasts_ms.map(knob).unwrap_or_default();
-        let strength = dose.strength.map(|(numbers, what)| format!("{} {what}", knob(numbers))).unwrap_or_default();
-        let (name, faults) = (dose.name, knob(dose.faults));
+        let lasts = template.lasts_ms.map(knob).unwrap_or_default();
+        let strength =
+            template.strength.map(|(numbers, what)| format!("{} {what}", knob(numbers))).unwrap_or_default();
+        let (name, faults) = (template.name, knob(template.faults));
         let _ = writeln!(page, "| `{name}` | `{example}` | {faults} | {lasts} | {strength} |");
     }
     page + OTHERS

@@ -1,4 +1,4 @@
-//! The doses of chaos, and the services that get them.
+//! The templates of chaos, and the services that get them.
 
 use super::*;
 use crate::Registry;
@@ -51,9 +51,9 @@ fn every_family_has_a_nemesis_in_a_preset() {
         let generators = unleashed(&scenario, 1);
         let tolerance = scenario.services[0].what.tolerates();
         let others = |name: &&str| !OF_OTHERS.contains(name);
-        let expected: Vec<_> = doses()
+        let expected: Vec<_> = templates()
             .into_iter()
-            .map(|(_, dose)| dose.name)
+            .map(|(_, template)| template.name)
             .filter(others)
             .map(|name| format!("chaos-store-{name}"))
             .collect();
@@ -97,7 +97,7 @@ fn a_swarm_has_each_family_in_half_of_its_seeds() {
             *counts.entry(generator.nemesis.name.clone()).or_default() += 1;
         }
     }
-    assert_eq!(counts.len(), doses().len() - OF_OTHERS.len());
+    assert_eq!(counts.len(), templates().len() - OF_OTHERS.len());
     // The deviation of 400 tosses is 10.
     assert!(counts.values().all(|count| count.abs_diff(200) < 50), "{counts:?}");
 }
@@ -106,7 +106,7 @@ fn subject(tolerance: Tolerance, written: &Value) -> ChaosTarget<'_> {
     ChaosTarget { tolerance, replicas: 5, zones: Vec::new(), clients: Vec::new(), ..page::example(written) }
 }
 
-/// Doses that need more or less of a service than the tolerance of their effect: failing disks can end all processes, other
+/// Templates that need more or less of a service than the tolerance of their effect: failing disks can end all processes, other
 /// settings are only slower, wiped disks count as damage, and clients are no service.
 const SPECIAL: [&str; 10] = [
     "disk-errors",
@@ -126,26 +126,26 @@ fn only_what_is_tolerated_takes_part() {
     let scenario = scenario(json!({ "majority_register": { "replicas": 5 } }), json!({}));
     let service = &scenario.services[0];
     let written = &scenario.resolved["services"]["store"];
-    let demand = |(family, dose): (&str, &'static Dose)| {
+    let demand = |(family, template): (&str, &'static FaultTemplate)| {
         let mut layout = Layout::new(None, scenario.duration);
         layout.add_service(&service.name, &service.placement);
         layout.set_kind(&service.name, &service.what);
         layout.add_node("shoppers".to_owned(), ZoneId(0));
-        let strength = dose.strength.map_or(0, |([calm, ..], _)| calm);
-        let mut nemesis = json!({ family: (dose.settings)(&page::example(written), strength), "every": "1s" });
-        if dose.lasts_ms.is_some() {
+        let strength = template.strength.map_or(0, |([calm, ..], _)| calm);
+        let mut nemesis = json!({ family: (template.settings)(&page::example(written), strength), "every": "1s" });
+        if template.lasts_ms.is_some() {
             nemesis["for"] = json!("1s");
         }
         let generators = read(&json!({ "it": nemesis }), &scenario, &mut layout);
         generators
-            .unwrap_or_else(|problems| panic!("{}: {problems}", dose.name))
+            .unwrap_or_else(|problems| panic!("{}: {problems}", template.name))
             .remove(0)
             .nemesis
             .what
             .profile()
             .demand
     };
-    let regular = doses().into_iter().filter(|(_, dose)| !SPECIAL.contains(&dose.name));
+    let regular = templates().into_iter().filter(|(_, template)| !SPECIAL.contains(&template.name));
     let demands: Vec<_> = regular.map(|it| (it.1, demand(it))).collect();
     let nothing = Tolerance { timings: &["timeout"], ..Tolerance::NOTHING };
     let tolerances = [
@@ -162,19 +162,25 @@ fn only_what_is_tolerated_takes_part() {
     ];
     for tolerance in tolerances {
         let subject = ChaosTarget { tolerance, ..page::example(written) };
-        for &(dose, demand) in &demands {
-            assert_eq!((dose.tolerated)(&subject), !is_beyond(demand, tolerance), "{}: {tolerance:?}", dose.name);
+        for &(template, demand) in &demands {
+            assert_eq!(
+                (template.tolerated)(&subject),
+                !is_beyond(demand, tolerance),
+                "{}: {tolerance:?}",
+                template.name
+            );
         }
     }
 }
 
 #[test]
-fn special_doses_have_their_own_conditions() {
+fn special_templates_have_their_own_conditions() {
     let nothing = json!({});
     let check = |tolerance, expected: &[&str]| {
         let subject = subject(tolerance, &nothing);
-        let tolerated = doses().into_iter().map(|(_, dose)| dose).filter(|dose| (dose.tolerated)(&subject));
-        let special: Vec<_> = tolerated.map(|dose| dose.name).filter(|name| SPECIAL.contains(name)).collect();
+        let tolerated =
+            templates().into_iter().map(|(_, template)| template).filter(|template| (template.tolerated)(&subject));
+        let special: Vec<_> = tolerated.map(|template| template.name).filter(|name| SPECIAL.contains(name)).collect();
         assert_eq!(special, expected);
     };
     let minority = Tolerance { crashes: Crashes::Minority, ..Tolerance::NOTHING };
@@ -184,8 +190,8 @@ fn special_doses_have_their_own_conditions() {
     check(Tolerance { crashes: Crashes::All, ..minority }, &["disk-errors", "sync-errors", "disk-full"]);
 }
 
-fn named(name: &str) -> &'static Dose {
-    doses().into_iter().map(|(_, dose)| dose).find(|dose| dose.name == name).expect("a dose")
+fn named(name: &str) -> &'static FaultTemplate {
+    templates().into_iter().map(|(_, template)| template).find(|template| template.name == name).expect("a template")
 }
 
 #[test]

@@ -1,10 +1,10 @@
-//! The entry of a family of faults: its fields in scenario files, and its doses of chaos.
+//! The entry of a family of faults: its fields in scenario files, and its templates of chaos.
 
 use std::sync::Arc;
 
 use serde_json::Value;
 
-use crate::dose::Dose;
+use crate::dose::FaultTemplate;
 use crate::input::{Fields, Kind, Shape, kind, list, object, positive_duration};
 use crate::registry::Deployable;
 use crate::trigger::{Begins, begins};
@@ -26,7 +26,7 @@ pub(crate) struct FamilyEntry {
     /// The reader of its fields, which asks for all of them before it uses any.
     pub(super) read: fn(&mut FaultFields<'_, '_>) -> Option<Timed>,
     /// Its use by `chaos` and `swarm`.
-    pub(crate) chaos: &'static [Dose],
+    pub(crate) chaos: &'static [FaultTemplate],
 }
 
 /// The start and the length of a fault; zero and `None` if a nemesis sets them.

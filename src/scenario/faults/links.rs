@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::distribution::{distribution, weight_ppb};
-use crate::dose::{ChaosTarget, Dose, Keeps, among, dose, messages, partitions};
+use crate::dose::{ChaosTarget, FaultTemplate, Keeps, among, messages, partitions, template};
 use crate::input::{
     Fields, Shape, Spanned, bandwidth, boolean, count, duration, either, name, number, object, one_of,
     positive_duration, ratio, text,
@@ -21,27 +21,27 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         family: family("clog"),
         harm: Harm::Cuts,
         read: |fault| fault.on_links(|_| Some(LinkFault::Clog)),
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             faults: [1, 4, 12],
             lasts_ms: Some([100, 500, 3_000]),
             keeps: Keeps::UnlessHarsh,
-            ..dose("clog", messages, |of, _| json!({ "links": { "of": of.one() } }))
+            ..template("clog", messages, |of, _| json!({ "links": { "of": of.one() } }))
         }],
     },
     FamilyEntry {
         family: family("swizzle_clog"),
         harm: Harm::Cuts,
         read: swizzle,
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             keeps: Keeps::UnlessHarsh,
-            ..dose("swizzle", messages, |of, _| json!({ "where": of.all() }))
+            ..template("swizzle", messages, |of, _| json!({ "where": of.all() }))
         }],
     },
     FamilyEntry {
         family: family("loss"),
         harm: Harm::Loses,
         read: |fault| fault.on_links(|fault| Some(LinkFault::Loss { ppb: share(fault)? })),
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             strength: Some(([1, 5, 30], "% of the messages")),
             ..within("loss", |of, percent| json!({ "links": { "among": of.all() }, "share": format!("{percent}%") }))
         }],
@@ -50,7 +50,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         family: family("burst_loss"),
         harm: Harm::Loses,
         read: |fault| fault.on_links(burst_loss),
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             strength: Some(([1, 2, 10], "% of the messages begin a burst of ten")),
             ..within(
                 "bursts",
@@ -69,7 +69,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
                 Some(LinkFault::Duplication { ppb: ppb?, after: after? })
             })
         },
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             strength: Some(([1, 10, 50], "% of the messages")),
             ..within("copies", |of, percent| {
                 let after = json!({ "exponential": { "mean": "200ms" } });
@@ -87,7 +87,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
                 Some(LinkFault::Reordering { ppb: ppb?, within: within? })
             })
         },
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             strength: Some(([1, 10, 50], "% of the messages")),
             ..within(
                 "reorder",
@@ -105,7 +105,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
                 Some(LinkFault::Corruption { ppb: ppb?, checksums: checksums? })
             })
         },
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             strength: Some(([1, 5, 30], "% of the messages")),
             ..within(
                 "corrupt",
@@ -117,11 +117,11 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         family: family("latency"),
         harm: Harm::Slows,
         read: |fault| fault.on_links(latency),
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             faults: [1, 4, 12],
             strength: Some(([2, 5, 50], "times the latency")),
             one_at_a_time: true,
-            ..dose("slow", messages, |of, factor| json!({ "links": { "of": of.one() }, "factor": factor }))
+            ..template("slow", messages, |of, factor| json!({ "links": { "of": of.one() }, "factor": factor }))
         }],
     },
     FamilyEntry {
@@ -134,10 +134,10 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
                 Some(LinkFault::Bandwidth { rate: rate?, queue: queue?.unwrap_or(Span::MAX) })
             })
         },
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             faults: [1, 4, 12],
             strength: Some(([1, 10, 200], "times slower than 1 MB/s")),
-            ..dose("narrow", messages, |of, parts| {
+            ..template("narrow", messages, |of, parts| {
                 let rate = format!("{}B/s", 1_000_000 / parts);
                 json!({ "links": { "of": of.one() }, "rate": rate, "queue": "200ms" })
             })
@@ -147,10 +147,14 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         family: family("flapping"),
         harm: Harm::Cuts,
         read: flapping,
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             lasts_ms: Some([200, 1_500, 4_000]),
             keeps: Keeps::UnlessHarsh,
-            ..dose("flaps", partitions, |of, _| json!({ "links": { "of": of.one() }, "down": "50ms", "up": "100ms" }))
+            ..template(
+                "flaps",
+                partitions,
+                |of, _| json!({ "links": { "of": of.one() }, "down": "50ms", "up": "100ms" }),
+            )
         }],
     },
     FamilyEntry {
@@ -196,10 +200,10 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         family: family("stale_name"),
         harm: Harm::Cuts,
         read: stale_name,
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             lasts_ms: Some([200, 1_000, 3_000]),
             keeps: Keeps::UnlessHarsh,
-            ..dose("stale-name", messages, |of, _| json!({ "links": { "to": of.one() } }))
+            ..template("stale-name", messages, |of, _| json!({ "links": { "to": of.one() } }))
         }],
     },
     FamilyEntry { family: family(MESSAGE), harm: Harm::Loses, read: message, chaos: &[] },
@@ -209,14 +213,18 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
 pub(super) const MESSAGE: &str = "message";
 
 /// Messages among the replicas.
-const fn within(name: &'static str, settings: fn(&ChaosTarget<'_>, u64) -> Value) -> Dose {
-    Dose { faults: [1, 4, 12], ..dose(name, among, settings) }
+const fn within(name: &'static str, settings: fn(&ChaosTarget<'_>, u64) -> Value) -> FaultTemplate {
+    FaultTemplate { faults: [1, 4, 12], ..template(name, among, settings) }
 }
 
 /// Calls to the replicas.
-const fn of_calls(name: &'static str, unit: &'static str, settings: fn(&ChaosTarget<'_>, u64) -> Value) -> Dose {
+const fn of_calls(
+    name: &'static str,
+    unit: &'static str,
+    settings: fn(&ChaosTarget<'_>, u64) -> Value,
+) -> FaultTemplate {
     let strength = Some(([1, 10, 50], unit));
-    Dose { lasts_ms: Some([200, 1_000, 3_000]), strength, ..dose(name, messages, settings) }
+    FaultTemplate { lasts_ms: Some([200, 1_000, 3_000]), strength, ..template(name, messages, settings) }
 }
 
 fn share(fault: &mut FaultFields<'_, '_>) -> Option<u64> {

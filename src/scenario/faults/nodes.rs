@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::dose::{ChaosTarget, Dose, Keeps, clocks, crashes, damage, dose, pauses};
+use crate::dose::{ChaosTarget, FaultTemplate, Keeps, clocks, crashes, damage, pauses, template};
 use crate::input::{Fields, boolean, drift, duration, either, named, object, one_of, signed_duration};
 use partita_fault::{NodeEffect, family};
 use partita_host::{CrashKeeps, CrashSettings};
@@ -17,29 +17,29 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         harm: Harm::Kills,
         read: |fault| fault.on_nodes(|fault| Some(NodeEffect::Crash(death(fault)?))),
         chaos: &[
-            Dose {
+            FaultTemplate {
                 faults: [1, 4, 16],
                 lasts_ms: Some([200, 1_000, 3_000]),
                 keeps: Keeps::AsTolerated,
-                ..dose("crash", crashes, |of, _| json!({ "where": of.one() }))
+                ..template("crash", crashes, |of, _| json!({ "where": of.one() }))
             },
-            Dose {
+            FaultTemplate {
                 faults: [1, 2, 8],
                 lasts_ms: Some([200, 1_000, 3_000]),
                 keeps: Keeps::AsTolerated,
-                ..dose(
+                ..template(
                     "power",
                     crashes,
                     |of, _| json!({ "where": of.one(), "silent": true, "disk_keeps": "torn_prefix" }),
                 )
             },
-            Dose {
+            FaultTemplate {
                 faults: [1, 1, 3],
                 lasts_ms: Some([500, 1_500, 4_000]),
                 // The strength selects the zone.
                 strength: Some(([1, 2, 3], "as the index of the zone, modulo the number of the service's zones")),
                 keeps: Keeps::AsTolerated,
-                ..dose(
+                ..template(
                     "zone",
                     |of| crashes(of) && !of.zones.is_empty(),
                     |of, place| json!({ "where": of.zones[place as usize % of.zones.len()], "silent": true }),
@@ -59,7 +59,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
             Some((on_nodes(targets?, NodeEffect::Restart { how: how?, after: after? }), (at?, None)))
         },
         chaos: &[
-            Dose {
+            FaultTemplate {
                 faults: [1, 4, 16],
                 strength: Some(([1, 50, 500], "ms until the restart")),
                 ..at_once("restart", crashes, |of, ms| json!({ "where": of.one(), "after": format!("{ms}ms") }))
@@ -81,11 +81,11 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         harm: Harm::Halts,
         read: |fault| fault.on_nodes(|_| Some(NodeEffect::Pause)),
         chaos: &[
-            Dose {
+            FaultTemplate {
                 faults: [2, 8, 32],
                 lasts_ms: Some([50, 300, 2_000]),
                 keeps: Keeps::UnlessHarsh,
-                ..dose("pause", pauses, |of, _| json!({ "where": of.one() }))
+                ..template("pause", pauses, |of, _| json!({ "where": of.one() }))
             },
             of_clients("client-pause"),
         ],
@@ -94,10 +94,10 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         family: family("clock_offset"),
         harm: Harm::Slows,
         read: |fault| fault.on_nodes(|fault| Some(NodeEffect::ClockOffset { nanos: shift(fault)? })),
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             lasts_ms: Some([2_000, 5_000, 10_000]),
             strength: Some(([10, 500, 60_000], "ms ahead")),
-            ..dose("offset", clocks, |of, ms| json!({ "where": of.one(), "by": format!("{ms}ms") }))
+            ..template("offset", clocks, |of, ms| json!({ "where": of.one(), "by": format!("{ms}ms") }))
         }],
     },
     FamilyEntry {
@@ -112,10 +112,10 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
                 Some(NodeEffect::ClockDrift(rate))
             })
         },
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             lasts_ms: Some([2_000, 5_000, 10_000]),
             strength: Some(([50, 500, 50_000], "ppm too fast")),
-            ..dose(
+            ..template(
                 "drift",
                 |of| of.tolerance.drift_ppb >= PPM,
                 |of, ppm| {
@@ -134,11 +134,11 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
             let by = shift(fault);
             Some((on_nodes(targets?, NodeEffect::ClockStep { nanos: by? }), (at?, None)))
         },
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             faults: [1, 3, 10],
             lasts_ms: None,
             strength: Some(([5, 100, 5_000], "ms backwards")),
-            ..dose("step", clocks, |of, ms| json!({ "where": of.one(), "by": format!("-{ms}ms") }))
+            ..template("step", clocks, |of, ms| json!({ "where": of.one(), "by": format!("-{ms}ms") }))
         }],
     },
     FamilyEntry {
@@ -150,10 +150,10 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
                 factor_ppb => Some(NodeEffect::Surge { factor_ppb }),
             })
         },
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             lasts_ms: Some([200, 1_000, 3_000]),
             strength: Some(([120, 200, 500], "percent of the load")),
-            ..dose(
+            ..template(
                 "surge",
                 |of| of.is_in_front && !of.clients.is_empty(),
                 |of, percent| json!({ "where": of.clients, "factor": percent as f64 / 100.0 }),
@@ -163,10 +163,10 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
 ];
 
 /// Faults of clients.
-const fn of_clients(name: &'static str) -> Dose {
-    Dose {
+const fn of_clients(name: &'static str) -> FaultTemplate {
+    FaultTemplate {
         lasts_ms: Some([50, 300, 2_000]),
-        ..dose(name, |of| !of.clients.is_empty(), |of, _| json!({ "where": of.clients }))
+        ..template(name, |of| !of.clients.is_empty(), |of, _| json!({ "where": of.clients }))
     }
 }
 
@@ -175,8 +175,13 @@ const fn at_once(
     name: &'static str,
     tolerated: fn(&ChaosTarget<'_>) -> bool,
     settings: fn(&ChaosTarget<'_>, u64) -> Value,
-) -> Dose {
-    Dose { faults: [1, 1, 3], lasts_ms: None, keeps: Keeps::AsTolerated, ..dose(name, tolerated, settings) }
+) -> FaultTemplate {
+    FaultTemplate {
+        faults: [1, 1, 3],
+        lasts_ms: None,
+        keeps: Keeps::AsTolerated,
+        ..template(name, tolerated, settings)
+    }
 }
 
 fn loses_disks(of: &ChaosTarget<'_>) -> bool {

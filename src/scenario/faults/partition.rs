@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::dose::{ChaosTarget, Dose, Keeps, dose, partitions};
+use crate::dose::{ChaosTarget, FaultTemplate, Keeps, partitions, template};
 use crate::input::{Kind, Spanned, count, kind, list, object, one_of};
 use partita_fault::{Effect, PartitionShape, Pattern, family};
 use partita_host::CutAt;
@@ -15,12 +15,12 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[FamilyEntry {
     harm: Harm::Cuts,
     read: partition,
     chaos: &[
-        Dose {
+        FaultTemplate {
             tolerated: |of| partitions(of) && of.replicas > 1,
             faults: [1, 4, 12],
             ..split("split", |of, _| json!({ "groups": [{ "minority": { "of": of.name } }, "rest"] }))
         },
-        Dose {
+        FaultTemplate {
             tolerated: |of| partitions(of) && of.replicas > 1,
             faults: [1, 4, 12],
             ..split("one-way", |of, _| json!({ "from": of.one(), "to": "rest" }))
@@ -30,7 +30,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[FamilyEntry {
         split("groups", |of, _| json!({ "pattern": { "groups": { "of": of.name, "n": 3 } } })),
         split("bridge", |of, _| json!({ "pattern": { "bridge": { "of": of.name } } })),
         split("ring", |of, _| json!({ "pattern": { "majorities_ring": { "of": of.name } } })),
-        Dose {
+        FaultTemplate {
             tolerated: |of| partitions(of) && !of.clients.is_empty(),
             faults: [1, 4, 12],
             keeps: Keeps::Needless,
@@ -40,9 +40,13 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[FamilyEntry {
 }];
 
 /// A split of a service with three replicas or more.
-const fn split(name: &'static str, settings: fn(&ChaosTarget<'_>, u64) -> Value) -> Dose {
+const fn split(name: &'static str, settings: fn(&ChaosTarget<'_>, u64) -> Value) -> FaultTemplate {
     let tolerated: fn(&ChaosTarget<'_>) -> bool = |of| partitions(of) && of.replicas > 2;
-    Dose { lasts_ms: Some([200, 1_500, 4_000]), keeps: Keeps::UnlessHarsh, ..dose(name, tolerated, settings) }
+    FaultTemplate {
+        lasts_ms: Some([200, 1_500, 4_000]),
+        keeps: Keeps::UnlessHarsh,
+        ..template(name, tolerated, settings)
+    }
 }
 
 fn partition(fault: &mut FaultFields<'_, '_>) -> Option<Timed> {

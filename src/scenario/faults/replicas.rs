@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use crate::distribution::weight_ppb;
-use crate::dose::{ChaosTarget, Dose, Keeps, clocks, crashes, damage, dose, pauses};
+use crate::dose::{ChaosTarget, FaultTemplate, Keeps, clocks, crashes, damage, pauses, template};
 use crate::input::{Shape, boolean, count, duration, name, number, one_of, positive_duration, ratio, size};
 use partita_fault::{NodeEffect, family};
 use partita_host::{DiskAccess, DiskFault, MemoryLimit, PanicOn, PlantedPanic, SwitchId};
@@ -16,21 +16,21 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         family: family("slow"),
         harm: Harm::Slows,
         read: |fault| fault.on_nodes(slow),
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             faults: [1, 3, 8],
             strength: Some(([2, 5, 10], "times slower CPU and disk")),
             one_at_a_time: true,
-            ..dose("gray", pauses, |of, factor| json!({ "where": of.one(), "cpu": factor, "disk": factor }))
+            ..template("gray", pauses, |of, factor| json!({ "where": of.one(), "cpu": factor, "disk": factor }))
         }],
     },
     FamilyEntry {
         family: family("clock_sync_loss"),
         harm: Harm::Slows,
         read: |fault| fault.on_nodes(|_| Some(NodeEffect::ClockSyncLoss)),
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             faults: [1, 2, 4],
             lasts_ms: Some([2_000, 5_000, 10_000]),
-            ..dose(
+            ..template(
                 "no-time",
                 |of| of.has_time_servers && of.tolerance.clocks && of.tolerance.drift_ppb == Tolerance::ANY_DRIFT,
                 |of, _| json!({ "where": of.one() }),
@@ -43,21 +43,25 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         read: |fault| {
             fault.on_nodes(|fault| Some(NodeEffect::ClockBound { bound: fault.required("bound", duration())? }))
         },
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             lasts_ms: Some([2_000, 5_000, 10_000]),
-            ..dose("sure", |of| clocks(of) && of.claims_errors, |of, _| json!({ "where": of.one(), "bound": "0s" }))
+            ..template(
+                "sure",
+                |of| clocks(of) && of.claims_errors,
+                |of, _| json!({ "where": of.one(), "bound": "0s" }),
+            )
         }],
     },
     FamilyEntry {
         family: family("panic"),
         harm: Harm::Kills,
         read: |fault| fault.on_nodes(panic),
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             faults: [1, 2, 8],
             lasts_ms: Some([500, 1_000, 3_000]),
             strength: Some(([1, 2, 5], "panics, one at every 20th event")),
             keeps: Keeps::AsTolerated,
-            ..dose(
+            ..template(
                 "panic",
                 crashes,
                 |of, times| json!({ "where": of.one(), "nth": 20, "times": times, "after": "200ms" }),
@@ -74,11 +78,11 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
                 Some(NodeEffect::MemoryLimit(MemoryLimit { bytes: bytes?, after: after? }))
             })
         },
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             lasts_ms: Some([500, 1_000, 3_000]),
             strength: Some(([1, 2, 4], "as n in: limit = 2 * needed memory / n")),
             keeps: Keeps::AsTolerated,
-            ..dose(
+            ..template(
                 "memory",
                 |of| crashes(of) && of.memory.is_some_and(|bytes| bytes > 0),
                 |of, parts| {
@@ -99,7 +103,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
             })
         },
         // Of several switches the first one: the others can have nemeses of their own.
-        chaos: &[dose(
+        chaos: &[template(
             "switch",
             |of| !of.switches().is_empty(),
             |of, _| json!({ "where": of.one(), "name": of.switches().first().copied().unwrap_or("advice"), "on": false }),
@@ -129,7 +133,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
                 disk(DiskFault::Errors { of: of?, ppb: ppb? })
             })
         },
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             keeps: Keeps::UnlessHarsh,
             ..of_disks("disk-errors", fails, "% of the operations", [1, 5, 30])
         }],
@@ -144,16 +148,19 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
                 disk(DiskFault::FailedSync { ppb: ppb?, drops: drops? })
             })
         },
-        chaos: &[Dose { keeps: Keeps::UnlessHarsh, ..of_disks("sync-errors", fails, "% of the syncs", [1, 10, 50]) }],
+        chaos: &[FaultTemplate {
+            keeps: Keeps::UnlessHarsh,
+            ..of_disks("sync-errors", fails, "% of the syncs", [1, 10, 50])
+        }],
     },
     FamilyEntry {
         family: family("disk_full"),
         harm: Harm::Slows,
         read: |fault| fault.on_nodes(|_| disk(DiskFault::Full)),
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             lasts_ms: Some([200, 1_000, 3_000]),
             keeps: Keeps::UnlessHarsh,
-            ..dose("disk-full", fails, |of, _| json!({ "where": of.one() }))
+            ..template("disk-full", fails, |of, _| json!({ "where": of.one() }))
         }],
     },
     FamilyEntry {
@@ -165,22 +172,22 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
                 factor_ppb => disk(DiskFault::Slow { factor_ppb }),
             })
         },
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             faults: [1, 3, 8],
             strength: Some(([2, 10, 50], "times as long")),
             one_at_a_time: true,
-            ..dose("disk-slow", pauses, |of, factor| json!({ "where": of.one(), "factor": factor }))
+            ..template("disk-slow", pauses, |of, factor| json!({ "where": of.one(), "factor": factor }))
         }],
     },
     FamilyEntry {
         family: family("disk_stall"),
         harm: Harm::Halts,
         read: |fault| fault.on_nodes(|_| disk(DiskFault::Stall)),
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             faults: [1, 3, 8],
             lasts_ms: Some([50, 300, 2_000]),
             keeps: Keeps::UnlessHarsh,
-            ..dose("disk-stall", pauses, |of, _| json!({ "where": of.one() }))
+            ..template("disk-stall", pauses, |of, _| json!({ "where": of.one() }))
         }],
     },
 ];
@@ -191,11 +198,11 @@ const fn of_disks(
     tolerated: fn(&ChaosTarget<'_>) -> bool,
     unit: &'static str,
     percent: [u64; 3],
-) -> Dose {
-    Dose {
+) -> FaultTemplate {
+    FaultTemplate {
         lasts_ms: Some([200, 1_000, 3_000]),
         strength: Some((percent, unit)),
-        ..dose(name, tolerated, |of, percent| json!({ "where": of.one(), "share": format!("{percent}%") }))
+        ..template(name, tolerated, |of, percent| json!({ "where": of.one(), "share": format!("{percent}%") }))
     }
 }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde_json::json;
 
-use crate::dose::{ChaosTarget, Dose, Keeps, crashes, dose};
+use crate::dose::{ChaosTarget, FaultTemplate, Keeps, crashes, template};
 use crate::input::{Spanned, named, object};
 use crate::problem::Problem;
 use crate::registry::Deployable;
@@ -30,10 +30,10 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[FamilyEntry {
         });
         Some((wrong, when?))
     },
-    chaos: &[Dose {
+    chaos: &[FaultTemplate {
         strength: Some(([2, 4, 10], "times the configured timings")),
         keeps: Keeps::AsTolerated,
-        ..dose("settings", slow_timings, |of, times| json!({ "where": of.one(), "to": of.slower(times) }))
+        ..template("settings", slow_timings, |of, times| json!({ "where": of.one(), "to": of.slower(times) }))
     }],
 }];
 

@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use crate::distribution::distribution;
-use crate::dose::{Dose, Keeps, clocks, crashes, dose, pauses};
+use crate::dose::{FaultTemplate, Keeps, clocks, crashes, pauses, template};
 use crate::input::{Fields, duration, name, positive_duration, ratio};
 use partita_fault::{Effect, Program, Stages, family};
 use partita_kernel::Span;
@@ -24,11 +24,11 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
                 Some(Program::Pauses { gap: gap?, length: length? })
             })
         },
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             lasts_ms: Some([500, 1_500, 4_000]),
             strength: Some(([5, 20, 200], "ms per pause, every 100 ms")),
             keeps: Keeps::UnlessHarsh,
-            ..dose("pauses", pauses, |of, ms| {
+            ..template("pauses", pauses, |of, ms| {
                 let [every, length] = [100, ms].map(|ms| json!({ "exponential": { "mean": format!("{ms}ms") } }));
                 json!({ "where": of.one(), "every": every, "length": length })
             })
@@ -45,10 +45,10 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
                 Some(Program::CrashLoop { how: how?, up: up?, down: down? })
             })
         },
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             lasts_ms: Some([500, 1_500, 4_000]),
             keeps: Keeps::AsTolerated,
-            ..dose("loop", crashes, |of, _| json!({ "where": of.one(), "up": "300ms", "down": "100ms" }))
+            ..template("loop", crashes, |of, _| json!({ "where": of.one(), "up": "300ms", "down": "100ms" }))
         }],
     },
     FamilyEntry {
@@ -62,11 +62,11 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
                 Some(Program::CorrelatedCrash { how: how?, likelihood_ppb: likelihood?, within: within? })
             })
         },
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             lasts_ms: Some([500, 1_500, 4_000]),
             strength: Some(([20, 40, 80], "% of the replicas crash")),
             keeps: Keeps::AsTolerated,
-            ..dose(
+            ..template(
                 "together",
                 crashes,
                 |of, percent| json!({ "where": of.all(), "likelihood": format!("{percent}%"), "within": "100ms" }),
@@ -83,9 +83,9 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
                 Some(Program::ClockStrobe { nanos: by?, period: period? })
             })
         },
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             strength: Some(([5, 100, 5_000], "ms ahead and back, every 100 ms")),
-            ..dose(
+            ..template(
                 "strobe",
                 clocks,
                 |of, ms| json!({ "where": of.one(), "by": format!("{ms}ms"), "period": "100ms" }),
@@ -102,12 +102,12 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
             let (stages, program) = (stages?, Program::RollingRestart { how: how?, down: down?, gap: gap? });
             Some((by_program(stages, program), (at?, None)))
         },
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             faults: [1, 2, 4],
             lasts_ms: None,
             strength: Some(([10, 100, 500], "ms until each restart")),
             keeps: Keeps::AsTolerated,
-            ..dose(
+            ..template(
                 "rolling",
                 crashes,
                 |of, ms| json!({ "where": of.all(), "down": format!("{ms}ms"), "every": "200ms" }),
@@ -131,12 +131,12 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
             });
             Some((upgrade, (at?, None)))
         },
-        chaos: &[Dose {
+        chaos: &[FaultTemplate {
             faults: [1, 1, 2],
             lasts_ms: None,
             strength: Some(([1, 2, 4], "times the configured timings, permanently")),
             keeps: Keeps::AsTolerated,
-            ..dose(
+            ..template(
                 "upgrade",
                 slow_timings,
                 |of, times| json!({ "where": of.all(), "to": of.slower(times), "down": "100ms", "every": "200ms" }),
