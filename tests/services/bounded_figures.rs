@@ -77,7 +77,7 @@ fn a_wait_without_an_end_exceeds_every_bound() {
         "hypothesis": { "always": [{ "figure": { "name": "latency_max", "at_most": "1d" } }] },
     });
     let check = run(&json!({ "api": { "single": {} } }), &parts).checks.remove(0);
-    assert_eq!((check.verdict, &*check.observed), (REFUTED, "latency_max: never"));
+    assert_eq!((check.verdict, &*check.observed), (REFUTED, "latency_max is never"));
 }
 
 #[test]

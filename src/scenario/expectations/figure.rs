@@ -143,7 +143,7 @@ impl Judge for FigureBounds {
             let says = format!("{figure} has no value, because there was nothing to measure.");
             return Assessment::inconclusive(format!("no value of {name}"), says);
         };
-        let observed = format!("{name}: {value}");
+        let observed = format!("{name} is {value}");
         let is = match value {
             FigureValue::Duration(None) => "is infinite, because the wait never ended".to_owned(),
             _ => format!("is {value}"),

@@ -1,0 +1,46 @@
+//! The expectation `figure` sees the figures that the run reports.
+
+use partita::check::{Figure, Quantity, Subject};
+use serde_json::{Value as Json, json};
+
+use super::{for_all, run};
+
+/// An expectation that the figure is at least its own value plus `excess` smallest units, and without an excess no more than that.
+fn bound(figure: &Figure, excess: u64) -> Option<Json> {
+    let value = match figure.quantity {
+        Quantity::Count(count) => json!(count + excess),
+        Quantity::Time(span) => json!(format!("{}ns", span.as_nanos() + excess)),
+        Quantity::Share(share) if share < 1_000_000_000 => json!((share + excess) as f64 / 1e9),
+        _ => return None,
+    };
+    let mut expectation = json!({ "figure": { "name": figure.name, "at_least": value } });
+    if excess == 0 {
+        expectation["figure"]["at_most"] = value;
+    }
+    match &figure.subject {
+        Subject::Run => {}
+        Subject::Client(name) | Subject::Service(name) => expectation["of"] = json!(name),
+        Subject::ClientDuringFaults(_) => return None,
+    }
+    Some(expectation)
+}
+
+#[test]
+fn every_figure_can_be_bounded_exactly() {
+    for_all(|file| {
+        let with = |expectations: &[Json]| {
+            let mut file = file.clone();
+            file["hypothesis"] = json!({ "always": expectations });
+            run(&file)
+        };
+        let first = with(&[json!({ "figure": { "name": "operations", "at_least": 0 } })]);
+        let [exact, beyond] =
+            [0, 1].map(|excess| first.figures.iter().filter_map(|figure| bound(figure, excess)).collect::<Vec<_>>());
+        let second = with(&[&exact[..], &beyond].concat());
+        assert_eq!(first.digest().value(), second.digest().value());
+        for (place, check) in second.checks[..2 * exact.len()].iter().enumerate() {
+            assert_eq!(check.verdict.name(), if place < exact.len() { "holds" } else { "refuted" }, "{check:#?}");
+        }
+        true
+    });
+}
