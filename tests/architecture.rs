@@ -310,7 +310,7 @@ fn mentions_of_kinds<'t>(text: &'t str, kinds: &[&str]) -> Vec<&'t str> {
 }
 
 /// Where such a word has another meaning, or is part of an example.
-const NOT_ABOUT_KINDS: [(&str, &str); 8] = [
+const NOT_ABOUT_KINDS: &[(&str, &str)] = &[
     ("scenario/clients", "single"),
     ("scenario/network", "queue"),
     ("scenario/faults/links", "queue"),
@@ -319,6 +319,7 @@ const NOT_ABOUT_KINDS: [(&str, &str); 8] = [
     ("import/meaning", "queue"),
     ("check/expectation", "queue"),
     ("fault/links", "queue"),
+    ("report/trace/stored_spans", "queue"),
 ];
 
 #[test]
