@@ -178,8 +178,16 @@ impl Problems {
         std::mem::take(&mut self.services)
     }
 
-    /// Notes something that is valid and probably not meant.
-    pub(super) fn remark(&mut self, remark: Problem) {
+    /// Notes something that is valid and probably not meant. Reports show it without its position, so it begins with the service or
+    /// client that it is about.
+    pub(super) fn remark(&mut self, mut remark: Problem) {
+        let name = |token: &str| quoted(&token.replace("~1", "/").replace("~0", "~"));
+        let subject = match remark.place.pointer.split('/').collect::<Vec<_>>()[..] {
+            [_, "services", service, ..] => format!("service {}", name(service)),
+            [_, "clients", client, ..] => format!("client {}", name(client)),
+            _ => format!("at {}", remark.place.pointer),
+        };
+        remark.says = format!("{subject}: {}", remark.says);
         self.remarks.push(remark);
     }
 

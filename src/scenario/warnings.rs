@@ -1,6 +1,8 @@
 //! Warnings about valid but possibly unintended settings: zones that follow from the order of keys, chaos without a target, a load
 //! that needs gigabytes.
 
+use std::collections::BTreeSet;
+
 use serde_json::{Value, json};
 
 use partita_store::Tolerance;
@@ -56,9 +58,10 @@ pub(super) fn large_load<'a>(scenario: &mut Scenario, mut clients: impl Iterator
     }
 }
 
-/// Warnings as sentences.
+/// Warnings as sentences, each once.
 pub(super) fn sentences(warnings: &Problems) -> impl Iterator<Item = String> {
-    warnings.iter().map(|warning| {
+    let mut said = BTreeSet::new();
+    warnings.iter().filter(move |warning| said.insert(&warning.says)).map(|warning| {
         let (first, rest) = warning.says.split_at(warning.says.chars().next().map_or(0, char::len_utf8));
         format!("{}{rest}.", first.to_uppercase())
     })
