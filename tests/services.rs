@@ -7,6 +7,7 @@ mod causes;
 mod guards;
 mod hops;
 mod notices;
+mod objects;
 mod overload;
 mod own_kinds;
 mod queueing;

@@ -24,6 +24,7 @@ use super::network::{LinkChanges, NetworkSpec};
 use super::points;
 use super::problem::{Problem, Problems};
 use super::registry::Registry;
+use super::routes::Routes;
 use super::vary::WrittenVariation;
 use super::warnings;
 use super::written::{Deployed, WrittenFile, file};
@@ -152,6 +153,8 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         limits: written.limits,
         memory_limit: written.memory_limit,
         holders: holders(&services),
+        routes: Routes::new(services.iter().map(|service| (service.name.as_str(), service.versions().collect()))),
+        is_changed: false,
         zones: layout.zone_names(),
         link,
         zone_links,

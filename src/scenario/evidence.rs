@@ -1,21 +1,26 @@
-//! The evidence by which each service is judged. Services share no objects, even where their keys have the same numbers, so each
-//! has its own history and final state.
+//! The evidence by which each service is judged. An object is a store and a key, so each service has its own history, and the
+//! final state of the stores behind it.
+
+mod deliveries;
+mod reasons;
+mod stores;
 
 use std::borrow::Cow;
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
 use partita_check::{
-    AnyModel, Budget, Check, Class, Declared, Evidence, Expectation, Figure, JudgedIsolation, Phase, Quantity,
-    Replica, Verdict, Windows, diverged_as_asked, service_figures,
+    AnyModel, Budget, Check, Declared, Evidence, Expectation, Figure, JudgedIsolation, Linearizability, Phase,
+    Quantity, Replica, Verdict, Windows, diverged_as_asked, linearizable_as_asked, service_figures,
 };
-use partita_host::{Request, RoleTaken, Simulation, Violation};
-use partita_kernel::{Gather, Span, stable_hash};
-use partita_load::{History, Outcome};
+use partita_host::{Key, Request, RoleTaken, Simulation, Violation};
+use partita_kernel::{Gather, Span};
+use partita_load::{History, Operation};
 
 use super::clock_order;
 use super::hops;
 use super::model::Scenario;
+use deliveries::Deliveries;
 
 /// What the clients of one service saw, and what its live replicas hold at the end.
 pub(super) struct ServiceEvidence<'a> {
@@ -43,6 +48,8 @@ pub(super) struct ServiceEvidence<'a> {
     model: Option<&'a AnyModel>,
     /// What was found of its transactions, by the first expectation that asks.
     isolation: JudgedIsolation,
+    /// Made on first use: only several stores and explanations need them.
+    deliveries: OnceCell<Deliveries<'a>>,
 }
 
 /// The operations of all callers on the objects of one service.
@@ -58,6 +65,7 @@ impl<'a> ServiceEvidence<'a> {
         self.own.get_or_init(|| {
             let mut calls = hops::history(scenario, service, simulation, scenario.about_objects(service));
             calls.operations.retain(|operation| !operation.is_degraded());
+            calls.append(hops::bypassing_writes(scenario, service, simulation));
             let places = places(scenario, whole, service);
             if places.len() == whole.operations.len() && calls.operations.is_empty() {
                 return OwnHistory { history: Cow::Borrowed(whole), places: None };
@@ -67,18 +75,25 @@ impl<'a> ServiceEvidence<'a> {
         })
     }
 
-    fn history(&self) -> &History {
+    /// The operations of its callers, and the writes that reached its stores in other ways.
+    pub(super) fn history(&self) -> &History {
         &self.own().history
     }
 
-    /// Whether callers have sent a write again to a service that does not recognise it.
-    pub(super) fn is_asked_twice(&self) -> bool {
-        let recognises =
-            self.scenario.services.iter().any(|known| known.name == self.name && known.what.applies_once());
-        let mut seen = BTreeSet::new();
-        let writes = hops::received(self.simulation, self.name).filter(|exchange| !exchange.asked.0.is_read());
-        let mut keys = writes.filter_map(|exchange| exchange.asked.1.idempotency);
-        !recognises && keys.any(|key| !seen.insert(key))
+    /// The operations at these places in the history of the run.
+    pub(super) fn operations_of_run(&self, places: &[usize]) -> Vec<&'a Operation> {
+        places.iter().map(|&place| &self.whole.operations[place]).collect()
+    }
+
+    /// Whether its history is not linearizable on one of these objects.
+    pub(super) fn is_refuted_on(&self, keys: &BTreeSet<Key>) -> bool {
+        let (mut history, budget) = (self.history().clone(), self.scenario.budget());
+        history.operations.retain(|operation| operation.request.key().is_none_or(|key| keys.contains(&key)));
+        let answer = match self.model {
+            Some(model) => model.linearizable(&history, budget),
+            None => linearizable_as_asked(&history, budget),
+        };
+        matches!(answer, Linearizability::Refuted { .. })
     }
 
     /// The evidence on every service: first those that clients call, in the order of [`Scenario::called`].
@@ -97,6 +112,8 @@ impl<'a> ServiceEvidence<'a> {
             let holder = &scenario.services[scenario.holder(service)];
             let (roles, declares) = (roles(simulation, name), what.roles());
             let (applied, model) = (simulation.applied(&holder.name), holder.what.model());
+            let of_stores = || scenario.routes.answering_stores(service).into_iter();
+            let model = model.or_else(|| of_stores().find_map(|store| scenario.services[store].what.model()));
             let isolation = JudgedIsolation::new();
             Self {
                 scenario,
@@ -115,6 +132,7 @@ impl<'a> ServiceEvidence<'a> {
                 applied,
                 model,
                 isolation,
+                deliveries: OnceCell::new(),
             }
         };
         called.iter().copied().chain(others).map(evidence).collect()
@@ -123,6 +141,11 @@ impl<'a> ServiceEvidence<'a> {
     /// Its name.
     pub(super) const fn name(&self) -> &'a str {
         self.name
+    }
+
+    /// Its place among the services of the scenario.
+    pub(super) const fn place(&self) -> usize {
+        self.service
     }
 
     /// What its callers have changed, or may have.
@@ -150,17 +173,20 @@ impl<'a> ServiceEvidence<'a> {
     /// What is measured of this service's data; `converged` says how long the replicas took to agree, if they do.
     pub(super) fn figures(&self, converged: impl FnOnce(&[Replica], bool) -> Quantity) -> Vec<Figure> {
         let agree = diverged_as_asked(self.history(), &self.replicas).is_empty();
-        let measure = |history: &History, converged| service_figures(self.name, history, &self.replicas, converged);
-        let mut figures = measure(self.history(), converged(&self.replicas, agree));
-        let lost = |figure: &&mut Figure| figure.name == "lost_writes" && figure.quantity != Quantity::Count(0);
-        if let Some(lost) = figures.iter_mut().find(lost)
-            && let Some(history) = self.without_captured()
-            && let Some(gone) =
-                measure(&history, Quantity::Nothing).into_iter().find(|figure| figure.name == lost.name)
-        {
-            *lost = gone;
+        let mut figures =
+            service_figures(self.name, self.history(), &self.replicas, converged(&self.replicas, agree));
+        // Services in front of stores may hold writes back, or spread them over several stores.
+        let is_exact = |lost: &Figure| lost.quantity == Quantity::Count(0) && self.has_one_store();
+        if let Some(lost) = figures.iter_mut().find(|figure| figure.name == "lost_writes" && !is_exact(figure)) {
+            lost.quantity = Quantity::Count(self.missing_writes(&self.stores()).lost.len() as u64);
         }
         figures
+    }
+
+    /// Whether no store is behind it but the one from which it has all its answers.
+    fn has_one_store(&self) -> bool {
+        let holder = self.scenario.holder(self.service);
+        self.scenario.routes.stores(self.service).iter().all(|&store| store == holder)
     }
 
     /// Whether it shows what an expectation speaks of that is about replicas.
@@ -190,45 +216,17 @@ impl<'a> ServiceEvidence<'a> {
             isolation: Some(&self.isolation),
             budget,
         };
-        let advice = || self.scenario.without_store(self.name);
-        let judge = |evidence: &Evidence<'_>| match self.hides_objects {
-            true => expectation.judge_unseen(phase, evidence, &advice),
-            false => expectation.judge(phase, evidence),
+        let mut check = match expectation {
+            Expectation::LostWrites { .. }
+            | Expectation::Doubled { .. }
+            | Expectation::Resurrected { .. }
+            | Expectation::Convergence => self.judge_state(phase, expectation, &evidence),
+            _ => expectation.judge(phase, &evidence),
         };
-        let mut check = judge(&evidence);
-        let are_lost =
-            matches!(expectation, Expectation::LostWrites { .. }) && check.verdict == Verdict::Refuted(Class::Safety);
-        if are_lost && let Some(history) = self.without_captured() {
-            check = match judge(&Evidence { history: &history, ..evidence }) {
-                lost if lost.verdict == check.verdict => lost,
-                _ => {
-                    let late = check.observed.replace(" lost write", " acknowledged write");
-                    Check {
-                        verdict: Verdict::Refuted(Class::Liveness),
-                        explanation: format!(
-                            "At the end, {late} had not reached the store yet. A longer `settle` allows more time."
-                        ),
-                        observed: format!("no lost write, but {late} late"),
-                        ..check
-                    }
-                }
-            };
-        }
-        if *expectation == Expectation::Convergence
-            && check.verdict == Verdict::Refuted(Class::Safety)
-            && let Some(before_end) = self.late_write()
-        {
-            check.verdict = Verdict::Inconclusive;
-            check.explanation = format!(
-                "Another service still sent a write {before_end} before the end, so the replicas had little time to agree. A longer \
-                 `settle` allows more time. {}",
-                check.explanation
-            );
-        }
-        let is_of_store = matches!(expectation, Expectation::LostWrites { .. } | Expectation::Doubled { .. });
-        if is_of_store
-            && check.verdict == Verdict::Inconclusive
-            && let Some(advice) = advice().filter(|advice| !check.explanation.contains(advice.as_str()))
+        if check.verdict == Verdict::Inconclusive
+            && !expectation.is_of_replicas()
+            && self.history().operations.is_empty()
+            && let Some(advice) = self.scenario.without_store(self.service)
         {
             check.explanation = advice;
         }
@@ -243,49 +241,24 @@ impl<'a> ServiceEvidence<'a> {
         check
     }
 
-    /// The time from the last write of another service to the end of the run, if that is less than half of `settle`.
-    fn late_write(&self) -> Option<Span> {
-        let Self { scenario, simulation, service, .. } = *self;
-        let calls = hops::received(simulation, &scenario.services[scenario.holder(service)].name);
+    /// The time from the last write that another service sent to a store to the end of the run, if that is less than half of `settle`.
+    fn late_write(&self, store: usize) -> Option<Span> {
+        let Self { scenario, simulation, .. } = *self;
+        let calls = hops::received(simulation, &scenario.services[store].name);
         let is_of_client = |node| scenario.clients.iter().any(|client| client.node == node);
         let last = calls.filter(|call| !call.asked.0.is_read() && !is_of_client(call.caller)).last()?;
         Some(simulation.now().since(last.made)).filter(|quiet| quiet.times(2) < scenario.settle)
     }
-
-    /// The history as if nothing had been acknowledged that is still captured, if there is something.
-    fn without_captured(&self) -> Option<History> {
-        let captured = captured(self.scenario, self.simulation);
-        if captured.is_empty() {
-            return None;
-        }
-        let mut history = self.history().clone();
-        for operation in &mut history.operations {
-            if operation.outcome.is_answered() && captured.contains(&stable_hash(&operation.request)) {
-                operation.outcome = Outcome::Info("it waits in front of its store".to_owned());
-            }
-        }
-        Some(history)
-    }
-}
-
-/// The hashes of the requests that live nodes in front of stores have acknowledged and not passed on yet.
-fn captured(scenario: &Scenario, simulation: &Simulation) -> BTreeSet<u64> {
-    let services = scenario.services.iter().enumerate();
-    let in_front = services.filter(|&(place, _)| scenario.holder(place) != place).map(|(_, service)| &service.name);
-    let live = in_front.flat_map(|name| simulation.replicas(name)).filter(|&node| simulation.is_up(node));
-    live.flat_map(|node| simulation.inspect(node).captured).map(|request| stable_hash(&request)).gather()
 }
 
 /// Where the operations stand in the history that are about the objects of one service.
 fn places(scenario: &Scenario, history: &History, service: usize) -> Vec<usize> {
-    let holder = &scenario.services[scenario.holder(service)].what;
     let is_about_objects = scenario.about_objects(service);
     let is_meant = |&index: &usize| {
         let operation = &history.operations[index];
         scenario.service_of(operation.client) == Some(service)
             && !operation.is_degraded()
             && is_about_objects(&operation.request)
-            && holder.is_about_objects(&operation.request)
     };
     (0..history.operations.len()).filter(is_meant).collect()
 }

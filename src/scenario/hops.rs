@@ -1,9 +1,9 @@
 //! The history of a service that other services call: the requests of all its callers, as the host saw them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use partita_host::{CallError, Exchange, NodeId, NodeSet, Reply, Request, Simulation, Value};
-use partita_kernel::{Time, permute};
+use partita_kernel::{Gather, Time, permute, stable_hash};
 use partita_load::{History, Operation, Outcome};
 
 use super::model::Scenario;
@@ -17,9 +17,51 @@ pub(super) fn history(
     simulation: &Simulation,
     is_meant: impl Fn(&Request) -> bool,
 ) -> History {
+    operations(simulation, attempts(scenario, service, simulation, of_services(scenario, is_meant)))
+}
+
+/// The writes that reached the stores of a service without passing through it. Its callers may read them. If it answers from
+/// several stores, it may read another one than they went to, so their outcome is unknown.
+pub(super) fn bypassing_writes(scenario: &Scenario, service: usize, simulation: &Simulation) -> History {
+    let mut history = History::default();
+    if !scenario.shares_stores(service) {
+        return history;
+    }
+    let clients: NodeSet = scenario.clients.iter().map(|client| client.node).collect();
+    let key = |call: &Exchange| call.asked.1.idempotency;
+    let own = received(simulation, &scenario.services[service].name).filter(|call| !call.asked.0.is_read());
+    let requests: BTreeSet<_> = own.clone().map(|call| stable_hash(&call.asked.0)).gather();
+    let own: BTreeSet<_> = own.filter_map(key).gather();
+    let of_clients: BTreeSet<_> =
+        simulation.exchanges().iter().filter(|call| clients.contains(call.caller)).filter_map(key).gather();
+    // A service may pass a write on under a key of its own.
+    let is_own = |call: &Exchange| match key(call).filter(|key| of_clients.contains(key)) {
+        Some(key) => own.contains(&key),
+        None => requests.contains(&stable_hash(&call.asked.0)),
+    };
+    let stores = scenario.routes.answering_stores(service);
+    for &store in &stores {
+        let is_about_objects = scenario.about_objects(store);
+        let is_meant = |call: &Exchange| !call.asked.0.is_read() && is_about_objects(&call.asked.0) && !is_own(call);
+        history.append(operations(simulation, attempts(scenario, store, simulation, is_meant)));
+    }
+    for write in history.operations.iter_mut().filter(|write| stores.len() > 1 && write.outcome.is_answered()) {
+        write.outcome = Outcome::Info("it went to one of several stores".to_owned());
+    }
+    history
+}
+
+/// Returns a test for the calls that services made with such requests.
+fn of_services(scenario: &Scenario, is_meant: impl Fn(&Request) -> bool) -> impl Fn(&Exchange) -> bool {
+    let clients: NodeSet = scenario.clients.iter().map(|client| client.node).collect();
+    move |exchange| !clients.contains(exchange.caller) && is_meant(&exchange.asked.0)
+}
+
+/// The history of some calls, each with the index of its operation.
+fn operations<'s>(simulation: &Simulation, attempts: impl Iterator<Item = (usize, &'s Exchange)>) -> History {
     let mut callers: BTreeMap<NodeId, u32> = BTreeMap::new();
     let mut history = History::default();
-    for (index, exchange) in attempts(scenario, service, simulation, is_meant) {
+    for (index, exchange) in attempts {
         if let Some(first) = history.operations.get_mut(index) {
             again(first, exchange, simulation.now());
             continue;
@@ -42,7 +84,7 @@ pub(super) fn answered(
     is_meant: impl Fn(&Request) -> bool,
 ) -> Vec<bool> {
     let mut answered = Vec::new();
-    for (index, exchange) in attempts(scenario, service, simulation, is_meant) {
+    for (index, exchange) in attempts(scenario, service, simulation, of_services(scenario, is_meant)) {
         answered.resize(answered.len().max(index + 1), false);
         answered[index] |= outcome(exchange, simulation.now()).1.is_answered();
     }
@@ -54,14 +96,12 @@ fn attempts<'s>(
     scenario: &'s Scenario,
     service: usize,
     simulation: &'s Simulation,
-    is_meant: impl Fn(&Request) -> bool,
+    is_meant: impl Fn(&Exchange) -> bool,
 ) -> impl Iterator<Item = (usize, &'s Exchange)> {
     let service = &scenario.services[service];
     let applies_once = service.what.applies_once();
-    let clients: NodeSet = scenario.clients.iter().map(|client| client.node).collect();
     let (mut known, mut operations) = (BTreeMap::new(), 0);
-    let counts = move |exchange: &&Exchange| !clients.contains(exchange.caller) && is_meant(&exchange.asked.0);
-    received(simulation, &service.name).filter(counts).map(move |exchange| {
+    received(simulation, &service.name).filter(move |exchange| is_meant(exchange)).map(move |exchange| {
         let key = exchange.asked.1.idempotency.filter(|_| applies_once);
         let index = key.map_or(operations, |key| *known.entry(key).or_insert(operations));
         operations = operations.max(index + 1);

@@ -95,7 +95,7 @@ fn of_services(
     let judged = concerned.into_iter().map(|service| {
         let mut check = judge(service);
         if check.verdict == Verdict::Refuted(Class::Safety)
-            && let Some(origin) = origin(scenario, services, service.name(), &judge)
+            && let Some(origin) = origin(scenario, services, service, (phase, expectation, windows), &check)
         {
             check.explanation = format!("{} {origin}", check.explanation);
         }

@@ -3,6 +3,7 @@
 //! Absent here: the file system and the terminal. A file arrives as bytes; problems are drawn by `cli`.
 
 mod assemble;
+mod backends;
 mod balance;
 mod cause;
 mod chaos;
@@ -51,6 +52,7 @@ mod reference;
 mod registry;
 mod replica_set;
 mod resolve;
+mod routes;
 mod run;
 mod scale;
 mod scaling;

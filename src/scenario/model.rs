@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use partita_check::Budget;
 use partita_fault::Plan;
-use partita_host::{Limits, Link, NodeId, PrioritySettings, Request, Simulation, ZoneId};
+use partita_host::{Limits, Link, NodeId, PrioritySettings, Simulation, ZoneId};
 use partita_kernel::{Span, Time};
 use partita_load::{ClientSettings, Load};
 use partita_store::Declaration;
@@ -25,6 +25,7 @@ use super::network::Machine;
 use super::points::Switch;
 use super::problem::Problems;
 use super::registry::Deployable;
+use super::routes::Routes;
 use super::scale::ScaleSpec;
 use super::vary::Varied;
 
@@ -68,6 +69,9 @@ pub struct Scenario {
     pub(super) memory_limit: Option<u64>,
     /// The result of [`Self::holder`] for each service.
     pub(super) holders: Vec<usize>,
+    pub(super) routes: Routes,
+    /// Whether a value of the file was changed from outside.
+    pub(super) is_changed: bool,
     /// The names of the zones; of the only one, which need not have any, perhaps the empty name.
     pub(super) zones: Vec<String>,
     pub(super) link: Link,
@@ -97,6 +101,13 @@ pub(super) struct ServiceSpec {
     pub(super) placement: Vec<ZoneId>,
     /// Other settings of the same kind, which faults bring.
     pub(super) others: Vec<Arc<dyn Deployable>>,
+}
+
+impl ServiceSpec {
+    /// Its settings at the start, then those that faults bring.
+    pub(super) fn versions(&self) -> impl Iterator<Item = &dyn Deployable> {
+        std::iter::once(&self.what).chain(&self.others).map(|what| &**what)
+    }
 }
 
 #[derive(Clone)]
@@ -151,6 +162,13 @@ impl Scenario {
         self.cancelled.is_some_and(|flag| flag.load(Ordering::Relaxed))
     }
 
+    /// The written answer if it describes the run with this seed, and otherwise the empty text. It describes the unchanged file
+    /// with the seed of that file.
+    #[doc(hidden)]
+    pub fn answer_for(&self, seed: u64) -> &str {
+        if self.is_changed || seed != self.seed { "" } else { &self.answer }
+    }
+
     /// What a check of its runs may spend.
     pub(super) fn budget(&self) -> Budget {
         Budget { cancelled: self.cancelled, ..Budget::default() }
@@ -177,15 +195,6 @@ impl Scenario {
         self.holders[service]
     }
 
-    /// What to do if requests to a service lead to no store, and to none of a kind that may have objects.
-    pub(super) fn without_store(&self, service: &str) -> Option<String> {
-        let place = self.services.iter().position(|known| known.name == service)?;
-        let ServiceSpec { name: last, what, .. } = &self.services[self.holder(place)];
-        let who = if what.declaration().is_queue() { "workers" } else { "steps" };
-        let keeps_none = !what.declaration().may_hold_objects();
-        keeps_none.then(|| format!("No store is behind \"{last}\": let its {who} call one."))
-    }
-
     /// Returns the declaration of the service of this name.
     pub(super) fn declaration(&self, service: &str) -> Option<&Declaration> {
         self.services.iter().find(|known| known.name == service).map(|known| known.what.declaration())
@@ -196,12 +205,6 @@ impl Scenario {
     pub fn kind_of(&self, service: &str) -> Option<&str> {
         let written = &self.resolved["services"][service];
         self.kinds.iter().map(|kind| kind.name.as_str()).find(|kind| written.get(kind).is_some())
-    }
-
-    /// Which requests to a service may read or change objects that some service holds.
-    pub(super) fn about_objects(&self, service: usize) -> impl Fn(&Request) -> bool {
-        let leads_on = self.holder(service) != service;
-        move |request| leads_on || self.services[service].what.is_about_objects(request)
     }
 
     /// Whether services call others.

@@ -123,7 +123,7 @@ fn who_sends_a_write_again_is_to_blame() {
     let client = json!({ "arrivals": { "constant": "20/s" }, "operations": { "append": 1 } });
     let run = run(&services, &json!({ "clients": client, "hypothesis": { "always": ["doubled"] } }));
     let said = &run.checks[0].explanation;
-    assert!(said.contains("It began in \"api\", which resent writes to \"store\""), "{said}");
+    assert!(said.contains("It began in \"api\", which sent this write 3 times to \"store\""), "{said}");
 }
 
 /// A cache passes a value on after a second; a compare-and-set of that value comes before.

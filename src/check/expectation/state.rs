@@ -46,11 +46,7 @@ impl Evidence<'_> {
                 format!("Each of {} was still there or had been overwritten.", count(writes, "acknowledged write"))
             }
             Some(lost) => {
-                let is_blank = self.replicas.iter().all(|replica| replica.entries.is_empty());
-                let hint =
-                    " No live replica shows any object. A node that stores none must call `View::hides_objects`.";
-                let hint = if is_blank && !self.replicas.is_empty() { hint } else { "" };
-                format!("Of {}, the first lost one: {}{hint}", count(writes, "acknowledged write"), lost.evidence)
+                format!("Of {}, the first lost one: {}", count(writes, "acknowledged write"), lost.evidence)
             }
         };
         let named = answer.lost.iter().flat_map(|lost| [Some(lost.write), lost.shown_by]).flatten();

@@ -1,0 +1,230 @@
+//! Checks with several stores behind a service, and the reasons that they give. Clients follow scripts, so the counts are known.
+
+use partita::check::{Class, Quantity, Verdict};
+use partita::scenario::{Registry, Run};
+use serde_json::{Value as Json, json};
+
+use super::{check, figure, of_service, run, scenario, script};
+
+const UNSAFE: Verdict = Verdict::Refuted(Class::Safety);
+
+fn handler(steps: Json) -> Json {
+    json!({ "handler": { "replicas": 1, "steps": steps } })
+}
+
+fn worker(queue: &str, steps: Json) -> Json {
+    json!({ "handler": { "replicas": 1, "from": queue, "steps": steps } })
+}
+
+fn single() -> Json {
+    json!({ "single": {} })
+}
+
+/// Four writes to four keys, one each 100 ms from 1 s on.
+fn four_writes(services: &Json, always: Json) -> Run {
+    let clients = json!({ "operations": script("write", &[1_000, 1_100, 1_200, 1_300]), "guards": [] });
+    run(services, &json!({ "duration": "2s", "clients": clients, "hypothesis": { "always": always } }))
+}
+
+/// A run of these requests, each with its millisecond and a session of its own.
+fn scripted(services: &Json, requests: &[(u64, &str, Json)], faults: Json, always: Json) -> Run {
+    let operation = |(number, (at, kind, what)): (usize, &(u64, &str, Json))| json!({ "number": number, "session": number, "at": format!("{at}ms"), *kind: what });
+    let operations = json!({ "script": requests.iter().enumerate().map(operation).collect::<Vec<_>>() });
+    let clients = json!({ "operations": operations, "guards": [] });
+    run(
+        services,
+        &json!({ "duration": "3s", "clients": clients, "faults": faults, "hypothesis": { "always": always } }),
+    )
+}
+
+fn write(at: u64, value: u64) -> (u64, &'static str, Json) {
+    (at, "write", json!({ "key": 0, "value": value }))
+}
+
+fn read(at: u64) -> (u64, &'static str, Json) {
+    (at, "read", json!({ "key": 0 }))
+}
+
+fn switch_at_one_second() -> Json {
+    json!({ "switch": { "name": "s", "where": ["api-0"], "at": "1s" } })
+}
+
+#[track_caller]
+fn assert_says(run: &Run, name: &str, verdict: Verdict, parts: &[&str]) {
+    let check = check(run, name);
+    let said = format!("{} | {}", check.observed, check.explanation);
+    assert_eq!(check.verdict, verdict, "{said}");
+    for part in parts {
+        match part.strip_prefix('!') {
+            Some(part) => assert!(!said.contains(part), "{said}"),
+            None => assert!(said.contains(part), "{said}"),
+        }
+    }
+}
+
+fn switched() -> Json {
+    let steps = json!([{ "if": { "switch": "s", "then": [{ "call": "a" }], "else": [{ "call": "b" }] } }]);
+    json!({ "a": single(), "b": single(), "api": handler(steps) })
+}
+
+#[test]
+fn a_switch_between_two_stores_hides_a_write_and_loses_none() {
+    let requests = [write(100, 1), read(200), read(1_200), write(1_300, 2), read(1_400)];
+    let always = json!(["linearizable", "lost_writes", "stale_reads"]);
+    let run = scripted(&switched(), &requests, json!([switch_at_one_second()]), always);
+    assert_says(&run, "linearizable", UNSAFE, &["reads nil", "It began in \"api\""]);
+    assert_says(&run, "stale_reads", UNSAFE, &["1 stale read"]);
+    assert_says(&run, "lost_writes", Verdict::Holds, &["Store \"a\": Each of 1 ", "Store \"b\": Each of 1 "]);
+}
+
+#[test]
+fn equal_requests_that_go_different_ways_are_not_called_lost() {
+    // The last write equals the first one, and only that had to reach "a", which rightly holds 2.
+    let requests = [write(100, 1), write(500, 2), write(1_500, 1)];
+    let run = scripted(&switched(), &requests, json!([switch_at_one_second()]), json!(["lost_writes"]));
+    assert_says(&run, "lost_writes", Verdict::Inconclusive, &["Equal requests went different ways"]);
+}
+
+#[test]
+fn writes_are_looked_for_in_the_store_of_writes() {
+    let steps = json!([{ "by_request": { "reads": [{ "call": "a" }], "writes": [{ "call": "b" }] } }]);
+    let services = json!({ "a": single(), "b": { "majority_register": {} }, "api": handler(steps) });
+    let run = four_writes(&services, json!(["lost_writes", { "of": "api", "convergence": {} }]));
+    assert_says(&run, "lost_writes", Verdict::Holds, &["Store \"b\": Each of 4 ", "!\"a\""]);
+    assert_says(&run, "convergence", Verdict::Holds, &["agree on 4 objects"]);
+}
+
+/// Billing rejects every message.
+fn fan_out(queue: Json) -> Json {
+    json!({
+        "to-mail": { "queue": {} }, "to-bill": { "queue": queue }, "mails": single(), "ledger": single(),
+        "mailer": worker("to-mail", json!([{ "call": "mails" }])),
+        "billing": worker("to-bill", json!([{ "understands": 0 }, { "call": "ledger" }])),
+        "api": handler(json!([{ "all": [[{ "call": "to-mail" }], [{ "call": "to-bill", "version": 1 }]] }])),
+    })
+}
+
+#[test]
+fn each_branch_of_all_is_judged() {
+    let run = four_writes(&fan_out(json!({})), json!(["lost_writes", { "of": "to-bill", "lost_writes": {} }]));
+    let (late, reason) = (Verdict::Refuted(Class::Liveness), "\"billing\" rejected the version of 4 requests");
+    assert_says(
+        &run,
+        "lost_writes",
+        late,
+        &["4 acknowledged writes had not reached \"ledger\"", reason, "!`settle`"],
+    );
+    assert_says(&run, "lost_writes:to-bill", late, &[reason, "`understands`", "!`settle`"]);
+}
+
+#[test]
+fn dead_letters_are_the_reason_for_an_empty_store() {
+    let services = fan_out(json!({ "visibility_timeout": "100ms", "max_receives": 1 }));
+    let run = four_writes(&services, json!(["lost_writes"]));
+    let parts = ["4 lost writes", "No write reached \"ledger\"", "\"to-bill\" has 4 dead letters", "!hides_objects"];
+    assert_says(&run, "lost_writes", UNSAFE, &parts);
+    assert_eq!(figure(&run, "lost_writes", &of_service("api")), Some(Quantity::Count(4)));
+    let allowed = four_writes(&services, json!([{ "lost_writes": { "at_most": 4 } }]));
+    assert_says(&allowed, "lost_writes", Verdict::Holds, &["4 lost writes"]);
+}
+
+#[test]
+fn more_time_is_advised_for_a_slow_worker() {
+    let slow = worker("api", json!([{ "wait": "20s" }, { "call": "a" }]));
+    let run = four_writes(&json!({ "api": { "queue": {} }, "a": single(), "slow": slow }), json!(["lost_writes"]));
+    assert_says(&run, "lost_writes", Verdict::Refuted(Class::Liveness), &["A longer `settle`"]);
+}
+
+#[test]
+fn groups_of_workers_share_the_messages_of_a_queue() {
+    let to = |store: &str| worker("api", json!([{ "call": store }]));
+    let services = json!({ "api": { "queue": {} }, "a": single(), "b": single(), "one": to("a"), "other": to("b") });
+    assert_says(&four_writes(&services, json!(["lost_writes"])), "lost_writes", Verdict::Holds, &["0 lost"]);
+}
+
+/// The copy of the first write takes two seconds, and overwrites the write after the failover.
+#[test]
+fn a_late_copy_overwrites_a_write_after_a_failover() {
+    let primary = json!([{ "call": "east" }, { "call": "log" }]);
+    let services = json!({
+        "east": single(), "west": single(), "log": { "queue": {} },
+        "applier": worker("log", json!([{ "wait": "2s" }, { "call": "west" }])),
+        "api": handler(json!([{ "if": { "switch": "s", "then": primary, "else": [{ "call": "west" }] } }])),
+    });
+    let run = scripted(
+        &services,
+        &[write(100, 1), write(1_200, 2)],
+        json!([switch_at_one_second()]),
+        json!(["lost_writes"]),
+    );
+    assert_says(&run, "lost_writes", UNSAFE, &["1 lost write", "Store \"west\"", "\"applier\" sent the older value"]);
+}
+
+#[test]
+fn a_service_may_read_what_another_has_written() {
+    let services = json!({ "a": single(), "api": handler(json!([{ "call": "a" }])) });
+    let file = json!({
+        "version": 1, "title": "Two ways", "duration": "1s", "services": services, "hypothesis": { "always": ["linearizable"] },
+        "clients": {
+            "direct": { "calls": "a", "operations": script("write", &[100]) },
+            "reader": { "calls": "api", "operations": script("read", &[500]) },
+        },
+    });
+    let scenario = partita::scenario::Scenario::parse("test", file.to_string().as_bytes(), &Registry::standard());
+    let scenario = scenario.unwrap_or_else(|problems| panic!("{problems}"));
+    assert!(scenario.needs_inner_histories());
+    let run = scenario.run(partita::scenario::RunOptions { seed: 1, keep_trace: false }).expect("a run");
+    assert_says(&run, "linearizable:api", Verdict::Holds, &[]);
+}
+
+#[test]
+fn the_top_of_a_diamond_doubles_a_write() {
+    let services = json!({
+        "store": { "transactional": {} },
+        "left": handler(json!([{ "call": "store" }])),
+        "right": handler(json!([{ "wait": "20ms" }, { "call": "store" }])),
+        "api": handler(json!([{ "all": [[{ "call": "left" }], [{ "call": "right" }]] }])),
+    });
+    let requests = [(1_000, "append", json!({ "key": 0, "element": 1 })), read(2_000)];
+    let run = scripted(&services, &requests, json!([]), json!(["doubled", "linearizable"]));
+    for name in ["doubled", "linearizable"] {
+        assert_says(
+            &run,
+            name,
+            UNSAFE,
+            &["It began in \"api\", which passed this write on to \"left\" and \"right\""],
+        );
+    }
+}
+
+#[test]
+fn a_handler_is_not_blamed_for_the_local_reads_of_its_store() {
+    let steps = json!([{ "by_request": { "reads": [{ "call": "db" }], "writes": [{ "call": "db" }] } }]);
+    let services = json!({ "db": { "raft": { "reads": "local" } }, "api": handler(steps) });
+    let clients = json!({ "arrivals": { "closed": { "sessions": 1, "think": "1ms" } }, "operations": { "read": 1, "write": 1 }, "guards": [] });
+    let always = json!([{ "session_guarantees": ["read_your_writes"] }]);
+    let run = run(&services, &json!({ "duration": "3s", "clients": clients, "hypothesis": { "always": always } }));
+    assert_says(&run, "session_guarantees", UNSAFE, &["It began in \"db\""]);
+}
+
+#[test]
+fn each_note_names_its_service_once() {
+    let limited = |steps: Json| json!({ "handler": { "max_concurrent": 8, "steps": steps } });
+    let call = json!({ "call": "a", "guards": [{ "circuit_breaker": { "failure_rate": 0 } }] });
+    let run = four_writes(&json!({ "a": limited(json!([])), "api": limited(json!([call, call])) }), json!([]));
+    let count = |begins: &str| run.notes.iter().filter(|note| note.starts_with(begins)).count();
+    let notes = ["Service \"a\": requests wait", "Service \"api\": requests wait", "Service \"api\": the circuit"];
+    assert_eq!(notes.map(count), [1; 3], "{:?}", run.notes);
+}
+
+#[test]
+fn inner_histories_are_needed_only_where_they_are_judged() {
+    let needs = |services: &Json, always: Json| {
+        scenario(&Registry::standard(), services, &json!({ "hypothesis": { "always": always } }))
+            .needs_inner_histories()
+    };
+    let chain = json!({ "a": single(), "api": handler(json!([{ "call": "a" }])) });
+    assert!(!needs(&chain, json!(["linearizable", "lost_writes"])));
+    assert!(needs(&chain, json!([{ "of": "a", "linearizable": {} }])));
+    assert!(needs(&switched(), json!([])));
+}
