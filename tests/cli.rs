@@ -1,11 +1,13 @@
 //! The command line through the real binary: what it prints where, which code it ends with, which files it writes.
 
 mod agreement;
+mod answers;
 mod bad_input;
 mod commands;
 mod corpus;
 mod crashes;
 mod explore;
+mod exports;
 pub mod harness;
 mod history;
 #[cfg(target_os = "linux")]

@@ -8,6 +8,7 @@ mod completion;
 mod expectations;
 mod generator;
 mod guards;
+mod objects;
 mod replicas;
 mod requests;
 

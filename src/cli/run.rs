@@ -12,8 +12,8 @@ use crate::explore::{Detail, Row, check_determinism};
 use crate::host::End;
 use crate::kernel::Time;
 use crate::report::{
-    Audience, Runs, Side, TraceFile, TraceForm, details, document, history_edn, history_lines, opening, outcome,
-    page, results, trace_file,
+    Audience, Runs, Side, TraceFile, TraceForm, details, document, history_edn_of, history_lines_of, opening,
+    outcome, page, results, trace_file,
 };
 use crate::scenario::{Registry, Run, RunOptions, Scenario, scripted};
 
@@ -184,7 +184,7 @@ fn finish(
             let outcome = if arguments.details { details } else { outcome };
             let (opening, outcome) = (opening(scenario, run.seed, &audience), outcome(scenario, run, &audience));
             output.say_in_colour(&opening)?;
-            if !scenario.answer.is_empty() {
+            if !scenario.answer_for(run.seed).is_empty() {
                 output.ask("  [enter: the answer]")?;
             }
             output.say_in_colour(&outcome)?;
@@ -208,7 +208,7 @@ fn write_files(
         let side = Side { name: &arguments.chosen.scenario, scenario, run };
         files::write(path, page(&[side]).as_bytes())?;
     }
-    arguments.out.as_ref().map_or(Ok(()), |folder| write_results(folder, arguments, run, elapsed))
+    arguments.out.as_ref().map_or(Ok(()), |folder| write_results(folder, scenario, arguments, run, elapsed))
 }
 
 /// A requested trace.
@@ -246,6 +246,7 @@ impl TraceWish {
 
 fn write_results(
     folder: &Path,
+    scenario: &Scenario,
     arguments: &RunArguments,
     run: &Run,
     elapsed: Option<Duration>,
@@ -256,8 +257,8 @@ fn write_results(
     let write = |file: &str, text: String| files::write(&folder.join(file), text.as_bytes());
     let resolved = if arguments.script { scripted(run) } else { run.resolved.clone() };
     write("scenario.json", format!("{resolved:#}\n"))?;
-    write("history.jsonl", history_lines(run.history()))?;
-    write("history.edn", history_edn(run.history()))?;
+    write("history.jsonl", history_lines_of(scenario, run))?;
+    write("history.edn", history_edn_of(scenario, run))?;
     let row = Row::new(0, 0, run, Detail::default());
     write("results.csv", results(Runs::new(name, &[], &[], &[&row]), CONFIDENCE))?;
     if let Some(bytes) = trace_file(name, run) {

@@ -8,6 +8,7 @@ use serde_json::Value as Json;
 use super::edn::{Edn, EdnForm};
 use super::flaw::Flaw;
 use super::imported::{Format, Imported, Nil, ObjectKind};
+use super::stores::StoreNames;
 use super::transactions::MicroModel;
 use super::words::Words;
 use partita_check::GENERATE;
@@ -35,6 +36,10 @@ struct OperationLine {
     token: Option<Json>,
     parts: Option<Vec<TransactionPart>>,
     reason: Option<String>,
+    #[serde(default)]
+    degraded: bool,
+    service: Option<String>,
+    store: Option<String>,
 }
 
 /// One request of a transaction.
@@ -66,7 +71,7 @@ pub(super) fn read(text: &str, words: Words, kind: ObjectKind, nil: Nil) -> Resu
     let mut clients = Vec::new();
     let mut numbers: BTreeMap<String, u32> = BTreeMap::new();
     let mut operations: Vec<(usize, Operation)> = Vec::new();
-    let mut start = 0;
+    let (mut start, mut stores) = (0, StoreNames::default());
     for line in text.split_inclusive(['\n', '\r']) {
         let at = start;
         start += line.len();
@@ -86,19 +91,14 @@ pub(super) fn read(text: &str, words: Words, kind: ObjectKind, nil: Nil) -> Resu
         };
         let operation = read.operation(&mut values, nil, &mut client).map_err(|says| Flaw::new(at, says))?;
         operations.push((at, operation));
+        stores.add(read.store, read.service);
     }
+    let names = stores.separate(operations.iter_mut().map(|(_, operation)| &mut operation.request));
     operations.arrange_by_key(|(_, operation)| (operation.invoked, operation.client, operation.number));
     one_at_a_time(&operations)?;
     let operations = operations.into_iter().map(|(_, operation)| operation).collect();
     let history = History { clients, operations };
-    Ok(Imported {
-        history,
-        format: Format::Jsonl,
-        is_timed: true,
-        names: BTreeMap::new(),
-        words: values.words,
-        notes: Vec::new(),
-    })
+    Ok(Imported { history, format: Format::Jsonl, is_timed: true, names, words: values.words, notes: stores.notes() })
 }
 
 /// A session runs one operation at a time, and none after one that ended unknown.
@@ -198,6 +198,11 @@ impl OperationLine {
         };
         let reason = || self.reason.clone().unwrap_or_default();
         Ok(match self.outcome.as_str() {
+            // It says nothing about the object. Earlier versions wrote it as a read with the outcome "no", without the mark.
+            "ok" | "no" if request.is_read() && (self.degraded || self.outcome == "no") => {
+                Outcome::Fail("degraded".to_owned())
+            }
+            "ok" | "no" if self.degraded => Outcome::Info("degraded".to_owned()),
             "ok" => match found()? {
                 Value::Nil if request.is_read() && nil == Nil::Unknown => {
                     Outcome::Info("what it found is not known".to_owned())

@@ -19,6 +19,7 @@ mod jsonl;
 mod keys;
 mod log;
 mod meaning;
+mod stores;
 mod teller;
 mod transactions;
 mod words;

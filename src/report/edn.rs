@@ -8,29 +8,46 @@ use crate::host::{Key, Request, Value};
 use crate::import::Imported;
 use crate::kernel::Arrange;
 use crate::load::{History, Operation, Outcome};
+use crate::scenario::{Run, Scenario};
 
 /// The events of a history, a line each. If there are objects beside number 0, values are pairs of object and value, as
 /// Jepsen's `independent` has them. Events of one instant are put into an order: invocations first, unless they follow
 /// an answer to their own session, so that what is concurrent stays so. What was answered with "no" is `:fail`, without
-/// what was found. A history with transactions has nothing else: a read, write or append alone is a transaction of one. If
+/// what was found; so is a degraded read, with `:error :degraded`. A history with transactions has nothing else: a read, write or append alone is a transaction of one. If
 /// transactions transfer money between accounts, it is written as that of Jepsen's bank test.
 #[must_use]
 pub fn history_edn(history: &History) -> String {
-    events(history, |Key(key)| key.to_string())
+    events(history, &[], |_, Key(key)| key.to_string())
+}
+
+/// The events of a run's history, which name their store. With several stores the name of an object is `"store/key"`, so that
+/// other checkers tell them apart too.
+#[doc(hidden)]
+#[must_use]
+pub fn history_edn_of(scenario: &Scenario, run: &Run) -> String {
+    let stores: Vec<String> = scenario.stores_of_clients().into_iter().map(|(_, store)| store).collect();
+    let are_several = stores.iter().any(|store| *store != stores[0]);
+    events(run.history(), &stores, |client, Key(key)| match stores.get(client as usize).filter(|_| are_several) {
+        Some(store) => quoted(&format!("{store}/{key}")),
+        None => key.to_string(),
+    })
 }
 
 /// The same of a history from elsewhere, in its own words: read again, it is the same history.
 #[must_use]
 pub fn imported_edn(imported: &Imported) -> String {
-    let name = |key: Key| imported.names.get(&key).cloned().unwrap_or_else(|| key.0.to_string());
-    imported.words.tell(&events(&imported.history, name))
+    let name = |_, key: Key| imported.names.get(&key).cloned().unwrap_or_else(|| key.0.to_string());
+    imported.words.tell(&events(&imported.history, &[], name))
 }
 
-fn events(history: &History, name: impl Fn(Key) -> String) -> String {
+/// `stores` has the store of each client, where it is known, and `name_for` returns the name of a client's object.
+fn events(history: &History, stores: &[String], name_for: impl Fn(u32, Key) -> String) -> String {
     let is_transactional = history.operations.iter().any(|o| matches!(o.request, Request::Transaction(_)));
-    let is_bank = history.operations.iter().any(|operation| transfer(&operation.request, &name).is_some());
-    let mut keys = history.operations.iter().filter_map(|operation| operation.request.key());
-    let is_keyed = !is_transactional && keys.any(|key| name(key) != "0");
+    let is_bank =
+        history.operations.iter().any(|operation| transfer(&operation.request, &|_| String::new()).is_some());
+    let is_other =
+        |operation: &Operation| operation.request.key().is_some_and(|key| name_for(operation.client, key) != "0");
+    let is_keyed = !is_transactional && history.operations.iter().any(is_other);
     let mut latest: BTreeMap<u64, (u64, u32)> = BTreeMap::new();
     let mut events = Vec::new();
     let drains = drains(history);
@@ -49,6 +66,7 @@ fn events(history: &History, name: impl Fn(Key) -> String) -> String {
     let mut text = String::new();
     for (place, (time, _, index, is_end)) in events.into_iter().enumerate() {
         let operation = &history.operations[index];
+        let name = |key| name_for(operation.client, key);
         let (stage, found, reason) = match (is_end, &operation.outcome) {
             (false, _) => ("invoke", None, None),
             (true, Outcome::Ok(found)) => ("ok", Some(found), None),
@@ -72,10 +90,13 @@ fn events(history: &History, name: impl Fn(Key) -> String) -> String {
         };
         let process = operation.session;
         let reason = reason.map(|reason| format!(", :error {}", quoted(reason))).unwrap_or_default();
+        let reason = if is_end && operation.is_degraded() { ", :error :degraded".to_owned() } else { reason };
+        let store =
+            stores.get(operation.client as usize).map(|it| format!(", :store {}", quoted(it))).unwrap_or_default();
         // Writing into a text cannot fail.
         let _ = writeln!(
             text,
-            "{{:index {place}, :time {time}, :process {process}, :type :{stage}, :f :{function}, :value {value}{reason}}}"
+            "{{:index {place}, :time {time}, :process {process}, :type :{stage}, :f :{function}, :value {value}{reason}{store}}}"
         );
     }
     text

@@ -5,22 +5,35 @@ use serde_json::{Value as Json, json};
 
 use crate::host::{Request, Value};
 use crate::load::{History, Operation, Outcome};
+use crate::scenario::{Run, Scenario};
 
 use super::values::integer;
 
 /// The lines of a history, each ended by a line feed.
 #[must_use]
 pub fn history_lines(history: &History) -> String {
-    history
-        .operations
-        .iter()
-        .map(|operation| json!(HistoryLine::new(history, operation)).to_string() + "\n")
-        .collect()
+    lines(history, &[])
+}
+
+/// The lines of a run's history, which name the service and the store of each operation.
+#[doc(hidden)]
+#[must_use]
+pub fn history_lines_of(scenario: &Scenario, run: &Run) -> String {
+    lines(run.history(), &scenario.stores_of_clients())
+}
+
+/// `stores` has the service and the store of each client, where they are known.
+fn lines(history: &History, stores: &[(&str, String)]) -> String {
+    let line = |operation: &Operation| {
+        let (service, store) = stores.get(operation.client as usize).map(|(it, store)| (*it, store.as_str())).unzip();
+        json!(HistoryLine { service, store, ..HistoryLine::new(history, operation) }).to_string() + "\n"
+    };
+    history.operations.iter().map(line).collect()
 }
 
 /// One operation. An operation has the fields after its outcome where they say something.
 #[derive(Serialize)]
-struct HistoryLine {
+struct HistoryLine<'a> {
     id: String,
     session: Json,
     intended_ns: Json,
@@ -53,9 +66,18 @@ struct HistoryLine {
     /// Why it failed, or why its outcome is unknown.
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<String>,
+    /// Marks a read whose answer took the place of the real one.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    degraded: bool,
+    /// The service that was called.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    service: Option<&'a str>,
+    /// The store that has the object.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    store: Option<&'a str>,
 }
 
-impl HistoryLine {
+impl HistoryLine<'_> {
     fn new(history: &History, operation: &Operation) -> Self {
         let (outcome, answer, reason) = match &operation.outcome {
             Outcome::Ok(value) => ("ok", Some(value), None),
@@ -98,6 +120,9 @@ impl HistoryLine {
             parts,
             found: answer.filter(|_| !is_write).map(plain),
             reason: reason.cloned(),
+            degraded: operation.is_degraded(),
+            service: None,
+            store: None,
         }
     }
 }

@@ -70,6 +70,8 @@ pub(crate) use values::digest;
 pub(crate) use values::integer;
 #[cfg(feature = "cli")]
 pub(crate) use visible::visible;
+#[doc(hidden)]
+pub use {edn::history_edn_of, history::history_lines_of};
 
 /// The earlier name of [`SummarySubject`].
 #[deprecated = "it is called `SummarySubject`"]

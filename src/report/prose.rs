@@ -8,8 +8,9 @@ use crate::scenario::{Run, Scenario, duration};
 use super::figures::{label, words};
 
 /// The answer to the question of a scenario, in which figures stand in braces: `{stale_reads of store}`. They are those of this run.
+/// It is empty for a run that the answer does not describe.
 pub(super) fn answered(scenario: &Scenario, run: &Run) -> String {
-    let (mut text, mut rest) = (String::new(), answer_for(scenario, run));
+    let (mut text, mut rest) = (String::new(), if is_whole(run) { scenario.answer_for(run.seed) } else { "" });
     while let Some((before, behind)) = rest.split_once('{') {
         text.push_str(before);
         let Some((name, after)) = behind.split_once('}') else {
@@ -27,13 +28,15 @@ pub(super) fn answered(scenario: &Scenario, run: &Run) -> String {
 }
 
 /// The scenario's answer is about a whole run, so a run that was stopped before it could be judged has none.
-fn answer_for<'a>(scenario: &'a Scenario, run: &Run) -> &'a str {
-    if matches!(run.ended_early, Some(End::MemorySpent | End::Cancelled)) { "" } else { &scenario.answer }
+const fn is_whole(run: &Run) -> bool {
+    !matches!(run.ended_early, Some(End::MemorySpent | End::Cancelled))
 }
 
-/// The figures that an answer names, each with its name: `("latency p99 of shoppers", "1.2s")`.
+/// The figures that an answer names, each with its name: `("latency p99 of shoppers", "1.2s")`. They are measured, so
+/// a changed run has them too.
 pub(super) fn asked(scenario: &Scenario, run: &Run) -> Vec<(String, String)> {
-    let names = answer_for(scenario, run).split('{').skip(1).filter_map(|behind| behind.split_once('}'));
+    let answer = if is_whole(run) { scenario.answer.as_str() } else { "" };
+    let names = answer.split('{').skip(1).filter_map(|behind| behind.split_once('}'));
     names
         .filter_map(|(name, _)| Some((name.trim_end_matches(" of all").replace('_', " "), figure(run, name)?)))
         .collect()

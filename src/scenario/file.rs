@@ -25,6 +25,7 @@ impl Scenario {
     /// Every problem at once.
     pub fn read(document: &Document, registry: &Registry) -> Result<Self, Problems> {
         let Base { mut scenario, grid, vary, controls } = Self::read_base(document, registry)?;
+        scenario.is_changed = document.is_changed();
         let mut problems = document.problems();
         if let Some(grid) = &grid {
             grid.check(document, registry, &mut problems);

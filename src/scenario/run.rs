@@ -78,7 +78,9 @@ impl Scenario {
     /// The scenario with the values that a seed draws, and these in words; `None` if it draws none.
     pub(super) fn draw(&self, seed: u64) -> Result<Option<(Self, String)>, RunError> {
         let drawn = self.varied.as_ref().map(|varied| varied.draw(seed)).transpose().map_err(RunError::Drawn)?;
-        Ok(drawn.map(|(scenario, words)| (Self { cancelled: self.cancelled, ..scenario }, words)))
+        Ok(drawn.map(|(scenario, words)| {
+            (Self { cancelled: self.cancelled, is_changed: self.is_changed, ..scenario }, words)
+        }))
     }
 
     /// A run of the scenario as it stands, at its start; `drawn` says which of its values the seed has drawn.

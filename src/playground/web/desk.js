@@ -217,7 +217,7 @@ export class Desk extends EventTarget {
                 this.verdictCame = first.verdict;
             }
             if (!this.came.text) [this.came, this.verdictCame] = [this.held, this.verdict];
-            const isAsCame = ran.text === this.came.text && ran.verdict === this.verdictCame;
+            const isAsCame = ran.text === this.came.text && ran.verdict === this.verdictCame && this.held.seed === this.came.seed;
             if (!isAsCame) Object.assign(runs[runs.length - 1], { question: '', answer: outcome(runs[runs.length - 1]) });
             this.show(runs, touched);
             this.setBusy(false);

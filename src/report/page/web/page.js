@@ -64,12 +64,12 @@ function isThere(run, { kind, index }) {
 }
 
 /**
- * What two runs ask or answer, told apart where it differs.
+ * What two runs ask or answer, told apart where it differs. With `isOfItsRun`, a text that only one of them has gets its letter too.
  * @param {string[]} texts
  */
-function bothWords(texts) {
+function bothWords(texts, isOfItsRun = false) {
     const said = texts.map((text, side) => ({ text, letter: 'AB'[side] })).filter(({ text }) => text);
-    const isOne = new Set(said.map(({ text }) => text)).size < 2;
+    const isOne = new Set(isOfItsRun ? texts : said.map(({ text }) => text)).size < 2;
     return isOne ? (said[0]?.text ?? '') : said.map(({ text, letter }) => `${letter}: ${text}`).join(' ');
 }
 
@@ -185,7 +185,7 @@ export class Page {
         const place = element('div', { class: 'view' });
         const title = element('h1', { id: 'both-title' }, 'Side by side');
         const lead = element('p', { class: 'lead' }, 'Two runs on one clock: where the sides of a partition stand, what each run has answered so far, and what differs in the end.');
-        const [asked, answered] = [bothWords(this.runs.map((run) => run.question)), bothWords(this.runs.map((run) => run.answer))];
+        const [asked, answered] = [bothWords(this.runs.map((run) => run.question)), bothWords(this.runs.map((run) => run.answer), true)];
         this.main.replaceChildren(element('section', { id: 'both', 'aria-labelledby': 'both-title' }, title, lead, ...(asked ? [question(asked, answered, () => this.reveal()), answer(answered)] : []), place));
         this.links?.replaceChildren();
         const both = new Both(place, this.runs, this.bothBus);

@@ -1,0 +1,67 @@
+//! Laws of objects: exports agree with their run, and no write is lost without a reason.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use partita::check::{Budget, Class, Linearizability, Verdict, linearizable_as_asked};
+use partita::import::{self, Nil, ObjectKind};
+use partita::report::{history_edn_of, history_lines_of};
+use serde_json::{Value as Json, json};
+
+use super::{for_all, healthy, read, run};
+
+fn expecting(file: &Json, always: Json) -> Json {
+    let mut file = file.clone();
+    file["hypothesis"] = json!({ "always": always });
+    file
+}
+
+/// An export judges all clients of a store together, so the law is about stores that clients reach through one service.
+#[test]
+fn an_export_never_contradicts_its_run() {
+    for_all(|file| {
+        let file = expecting(file, json!(["linearizable"]));
+        let (scenario, run) = (read(&file), run(&file));
+        let mut services: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
+        for (service, store) in scenario.stores_of_clients() {
+            services.entry(store).or_default().insert(service);
+        }
+        let verdicts = run.checks.iter().filter(|check| check.name.starts_with("linearizable"));
+        let verdict = verdicts.map(|check| check.verdict).reduce(Verdict::and).expect("a check");
+        if verdict == Verdict::Inconclusive || services.values().any(|services| services.len() > 1) {
+            return false;
+        }
+        let has_logs = run.history().operations.iter().any(|operation| operation.request.kind() == "append");
+        let kind = if has_logs { ObjectKind::Log } else { ObjectKind::Register };
+        for text in [history_lines_of(&scenario, &run), history_edn_of(&scenario, &run)] {
+            let imported = import::read(text.as_bytes(), None, kind, Nil::Value).expect("a history");
+            match linearizable_as_asked(&imported.history, Budget::default()) {
+                Linearizability::Linearizable => assert_eq!(verdict, Verdict::Holds),
+                Linearizability::Refuted { refutation, .. } => assert_ne!(verdict, Verdict::Holds, "{refutation:?}"),
+                Linearizability::Unknown { .. } => {}
+            }
+        }
+        true
+    });
+}
+
+/// Without faults and loss, the reason has to be in the calls.
+#[test]
+fn every_lost_or_doubled_write_has_a_reason() {
+    const REASONS: [&str; 7] = [
+        "sent the older value",
+        "No write reached",
+        "never reached",
+        "never acknowledged there",
+        "No store acknowledged it",
+        "applies every copy",
+        "It began in",
+    ];
+    for_all(|file| {
+        let run = run(&expecting(&healthy(file), json!(["lost_writes", "doubled"])));
+        for check in run.checks.iter().filter(|check| check.verdict == Verdict::Refuted(Class::Safety)) {
+            assert!(REASONS.iter().any(|reason| check.explanation.contains(reason)), "{}", check.explanation);
+            assert!(!check.explanation.contains("hides_objects"), "{}", check.explanation);
+        }
+        run.checks.iter().any(|check| check.verdict != Verdict::Inconclusive)
+    });
+}
