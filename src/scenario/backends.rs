@@ -76,7 +76,7 @@ impl Scenario {
         let is_entangled = |service: usize| {
             self.routes.is_inner(service) || self.routes.stores(service).len() > 1 || self.shares_stores(service)
         };
-        let named = self.hypothesis.subjects.iter().flatten().filter_map(|name| self.routes.place(&name.value));
+        let named = self.hypothesis.clauses().into_iter().filter_map(|it| self.routes.place(&it.subject?.value));
         let looks_behind = |(_, expectation): &(_, Expectation)| {
             matches!(expectation, Expectation::Age { .. } | Expectation::Convergence)
         };

@@ -44,10 +44,10 @@ impl Routes {
     pub(super) fn new<'a>(services: impl Iterator<Item = (&'a str, Vec<&'a dyn Deployable>)>) -> Self {
         let (names, services): (Vec<_>, Vec<_>) = services.unzip();
         let places: BTreeMap<String, usize> = names.into_iter().map(str::to_owned).zip(0..).gather();
-        let place = |name: String| places.get(&name).copied();
+        let place = |name: &str| places.get(name).copied();
         let mut workers = vec![Vec::new(); services.len()];
         for (worker, service) in services.iter().enumerate() {
-            if let Some(queue) = service[0].takes_from().and_then(place) {
+            if let Some(queue) = service[0].declaration().takes_from().and_then(place) {
                 workers[queue].push(worker);
             }
         }
@@ -55,10 +55,11 @@ impl Routes {
         for (service, workers) in services.iter().zip(&workers) {
             let (mut answers, mut called): (BTreeSet<_>, BTreeSet<_>) = Default::default();
             for kind in service {
-                answers.extend(kind.answers_from().into_iter().filter_map(place));
+                let kind = kind.declaration();
+                answers.extend(kind.answers_from().iter().filter_map(|name| place(name)));
                 // A worker polls its queue, and passes no request on to it.
-                let calls = kind.calls().into_iter().map(|call| call.service);
-                called.extend(calls.filter(|name| kind.takes_from().as_ref() != Some(name)).filter_map(place));
+                let calls = kind.calls().iter().map(|call| call.service.as_str());
+                called.extend(calls.filter(|&name| kind.takes_from() != Some(name)).filter_map(place));
             }
             let kind = service[0];
             let holds = answers.is_empty() && kind.is_about_objects(&any_write()) && !keeps_messages(kind);
