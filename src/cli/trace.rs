@@ -25,7 +25,7 @@ pub(super) struct TraceArguments {
     /// Only events of this kind (`deliver`, `drop`, `request`, `crash` ...), or about messages of this kind.
     #[arg(long = "kind", value_name = "KIND")]
     kinds: Vec<String>,
-    /// Only events of this operation (`shoppers-17`): its calls and their consequences.
+    /// The tree of this operation (`shoppers-17`), and only its events.
     #[arg(long = "operation", value_name = "ID")]
     operations: Vec<String>,
     /// Only events from this time on, such as 1.5s.
@@ -79,7 +79,7 @@ pub(super) fn trace(arguments: &TraceArguments, output: &mut Output<'_>) -> Resu
                 "error: --why {event}: the trace has {count} events, which are numbered from 0"
             ))
         })?,
-        (None, None) => selection.lines(&file),
+        (None, None) => file.outlines(&selection.operations) + &selection.lines(&file),
         (None, Some(TraceForm::Jsonl)) => selection.jsonl(&file),
         (None, Some(form)) => {
             let Selection { nodes, kinds, operations, from, until } = &selection;

@@ -82,7 +82,7 @@ fn the_counts_of_the_causes_sum_to_the_failed_requests() {
         let (run, account) = failures(file);
         let failed = counted(&run, file).iter().filter(|it| !it.outcome.is_answered()).count();
         let count = |sentence: &str| match sentence.split(' ').collect::<Vec<_>>()[..] {
-            ["The", "one", "unanswered", ..] | ["One", "had", ..] => Some(1),
+            ["The", "one", "unanswered", ..] | ["One" | "Another", "request", ..] => Some(1),
             ["All", count, "unanswered", ..] | [count, "of", _, "unanswered", ..] => count.parse::<usize>().ok(),
             ["Another", count, ..] | ["The", "other", count, ..] => count.parse().ok(),
             _ => None,

@@ -6,6 +6,7 @@
 //! | replica | thread |
 //! | event | complete slice (`X`) of at most a microsecond: shorter if the next event is closer, and without a length if another one has the same instant |
 //! | operation | asynchronous span (`b`, `e`) of the category `operation`, and one with the id `OPERATION/N` for each of its calls |
+//! | call between services, wait, delivery | asynchronous span of the category `request`, which names its operation |
 //! | work of a processor | asynchronous span of the category `work` |
 //! | fault | asynchronous span in the process `faults` |
 //! | message | flow (`s`, `f`) from the slice that sent it to the one that it caused; if dropped, to a slice in the process `network` |
@@ -21,6 +22,7 @@ use crate::host::Tag;
 use crate::kernel::{Arrange, Gather, Time};
 
 use super::file::{TraceFile, TraceOperation, TracedFault};
+use super::legs::Leg;
 use super::reading::{Flight, Happening, Lane, TraceReading};
 use super::stored_spans::LegKind;
 use super::window::Window;
@@ -200,6 +202,21 @@ fn operations<'a>(
             events.extend(span("operation", &name, &format!("{}/{attempt}", operation.id), pid, ends, args));
         }
         events.push(over);
+        let is_inner = |leg: &Leg<'_>| match leg.kind {
+            LegKind::Call => leg.parent.is_some(),
+            kind => matches!(kind, LegKind::Wait | LegKind::Delivery),
+        };
+        for (place, leg) in legs.iter().enumerate().filter(|(_, leg)| is_inner(leg)) {
+            let (node, peer) = (reading.file.name(leg.node), reading.file.name(leg.peer));
+            let name = match leg.kind {
+                LegKind::Call => format!("{node} asks {peer}"),
+                LegKind::Wait => format!("{node} waits ({})", leg.said),
+                _ => format!("{node} has a message"),
+            };
+            let (id, (pid, _)) = (format!("{}.{place}", operation.id), processes.place(Lane::Node(leg.node)));
+            let args = json!({ "operation": operation.id, "failure": leg.failure });
+            events.extend(span("request", &name, &id, pid, (leg.start, leg.end), args));
+        }
         events
     };
     reading.file.header.operations.iter().filter(move |operation| window.overlaps(operation.ends())).flat_map(spans)

@@ -47,10 +47,7 @@ impl Explainer<'_> {
                 let serve = self.trees.children(index).next();
                 let (arrived, replied) = serve.map_or((from, from), |serve| (spans[serve].start, spans[serve].end));
                 let (arrived, replied) = (arrived.clamp(from, to), replied.clamp(from, to));
-                let has_died = serve.is_some_and(|serve| {
-                    spans[serve].outcome == SpanOutcome::Crashed && spans[serve].end <= span.end
-                });
-                let is_lost = span.outcome == SpanOutcome::TimedOut && (span.loss.is_some() || has_died);
+                let is_lost = self.is_lost(index);
                 for (from, to, is_lost) in [(from, arrived, false), (replied, to, is_lost)] {
                     let (used, node) = self.use_between_hosts(span, is_lost, (from, to));
                     add(used, node, from, to);
@@ -69,6 +66,14 @@ impl Explainer<'_> {
             add(TimeUse::Within(span.kind), span.node, from, cursor);
         }
         path
+    }
+
+    /// Whether a span is a call that timed out because a message was dropped or the callee died silently.
+    fn is_lost(&self, index: usize) -> bool {
+        let (spans, call) = (self.trees.all(), &self.trees.all()[index]);
+        let has_died = |serve: usize| spans[serve].outcome == SpanOutcome::Crashed && spans[serve].end <= call.end;
+        (call.kind, call.outcome) == (SpanKind::Call, SpanOutcome::TimedOut)
+            && (call.loss.is_some() || self.trees.children(index).any(has_died))
     }
 
     /// The use of a part of a call that its serving does not cover, and the node to name for it.
@@ -91,8 +96,14 @@ impl Explainer<'_> {
         let overlaps = |&child: &usize| spans[child].start < cursor.min(spans[child].end) && spans[child].end > from;
         let rank = |&child: &usize| {
             let RequestSpan { start, end, outcome, .. } = spans[child];
-            // Of attempts that end together, the answer counts before a timeout.
-            (end == cursor, end.min(cursor), outcome == SpanOutcome::Done, std::cmp::Reverse(start))
+            // Of attempts that end together, the answer counts before a timeout, and one that could have been answered before a lost one.
+            (
+                end == cursor,
+                end.min(cursor),
+                outcome == SpanOutcome::Done,
+                !self.is_lost(child),
+                std::cmp::Reverse(start),
+            )
         };
         self.trees.children(span).filter(overlaps).max_by_key(rank)
     }

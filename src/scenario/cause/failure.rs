@@ -11,8 +11,10 @@ use super::explainer::Explainer;
 /// A kind of cause.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum CauseKind {
-    /// The request or the reply did not arrive, or the callee died.
+    /// The request or the reply did not arrive.
     Lost(CallLoss),
+    /// The process died while it served the request.
+    Died,
     /// The replica could reach only so many replicas of its service, itself included.
     TooFewReplicas(usize),
     NoLeader,
@@ -60,7 +62,13 @@ impl<'a> Explainer<'a> {
         }
     }
 
-    fn cause_at(&self, kind: CauseKind, node: NodeId, span: &RequestSpan, request: &'a Request) -> Cause<'a> {
+    pub(super) fn cause_at(
+        &self,
+        kind: CauseKind,
+        node: NodeId,
+        span: &RequestSpan,
+        request: &'a Request,
+    ) -> Cause<'a> {
         let name = self.trees.name_of(span);
         Cause { kind, node, behind: span.peer, name, from: span.start, to: span.end, request }
     }
@@ -77,7 +85,7 @@ impl<'a> Explainer<'a> {
             (SpanKind::Operation, SpanOutcome::Open | SpanOutcome::Crashed) => {
                 found(CauseKind::Ended(span.outcome), span.node)
             }
-            (_, SpanOutcome::Crashed) => found(CauseKind::Lost(CallLoss::Down), span.node),
+            (_, SpanOutcome::Crashed) => found(CauseKind::Died, span.node),
             (SpanKind::Serve, SpanOutcome::TimedOut) => self.search_timeout(index, request),
             _ => match self.last_failure(index, until) {
                 Some((child, _)) if self.is_out_of_time(span, child) => self.search_timeout(index, request),
@@ -113,7 +121,7 @@ impl<'a> Explainer<'a> {
         let died = serve.map(|serve| &spans[serve]).filter(|serve| serve.outcome == SpanOutcome::Crashed);
         let (kind, named_by) = match (call.outcome, call.loss, died) {
             (SpanOutcome::ConnectionReset | SpanOutcome::TimedOut, None, Some(serve)) if serve.end <= call.end => {
-                (CauseKind::Lost(CallLoss::Down), serve)
+                (CauseKind::Died, serve)
             }
             (SpanOutcome::ConnectionRefused | SpanOutcome::TimedOut, Some(loss), _) => (CauseKind::Lost(loss), call),
             (SpanOutcome::TimedOut, ..) => return self.search_timeout(index, request),
@@ -153,7 +161,8 @@ impl<'a> Explainer<'a> {
         let name = self.trees.name_of(part).filter(|_| part.kind == SpanKind::GuardWait);
         let PathSegment { used, node, from, to, .. } = segment;
         let cause = Cause { kind: CauseKind::Slow(used), node, behind: part.peer, name, from, to, request };
-        let call = part.parent().filter(|_| used == TimeUse::Within(SpanKind::Serve));
+        let serve = part.parent().filter(|_| part.kind == SpanKind::HostWait).map_or(part, |parent| &spans[parent]);
+        let call = serve.parent().filter(|_| serve.kind == SpanKind::Serve);
         SearchStep::Found(call.map_or(cause, |call| self.of_whole_service(cause, call)))
     }
 

@@ -7,6 +7,8 @@ mod critical_path;
 mod explainer;
 mod failure;
 mod faults;
+mod guards;
+mod overload;
 mod replicas;
 mod sentences;
 mod time_shares;

@@ -1,21 +1,29 @@
 //! Causes that concern a replicated service as a whole: a lost majority, and times without a leader.
 
 use partita_check::LEADER;
-use partita_host::{CallLoss, NodeId, SpanKind, SpanOutcome};
+use partita_host::{CallLoss, NodeId, NodeSet, Request, SpanKind, SpanOutcome};
 use partita_kernel::{Arrange, Span, Time};
 
 use super::critical_path::TimeUse;
 use super::explainer::Explainer;
 use super::failure::{Cause, CauseKind};
 
+/// The number of replicas that show what a request needs.
+const SAMPLED: usize = 9;
+
 impl<'a> Explainer<'a> {
     /// The cause of a failed call to one replica, or the condition of its service that made this replica's part in it a detail.
     pub(super) fn of_whole_service(&self, cause: Cause<'a>, call: usize) -> Cause<'a> {
         use SpanOutcome::{Redirected, Unavailable, Unknown};
         let was_refused = matches!(cause.kind, CauseKind::Ended(Redirected | Unavailable));
-        let has_stalled =
-            matches!(cause.kind, CauseKind::Slow(TimeUse::Within(SpanKind::Serve)) | CauseKind::Ended(Unknown));
-        let is_gone = matches!(cause.kind, CauseKind::Lost(CallLoss::Down | CallLoss::Cut | CallLoss::NotReady));
+        let has_stalled = matches!(
+            cause.kind,
+            CauseKind::Slow(TimeUse::Within(SpanKind::Serve | SpanKind::HostWait)) | CauseKind::Ended(Unknown)
+        );
+        let is_gone = matches!(
+            cause.kind,
+            CauseKind::Died | CauseKind::Lost(CallLoss::Down | CallLoss::Cut | CallLoss::NotReady)
+        );
         let Some(service) = self.service(cause.node).filter(|_| was_refused || has_stalled || is_gone) else {
             return cause;
         };
@@ -54,6 +62,28 @@ impl<'a> Explainer<'a> {
             most = most.max(Some(replicas.iter().filter(|&&peer| peers.contains(peer)).count()));
         }
         most.filter(|&most| most < replicas.len())
+    }
+
+    /// Whether a request needs a majority of all replicas of a service, and not some of those that hold its key.
+    pub(super) fn needs_majority(&self, service: usize, request: &Request) -> bool {
+        let (what, replicas) = (&self.scenario.services[service].what, self.reach.replicas(service));
+        let needed_by = |&asked: &NodeId| {
+            let mut peers: NodeSet = replicas.iter().copied().collect();
+            for &other in replicas.iter().filter(|&&other| other != asked) {
+                peers.remove(other);
+                if !what.can_serve(request, asked, &peers, replicas) {
+                    peers.insert(other);
+                }
+            }
+            peers.len()
+        };
+        replicas.iter().take(SAMPLED).all(|asked| needed_by(asked) == replicas.len() / 2 + 1)
+    }
+
+    /// The replica of a service that was its leader until an instant.
+    pub(super) fn leader_until(&self, service: usize, at: Time) -> Option<NodeId> {
+        let mut led = self.simulation.roles().iter().filter(|taken| taken.role == LEADER && taken.until == Some(at));
+        led.find(|taken| self.service(taken.node) == Some(service)).map(|taken| taken.node)
     }
 
     /// The periods in which a service that has leaders had none.

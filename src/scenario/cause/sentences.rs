@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::Phase;
 use partita_fault::FaultReport;
-use partita_host::{CallLoss, NodeId, RequestSpan, SpanKind, SpanOutcome};
+use partita_host::{CallLoss, NodeId, SpanKind, SpanOutcome};
 use partita_kernel::{Arrange, Gather, Span, Time};
 use partita_load::Operation;
 
@@ -12,7 +12,8 @@ use super::super::strain::StrainJudge;
 use super::critical_path::{PathSegment, TimeUse};
 use super::explainer::Explainer;
 use super::failure::{Cause, CauseKind};
-use super::faults::{Whereabouts, active_at, named};
+use super::faults::{Whereabouts, active_at, named, prolongs, separates};
+use super::overload::RECENT;
 use crate::faults::Harm;
 
 /// The number of groups of requests that get a sentence.
@@ -20,15 +21,6 @@ const GROUPS: usize = 3;
 
 /// A group after the first gets a sentence if it has at least one in this many requests.
 const SMALLEST: usize = 10;
-
-/// From this share of the time on, in percent, cores have no time left.
-const BUSY: u128 = 85;
-
-/// The time before a fault that shows whether an overload began with it.
-const RECENT: Span = Span::from_secs(2);
-
-/// The effects of the faults that can keep the replicas of a service from each other.
-const SEPARATING: [Harm; 3] = [Harm::Kills, Harm::Halts, Harm::Cuts];
 
 /// The kind of the largest cause, which stays the same when a scenario is shrunk, and the sentences.
 pub(super) type Explanation = (String, String);
@@ -38,8 +30,8 @@ pub(super) type Explanation = (String, String);
 pub(super) enum FailureSubject {
     /// Operations of clients, with an adjective.
     Requests(&'static str),
-    /// The failed calls that made a guard refuse or a caller back off.
-    EarlierFailures,
+    /// The failed calls that made a guard refuse or a caller wait, with the words that follow "call".
+    Calls(&'static str),
 }
 
 /// The account of one check.
@@ -86,20 +78,19 @@ impl<'a> Account<'_, 'a> {
                 FailureSubject::Requests(adjective) if count == told => {
                     format!("{count} of {total} {adjective} requests")
                 }
-                FailureSubject::Requests(_) => format!("Another {count}"),
-                FailureSubject::EarlierFailures if total == 1 => "The one call that failed before that".to_owned(),
-                FailureSubject::EarlierFailures if count == total => {
-                    format!("The {total} calls that failed before that")
-                }
-                FailureSubject::EarlierFailures => format!("{count} of the {total} calls that failed before that"),
+                FailureSubject::Requests(_) if count == 1 => "Another request".to_owned(),
+                FailureSubject::Requests(_) => format!("Another {count} requests"),
+                FailureSubject::Calls(which) if total == 1 => format!("The one call {which}"),
+                FailureSubject::Calls(which) if count == total => format!("The {total} calls {which}"),
+                FailureSubject::Calls(which) => format!("{count} of the {total} calls {which}"),
             };
             sentences.push(format!("{counted} {}", self.predicate(group, subject)));
         }
         match total - told {
-            _ if matches!(subject, FailureSubject::EarlierFailures) => {}
+            _ if matches!(subject, FailureSubject::Calls(_)) => {}
             0 => {}
-            1 => sentences.push("One had another cause.".to_owned()),
-            others => sentences.push(format!("The other {others} had other causes.")),
+            1 => sentences.push("One request had another cause.".to_owned()),
+            others => sentences.push(format!("The other {others} requests had other causes.")),
         }
         Some((self.kind_of(&groups[0]), sentences.join(" ")))
     }
@@ -112,7 +103,11 @@ impl<'a> Account<'_, 'a> {
                 by_service || matches!(cause.kind, CauseKind::TooFewReplicas(_) | CauseKind::NoLeader);
             let service = self.explainer.service(cause.node).filter(|_| is_of_service);
             // Losses by several faults are one group, and those without a fault another.
-            let name = if let CauseKind::Lost(_) = cause.kind { cause.name.map(|_| "") } else { cause.name };
+            let name = if let CauseKind::Lost(_) | CauseKind::Died = cause.kind {
+                cause.name.map(|_| "")
+            } else {
+                cause.name
+            };
             groups.entry((cause.kind, service, name)).or_default().push(*cause);
         }
         let mut groups: Vec<_> = groups.into_values().collect();
@@ -130,6 +125,8 @@ impl<'a> Account<'_, 'a> {
                     self.explainer.service(node).and_then(|service| self.explainer.leaderless(service).first());
                 if first_gap.is_some_and(|&(_, end)| from < end) { "no leader yet" } else { "no leader" }.to_owned()
             }
+            // Whether a crash meets a request on its way or at work is a matter of timing.
+            CauseKind::Died => format!("{:?}", CauseKind::Lost(CallLoss::Down)),
             CauseKind::Lost(_) | CauseKind::Ended(_) => format!("{kind:?}"),
             _ => format!("{kind:?} {}", name.unwrap_or_default()),
         }
@@ -143,8 +140,13 @@ impl<'a> Account<'_, 'a> {
         let guard = first.name.unwrap_or("guard").replace('_', " ");
         let is_detailed = matches!(subject, FailureSubject::Requests(_));
         let behind = || if is_detailed { self.behind_guard(group) } else { String::new() };
+        let meanwhile = |kind| self.condition(TimeUse::Within(kind), &nodes, &places_of(group));
         match first.kind {
             CauseKind::Lost(loss) => self.loss(loss, group, &nodes),
+            CauseKind::Died => {
+                let fault = with_fault(&self.faults_named_by(group), |fault| format!(": {fault}"));
+                format!("{were} being served by {who} at the time of a crash{fault}.")
+            }
             CauseKind::TooFewReplicas(reached) => self.too_few_replicas(reached, group),
             CauseKind::NoLeader => self.no_leader(group),
             CauseKind::RefusedAtEntry => match self.saturation(&nodes, &places_of(group)) {
@@ -166,7 +168,7 @@ impl<'a> Account<'_, 'a> {
             }
             CauseKind::Ended(outcome) => match (outcome, first.name) {
                 (SpanOutcome::ConnectionReset, _) => {
-                    let active = active_at(faults, &places_of(group), &[Harm::Breaks]);
+                    let active = active_at(faults, &places_of(group), |_, harm| harm == Harm::Breaks);
                     format!(
                         "lost the connection to {who}{}.",
                         with_fault(&active, |fault| format!(" due to {fault}"))
@@ -174,12 +176,16 @@ impl<'a> Account<'_, 'a> {
                 }
                 (SpanOutcome::Redirected, _) => format!("ran out of attempts after a redirect by {who}."),
                 (SpanOutcome::Unavailable, _) => format!("{were} told by {who} that it cannot serve."),
-                (SpanOutcome::Overloaded, _) => format!("{were} turned away by {who} for lack of room."),
+                (SpanOutcome::Overloaded, _) => {
+                    format!("{were} turned away by {who} for lack of room{}", meanwhile(SpanKind::Queued))
+                }
                 (SpanOutcome::Unsupported, _) => format!("asked {who} for an operation that it does not have."),
                 (SpanOutcome::NotUnderstood, _) => {
                     format!("had a newer version than {who} can understand (`understands`).")
                 }
-                (SpanOutcome::Unknown, Some(words)) => format!("got an unknown outcome from {who}: \"{words}\"."),
+                (SpanOutcome::Unknown, Some(words)) => {
+                    format!("got an unknown outcome from {who}: \"{words}\"{}", meanwhile(SpanKind::Serve))
+                }
                 (SpanOutcome::Degraded, _) => format!("got a degraded answer from {who}."),
                 (SpanOutcome::Crashed, _) => format!("{were} open when the client {who} crashed."),
                 (SpanOutcome::Open, _) => format!("{were} still open when the run ended."),
@@ -189,11 +195,15 @@ impl<'a> Account<'_, 'a> {
         }
     }
 
+    fn faults_named_by(&self, group: &[Cause<'a>]) -> Vec<&'a FaultReport> {
+        let names: BTreeSet<_> = group.iter().filter_map(|cause| cause.name).gather();
+        self.explainer.faults.iter().filter(|fault| names.contains(fault.id.as_str())).collect()
+    }
+
     fn loss(&self, loss: CallLoss, group: &[Cause<'a>], nodes: &[NodeId]) -> String {
         let (who, were) = (self.explainer.who(nodes), if group.len() == 1 { "was" } else { "were" });
         let which = if nodes.len() == 1 || nodes.len() > 3 { "which was" } else { "which were" };
-        let names: BTreeSet<_> = group.iter().filter_map(|cause| cause.name).gather();
-        let faults: Vec<_> = self.explainer.faults.iter().filter(|fault| names.contains(fault.id.as_str())).collect();
+        let faults = self.faults_named_by(group);
         let fault = with_fault(&faults, |fault| format!(": {fault}"));
         let by = |setting: &str| named(&faults).unwrap_or_else(|| format!("the network's `{setting}`"));
         match loss {
@@ -218,21 +228,31 @@ impl<'a> Account<'_, 'a> {
         (service, &self.explainer.scenario.services[service].name, self.explainer.reach.replicas(service))
     }
 
-    /// The faults that kept some of these replicas from the others during an interval.
-    fn separating(&self, replicas: &[NodeId], interval: (Time, Time)) -> Vec<&'a FaultReport> {
-        let of_replica = |&replica: &NodeId| active_at(self.explainer.faults, &[(replica, interval)], &SEPARATING);
-        let mut faults: Vec<_> = replicas.iter().flat_map(of_replica).collect();
+    /// The wanted faults that were active at some of these nodes during an interval.
+    fn active_at_any(
+        &self,
+        nodes: &[NodeId],
+        interval: (Time, Time),
+        is_wanted: impl Fn(&FaultReport, Harm) -> bool,
+    ) -> Vec<&'a FaultReport> {
+        let of_node = |&node: &NodeId| active_at(self.explainer.faults, &[(node, interval)], &is_wanted);
+        let mut faults: Vec<_> = nodes.iter().flat_map(of_node).collect();
         faults.arrange_by_key(|fault| &fault.id);
         faults.dedup_by_key(|fault| &fault.id);
         faults
     }
 
     fn too_few_replicas(&self, reached: usize, group: &[Cause<'a>]) -> String {
-        let (_, name, replicas) = self.service_of(group);
+        let (service, name, replicas) = self.service_of(group);
         let during = group.iter().fold((Time::MAX, Time::ZERO), |(from, to), it| (from.min(it.from), to.max(it.to)));
-        let due_to = with_fault(&self.separating(replicas, during), |fault| format!(", due to {fault}"));
+        let mut faults = self.active_at_any(replicas, during, separates);
+        if faults.is_empty() {
+            faults = self.active_at_any(replicas, during, |_, harm| harm == Harm::Loses);
+        }
+        let due_to = with_fault(&faults, |fault| format!(", due to {fault}"));
+        let is_majority = self.explainer.needs_majority(service, group[0].request);
         let (all, found) =
-            (replicas.len(), if reached * 2 > replicas.len() { "too few replicas" } else { "no majority" });
+            (replicas.len(), if is_majority { "no majority" } else { "too few of the needed replicas" });
         let were = if reached == 1 { "was" } else { "were" };
         format!("found {found}: only {reached} of the {all} replicas of \"{name}\" {were} up and in reach{due_to}.")
     }
@@ -249,12 +269,14 @@ impl<'a> Account<'_, 'a> {
             1 => ", and once more for less".to_owned(),
             others => format!(", and {others} more times for less"),
         };
-        // A leader that is cut off steps down some time after the fault has begun.
-        let due_to = named(&self.separating(replicas, (start, end))).map(|fault| format!(", due to {fault}"));
-        let due_to = due_to.unwrap_or_else(|| {
-            let places: Vec<_> = replicas.iter().map(|&replica| (replica, (start, end))).collect();
-            let active = active_at(self.explainer.faults, &places, &[Harm::Slows, Harm::Loses]);
-            with_fault(&active, |fault| format!(", during {fault}"))
+        let leader = self.explainer.leader_until(service, start);
+        let deposing = self.active_at_any(leader.as_slice(), (start, start), separates);
+        let due_to = named(&deposing).map(|fault| format!(", due to {fault}")).unwrap_or_else(|| {
+            // The first election needs no fault.
+            let is_wanted = |fault: &FaultReport, harm| {
+                leader.is_some() && prolongs(TimeUse::Within(SpanKind::Serve), fault, harm)
+            };
+            with_fault(&self.active_at_any(replicas, (start, start), is_wanted), |fault| format!(", during {fault}"))
         });
         let since = if start == Time::ZERO { "the start".to_owned() } else { start.to_string() };
         format!("found no leader: \"{name}\" had none for {} from {since}{due_to}{others}.", end.since(start))
@@ -262,117 +284,86 @@ impl<'a> Account<'_, 'a> {
 
     /// What made a use of time long, as far as the run shows it; it ends the sentence.
     fn condition(&self, used: TimeUse, nodes: &[NodeId], places: &[Whereabouts]) -> String {
-        let harms: &[Harm] = match used {
-            TimeUse::Network => &[Harm::Cuts, Harm::Slows],
-            TimeUse::LostCall => &[Harm::Kills, Harm::Cuts, Harm::Loses, Harm::Breaks],
-            TimeUse::Within(SpanKind::Work | SpanKind::CoreWait) => &[Harm::Slows],
-            TimeUse::Within(SpanKind::HostWait) => &[Harm::Halts, Harm::Slows],
-            TimeUse::Within(SpanKind::Serve) => &[Harm::Halts, Harm::Cuts, Harm::Loses, Harm::Slows],
-            TimeUse::Within(_) => &[],
-        };
         let is_line = matches!(used, TimeUse::Within(SpanKind::CoreWait | SpanKind::EntryWait | SpanKind::HostWait));
-        self.saturation(nodes, places).filter(|_| is_line).unwrap_or_else(|| {
-            let active = active_at(self.explainer.faults, places, harms);
+        is_line.then(|| self.saturation(nodes, places)).flatten().unwrap_or_else(|| {
+            let explainer = self.explainer;
+            let is_wanted = |fault: &FaultReport, harm| prolongs(used, fault, harm);
+            let service = nodes.first().and_then(|&node| explainer.service(node));
+            // A replica waits for its peers, and a queue for its workers.
+            let (services, there) = match (used, &service) {
+                (TimeUse::Within(SpanKind::Serve), Some(_)) => (service.as_slice(), "at that service"),
+                (TimeUse::Within(SpanKind::Queued), &Some(queue)) => {
+                    (explainer.scenario.routes.workers(queue), "at its workers")
+                }
+                _ => (&[][..], "there"),
+            };
+            let mut active = active_at(explainer.faults, places, is_wanted);
+            if there != "there" {
+                let at = |&node: &NodeId| {
+                    let places: Vec<_> = places.iter().map(|&(_, interval)| (node, interval)).collect();
+                    active_at(explainer.faults, &places, is_wanted)
+                };
+                active =
+                    services.iter().flat_map(|&service| explainer.reach.replicas(service)).flat_map(at).collect();
+                active.arrange_by_key(|fault| &fault.id);
+                active.dedup_by_key(|fault| &fault.id);
+            }
             let was = if active.len() == 1 { "was" } else { "were" };
-            with_fault(&active, |fault| format!(", while {fault} {was} active there")) + "."
+            with_fault(&active, |fault| format!(", while {fault} {was} active {there}")) + "."
         })
     }
 
-    /// That these nodes had no time left, and with which fault that began; it ends the sentence.
     fn saturation(&self, nodes: &[NodeId], places: &[Whereabouts]) -> Option<String> {
-        let (computed, cores) = self.load.busy_nodes(nodes)?;
-        let busy = u128::from(computed.as_nanos()) * 100 / u128::from(cores.as_nanos().max(1));
-        let most = nodes.iter().filter_map(|&node| self.load.most_waiting(node)).map(|(most, _)| most).max();
-        let waiting =
-            most.filter(|&most| most > 1).map_or(String::new(), |most| format!(", and up to {most} requests waited"));
-        let its = if nodes.len() == 1 || nodes.len() > 3 { "its" } else { "their" };
-        let first = places.iter().map(|&(_, (_, to))| to).min();
-        let began = |fault: &&FaultReport| fault.touched > 0 && fault.start.is_some_and(|start| Some(start) <= first);
-        let last = self.explainer.faults.iter().filter(began).max_by_key(|fault| fault.start);
-        let last = last.filter(|fault| fault.start.is_some_and(|start| self.was_calm(nodes, start)));
-        let trigger = last.map_or(String::new(), |last| {
-            with_fault(&[last], |fault| match last.end.filter(|_| self.phase == Phase::After) {
-                Some(end) => format!(" The overload has outlived its trigger: {fault} ended at {end}."),
-                None => format!(" It began with {fault}."),
-            })
-        });
-        (busy >= BUSY).then(|| {
-            format!(", which could not keep up: {its} cores were busy {busy}% of the time{waiting}.{trigger}")
-        })
-    }
-
-    /// Whether these nodes kept up shortly before an instant. The share of the requests that wait is about that of the time in which a
-    /// server is busy.
-    fn was_calm(&self, nodes: &[NodeId], until: Time) -> bool {
-        let (trees, spans) = (self.explainer.trees, self.explainer.trees.all());
-        let is_recent = |span: &RequestSpan| span.start < until && until.since(span.start) <= RECENT;
-        let is_request = |span: &RequestSpan| matches!(span.kind, SpanKind::Serve | SpanKind::Delivery);
-        let requests =
-            spans.iter().enumerate().filter(|(_, it)| is_request(it) && is_recent(it) && nodes.contains(&it.node));
-        let is_delay = |child: usize| {
-            matches!(
-                spans[child].kind,
-                SpanKind::CoreWait | SpanKind::EntryWait | SpanKind::HostWait | SpanKind::Failure
-            )
-        };
-        let (all, delayed) = requests.fold((0, 0), |(all, delayed), (index, _)| {
-            (all + 1, delayed + u128::from(trees.children(index).any(is_delay)))
-        });
-        delayed * 100 <= all * BUSY
+        self.explainer.saturation((&self.load, self.phase), nodes, places)
     }
 
     /// Why a guard refused or delayed a group of requests: the failures that it had seen, or what those did that it had admitted.
     /// Sentences with a space before them, or nothing.
     fn behind_guard(&self, group: &[Cause<'a>]) -> String {
-        let explainer = self.explainer;
-        let sites: BTreeSet<_> = group.iter().map(|cause| (cause.node, explainer.service(cause.behind))).gather();
-        let is_entry = group[0].behind == group[0].node;
+        let (explainer, spans) = (self.explainer, self.explainer.trees.all());
         let (first, last) =
             group.iter().fold((Time::MAX, Time::ZERO), |(from, to), it| (from.min(it.to), to.max(it.to)));
-        let is_guarded = |span: &RequestSpan| {
-            let (kind, service) = if is_entry { (SpanKind::Serve, span.node) } else { (SpanKind::Call, span.peer) };
-            span.kind == kind && span.start <= last && sites.contains(&(span.node, explainer.service(service)))
+        let admitted =
+            || explainer.admitted(group).into_iter().map(|(_, call)| call).filter(|&call| spans[call].start <= last);
+        let of_failures = |calls: &[usize], which| {
+            let failed = calls.iter().filter(|&&call| explainer.is_failure_to_guard(call));
+            let causes = failed.map(|&call| explainer.cause_of(call, group[0].request)).collect();
+            self.of_failures(causes, FailureSubject::Calls(which)).map(|(_, sentences)| sentences)
         };
-        let spans = explainer.trees.all();
-        let guarded = (0..spans.len()).filter(|&index| is_guarded(&spans[index]));
-        match group[0].name {
-            Some("rate_limit") => String::new(),
-            Some("circuit_breaker" | "throttle" | "outlier_detection") => {
-                // A redirect is no failure to a guard, and neither is a refusal by the guard itself.
-                let has_failed = |&index: &usize| {
-                    let span = &spans[index];
-                    span.has_failed()
-                        && span.end <= last
-                        && !matches!(span.outcome, SpanOutcome::Redirected | SpanOutcome::Degraded)
-                };
-                let causes = guarded.filter(has_failed).map(|index| explainer.cause_of(index, group[0].request));
-                let is_own = |cause: &Cause<'_>| {
-                    is_entry
-                        && cause.kind == CauseKind::RefusedAtEntry
-                        && sites.iter().any(|site| site.0 == cause.node)
-                };
-                let account = self
-                    .of_failures(causes.filter(|cause| !is_own(cause)).collect(), FailureSubject::EarlierFailures);
-                account.map_or(String::new(), |(_, sentences)| format!(" {sentences}"))
+        let sentences = match group[0].name {
+            Some("rate_limit") => None,
+            Some("circuit_breaker") => {
+                let calls = explainer.opening_calls(group);
+                of_failures(&calls, "that failed as it opened").or_else(|| {
+                    self.largest_use(&calls, group, "The calls that ended as it opened were answered, and")
+                })
+            }
+            Some("throttle" | "outlier_detection") => {
+                let is_recent = |&call: &usize| spans[call].end <= last && first.since(spans[call].end) <= RECENT;
+                of_failures(&admitted().filter(is_recent).collect::<Vec<_>>(), "that failed in that time")
             }
             _ => {
-                let admitted = guarded.filter(|&index| spans[index].end >= first);
-                let is_inside = |it: &PathSegment| {
-                    !(is_entry
-                        && it.used == TimeUse::Within(SpanKind::EntryWait)
-                        && explainer.service(it.node) == explainer.service(group[0].node))
-                };
-                let shares = explainer.time_shares(admitted, is_inside);
-                let Some((largest, percent)) = shares.0.first().zip(shares.percentages().first().copied()) else {
-                    return String::new();
-                };
-                let places: Vec<_> = largest.segments.iter().map(|it| (it.node, (it.from, it.to))).collect();
-                let (nodes, used) = (largest.nodes(), largest.used);
-                let (place, condition) =
-                    (explainer.use_in_words(used, &nodes, largest.guard), self.condition(used, &nodes, &places));
-                format!(" The requests that it had admitted spent {percent}% of their time {place}{condition}")
+                let calls: Vec<_> = admitted().filter(|&call| spans[call].end >= first).collect();
+                self.largest_use(&calls, group, "The requests that it had admitted")
             }
-        }
+        };
+        sentences.map_or(String::new(), |sentences| format!(" {sentences}"))
+    }
+
+    /// A sentence on where some calls spent most of their time behind the guard of a group.
+    fn largest_use(&self, calls: &[usize], group: &[Cause<'a>], subject: &str) -> Option<String> {
+        let explainer = self.explainer;
+        let entry = explainer.service(group[0].node).filter(|_| group[0].behind == group[0].node);
+        let is_behind = |it: &PathSegment| {
+            it.used != TimeUse::Within(SpanKind::EntryWait) || entry.is_none() || explainer.service(it.node) != entry
+        };
+        let shares = explainer.time_shares(calls.iter().copied(), is_behind);
+        let (largest, percent) = shares.0.first().zip(shares.percentages().first().copied())?;
+        let places: Vec<_> = largest.segments.iter().map(|it| (it.node, (it.from, it.to))).collect();
+        let (nodes, used) = (largest.nodes(), largest.used);
+        let (place, condition) =
+            (explainer.use_in_words(used, &nodes, largest.guard), self.condition(used, &nodes, &places));
+        Some(format!("{subject} spent {percent}% of their time {place}{condition}"))
     }
 
     /// Where the late answers spent their time.
@@ -398,6 +389,13 @@ impl<'a> Account<'_, 'a> {
             TimeUse::LostCall | TimeUse::Within(SpanKind::Backoff) => {
                 self.failures_before(late, used).map(|(_, sentences)| format!(" {sentences}"))
             }
+            TimeUse::Within(SpanKind::GuardWait) => {
+                let wait = |it: &PathSegment| {
+                    let span = &explainer.trees.all()[it.span];
+                    explainer.cause_at(CauseKind::Slow(used), span.node, span, &late[0].0.request)
+                };
+                Some(self.behind_guard(&largest.segments.iter().map(wait).collect::<Vec<_>>()))
+            }
             _ => Some(self.condition(used, &nodes, &places)).filter(|condition| condition != ".").map(|condition| {
                 format!(
                     " The largest part was spent {}{condition}",
@@ -417,7 +415,10 @@ impl<'a> Account<'_, 'a> {
             let failed = segments.filter_map(|segment| explainer.failure_behind(&segment));
             causes.extend(failed.map(|span| explainer.cause_of(span, &operation.request)));
         }
-        self.of_failures(causes, FailureSubject::EarlierFailures)
+        self.of_failures(
+            causes,
+            FailureSubject::Calls(if used == TimeUse::LostCall { "without a reply" } else { "before a backoff" }),
+        )
     }
 }
 

@@ -144,11 +144,12 @@ impl ServiceEvidence<'_> {
             1 if store == self.service => return None,
             1 => return Some(format!("It began in {name}, which got this write once.")),
             // It should have recognised the copies, unless they came too late for that.
-            _ if scenario.services[store].what.applies_once() => return None,
+            _ if scenario.services[store].what.declaration().applies_once() => return None,
             _ => {}
         }
         let applies = format!("{name} applies every copy.");
-        if received(self.service) > 1 && !scenario.services[self.service].what.applies_once() || store == self.service
+        if received(self.service) > 1 && !scenario.services[self.service].what.declaration().applies_once()
+            || store == self.service
         {
             let own = self.quoted(self.service);
             return Some(format!(
@@ -161,7 +162,8 @@ impl ServiceEvidence<'_> {
             let mut to: Vec<_> = sent.iter().map(|it| it.to).collect();
             to.sort_unstable();
             to.dedup();
-            let is_recognised = |to: &[usize]| matches!(to, [only] if scenario.services[*only].what.applies_once());
+            let is_recognised =
+                |to: &[usize]| matches!(to, [only] if scenario.services[*only].what.declaration().applies_once());
             if received(service) == 0 || sent.len() <= received(service) || is_recognised(&to) {
                 return None;
             }

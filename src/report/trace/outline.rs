@@ -1,0 +1,53 @@
+//! The tree of an operation as indented text.
+
+use std::fmt::Write as _;
+
+use super::file::{TraceFile, TraceOperation};
+use super::legs::Leg;
+use super::reading::TraceReading;
+use super::stored_spans::LegKind;
+
+/// The deepest level that is indented further.
+const DEEPEST: usize = 24;
+
+impl TraceFile {
+    /// The spans of the operations with these ids, one on each line with its start and its duration. Messages between replicas and the
+    /// work of disks are left to the list of events.
+    pub(crate) fn outlines(&self, ids: &[String]) -> String {
+        let reading = TraceReading::new(self);
+        let operations = ids.iter().filter_map(|id| self.operation(id));
+        operations.map(|operation| self.outline(operation, &reading.legs(operation))).collect()
+    }
+
+    fn outline(&self, operation: &TraceOperation, legs: &[Leg<'_>]) -> String {
+        let ((invoked, completed), TraceOperation { id, request, .. }) = (operation.ends(), operation);
+        let outcome = match &operation.reason {
+            Some(reason) => reason,
+            None if operation.degraded => "degraded",
+            None => "answered",
+        };
+        let mut text = format!("{id} {request}, at {invoked} for {}: {outcome}\n", completed.since(invoked));
+        let mut depths = Vec::new();
+        // Recorded spans come first, each below its parent.
+        for (leg, span) in legs.iter().map_while(|leg| Some((leg, leg.span?))) {
+            let depth = leg.parent.map_or(1, |parent| depths[parent] + 1);
+            depths.push(depth);
+            let (node, peer) = (self.name(leg.node), self.name(leg.peer));
+            let owner = span.shared.and_then(|place| self.header.operations.get(place));
+            let words = match (leg.kind, owner) {
+                (LegKind::Wait, Some(owner)) => format!("{node} waits for the work of {}", owner.id),
+                (LegKind::Wait, None) => format!("{node} waits ({})", leg.said),
+                (LegKind::Call, _) => format!("{node} calls {peer}"),
+                (LegKind::Serve, _) => format!("{node} serves {}", leg.said),
+                (LegKind::Delivery, _) => format!("{node} has the message from {peer}"),
+                (LegKind::Failure, _) => format!("{node} refuses"),
+                (LegKind::Work | LegKind::Message | LegKind::Disk, _) => format!("{node} computes"),
+            };
+            let outcome = leg.failure.as_ref().unwrap_or(&span.outcome);
+            let (indent, colon) = ("  ".repeat(depth.min(DEEPEST)), if outcome.is_empty() { "" } else { ": " });
+            let _ =
+                writeln!(text, "{indent}{words}, at {} for {}{colon}{outcome}", leg.start, leg.end.since(leg.start));
+        }
+        text + "\n"
+    }
+}
