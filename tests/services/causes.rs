@@ -161,7 +161,7 @@ fn an_overload_that_precedes_a_fault_did_not_begin_with_it() {
     // The service can do 100 requests a second, and half as many during the fault.
     let explained = |rate: &str| {
         let parts = json!({
-            "clients": { "arrivals": { "constant": rate }, "timeout": "200ms" },
+            "clients": { "arrivals": { "constant": rate }, "timeout": "200ms", "guards": [] },
             "faults": [{ "id": "slow", "slow": { "where": ["api-0"], "cpu": 2, "at": "5s", "for": "10s" } }],
             "hypothesis": { "during": [{ "availability": { "at_least": "100%" } }] },
         });
@@ -195,7 +195,8 @@ fn a_fault_beside_the_way_of_the_requests_is_not_named() {
         { "id": "aside", "crash": { "where": ["other-0"], "at": "3020ms", "for": "1s" } },
         { "id": "links", "may_miss": true, "latency": { "links": { "from": ["other-0"] }, "add": "1ms", "at": "0s" } },
     ] });
-    let found = failures(&services, json!({ "arrivals": { "constant": "3/s" }, "timeout": "500ms" }), faults);
+    let found =
+        failures(&services, json!({ "arrivals": { "constant": "3/s" }, "timeout": "500ms", "guards": [] }), faults);
     assert!(found.ends_with("It began after the start of the fault \"rush\" (surge)."), "{found}");
     let delay = json!({ "faults": [{ "latency": { "add": "1ms", "at": "0s" } }] });
     let client = json!({ "operations": script("read", &[100]), "timeout": "100ms" });
