@@ -8,6 +8,7 @@ mod completion;
 mod expectations;
 mod generator;
 mod guards;
+mod measures;
 mod objects;
 mod replicas;
 mod requests;
@@ -15,7 +16,7 @@ mod requests;
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use partita::check::Figure;
+use partita::check::{Figure, Quantity};
 use partita::scenario::{Document, Registry, Run, RunOptions, Scenario};
 use serde_json::Value as Json;
 
@@ -103,7 +104,11 @@ fn assert_alike(one: &Run, other: &Run, except: &[&str]) {
     }
     assert_eq!(ours.len(), theirs.len());
     let only_in = |run: &Run, other: &Run| -> Vec<Figure> {
-        let is_shared = |figure: &&Figure| except.contains(&figure.name) || other.figures.contains(figure);
+        let is_shared = |figure: &&Figure| {
+            // An idle guard has figures of its own, all of them zero.
+            let is_zero = matches!(figure.quantity, Quantity::Count(0) | Quantity::Share(0) | Quantity::Nothing);
+            except.contains(&figure.name) || other.figures.contains(figure) || is_zero
+        };
         run.figures.iter().filter(|figure| !is_shared(figure)).cloned().collect()
     };
     assert_eq!(only_in(one, other), only_in(other, one));

@@ -6,6 +6,7 @@ mod caches;
 mod causes;
 mod guards;
 mod hops;
+mod measures;
 mod notices;
 mod objects;
 mod overload;

@@ -30,8 +30,15 @@ impl Figure {
 }
 
 /// The figures that are times, besides latencies.
-const TIMES: [&str; 6] =
-    ["stale_by_at_most", "t_visibility_p999", "converged_after", "waited", "backlog_gone_after", "replica_time"];
+const TIMES: [&str; 7] = [
+    "stale_by_at_most",
+    "t_visibility_p999",
+    "converged_after",
+    "waited",
+    "backlog_gone_after",
+    "replica_time",
+    "total_waiting_time",
+];
 
 /// What a figure speaks of.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -43,7 +50,7 @@ pub enum Subject {
     Client(String),
     /// One client, while a fault lasted.
     ClientDuringFaults(String),
-    /// One service, in the whole run.
+    /// One service: its data in the whole run, its load without the warm-up.
     Service(String),
 }
 

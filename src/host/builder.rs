@@ -7,11 +7,12 @@ use petgraph::data::{Element, FromElements};
 use petgraph::graph::{DiGraph, NodeIndex};
 use petgraph::visit::EdgeRef;
 
-use partita_kernel::{Agenda, Span, Streams, Table, Time, Trace, stable_hash_str};
+use partita_kernel::{Agenda, Span, Streams, Time, Trace, stable_hash_str};
 
 use super::call::OpenCalls;
 use super::core::{CLIENT, Core, CoreDraws, CurrentEvent, NO_RECORD};
 use super::drive::DiskTiming;
+use super::measures::{Accumulators, KeyTable};
 use super::network::{Endpoint, Link, Network};
 use super::parts::{NodeParts, NodeState};
 use super::point::Point;
@@ -335,10 +336,9 @@ impl Builder {
             shuffle_ties: self.shuffle_ties,
             maybes: self.maybes,
             draws: CoreDraws::new(self.seed),
-            chances: Table::new(),
-            counts: BTreeMap::new(),
+            chances: KeyTable::default(),
             accounts: Vec::new(),
-            measures: BTreeMap::new(),
+            measures: Accumulators::default(),
             readings: Readings::default(),
             spans: None,
             directory,
@@ -349,6 +349,8 @@ impl Builder {
         };
         if self.keep_calls {
             core.calls.keep();
+        }
+        if self.keep_calls || core.trace.is_keeping() {
             core.readings.keep();
         }
         let mut simulation = Simulation {

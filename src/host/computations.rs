@@ -14,7 +14,7 @@ use partita_kernel::{EventId, Span, Time};
 
 use super::core::{Core, scale};
 use super::event::{Event, Task, class};
-use super::readings::{COMPUTED, FOR_CORE, ReadingKind, WAITED};
+use super::readings::{COMPUTED, FOR_CORE, ReadingKind};
 use super::{NodeId, Simulation};
 
 /// A computation that a node has asked for with [`Context::compute`](super::Context::compute).
@@ -43,8 +43,6 @@ pub(crate) struct Computations {
     /// For how long cores have computed, without what still runs.
     busy: Span,
     is_paused: bool,
-    /// How many waited when that was last noted.
-    noted: u64,
 }
 
 #[derive(Clone, Debug)]
@@ -81,7 +79,6 @@ impl Computations {
             skipped: BTreeSet::new(),
             busy: Span::ZERO,
             is_paused: false,
-            noted: 0,
         }
     }
 
@@ -100,11 +97,14 @@ impl Computations {
         self.skipped.remove(&id)
     }
 
-    /// Takes back a computation that has not begun; answers whether there was one.
-    pub(crate) fn take_back(&mut self, id: ComputationId) -> bool {
-        self.limits.remove(&id);
-        let place = self.waiting.iter().position(|waiting| waiting.id == id);
-        place.is_some_and(|place| self.waiting.remove(place).is_some())
+    /// The number of computations that are running and not paused.
+    pub(crate) fn running(&self) -> u64 {
+        if self.is_paused { 0 } else { self.running.len() as u64 }
+    }
+
+    /// When each waiting computation was asked for.
+    pub(crate) fn waiting_since(&self) -> impl Iterator<Item = Time> {
+        self.waiting.iter().map(|waiting| waiting.asked)
     }
 
     /// The computation that begins next, if a core is free.
@@ -146,26 +146,32 @@ impl Core {
         let (cause, asked) = (self.moment.record, self.now());
         self.part(node).computations.waiting.push_back(WaitingComputation { id, work, asked, cause });
         self.begin_computations(node);
-        self.read_line(node);
+        self.measure_computations(node);
     }
 
-    /// Notes how many computations wait, if that has changed.
-    fn read_line(&mut self, node: NodeId) {
-        let now = self.now();
+    /// Takes back a computation that has not begun, and returns whether there was one.
+    pub(crate) fn take_back(&mut self, node: NodeId, id: ComputationId) -> bool {
         let computations = &mut self.part(node).computations;
-        let length = computations.waiting.len() as u64;
-        if std::mem::replace(&mut computations.noted, length) != length {
-            self.readings.add(node, (ReadingKind::Gauge, FOR_CORE), now, length);
-        }
+        computations.limits.remove(&id);
+        let place = computations.waiting.iter().position(|waiting| waiting.id == id);
+        let Some(waiting) = place.and_then(|place| computations.waiting.remove(place)) else { return false };
+        self.end_wait(node, waiting.asked);
+        self.measure_computations(node);
+        true
+    }
+
+    /// Updates the numbers of waiting computations and of busy cores.
+    fn measure_computations(&mut self, node: NodeId) {
+        let length = self.part(node).computations.waiting.len() as u64;
+        self.set_gauge(node, FOR_CORE, length);
+        self.measure_cores(node);
     }
 
     /// Begins what waits, as long as a core is free.
     fn begin_computations(&mut self, node: NodeId) {
         while let Some(WaitingComputation { id, work, asked, cause }) = self.part(node).computations.next() {
             let now = self.now();
-            if now > asked {
-                self.measure(node, WAITED, now.since(asked));
-            }
+            self.end_wait(node, asked);
             let part = self.part(node);
             let limit = part.computations.limits.remove(&id);
             let is_late = limit.is_some_and(|until| part.clock.monotonic_at(now) >= until);
@@ -184,13 +190,16 @@ impl Core {
 
     /// Drops the computations of a process that dies.
     pub(crate) fn stop_computations(&mut self, node: NodeId) {
+        while let Some(waiting) = self.part(node).computations.waiting.pop_front() {
+            self.end_wait(node, waiting.asked);
+        }
         let Self { parts, agenda, .. } = self;
         let computations = &mut parts[node.0 as usize].computations;
         for event in computations.pending() {
             agenda.cancel(event);
         }
         computations.clear();
-        self.read_line(node);
+        self.measure_computations(node);
     }
 
     /// Stops the cores of a node that is paused.
@@ -207,6 +216,7 @@ impl Core {
                 running.ends = ComputationEnds::AfterPause(at.since(now));
             }
         }
+        self.measure_cores(node);
     }
 
     /// Lets the cores go on after a pause.
@@ -225,6 +235,7 @@ impl Core {
             }
         }
         self.begin_computations(node);
+        self.measure_computations(node);
     }
 }
 
@@ -237,7 +248,7 @@ impl Simulation {
         let now = self.core.agenda.now();
         self.core.readings.add(node, (ReadingKind::Span, COMPUTED), now, cost.as_nanos());
         self.core.begin_computations(node);
-        self.core.read_line(node);
+        self.core.measure_computations(node);
         self.run_or_wait(node, Task::Computed { id, cause });
     }
 

@@ -187,6 +187,7 @@ impl<'a, N: Node> Context<'a, N> {
 
     fn answer(&mut self, id: RequestId, reply: Reply, seen: Option<CausalContext>) {
         self.core.span_reply(id.call, self.me, &reply);
+        self.core.measure_reply(id.call, &reply);
         self.core.calls.note_answered(id.call, self.core.agenda.now(), &reply);
         let body = Body::Call(self.core.posts.put(CallPacket::Answer { call: id.call, result: Ok(reply), seen }));
         self.core.outbox.push(Outgoing::Send { to: id.from, body });
@@ -283,7 +284,7 @@ impl<'a, N: Node> Context<'a, N> {
 
     /// Cancels a computation that waits for a core. Returns `false` if it has already begun; it then continues.
     pub fn take_back(&mut self, computation: ComputationId) -> bool {
-        self.core.part(self.me).computations.take_back(computation)
+        self.core.take_back(self.me, computation)
     }
 
     /// Random numbers tied to one operation, such as its computing time. `purpose` names the use, and `place`

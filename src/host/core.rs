@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use partita_kernel::{
-    Agenda, EventClass, EventId, Fact, FateKey, Full, Purpose, Span, SplitMix64, Stream, Streams, Table, Time, Trace,
+    Agenda, EventClass, EventId, Fact, FateKey, Full, Purpose, Span, SplitMix64, Stream, Streams, Time, Trace,
     stable_hash, stable_hash_str,
 };
 
@@ -12,6 +12,7 @@ use super::call::{OpenCall, OpenCalls};
 use super::call_packet::{CallPacket, Expiry};
 use super::clock_faults::ClockInfluence;
 use super::event::{Body, Event, Outgoing, Packet, Task, TimerHandle, class};
+use super::measures::{Accumulators, KeyTable};
 use super::network::{Network, next_ordinal};
 use super::parts::{NodeParts, NodeState};
 use super::point::Point;
@@ -127,13 +128,10 @@ pub(crate) struct Core {
     pub(crate) maybes: BTreeMap<String, Point>,
     pub(crate) draws: CoreDraws,
     /// How often each thing was left to [`super::Context::chance`].
-    pub(crate) chances: Table<u64, u64>,
-    /// What nodes count of themselves.
-    pub(crate) counts: BTreeMap<(NodeId, &'static str), u64>,
+    pub(crate) chances: KeyTable,
     /// The work of the guards of processes that have crashed.
     pub(crate) accounts: Vec<(NodeId, GuardAccount)>,
-    /// The longest times that nodes have measured.
-    pub(crate) measures: BTreeMap<(NodeId, &'static str), Span>,
+    pub(crate) measures: Accumulators,
     pub(crate) readings: Readings,
     /// Whether some nodes accept requests of certain nodes only.
     pub(crate) limits_callers: bool,
@@ -342,6 +340,7 @@ impl Core {
         }
         let is_held = run.is_held();
         self.state(node).is_held = is_held;
+        self.measure_cores(node);
     }
 
     /// Lets everything in the outbox happen.
@@ -447,6 +446,7 @@ impl Core {
             self.calls.open(OpenCall { caller, callee, cause, tag, gives_up, deadline: None, received: false });
         self.schedule_give_up(caller, call, at);
         self.span_call(call, (caller, callee), &asked.0);
+        self.measure_call(call, (caller, callee), &asked);
         let request = Arc::new(asked);
         self.calls.note_asked((caller, callee), &request, now);
         (call, Body::Call(self.posts.put(CallPacket::Request { call, request, expires: Expiry::In(timeout) })))
@@ -524,7 +524,7 @@ impl Core {
                     Task::Leave { .. } => (Tag::Request, NO_RECORD),
                 };
                 self.record(Tag::Waits, (node, node, what as u64, 0), cause, || what.name().to_owned());
-                self.part(node).run.wait(task);
+                self.enqueue(node, task);
             }
         }
     }
@@ -547,9 +547,9 @@ impl Core {
         let IdempotencyKey { session, number } = key.unwrap_or(IdempotencyKey { session: 0, number: 0 });
         let service = self.parts[service as usize].name_hash;
         let fates = FateKey::new(self.seed, purpose).of(service).link(session, number);
-        let times = self.chances.get_or_default(fates.draw(place));
+        let times = self.chances.entry(fates.draw(place));
         *times += 1;
-        fates.draws(place + (*times << u32::BITS))
+        fates.draws(place + (u64::from(*times) << u32::BITS))
     }
 
     /// Schedules a timer of a node.

@@ -13,8 +13,14 @@ const OPERATION: u64 = 600;
 const CALL: u64 = 450;
 /// A span of a request, with its places in the indices.
 const SPAN: u64 = 64;
+/// The least that a call needs if it is not kept: its spans and its idempotency key.
+const COUNTED_CALL: u64 = 120;
 /// A reading that is kept.
 const READING: u64 = 24;
+/// An idempotency key that is remembered, for the counts of attempts or for a random draw.
+const KEY: u64 = 20;
+/// A call that may still get a reply.
+const PENDING_CALL: u64 = 130;
 /// An element of a list in a reply.
 const ELEMENT: u64 = 16;
 /// A request or queued message that a replica has not finished, or a call without an answer.
@@ -31,7 +37,7 @@ const RECORD: u64 = 700;
 pub struct Footprint {
     /// The operations of clients, including those that wait for a session.
     pub operations: u64,
-    /// The calls and readings that are kept.
+    /// What is kept of calls, and the readings.
     pub calls: u64,
     /// The lists and sets that reads have returned.
     pub lists: u64,
@@ -47,6 +53,12 @@ impl Footprint {
     pub const fn of_load(operations: u64, calls: u64) -> Self {
         let (operations, calls) = (operations.saturating_mul(OPERATION), calls.saturating_mul(CALL));
         Self { operations, calls, lists: 0, backlog: 0, trace: 0 }
+    }
+
+    /// The least memory for a number of operations and of calls that are not kept.
+    #[must_use]
+    pub const fn of_counted_load(operations: u64, calls: u64) -> Self {
+        Self { calls: calls.saturating_mul(COUNTED_CALL), ..Self::of_load(operations, 0) }
     }
 
     /// The sum of its parts.
@@ -109,11 +121,14 @@ impl Simulation {
     pub fn footprint(&self) -> Footprint {
         let core = &self.core;
         let load = Footprint::of_load(self.usage.operations, core.calls.exchanges().len() as u64);
-        let open = core.readings.unfinished() + core.calls.open_count();
+        let open = core.measures.unfinished() + core.calls.open_count();
+        let (keys, pending) = core.measures.remembered();
         Footprint {
             calls: load.calls
                 + core.readings.count() * READING
-                + core.spans.as_ref().map_or(0, |spans| spans.len() as u64 * SPAN),
+                + core.spans.as_ref().map_or(0, |spans| spans.len() as u64 * SPAN)
+                + (keys + core.chances.len()) * KEY
+                + pending * PENDING_CALL,
             lists: self.usage.elements * ELEMENT,
             backlog: open.saturating_mul(OPEN_REQUEST).saturating_add(core.agenda.len() as u64 * PENDING_EVENT),
             trace: core.trace.records().len() as u64 * RECORD,

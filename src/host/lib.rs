@@ -53,6 +53,7 @@ mod footprint;
 mod life;
 mod link_faults;
 mod links;
+mod measures;
 mod message_log;
 mod network;
 mod node;
@@ -108,12 +109,17 @@ pub use event::class;
 pub use footprint::Footprint;
 pub use life::{CrashSettings, FaultId};
 pub use links::{BurstLoss, ConnectionFault, Cut, CutAt, LinkFault, Links, MessageDeed, MessageFault, OldPlace};
+#[doc(hidden)]
+pub use measures::{CallCounts, EarlyAnswer};
+pub use measures::{MessageEvent, ReplicaLoad};
 pub use message_log::{Passage, SentMessage};
 pub use network::{DropCause, Link};
 pub use node::{Message, Node, NodeId, View};
 pub use node_set::NodeSet;
 pub use point::Point;
 pub use priorities::PrioritySettings;
+#[doc(hidden)]
+pub use readings::RUN_QUEUE;
 pub use readings::{COMPUTED, EXPIRED_AT_WORK, FOR_CORE, MESSAGES, REQUESTS, WAITED, WAITING};
 pub use record::{Census, Tag};
 pub use request::{Key, NotDone, QueuedRequest, Reply, Request, Value};

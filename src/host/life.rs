@@ -61,7 +61,7 @@ impl Simulation {
         state.is_up = false;
         state.is_ready = false;
         state.is_silent = settings.silent;
-        let (jobs, tasks) = self.core.part(node).run.crash();
+        let (jobs, tasks) = self.core.stop_run_queue(node);
         let is_held = self.core.part(node).run.is_held();
         self.core.state(node).is_held = is_held;
         self.core.note_process_state(node);
@@ -231,7 +231,7 @@ impl Simulation {
     /// A client does one of the things that have waited, and the rest after it.
     pub(crate) fn go_on_as_client(&mut self, client: NodeId) {
         self.core.state(client).is_held = false;
-        let Some(task) = self.core.part(client).run.next() else { return };
+        let Some(task) = self.core.dequeue(client) else { return };
         if self.core.part(client).run.held() > 0 {
             self.core.schedule(self.core.now(), class::START, client, Event::GoOn { node: client });
         }

@@ -194,6 +194,11 @@ impl LinkFaults {
         self.met.insert(fault, sent).is_none()
     }
 
+    /// When the faults of single messages met them.
+    pub(crate) fn times_met(&self) -> impl ExactSizeIterator<Item = Time> {
+        self.met.values().copied()
+    }
+
     /// When a fault of a single message met it.
     pub(crate) fn met(&self, fault: FaultId) -> Option<Time> {
         self.met.get(&fault).copied()

@@ -38,7 +38,8 @@ impl Simulation {
     #[must_use]
     pub fn has_work_in_progress(&self, node: NodeId) -> bool {
         self.is_up(node)
-            && (self.gauge_level(node, REQUESTS) > 0 || self.core.calls.ends().any(|(_, _, callee)| callee == node))
+            && (self.gauge_level(node, REQUESTS) > Some(0)
+                || self.core.calls.ends().any(|(_, _, callee)| callee == node))
     }
 }
 

@@ -9,7 +9,7 @@ use super::clock_faults::ClockFaults;
 use super::clock_sync::Daemon;
 use super::computations::Computations;
 use super::core::CLIENT;
-use super::dials::Dials;
+use super::dials::NodeOverrides;
 use super::drive::Drive;
 use super::life::KeptDown;
 use super::run_queue::RunQueue;
@@ -82,8 +82,8 @@ pub(crate) struct NodeParts {
     pub(crate) scheduled: u64,
     /// How often it passed each point that is switched on, by the hash of the point's name.
     pub(super) maybes: BTreeMap<u64, u64>,
-    /// What operators have turned.
-    pub(super) dials: Dials,
+    /// The surges and switches that faults have set.
+    pub(super) overrides: NodeOverrides,
     /// The nodes whose requests it accepts; `None`: all.
     pub(super) callers: Option<NodeSet>,
 }
@@ -133,7 +133,7 @@ impl NodeParts {
             role_place: 0,
             scheduled: 0,
             maybes: BTreeMap::new(),
-            dials: Dials::default(),
+            overrides: NodeOverrides::default(),
             callers: None,
         }
     }
@@ -158,7 +158,7 @@ impl NodeParts {
         self.drive.reset();
         self.stream = None;
         self.ails = Ailments::default();
-        self.dials = Dials::default();
+        self.overrides = NodeOverrides::default();
         self.role = None;
         self.scheduled = 0;
         self.maybes.clear();

@@ -1,4 +1,4 @@
-//! Gauge readings of nodes over time. A run keeps them only if it keeps its calls.
+//! Every single value of the measures, for charts and for users. A run keeps them only if it keeps its calls or its trace.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,8 +12,6 @@ pub(crate) struct Readings {
     series: Option<BTreeMap<(NodeId, &'static str), Series>>,
     /// The number of values in all series.
     count: u64,
-    /// The sum of the last values of the gauges [`REQUESTS`] and [`MESSAGES`].
-    unfinished: u64,
 }
 
 #[derive(Clone, Debug)]
@@ -38,17 +36,9 @@ impl Readings {
         self.series = Some(BTreeMap::new());
     }
 
-    pub(crate) const fn are_kept(&self) -> bool {
-        self.series.is_some()
-    }
-
     pub(crate) fn add(&mut self, node: NodeId, (kind, name): (ReadingKind, &'static str), now: Time, value: u64) {
         if let Some(series) = &mut self.series {
             let series = series.entry((node, name)).or_insert_with(|| Series { kind, values: Vec::new() });
-            if kind == ReadingKind::Gauge && [REQUESTS, MESSAGES].contains(&name) {
-                let before = series.values.last().map_or(0, |&(_, before)| before);
-                self.unfinished = self.unfinished.saturating_sub(before).saturating_add(value);
-            }
             series.values.push((now, value));
             self.count += 1;
         }
@@ -58,14 +48,9 @@ impl Readings {
         self.count
     }
 
-    /// The number of requests and queued messages that all nodes have now.
-    pub(crate) const fn unfinished(&self) -> u64 {
-        self.unfinished
-    }
-
     pub(crate) fn clear(&mut self) {
         self.series.iter_mut().for_each(BTreeMap::clear);
-        (self.count, self.unfinished) = (0, 0);
+        self.count = 0;
     }
 }
 
@@ -84,7 +69,11 @@ pub const WAITING: &str = "waiting";
 /// The name of a gauge: how many messages are not done.
 pub const MESSAGES: &str = "messages";
 
-/// The name of a reading: how many computations wait for a core.
+/// The name of a gauge: how many events wait for a node that is busy or paused.
+#[doc(hidden)]
+pub const RUN_QUEUE: &str = "waiting_for_processor";
+
+/// The name of a gauge: how many computations wait for a core.
 pub const FOR_CORE: &str = "waiting_for_core";
 
 /// The name of a reading: for how long a core has computed, at the end of each computation.
@@ -101,7 +90,8 @@ impl Simulation {
 
     /// What a node has measured of itself under a name, in the order of time: each change of a gauge
     /// ([`Context::gauge`](super::Context::gauge)), each time that was measured ([`Context::measure`](super::Context::measure), in
-    /// nanoseconds), each [computation](COMPUTED), or each thing that was counted ([`Context::count`](super::Context::count)). Empty unless the simulation [keeps its calls](super::Builder::keep_calls).
+    /// nanoseconds), each [computation](COMPUTED), or each thing that was counted ([`Context::count`](super::Context::count)). Empty unless the simulation [keeps its calls](super::Builder::keep_calls)
+    /// or its trace.
     #[must_use]
     pub fn readings(&self, node: NodeId, name: &'static str) -> &[(Time, u64)] {
         let series = self.core.readings.series.as_ref();

@@ -8,7 +8,9 @@ use std::collections::BTreeMap;
 
 use partita_kernel::{EventId, Span, Time};
 
+use super::core::{CLIENT, Core};
 use super::event::{Outgoing, Task};
+use super::readings::RUN_QUEUE;
 use super::record::Tag;
 use super::{FaultId, NodeId, Simulation};
 
@@ -43,7 +45,8 @@ pub(crate) struct RunQueue {
     pub(crate) pauses: Vec<FaultId>,
     /// Whether the process is about to die of itself.
     pub(crate) is_dying: bool,
-    waiting: BTreeMap<(u8, u64), Task>,
+    /// Each task with the time of its arrival.
+    waiting: BTreeMap<(u8, u64), (Task, Time)>,
     arrivals: u64,
 }
 
@@ -71,14 +74,9 @@ impl RunQueue {
     }
 
     /// Lets a task wait, behind those of its class.
-    pub(crate) fn wait(&mut self, task: Task) {
+    fn wait(&mut self, task: Task, now: Time) {
         self.arrivals += 1;
-        self.waiting.insert((task.class().number(), self.arrivals), task);
-    }
-
-    /// The task to run next.
-    pub(crate) fn next(&mut self) -> Option<Task> {
-        Some(self.waiting.pop_first()?.1)
+        self.waiting.insert((task.class().number(), self.arrivals), (task, now));
     }
 
     /// How much a pause holds: work under way and what waits.
@@ -103,15 +101,17 @@ impl RunQueue {
 
     /// Everything that waits, in order.
     pub(crate) fn waiting(&self) -> impl Iterator<Item = &Task> {
-        self.waiting.values()
+        self.waiting.values().map(|(task, _)| task)
     }
 
-    /// Drops what runs and what waits, as a crash does, and answers both. Pauses belong to the host and stay.
-    pub(crate) fn crash(&mut self) -> (Vec<Job>, Vec<Task>) {
-        self.is_dying = false;
-        let jobs = std::mem::take(&mut self.jobs).into_iter().flatten().collect();
-        let tasks = std::mem::take(&mut self.waiting).into_values().collect();
-        (jobs, tasks)
+    /// When each waiting task came.
+    pub(crate) fn waiting_since(&self) -> impl Iterator<Item = Time> {
+        self.waiting.values().map(|&(_, since)| since)
+    }
+
+    /// The number of jobs that are not paused.
+    pub(crate) fn running(&self) -> u64 {
+        self.jobs.iter().flatten().filter(|job| matches!(job.ends, JobEnd::At(..))).count() as u64
     }
 
     /// Back to the start.
@@ -124,12 +124,46 @@ impl RunQueue {
     }
 }
 
+impl Core {
+    /// Lets a task wait for its node.
+    pub(crate) fn enqueue(&mut self, node: NodeId, task: Task) {
+        let now = self.now();
+        self.part(node).run.wait(task, now);
+        self.measure_run_queue(node, None);
+    }
+
+    /// Takes the task that is to run next.
+    pub(crate) fn dequeue(&mut self, node: NodeId) -> Option<Task> {
+        let (_, (task, since)) = self.part(node).run.waiting.pop_first()?;
+        self.measure_run_queue(node, Some(since));
+        Some(task)
+    }
+
+    /// Drops what runs and what waits, as a crash does, and returns both. Pauses belong to the host and stay.
+    pub(crate) fn stop_run_queue(&mut self, node: NodeId) -> (Vec<Job>, Vec<Task>) {
+        let run = &mut self.part(node).run;
+        run.is_dying = false;
+        let jobs = std::mem::take(&mut run.jobs).into_iter().flatten().collect();
+        (jobs, std::iter::from_fn(|| self.dequeue(node)).collect())
+    }
+
+    /// Updates the length of a replica's run queue, and measures the wait of a task that has `left` it.
+    fn measure_run_queue(&mut self, node: NodeId, left: Option<Time>) {
+        if self.state(node).service != CLIENT {
+            left.into_iter().for_each(|since| self.end_wait(node, since));
+            let length = self.part(node).run.waiting.len() as u64;
+            self.set_gauge(node, RUN_QUEUE, length);
+        }
+    }
+}
+
 impl Simulation {
     /// Work ends, and what it sends leaves.
     pub(crate) fn end_work(&mut self, node: NodeId, number: u32) {
         let Some(job) = self.core.part(node).run.end(number) else { return };
         self.core.record(Tag::WorkDone, (node, node, u64::from(number), 0), job.cause, String::new);
         self.core.span_departures(node, &job.effects);
+        self.core.measure_cores(node);
         self.core.outbox = job.effects;
         let (core, service) = self.parts(node);
         if let Some(service) = service {
@@ -147,7 +181,7 @@ impl Simulation {
             if is_held {
                 return;
             }
-            let Some(task) = self.core.part(node).run.next() else { return };
+            let Some(task) = self.core.dequeue(node) else { return };
             self.dispatch(node, task);
         }
     }

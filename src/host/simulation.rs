@@ -12,6 +12,7 @@ use super::call_packet::{CallPacket, Expiry, said};
 use super::core::{Bodies, CLIENT, Core, CoreDraws, CurrentEvent, End, NO_RECORD};
 use super::event::{Body, Event, Packet, Task, class};
 use super::footprint::Usage;
+use super::measures::Accumulators;
 use super::parts::{NodeParts, NodeState};
 use super::point::Point;
 use super::record::{Census, Tag};
@@ -141,9 +142,8 @@ impl Simulation {
         core.killed.clear();
         core.fault_names.clear();
         core.reached.clear();
-        core.counts.clear();
         core.accounts.clear();
-        core.measures.clear();
+        core.measures = Accumulators::default();
         core.readings.clear();
         core.spans.iter_mut().for_each(|spans| **spans = SpanRecorder::default());
         core.directory.reset();
@@ -456,6 +456,7 @@ impl Simulation {
         result: Result<Reply, CallError>,
         seen: Option<CausalContext>,
     ) {
+        self.core.measure_result(id, &result);
         let Some(call) = self.core.calls.close(id) else { return };
         let now = self.core.now();
         self.core.calls.note_ended(id, now, &result);

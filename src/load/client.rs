@@ -450,6 +450,11 @@ impl Client {
         self.guarded.iter().flat_map(move |guarded| guarded.levels(now))
     }
 
+    /// Returns the name of the figure of ejections, and their number since the last call.
+    pub(super) fn take_ejections(&mut self) -> Option<(&'static str, u64)> {
+        self.guarded.as_mut()?.take_ejections()
+    }
+
     /// Lets it call only the first `count` of its targets.
     pub(super) fn list(&mut self, count: usize) {
         self.targets.limit = count;

@@ -356,6 +356,9 @@ impl Load {
                 _ => unreachable!("clippy checks that each variant has an arm"),
             }
         }
+        if let Some((figure, ejections)) = self.client(client).take_ejections() {
+            simulation.add_to_count(self.client(client).node, figure, ejections);
+        }
         if simulation.trace().is_keeping() {
             self.draw(simulation, client);
         }

@@ -68,6 +68,10 @@ impl GuardedCalls {
         self.site.levels(now)
     }
 
+    pub(super) fn take_ejections(&mut self) -> Option<(&'static str, u64)> {
+        self.site.take_ejections()
+    }
+
     /// Takes over which targets are listed.
     pub(super) fn follow(&mut self, targets: &ClientTargets) {
         self.site.list(targets.limit);

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use partita_host::{CallId, NodeId, SpanTrees};
+use partita_host::{CallId, NodeId, ReplicaLoad, SpanTrees};
 use partita_kernel::{Arrange, Time, permute};
 
 use super::client::EndedOperation;
@@ -25,6 +25,8 @@ pub struct Recording {
     /// Operations that were meant to start and never did, with their clients: no session was free in time.
     unstarted: Vec<(u32, ScriptedOperation)>,
     details: RunDetails,
+    /// The load that the replicas had.
+    replica_loads: Vec<ReplicaLoad>,
 }
 
 /// What only some runs keep. Recordings of the same run are equal with and without it.
@@ -151,6 +153,18 @@ impl Recording {
     #[doc(hidden)]
     pub fn largest_cause(&self, check: &str) -> Option<&str> {
         self.details.largest_causes.get(check).map(String::as_str)
+    }
+
+    /// Adds the load that the replicas had.
+    #[doc(hidden)]
+    pub fn set_replica_loads(&mut self, loads: Vec<ReplicaLoad>) {
+        self.replica_loads = loads;
+    }
+
+    #[doc(hidden)]
+    #[must_use]
+    pub fn replica_loads(&self) -> &[ReplicaLoad] {
+        &self.replica_loads
     }
 
     /// How many operations were meant to start and never did, because no session was free in time. They are not in

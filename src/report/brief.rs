@@ -64,10 +64,18 @@ pub fn outcome(scenario: &Scenario, run: &Run, audience: &Audience<'_>) -> Strin
     let first = failed.iter().find(decides).or_else(|| failed.first()).copied();
     parts.extend(first.map(|check| explained(run, check, (width, paint))));
     parts.push(others(run, &failed, first, (width, paint)));
+    parts.extend(bottleneck(run, width));
     parts.push(noted(run, width));
     parts.push(end(scenario, run, audience, failed.len()));
     // One line is for the prompt between the two.
     paint.finish(&fitted(parts, (LINES.saturating_sub(before + 1).max(LEAST), width)))
+}
+
+/// The bottleneck, if there is one and the screen has room for it.
+fn bottleneck(run: &Run, width: usize) -> Option<Part> {
+    let mut text = String::new();
+    wrap(&mut text, &super::load::bottleneck(run)?, "  ", width);
+    Some(Part { forms: vec![text, String::new()], spare: 1, weight: 1 })
 }
 
 /// How many operations of each client were answered, before, during and after the faults.
@@ -90,8 +98,8 @@ fn served(run: &Run, width: usize) -> Part {
         });
         lines.push(std::iter::once(format!("{} answered", row.name)).chain(cells).collect());
     }
-    let cells = rows.iter().flat_map(|row| phases.iter().filter_map(|&phase| row.of(phase)));
-    let (answered, all) = cells.fold((0, 0), |(answered, all), (some, of)| (answered + some, all + of));
+    // Some operations are in no phase: those between faults, and those within the grace time after them.
+    let (answered, all) = (run.metrics.answered(), run.metrics.invoked);
     // One line says it all.
     if answered == all || phases.len() * rows.len() <= 1 {
         let mut text = String::new();

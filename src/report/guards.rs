@@ -64,30 +64,37 @@ pub(super) fn lines(text: &mut String, run: &Run, width: usize) {
     }
 }
 
-/// What a guard did on all replicas; of times and levels, those of the replica where there was most of them.
+/// What a guard did on all replicas together, and the range of its level on any of them.
 fn summary(replicas: &[&GuardUse]) -> Option<String> {
     let first = &replicas[0].did;
     let sum = |of: fn(&GuardUse) -> u64| replicas.iter().map(|replica| of(replica)).sum::<u64>();
     let (requests, failed, deeds) =
         (sum(|one| one.did.requests), sum(|one| one.did.failed), sum(|one| one.did.deeds.1));
     let mut says = Vec::new();
-    if deeds > 0 {
-        says.push(format!("{} {deeds} of {requests} requests", first.deeds.0.replace('_', " ")));
+    let deed = first.deeds.0.replace('_', " ");
+    match (deeds, first.deeds.0) {
+        (0, _) => {}
+        // One request may get several further attempts.
+        (1, "repeated") => says.push(format!("made 1 more attempt for {requests} requests")),
+        (_, "repeated") => says.push(format!("made {deeds} more attempts for {requests} requests")),
+        _ => says.push(format!("{deed} {deeds} of {requests} requests")),
     }
     if failed > 0 {
         says.push(format!("{failed} failed downstream"));
     }
-    let up_to = if replicas.len() > 1 { "up to " } else { "" };
     let mut states: Vec<(&str, Span, u64)> = Vec::new();
     for state in replicas.iter().flat_map(|replica| &replica.did.states) {
         match states.iter_mut().find(|(known, ..)| *known == state.state) {
-            Some((_, longest, times)) => (*longest, *times) = (state.time.max(*longest), *times + state.times),
+            Some((_, time, times)) => (*time, *times) = (*time + state.time, *times + state.times),
             None => states.push((state.state, state.time, state.times)),
         }
     }
     says.extend(states.into_iter().map(|(state, time, times)| {
-        let times = if times == 1 { "once".to_owned() } else { format!("{times} times") };
-        format!("{} {times}, for {up_to}{}", state.replace('_', " "), rounded(time))
+        let (state, time) = (state.replace('_', " "), rounded(time));
+        match times {
+            1 => format!("{state} once, for {time}"),
+            _ => format!("{state} {times} times, for {time} in total"),
+        }
     }));
     if says.is_empty() {
         return None;

@@ -34,6 +34,7 @@ pub fn document(scenario: &str, run: &Run) -> Value {
         "availability": run.metrics.availability().map(ratio),
         "latency_ns": latencies(run),
         "figures": super::figures::all(run),
+        "replicas": super::load::document(run),
         "guards": super::guards::document(run),
         "checks": run.checks.iter().map(|check| self::check(run, check)).collect::<Vec<_>>(),
         "faults": run.faults.iter().map(|report| fault(run, report)).collect::<Vec<_>>(),

@@ -12,6 +12,7 @@ mod figures;
 mod guards;
 mod history;
 mod json;
+mod load;
 mod many;
 mod means;
 mod page;

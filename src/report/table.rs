@@ -1,5 +1,7 @@
 //! Runs as rows of a table.
 
+use std::collections::BTreeSet;
+
 use crate::explore::{Bucket, Estimate, Latencies, Measure, Row, WithinRun, batch_interval, figure_columns};
 use crate::kernel::Span;
 
@@ -9,14 +11,42 @@ use super::json::{digest, plain};
 /// nothing to measure, `inf` that something never came to an end. Means within a run have intervals of this confidence.
 #[must_use]
 pub fn results(runs: Runs<'_>, confidence: f64) -> String {
-    let measured = figure_columns(runs.rows());
-    let mut table = line(runs.header(REST.into_iter().chain(measured.iter().copied()).chain(WITHIN)));
+    let (mut measured, mut known) = (Vec::new(), BTreeSet::new());
     for row in runs.rows() {
-        let measured = measured.iter().map(|column| cell(row.measure(column)));
+        let columns = row.figures.iter().map(|(column, _)| column.as_str());
+        measured.extend(
+            columns.filter(|&column| !known.contains(column) && !is_appended(row, column) && known.insert(column)),
+        );
+    }
+    let mut appended = figure_columns(runs.rows());
+    appended.retain(|column| !known.contains(column));
+    let columns = REST.into_iter().chain(measured.iter().copied()).chain(WITHIN).chain(appended.iter().copied());
+    let mut table = line(runs.header(columns));
+    for row in runs.rows() {
+        let [measured, appended] =
+            [&measured, &appended].map(|columns| columns.iter().map(|column| cell(row.measure(column))));
         let within = [within(row.latency, 1.0, f64::MAX, confidence), within(row.served, 1e-9, 1.0, confidence)];
-        table += &line(runs.first(row).chain(rest(row)).chain(measured).chain(within.into_iter().flatten()));
+        table += &line(
+            runs.first(row).chain(rest(row)).chain(measured).chain(within.into_iter().flatten()).chain(appended),
+        );
     }
     table
+}
+
+/// Whether a run leaves a column for the end of the table. Earlier versions had no columns for load that did not occur, and the
+/// columns that they had keep their places.
+fn is_appended(row: &Row, column: &str) -> bool {
+    const ONLY_IF_POSITIVE: [&str; 8] =
+        ["wasted", "busy", "dead_letters", "answered_too_late", "cache_", "expired_", "refused_", "share_in_"];
+    let Some((subject, name)) = column.rsplit_once('.') else { return false };
+    let is_zero = |name: &str| {
+        matches!(row.measure(&format!("{subject}.{name}")), Measure::Count(0) | Measure::Share(0) | Measure::Nothing)
+    };
+    match name {
+        "total_waiting_time_ns" | "ejections" => true,
+        "most_waiting" | "backlog_gone_after_ns" | "waited_ns" => is_zero("most_waiting"),
+        _ => ONLY_IF_POSITIVE.iter().any(|start| name.starts_with(start)) && is_zero(name),
+    }
 }
 
 const SERIES: [&str; 10] = [

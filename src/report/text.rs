@@ -33,6 +33,10 @@ pub fn details(scenario: &Scenario, run: &Run, audience: &Audience<'_>) -> Strin
     }
     broke(&mut text, run);
     took(&mut text, run, audience);
+    super::load::lines(&mut text, run);
+    if let Some(bottleneck) = super::load::bottleneck(run) {
+        wrap(&mut text, &bottleneck, COLUMN, audience.width);
+    }
     super::guards::lines(&mut text, run, audience.width);
     judged(&mut text, run, audience, paint);
     let _ = writeln!(text, "\n{}  digest {:016x}", verdict(run.verdict, paint), run.digest().value());

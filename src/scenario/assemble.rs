@@ -97,9 +97,9 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         flow.find_refused((name, client), &resolved["clients"][&name.value]["operations"], &mut warnings);
     }
     let mut services = services(written_services, &placement, &mut layout, problems);
-    for ServiceSpec { name, what, operated, .. } in &services {
+    for ServiceSpec { name, what, machine, operated, .. } in &services {
         if let Some(scale) = &operated.scale {
-            scale.value.warn(&scale.place, (name, &**what), &mut warnings);
+            scale.value.warn(&scale.place, (name, &**what), &machine.host, &mut warnings);
         }
     }
     let clients = clients(written_clients, written_services, &mut layout, problems);

@@ -6,6 +6,7 @@ use partita_check::Expectation;
 use partita_host::Request;
 use partita_kernel::Gather;
 
+use super::expectations::JudgedBy;
 use super::model::{Scenario, ServiceSpec};
 use super::registry::Deployable;
 use super::routes::{any_write, keeps_messages};
@@ -76,7 +77,11 @@ impl Scenario {
         let is_entangled = |service: usize| {
             self.routes.is_inner(service) || self.routes.stores(service).len() > 1 || self.shares_stores(service)
         };
-        let named = self.hypothesis.clauses().into_iter().filter_map(|it| self.routes.place(&it.subject?.value));
+        let clauses = self.hypothesis.clauses().into_iter();
+        // Expectations of load read the host's measures.
+        let named = clauses
+            .filter(|it| !(it.what.needs.load && matches!(it.what.judged_by, JudgedBy::Callers(_))))
+            .filter_map(|it| self.routes.place(&it.subject?.value));
         let looks_behind = |(_, expectation): &(_, Expectation)| {
             matches!(expectation, Expectation::Age { .. } | Expectation::Convergence)
         };

@@ -5,6 +5,8 @@ use std::sync::Arc;
 use partita_host::{BuildError, Builder, NodeSet, Simulation};
 
 use super::chaos::Unleashed;
+use super::expectations::JudgedBy;
+use super::hypothesis::Clause;
 use super::model::{Scenario, ServiceSpec};
 use super::registry::Watched;
 
@@ -40,7 +42,7 @@ impl Scenario {
         if options.keep_trace {
             builder.keep_trace();
         }
-        if self.keeps_calls() {
+        if self.keeps_calls(options.keep_trace) {
             builder.keep_calls();
         }
         if self.shuffle_ties {
@@ -74,11 +76,22 @@ impl Scenario {
         Ok(simulation)
     }
 
-    /// Whether its runs keep every call and reading.
-    pub(super) fn keeps_calls(&self) -> bool {
+    /// Whether a run keeps every call and reading. Figures need neither, so without a trace it keeps them only for inner histories.
+    pub(super) fn keeps_calls(&self, keeps_trace: bool) -> bool {
+        keeps_trace && self.is_about_calls() || self.needs_inner_histories() || self.judges_objects_behind_calls()
+    }
+
+    /// Whether it has services that call others or scale, guards, or an expectation of load.
+    pub(super) fn is_about_calls(&self) -> bool {
         let scales = self.services.iter().any(|service| service.operated.scale.is_some());
         let has_guards = self.clients.iter().any(|client| client.written.guarded.is_some());
         self.has_calls_between_services() || scales || has_guards || self.hypothesis.needs().load
+    }
+
+    /// Whether an expectation judges objects behind services. The explanation of its refutation follows the calls.
+    fn judges_objects_behind_calls(&self) -> bool {
+        let is_of_objects = |clause: &Clause| matches!(clause.what.judged_by, JudgedBy::EachService(_));
+        self.has_calls_between_services() && self.hypothesis.clauses().iter().any(is_of_objects)
     }
 
     /// Lets only those call a service that may.

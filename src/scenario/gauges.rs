@@ -1,6 +1,6 @@
 //! The gauges of services and clients over time, for the charts of a run.
 
-use partita_host::{FOR_CORE, MESSAGES, NodeId, REQUESTS, Simulation, WAITING};
+use partita_host::{FOR_CORE, MESSAGES, NodeId, REQUESTS, RUN_QUEUE, Simulation, WAITING};
 use partita_kernel::{Arrange, Time};
 
 use super::model::Scenario;
@@ -30,7 +30,7 @@ pub(super) fn gauges(scenario: &Scenario, simulation: &Simulation) -> Vec<Gauge>
         }
     }
     let rank = |gauge: &Gauge| {
-        let first = [REQUESTS, WAITING, FOR_CORE, MESSAGES];
+        let first = [REQUESTS, WAITING, FOR_CORE, RUN_QUEUE, MESSAGES];
         (first.iter().position(|name| *name == gauge.name).unwrap_or(first.len()), gauge.name)
     };
     gauges.retain(|gauge| gauge.steps.iter().any(|(_, value)| *value > 0));

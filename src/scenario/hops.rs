@@ -76,21 +76,6 @@ fn operations<'s>(simulation: &Simulation, attempts: impl Iterator<Item = (usize
     history
 }
 
-/// For each operation of that [`history`], whether it was answered.
-pub(super) fn answered(
-    scenario: &Scenario,
-    service: usize,
-    simulation: &Simulation,
-    is_meant: impl Fn(&Request) -> bool,
-) -> Vec<bool> {
-    let mut answered = Vec::new();
-    for (index, exchange) in attempts(scenario, service, simulation, of_services(scenario, is_meant)) {
-        answered.resize(answered.len().max(index + 1), false);
-        answered[index] |= outcome(exchange, simulation.now()).1.is_answered();
-    }
-    answered
-}
-
 /// The calls of that [`history`], each with the index of its operation.
 fn attempts<'s>(
     scenario: &'s Scenario,

@@ -35,6 +35,7 @@ pub mod input;
 mod judge;
 mod kinds;
 mod layout;
+mod measures;
 mod memory;
 mod model;
 mod nemesis;

@@ -42,10 +42,11 @@ impl<'a> Forecast<'a> {
     fn bytes(&self) -> u64 {
         let Self { scenario, operations } = self;
         let of_client = |(client, &operations): (&ClientSpec, &u64)| {
-            let requests = if scenario.keeps_calls() { scenario.requests_of(&client.name) } else { Vec::new() };
+            let requests = if scenario.is_about_calls() { scenario.requests_of(&client.name) } else { Vec::new() };
             let calls =
                 requests.iter().map(|(_, request)| calls(scenario, client.service, request, &mut BTreeMap::new()));
-            Footprint::of_load(operations, operations.saturating_mul(calls.min().unwrap_or(0))).total()
+            let footprint = if scenario.keeps_calls(false) { Footprint::of_load } else { Footprint::of_counted_load };
+            footprint(operations, operations.saturating_mul(calls.min().unwrap_or(0))).total()
         };
         scenario.clients.iter().zip(operations).map(of_client).fold(0, u64::saturating_add)
     }

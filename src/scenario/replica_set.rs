@@ -42,6 +42,8 @@ pub(super) struct ReplicaSet {
     callers_learn_after: Span,
     /// The lists that callers are still to learn, each with its time.
     announcements: VecDeque<(Time, NodeSet)>,
+    /// The number of ready replicas after each change.
+    ready_counts: Vec<(Time, u32)>,
 }
 
 impl ReplicaSet {
@@ -60,6 +62,7 @@ impl ReplicaSet {
             ready_after,
             callers_learn_after,
             announcements: VecDeque::new(),
+            ready_counts: vec![(Time::ZERO, settings.min)],
         }
     }
 
@@ -74,6 +77,10 @@ impl ReplicaSet {
             ReplicaStage::Ready { since } => Some((node, since)),
             _ => None,
         })
+    }
+
+    pub(super) fn ready_counts(&self) -> &[(Time, u32)] {
+        &self.ready_counts
     }
 
     /// Makes the transitions and announcements that are due.
@@ -107,6 +114,7 @@ impl ReplicaSet {
     }
 
     fn announce(&mut self, now: Time) {
+        self.ready_counts.push((now, self.ready().count() as u32));
         let ready = self.ready().map(|(node, _)| node).collect();
         self.announcements.push_back((now + self.callers_learn_after, ready));
     }

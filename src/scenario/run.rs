@@ -5,7 +5,7 @@ use std::sync::Arc;
 use partita_check::{Check, Interval, Metrics, Phase, Quantity, Recovery, Windows, load_figures_from};
 use partita_fault::{FaultReport, Injector};
 use partita_host::{End, NodeId, Simulation, Step, class};
-use partita_kernel::{Streams, Time};
+use partita_kernel::{Span, Streams, Time};
 use partita_load::Load;
 
 use super::cause::Explainer;
@@ -17,6 +17,7 @@ use super::gauges::gauges;
 use super::guard_uses::guard_uses;
 use super::heal::Heal;
 use super::judge::{Finished, incomplete, judge};
+use super::measures;
 use super::memory::{self, Forecast};
 use super::model::{Scenario, client_settings};
 use super::nemesis::{self, Generator};
@@ -28,7 +29,7 @@ use super::replica_set::SCALE;
 use super::resolve;
 use super::scaling::Scaling;
 use super::settling::Settling;
-use super::strain;
+use super::strain::StrainJudge;
 
 /// The tokens of this layer, in class [`class::CHECK`].
 const END_OF_LOAD: u64 = 0;
@@ -179,6 +180,11 @@ impl<'a> ActiveRun<'a> {
         let horizon = scenario.patience() + scenario.settle.times(2);
         let mut injector = Injector::new(plan, seed, &simulation).map_err(RunError::Plan)?.up_to(horizon);
         let end = Time::ZERO + scenario.duration;
+        let window_ends = [Time::ZERO + scenario.warm_up, end, end + Span::from_nanos(1)];
+        simulation.plan_periods(&window_ends, scenario.hypothesis.within);
+        let notifying = (0..scenario.services.len()).filter(|&service| scenario.notifies(service));
+        let notifying = notifying.flat_map(|service| simulation.replicas(&scenario.services[service].name)).collect();
+        simulation.measure_calls(notifying);
         simulation.schedule_token(end, class::CHECK, END_OF_LOAD);
         injector.schedule(&mut simulation);
         load.schedule(&mut simulation);
@@ -242,6 +248,7 @@ impl<'a> ActiveRun<'a> {
                 self.stage.load(&mut self.load, |load| load.is_due(now)).wake(&mut self.simulation);
             }
             Step::Token { class, .. } => {
+                self.simulation.split_period();
                 self.injector.token(&mut self.simulation, class);
                 self.reach.look(&self.simulation);
                 self.load.follow_surges(&mut self.simulation);
@@ -388,6 +395,10 @@ impl<'a> ActiveRun<'a> {
             ..
         } = self;
         let (simulated, spans) = (simulation.now(), simulation.take_spans());
+        // The explanation of a run that has ended at its memory limit counts them.
+        if ended_early.is_none() {
+            simulation.forget_keys();
+        }
         let mut settled = if let RunStage::Settling(settling) = stage { Some(settling) } else { None };
         let homes = scenario.homes();
         let guards = guard_uses(&homes, &simulation, load.guards(simulated));
@@ -410,7 +421,10 @@ impl<'a> ActiveRun<'a> {
         let unavailable_by_design = reach.unavailable_by_design(scenario, history, simulated);
         let mut figures =
             load_figures_from(&metrics, history, &windows, scenario.clients.len(), &unavailable_by_design);
-        figures.extend(strain::figures(scenario, &recording, &simulation));
+        let intervals = windows.of(Phase::Always);
+        let measured = StrainJudge { scenario, recording: &recording, simulation: &simulation, intervals };
+        let replica_loads = measured.loads(&measured.nodes(None));
+        figures.extend(measures::figures(&measured, &guards));
         figures.extend(scaling.figures(scenario, simulated));
         let called = services.iter().filter(|service| service.is_called()).enumerate();
         for (place, service) in called.filter(|(_, service)| service.has_data()) {
@@ -458,24 +472,28 @@ impl<'a> ActiveRun<'a> {
             final_state = simulation.final_state();
         }
         let largest_causes = explainer.map(Explainer::into_largest_causes).unwrap_or_default();
-        let final_reads = history.operations.len() - loaded;
         let points = simulation.maybes().map(|(name, point)| (name.to_owned(), point)).collect();
         let (census, events) = (simulation.census(), simulation.events());
         let reached = simulation.reached().collect();
         let covered = Covered::by(scenario, &simulation, &homes, &faults);
         let keeps_records = !simulation.trace().records().is_empty();
-        let gauges = if keeps_records { gauges(scenario, &simulation) } else { Vec::new() };
+        let gauges = if keeps_records {
+            [gauges(scenario, &simulation), scaling.gauges(scenario)].concat()
+        } else {
+            Vec::new()
+        };
         let exchanges = if keeps_records { simulation.take_exchanges() } else { Vec::new() };
         recording.set_details(spans.filter(|_| keeps_records), largest_causes);
         recording.set_latency_note(latency_note);
         let (trace, messages) = simulation.into_trace();
+        recording.set_replica_loads(replica_loads);
         Run {
             seed,
             verdict,
             checks,
             notes,
             chaos,
-            final_reads,
+            final_reads: recording.history.operations.len() - loaded,
             unavailable_by_design,
             windows,
             metrics,

@@ -1,5 +1,6 @@
 //! The settings of `scale`: how the number of a service's replicas follows its load.
 
+use partita_host::HostSettings;
 use partita_kernel::Span;
 
 use super::input::{Fields, count, duration, kind, positive_duration, ratio, tagged};
@@ -48,13 +49,25 @@ impl ScaleSpec {
     }
 
     /// Warns of settings with which the number of replicas never changes.
-    pub(super) fn warn(&self, place: &Place, (name, what): (&str, &dyn Deployable), warnings: &mut Problems) {
+    pub(super) fn warn(
+        &self,
+        place: &Place,
+        (name, what): (&str, &dyn Deployable),
+        host: &HostSettings,
+        warnings: &mut Problems,
+    ) {
         if self.min == what.replicas() {
             let says =
                 format!("the number of replicas of \"{name}\" cannot change: `min` equals `replicas`, the maximum");
             warnings.add(Problem::new(place, says).help("raise `replicas`"));
-        } else if matches!(self.target, Target::Busy(_)) && !what.declaration().may_compute() {
-            let says = format!("\"{name}\" has no `work` step, so for the autoscaler its cores are never busy");
+        } else if matches!(self.target, Target::Busy(_))
+            && !what.declaration().may_compute()
+            && host.cpu.is_zero()
+            && host.send_cpu.is_zero()
+        {
+            let says = format!(
+                "\"{name}\" has no `work` step and no `host.cpu`, so for the autoscaler its cores are never busy"
+            );
             warnings.add(Problem::new(place, says).help("scale by another target, such as { \"requests\": 10 }"));
         }
     }

@@ -7,9 +7,10 @@ use std::cmp::Ordering;
 use std::collections::VecDeque;
 
 use partita_check::{Figure, Quantity, Subject};
-use partita_host::{MESSAGES, NodeId, REQUESTS, Simulation, class};
+use partita_host::{NodeId, REQUESTS, Simulation, class};
 use partita_kernel::{Span, Time};
 
+use super::gauges::Gauge;
 use super::model::Scenario;
 use super::replica_set::{ReplicaSet, SCALE};
 use super::scale::{ScaleSpec, Target};
@@ -32,8 +33,8 @@ struct Autoscaler {
     /// The desired number of replicas.
     wanted: u32,
     next_look: Time,
-    /// When it last measured, and for how long cores had computed by then.
-    looked: (Time, u64),
+    /// When it last measured, and the integral of its measure by then.
+    looked: (Time, u128),
     /// The recommendations within `stabilize_down` that are higher than all later ones, with their times.
     recommendations: VecDeque<(Time, u32)>,
     /// The numbers of replicas that were decided on, and when.
@@ -73,13 +74,16 @@ impl Scaling {
         }
     }
 
-    /// How many replicas there were at most, and for how long replicas were wanted, all together.
+    /// How many replicas there were at most, and for how long replicas were wanted, all together; both without the warm-up.
     pub(super) fn figures(&self, scenario: &Scenario, now: Time) -> Vec<Figure> {
         let figures = self.0.iter().flat_map(|scaled| {
             let subject = Subject::Service(scenario.services[scaled.service].name.clone());
-            let most = scaled.decided.iter().map(|(_, count)| *count).max().unwrap_or_default();
-            let ends = scaled.decided.iter().skip(1).map(|(at, _)| *at).chain([now]);
-            let time = scaled.decided.iter().zip(ends).map(|(&(at, count), end)| end.since(at).times(count.into()));
+            let warm_up = Time::ZERO + scenario.warm_up;
+            let decided = &scaled.decided[scaled.decided.partition_point(|&(at, _)| at <= warm_up) - 1..];
+            let most = decided.iter().map(|(_, count)| *count).max().unwrap_or_default();
+            let ends = decided.iter().skip(1).map(|(at, _)| *at).chain([now]);
+            let time =
+                decided.iter().zip(ends).map(|(&(at, count), end)| end.since(at.max(warm_up)).times(count.into()));
             let time = time.fold(Span::ZERO, |sum, span| sum + span);
             [
                 Figure { name: "most_replicas", subject: subject.clone(), quantity: Quantity::Count(most.into()) },
@@ -87,6 +91,19 @@ impl Scaling {
             ]
         });
         figures.collect()
+    }
+
+    /// The numbers of desired and of ready replicas over time.
+    pub(super) fn gauges(&self, scenario: &Scenario) -> Vec<Gauge> {
+        let of_service = |scaled: &Autoscaler| {
+            [("desired_replicas", &scaled.decided[..]), ("ready_replicas", scaled.replicas.ready_counts())].map(
+                |(name, steps)| {
+                    let steps = steps.iter().map(|&(at, count)| (at, count.into())).collect();
+                    Gauge { name, of: scenario.services[scaled.service].name.clone(), steps }
+                },
+            )
+        };
+        self.0.iter().flat_map(of_service).collect()
     }
 
     /// What was decided, a sentence for each service.
@@ -138,26 +155,27 @@ impl Autoscaler {
     /// The number of replicas at which each would have its target; `None` if nothing can be measured.
     fn recommend(&mut self, scenario: &Scenario, simulation: &Simulation) -> Option<u32> {
         let now = simulation.now();
-        let computed: u64 = self.replicas.nodes().map(|node| simulation.computed(node).as_nanos()).sum();
-        let (since, before) = std::mem::replace(&mut self.looked, (now, computed));
+        let of_node = |node| match self.settings.target {
+            Target::Requests(_) => simulation.gauge_integral(node, REQUESTS),
+            Target::Busy(_) | Target::Messages(_) => simulation.busy_time(node),
+        };
+        let integral: u128 = self.replicas.nodes().map(of_node).sum();
+        let (since, before) = std::mem::replace(&mut self.looked, (now, integral));
         let time = u128::from(now.since(since).as_nanos().max(1));
+        let mean = (integral - before) * BILLION / time;
         // In billionths: the load of all replicas together, the target of each, and the load of one that is fully loaded.
         let (load, target, full) = match self.settings.target {
             Target::Busy(share) => {
                 let cores = self.replicas.nodes().next().map_or(1, |node| simulation.cores(node));
-                (
-                    u128::from(computed - before) * BILLION / time / u128::from(cores),
-                    u128::from(share).max(1),
-                    BILLION,
-                )
+                (mean / u128::from(cores), u128::from(share).max(1), BILLION)
             }
             Target::Requests(each) => {
                 let each = u128::from(each) * BILLION;
-                (mean(self.replicas.nodes(), simulation, since), each, each)
+                (mean, each, each)
             }
             Target::Messages(each) => {
                 let (queue, each) = (scenario.services[self.service].what.takes_from()?, u128::from(each) * BILLION);
-                let backlog = simulation.gauge_level(serving_replica(&queue, simulation)?, MESSAGES);
+                let backlog = simulation.backlog(serving_replica(&queue, simulation)?);
                 (u128::from(backlog) * BILLION, each, each)
             }
         };
@@ -195,21 +213,4 @@ fn has_served(queue: &str, since: Time, simulation: &Simulation) -> bool {
     let now = simulation.now();
     serving_replica(queue, simulation)
         .is_some_and(|node| simulation.time_responsive(node, since, now) == now.since(since))
-}
-
-/// How many requests were there since a time on average, at all nodes together, in billionths.
-fn mean(nodes: impl Iterator<Item = NodeId>, simulation: &Simulation, since: Time) -> u128 {
-    let now = simulation.now();
-    let of_node = |node: NodeId| {
-        let readings = simulation.readings(node, REQUESTS);
-        let first = readings.partition_point(|&(at, _)| at <= since);
-        let (mut at, mut value) = (since, first.checked_sub(1).map_or(0, |place| readings[place].1));
-        let mut sum = 0;
-        for &(next, then) in readings[first..].iter().chain([&(now, 0)]) {
-            sum += u128::from(next.since(at).as_nanos()) * u128::from(value);
-            (at, value) = (next, then);
-        }
-        sum
-    };
-    nodes.map(of_node).sum::<u128>() * BILLION / u128::from(now.since(since).as_nanos().max(1))
 }

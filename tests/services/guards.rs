@@ -24,7 +24,11 @@ fn a_throttle_refuses_nothing_while_nothing_fails() {
     for guards in [json!(["throttle"]), json!([hedge, "throttle"])] {
         let clients = json!({ "arrivals": { "constant": "100/s" }, "guards": guards });
         let run = run(&json!({ "api": waits("500ms") }), &json!({ "duration": "3s", "clients": clients }));
-        assert_eq!(figure(&run, "refused_by_throttle", &super::of_client()), None, "{guards}");
+        assert_eq!(
+            figure(&run, "refused_by_throttle", &super::of_client()),
+            Some(partita::check::Quantity::Count(0)),
+            "{guards}"
+        );
     }
 }
 
@@ -83,7 +87,7 @@ fn a_breaker_at_the_entry_counts_the_failures_that_it_lists() {
     // The second failure ends before the third request, or for the bulkhead the fourth.
     for (on, inner, steps, refused) in [
         ("timeout", None, calls.clone(), Some(8)),
-        ("unavailable", None, calls, None),
+        ("unavailable", None, calls, Some(0)),
         ("timeout", None, json!([{ "work": "160ms" }]), Some(8)),
         ("rejected", Some(full), json!([{ "wait": "1h" }]), Some(9)),
     ] {
@@ -97,7 +101,7 @@ fn a_breaker_at_the_entry_counts_the_failures_that_it_lists() {
             refused.map(Quantity::Count),
             "{on} {steps}"
         );
-        assert_eq!(run.guards[0].did.deeds.1 > 0, refused.is_some());
+        assert_eq!(run.guards[0].did.deeds.1 > 0, refused > Some(0));
     }
 }
 

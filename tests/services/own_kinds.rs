@@ -239,7 +239,7 @@ fn own_kinds_get_the_same_warnings_and_errors() {
             json!({ "api": api, "db": store() })
         },
         "read",
-        &["\"api\" has no `work` step, so for the autoscaler its cores are never busy"],
+        &["\"api\" has no `work` step and no `host.cpu`, so for the autoscaler its cores are never busy"],
     );
     check(
         |it| json!({ "api": it.cache(None) }),

@@ -35,15 +35,16 @@ fn with_constant_work_every_time_in_the_system_is_exact() {
     for (cores, work) in [(1usize, 1.5), (3, 4.5)] {
         let services = json!({ "api": api(&json!([{ "work": format!("{work}ms") }]), cores as u32, &json!({})) });
         let run = run(&services, &json!({ "duration": "5s" }));
-        let mut free = vec![0.0f64; cores];
+        let (mut free, mut worked) = (vec![0.0f64; cores], 0.0);
         for operation in run.load_operations() {
             let comes = operation.invoked.as_nanos() as f64 / 1e6 + 1.0;
             let core = free.iter_mut().min_by(|one, other| one.total_cmp(other)).expect("a core");
             let ends = comes.max(*core) + work;
             *core = ends;
+            worked += (ends.min(5e3) - (ends - work)).max(0.0);
             assert!((milliseconds(operation) - (ends - comes)).abs() < 1e-5, "{cores} cores: {operation:?}");
         }
-        let busy = run.load_operations().len() as f64 * work / 1e3 / cores as f64 / 5.0;
+        let busy = worked / 1e3 / cores as f64 / 5.0;
         assert!((share(&run, "busy", &of_service("api")) - busy).abs() < 1e-6);
     }
 }

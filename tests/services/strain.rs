@@ -31,10 +31,11 @@ fn a_backlog_is_seen_and_gone_in_time() {
             "always": [{ "waited": { "at_most": longest } }],
         })
     };
-    // The hundred requests of a second have come at once, and are fewer by a hundred a second.
-    let run = paused("ignore", &hypothesis("1200ms", "600ms"));
+    // The hundred requests of a second have come at once, and are fewer by a hundred a second. The first has waited for
+    // the whole pause.
+    let run = paused("ignore", &hypothesis("1200ms", "1100ms"));
     assert_eq!(verdicts(&run), ["holds", "holds", "holds"], "{:?}", run.checks);
-    let run = paused("ignore", &hypothesis("800ms", "400ms"));
+    let run = paused("ignore", &hypothesis("800ms", "900ms"));
     assert_eq!(verdicts(&run), ["holds", "refuted", "refuted"], "{:?}", run.checks);
     let gone =
         run.figures.iter().find(|figure| figure.name == "backlog_gone_after" && figure.subject == of_service("api"));

@@ -273,6 +273,16 @@ impl Balancer {
         }
     }
 
+    /// The number of ejected replicas; `None` without outlier detection.
+    pub(crate) fn ejected(&self, now: Time) -> Option<u64> {
+        Some(self.outliers.as_ref()?.ejected(&self.listed, now) as u64)
+    }
+
+    /// Returns the number of ejections since the last call; `None` without outlier detection.
+    pub(crate) fn take_ejections(&mut self) -> Option<u64> {
+        self.outliers.as_mut().map(Outliers::take_ejections)
+    }
+
     fn index(&self, replica: NodeId) -> Option<usize> {
         self.replicas.iter().position(|&other| other == replica)
     }

@@ -21,11 +21,13 @@ pub(super) struct Outliers {
     settings: OutlierDetection,
     health: Vec<ReplicaHealth>,
     next_comparison: Time,
+    /// The ejections that the caller has not counted yet.
+    uncounted: u64,
 }
 
 impl Outliers {
     pub(super) fn new(settings: OutlierDetection, replicas: usize) -> Self {
-        Self { settings, health: vec![ReplicaHealth::default(); replicas], next_comparison: Time::ZERO }
+        Self { settings, health: vec![ReplicaHealth::default(); replicas], next_comparison: Time::ZERO, uncounted: 0 }
     }
 
     /// Forgets the past of a replica that joins.
@@ -42,6 +44,16 @@ impl Outliers {
     pub(super) fn usable(&self, listed: &[usize], now: Time) -> Vec<usize> {
         let left: Vec<_> = self.not_ejected(listed, now).collect();
         if share(left.len(), listed.len()) >= self.settings.panic_below { left } else { listed.to_vec() }
+    }
+
+    /// The number of listed replicas that are ejected.
+    pub(super) fn ejected(&self, listed: &[usize], now: Time) -> usize {
+        listed.len() - self.not_ejected(listed, now).count()
+    }
+
+    /// Returns the number of ejections since the last call.
+    pub(super) fn take_ejections(&mut self) -> u64 {
+        std::mem::take(&mut self.uncounted)
     }
 
     fn not_ejected(&self, listed: &[usize], now: Time) -> impl Iterator<Item = usize> {
@@ -93,9 +105,10 @@ impl Outliers {
     /// Ejects a replica, unless too many are ejected already.
     fn eject(&mut self, replica: usize, listed: &[usize], now: Time) {
         let OutlierDetection { ejected_for, ejected_for_at_most, max_ejected, .. } = self.settings;
-        let ejected = listed.len() - self.not_ejected(listed, now).count();
+        let ejected = self.ejected(listed, now);
         if ejected == 0 || share(ejected + 1, listed.len()) <= max_ejected {
             let health = &mut self.health[replica];
+            self.uncounted += 1;
             health.ejections_in_a_row += 1;
             let length = ejected_for.times(u64::from(health.ejections_in_a_row));
             health.ejected_until = now + length.min(ejected_for_at_most.max(ejected_for));

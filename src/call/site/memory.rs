@@ -49,11 +49,18 @@ impl CallSite {
 
     /// What there is to draw of its guards over time: the name of each value, and how much there is now.
     pub fn levels(&self, now: Time) -> impl Iterator<Item = (&'static str, u64)> + '_ {
-        self.memories.iter().filter_map(move |kept| match kept {
+        let of_guards = self.memories.iter().filter_map(move |kept| match kept {
             GuardState::Nothing(_) => None,
             GuardState::Gate(line) => line.level(),
             GuardState::Repeater(repeater, _) => repeater.level(now),
-        })
+        });
+        of_guards.chain(self.balancer.ejected(now).map(|ejected| ("ejected_replicas", ejected)))
+    }
+
+    /// Returns the name of the figure of ejections, and their number since the last call; `None` without outlier detection.
+    #[doc(hidden)]
+    pub fn take_ejections(&mut self) -> Option<(&'static str, u64)> {
+        Some(("ejections", self.balancer.take_ejections()?))
     }
 
     /// The work of its guards so far.

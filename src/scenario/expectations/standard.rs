@@ -82,7 +82,7 @@ pub(crate) fn standard() -> Vec<Kind<Expectation>> {
         ),
         kind(
             "busy",
-            "The share of the time in which the cores of a service are busy. Applies to `handler` services.",
+            "The share of the time in which the cores of a service are busy with `work` steps or events (`host.cpu`).",
             object(|fields| {
                 let at_most = fields.required("at_most", "The largest share.", ratio());
                 Some(Expectation::Busy { at_most: at_most? })

@@ -1,4 +1,4 @@
-//! Loads at and beyond the memory limit. An operation counts 600 bytes, and a kept call 450.
+//! Loads at and beyond the memory limit. An operation counts 600 bytes, a kept call 450, and another call 120.
 
 use serde_json::{Value, json};
 
@@ -67,8 +67,8 @@ fn a_closed_loop_ends_at_the_limit() {
     let closed = ("/clients/users/arrivals", json!({ "closed": { "sessions": 10, "think": "1ms" } }));
     let operations =
         stopped(&run(&[limit("6MB"), ("/duration", json!("1h")), closed], false), "the history of operations");
-    // The limit is checked every 4,096 events, and an operation has at least three.
-    assert!((9_900..=10_000 + 4_096 / 3).contains(&operations), "{operations}");
+    // An operation also has a key of 20 bytes. The limit is checked every 4,096 events, and an operation has at least three.
+    assert!((9_600..=10_000 + 4_096 / 3).contains(&operations), "{operations}");
 }
 
 #[test]
@@ -89,7 +89,10 @@ fn the_explanation_names_what_takes_the_memory() {
 fn warnings_and_sweeps_count_the_calls_of_an_operation() {
     let services = json!({ "api": handler(json!([{ "call": "store" }])), "store": { "single": {} } });
     let changes = [("/services", services), ("/duration", json!("2000s"))];
-    // Two million operations with two calls each: 2 * (600 + 2 * 450) MB.
+    // Two million operations with two calls each: 2 * (600 + 2 * 120) MB.
+    assert_eq!(scenario(&changes).runs_at_once(), 8_000 / 1_680);
+    // The calls are kept for the store's history: 2 * (600 + 2 * 450) MB.
+    let changes = [&changes[..], &[("/hypothesis/always", json!(["linearizable"]))]].concat();
     let large = scenario(&changes);
     assert!(large.warnings.to_string().contains("2000000 operations, which need 3 GB"), "{}", large.warnings);
     assert_eq!(large.runs_at_once(), 8 / 3);

@@ -209,6 +209,9 @@ impl CacheNode {
                 _ => unreachable!("clippy checks that each variant has an arm"),
             }
         }
+        if let Some((figure, ejections)) = self.site.as_mut().and_then(CallSite::take_ejections) {
+            cx.count_many(figure, ejections);
+        }
         self.circuits.show(self.site.iter(), cx);
     }
 

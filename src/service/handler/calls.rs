@@ -73,6 +73,9 @@ impl HandlerNode {
                 _ => unreachable!("clippy checks that each variant has an arm"),
             }
         }
+        if let Some((figure, ejections)) = self.sites[place].as_mut().and_then(CallSite::take_ejections) {
+            cx.count_many(figure, ejections);
+        }
         self.circuits.show(self.sites.iter().flatten(), cx);
     }
 

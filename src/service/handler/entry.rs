@@ -1,8 +1,8 @@
 //! Admission of requests through the guards at a handler's entry.
 
 use partita_call::{Came, FailureKind, Feedback};
-use partita_host::{Activity, Context, NotDone, REQUESTS, Reply, WAITED, WAITING};
-use partita_kernel::{Span, Time};
+use partita_host::{Activity, Context, NotDone, REQUESTS, Reply, WAITING};
+use partita_kernel::Time;
 
 use super::Deadlines;
 use super::node::{ActiveRequest, EXPIRED, EXPIRED_IN_LINE, GUARDS, HandlerNode, HandlerTimer, REFUSED};
@@ -26,6 +26,7 @@ impl HandlerNode {
                 Came::Passes(_, permit) => job.permits.push(permit),
                 Came::Refused(_) => return self.refuse(number, cx),
                 Came::Waits => {
+                    cx.begin_wait(number);
                     job.wait_ends = line.end_of_wait(now);
                     let deadline = if self.deadlines == Deadlines::Propagate { job.expires } else { u64::MAX };
                     let end = job.wait_ends.min(Time::from_nanos(deadline));
@@ -105,10 +106,7 @@ impl HandlerNode {
     }
 
     fn serve(&mut self, job: u64, cx: &mut Context<'_, Self>) {
-        let (now, came) = (cx.monotonic_now(), self.jobs.get(job).map_or(u64::MAX, |job| job.came));
-        if now > came {
-            cx.measure(WAITED, Span::from_nanos(now - came));
-        }
+        cx.end_wait(job);
         let strand = self.begin(job, None, 0);
         self.go_on(strand, cx);
     }

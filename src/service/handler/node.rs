@@ -90,8 +90,7 @@ pub(super) struct ActiveRequest {
     pub(super) trail: Trail,
     /// The version in which it was asked.
     pub(super) version: u32,
-    /// When it came, and when its caller stops waiting, on this node's monotonic clock.
-    pub(super) came: u64,
+    /// When its caller stops waiting, on this node's monotonic clock.
     pub(super) expires: u64,
     /// When the guard at which it waits refuses it.
     pub(super) wait_ends: Time,
@@ -182,6 +181,7 @@ impl HandlerNode {
     pub(super) fn forget(&mut self, number: u64, feedback: Feedback, cx: &mut Context<'_, Self>) {
         let Some(job) = self.jobs.remove(number) else { return };
         cx.resume(job.span);
+        cx.end_wait(number);
         self.measure(cx);
         if let Origin::Queue { .. } = job.origin {
             self.take(cx);
@@ -239,8 +239,7 @@ impl Node for HandlerNode {
 
     fn request(&mut self, id: RequestId, request: &Request, cx: &mut Context<'_, Self>) {
         let left = cx.time_left().unwrap_or(Span::MAX);
-        let came = cx.monotonic_now();
-        let expires = came.saturating_add(left.as_nanos());
+        let expires = cx.monotonic_now().saturating_add(left.as_nanos());
         let (request, terms) = (request.clone(), cx.terms().clone());
         let (origin, version, passed) = (Origin::Caller(id), cx.version(id), cx.trail(id));
         if passed.hops >= MOST_HOPS {
@@ -256,7 +255,6 @@ impl Node for HandlerNode {
                 terms,
                 trail,
                 version,
-                came,
                 expires,
                 wait_ends: Time::MAX,
                 permits: Vec::new(),

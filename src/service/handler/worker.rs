@@ -142,7 +142,6 @@ impl HandlerNode {
                 terms,
                 trail: Trail::default(),
                 version,
-                came: cx.monotonic_now(),
                 expires: u64::MAX,
                 wait_ends: Time::MAX,
                 permits: Vec::new(),

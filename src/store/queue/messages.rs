@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use crate::log::{LogRecord, RecordReader, put_number};
 use partita_host::{IdempotencyKey, QueuedRequest, ReplyTo};
-use partita_kernel::{Span, Time};
+use partita_kernel::Time;
 
 use super::Queue;
 use super::lines::Lines;
@@ -34,8 +34,8 @@ pub(crate) struct PendingMessage {
 
 /// What comes next.
 pub(crate) enum NextDelivery {
-    /// A message for a worker, and how long it has waited.
-    Given(QueuedRequest, Span),
+    /// A message for a worker.
+    Given(QueuedRequest),
     /// The message with this number and key was given out as often as it may be. It still has to be [forgotten](Messages::forget).
     Dead(u64, Option<IdempotencyKey>),
 }
@@ -67,7 +67,7 @@ impl Messages {
     }
 
     /// The next message, which is away then.
-    pub(crate) fn next(&mut self, now: Time) -> Option<NextDelivery> {
+    pub(crate) fn next(&mut self) -> Option<NextDelivery> {
         let number = self.lines.take()?;
         let kept = self.all.get_mut(&number)?;
         if self.max_receives.is_some_and(|most| kept.deliveries >= most) {
@@ -80,7 +80,7 @@ impl Messages {
         let receipt = receipt(number, kept.deliveries);
         let (version, deliveries) = (kept.message.version, kept.deliveries);
         let delivery = QueuedRequest { receipt, request, terms, version, deliveries };
-        Some(NextDelivery::Given(delivery, now.since(kept.since)))
+        Some(NextDelivery::Given(delivery))
     }
 
     /// Who is to be told that a message is done.
@@ -163,7 +163,7 @@ impl Messages {
 }
 
 /// The bits of a receipt that count deliveries.
-pub(super) const RECEIVES: u32 = 20;
+pub(crate) const RECEIVES: u32 = 20;
 
 /// Names a delivery of a message, so that a late acknowledgement of an earlier one does not count.
 const fn receipt(number: u64, deliveries: u32) -> u64 {

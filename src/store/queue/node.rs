@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::log::{Acceptance, Log, LogEvent, LogFailure};
 use partita_host::{
-    Context, DiskId, DiskResult, MESSAGES, Node, NotDone, Reply, Request, RequestId, Value, View, WAITED,
+    Context, DiskId, DiskResult, MessageEvent, Node, NotDone, Reply, Request, RequestId, Value, View,
 };
 use partita_kernel::Time;
 
@@ -95,6 +95,7 @@ impl QueueNode {
             self.captured = number;
             self.recognised.add(key, Known::new(0, number, now));
             self.keep(number, message, now);
+            cx.track_message(number, MessageEvent::Buffered);
             self.answer(id, number, cx);
             return self.hand_out(cx);
         }
@@ -188,6 +189,7 @@ impl QueueNode {
     fn remove(&mut self, number: u64, told: &Reply, cx: &mut Context<'_, Self>) {
         self.senders.remove(&number).into_iter().flatten().for_each(|id| cx.reply(id, told.clone()));
         self.messages.forget(number);
+        cx.track_message(number, MessageEvent::Removed);
         cx.cancel_timer(QueueTimer::Back(number));
         if self.settings.durable {
             // If the disk takes none now, the message is there again after the next start.
@@ -197,10 +199,9 @@ impl QueueNode {
 
     /// Gives messages to the workers that wait for them.
     fn hand_out(&mut self, cx: &mut Context<'_, Self>) {
-        let now = cx.monotonic_now();
         self.polls.prune(cx);
         while !self.polls.is_empty() {
-            match self.messages.next(Time::from_nanos(now)) {
+            match self.messages.next() {
                 None => break,
                 Some(NextDelivery::Dead(number, key)) => {
                     cx.reached(DEAD);
@@ -213,10 +214,10 @@ impl QueueNode {
                     }
                     self.remove(number, &Reply::Unknown(GIVEN_UP.to_owned()), cx);
                 }
-                Some(NextDelivery::Given(delivery, waited)) => {
+                Some(NextDelivery::Given(delivery)) => {
                     let Some(taker) = self.polls.pop() else { return };
                     let (number, deliveries) = (delivery.receipt >> RECEIVES, delivery.deliveries);
-                    cx.measure(WAITED, waited);
+                    cx.track_message(number, MessageEvent::Delivered(deliveries));
                     cx.reply(taker, Reply::Message(Box::new(delivery)));
                     cx.set_timer(QueueTimer::Back(number), self.settings.visibility_timeout);
                     if self.settings.durable && self.settings.max_receives.is_some() {
@@ -225,7 +226,6 @@ impl QueueNode {
                 }
             }
         }
-        cx.gauge(MESSAGES, self.messages.len() as u64);
     }
 
     fn acknowledge(&mut self, id: RequestId, received: u64, cx: &mut Context<'_, Self>) {
@@ -252,7 +252,7 @@ impl Node for QueueNode {
         } else {
             // The numbers of an earlier process must not come again: it may still get acknowledgements.
             self.captured = cx.monotonic_now() / 1_000;
-            cx.gauge(MESSAGES, 0);
+            cx.recover_messages([]);
             cx.ready();
         }
     }
@@ -273,7 +273,7 @@ impl Node for QueueNode {
         match self.log.disk(operation, result, cx) {
             LogEvent::Nothing => {}
             LogEvent::Opened => {
-                cx.gauge(MESSAGES, self.messages.len() as u64);
+                cx.recover_messages(self.messages.iter().map(|(number, _)| number));
                 cx.ready();
             }
             LogEvent::Recovered(entries) => self.recover(entries, now),
@@ -284,6 +284,7 @@ impl Node for QueueNode {
                         && number > self.accepted
                     {
                         self.keep(number, message, now);
+                        cx.track_message(number, MessageEvent::Stored);
                     }
                 }
                 self.answer_written(cx);
@@ -303,6 +304,7 @@ impl Node for QueueNode {
     fn timer(&mut self, QueueTimer::Back(number): QueueTimer, cx: &mut Context<'_, Self>) {
         if self.messages.put_back(number) {
             cx.reached(BACK);
+            cx.track_message(number, MessageEvent::Returned);
             self.hand_out(cx);
         }
     }

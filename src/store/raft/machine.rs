@@ -54,12 +54,12 @@ impl StateMachine {
     }
 
     /// Applies the next entry, and answers the request for it. Without one, a read need not be carried out.
-    pub(super) fn apply(&mut self, entry: &Entry, is_asked: bool, cx: &mut Cx<'_>) -> Reply {
+    pub(super) fn apply(&mut self, entry: &Entry, (is_asked, leads): (bool, bool), cx: &mut Cx<'_>) -> Reply {
         self.applied += 1;
         match &entry.command {
             RaftCommand::NoOp | RaftCommand::Configure(_) => Reply::Ok(Value::Nil),
             RaftCommand::Queue(at, step) => match &mut self.queue {
-                Some(queue) => queue.apply(self.applied, (*at, step), is_asked, cx),
+                Some(queue) => queue.apply(self.applied, (*at, step), (is_asked, leads), cx),
                 None => Reply::NotDone(NotDone::Unsupported),
             },
             RaftCommand::Apply(RaftOperation::Read(key), _) if is_asked => Reply::Ok(self.read(*key)),

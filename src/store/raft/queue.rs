@@ -6,14 +6,14 @@ use std::sync::LazyLock;
 
 use crate::log::{LogRecord, RecordReader, put_number};
 use crate::queue::message::{QueueItem, QueueRecord};
-use crate::queue::messages::{Messages, NextDelivery};
+use crate::queue::messages::{Messages, NextDelivery, RECEIVES};
 use crate::queue::node::{BACK, DEAD, DEAD_LETTERS, GIVEN_UP, NOT_YET, TWICE};
 use crate::queue::polls::Polls;
 use crate::queue::recognised::{Known, RecentKeys};
 use crate::queue::{Queue, QueueReplies};
 use crate::{Crashes, Protocol, RarePoint, Tolerance};
 use partita_host::{
-    Birth, IdempotencyKey, MESSAGES, NodeId, NodeSet, NotDone, Reply, Request, RequestId, Value, View, WAITED, Watch,
+    Birth, IdempotencyKey, MessageEvent, NodeId, NodeSet, NotDone, Reply, Request, RequestId, Value, View, Watch,
 };
 use partita_kernel::{Span, Time};
 
@@ -72,12 +72,12 @@ impl QueueState {
         self.messages.len()
     }
 
-    /// Applies the entry of this index. Only one replica `reports` it.
+    /// Applies the entry of this index. The replica that was asked notifies senders, and the one that `leads` reports to the host.
     pub(super) fn apply(
         &mut self,
         index: u64,
         (at, step): (u64, &QueueStep),
-        reports: bool,
+        (is_asked, leads): (bool, bool),
         cx: &mut Cx<'_>,
     ) -> Reply {
         self.now = self.now.max(Time::from_nanos(at));
@@ -95,6 +95,7 @@ impl QueueState {
                 } else {
                     self.recognised.add(message.idempotency, Known::new(index, number, self.now));
                     self.messages.add(index, message.clone(), self.now);
+                    track(leads, index, MessageEvent::Stored, cx);
                 }
                 match self.settings.replies {
                     QueueReplies::Done | QueueReplies::Polled if self.messages.has(number) => {
@@ -103,12 +104,13 @@ impl QueueState {
                     _ => Reply::Ok(Value::Nil),
                 }
             }
-            QueueStep::Take => self.take(reports, cx),
+            QueueStep::Take => self.take(leads, cx),
             QueueStep::Acknowledge(receipt) => match self.messages.received(*receipt) {
                 Some(number) => {
-                    let told = self.messages.to_notify(number).filter(|_| reports);
+                    let told = self.messages.to_notify(number).filter(|_| is_asked);
                     told.into_iter().for_each(|sender| cx.notify(sender));
                     self.messages.forget(number);
+                    track(leads, number, MessageEvent::Removed, cx);
                     Reply::Ok(Value::Nil)
                 }
                 None => Reply::No(Value::Nil),
@@ -116,30 +118,29 @@ impl QueueState {
             QueueStep::Back(receipt) => {
                 if self.messages.received(*receipt).is_some_and(|number| self.messages.put_back(number)) {
                     cx.reached(BACK);
+                    track(leads, receipt >> RECEIVES, MessageEvent::Returned, cx);
                 }
                 Reply::Ok(Value::Nil)
             }
         }
     }
 
-    fn take(&mut self, reports: bool, cx: &mut Cx<'_>) -> Reply {
+    fn take(&mut self, leads: bool, cx: &mut Cx<'_>) -> Reply {
         loop {
-            match self.messages.next(self.now) {
+            match self.messages.next() {
                 None => return Reply::No(Value::Nil),
                 Some(NextDelivery::Dead(number, key)) => {
                     if let Some(key) = key.filter(|_| self.settings.reports_dead_letters()) {
                         self.recognised.mark_dead(key, Some(number));
                     }
                     cx.reached(DEAD);
-                    if reports {
+                    if track(leads, number, MessageEvent::Removed, cx) {
                         cx.count(DEAD_LETTERS);
                     }
                     self.messages.forget(number);
                 }
-                Some(NextDelivery::Given(delivery, waited)) => {
-                    if reports {
-                        cx.measure(WAITED, waited);
-                    }
+                Some(NextDelivery::Given(delivery)) => {
+                    track(leads, delivery.receipt >> RECEIVES, MessageEvent::Delivered(delivery.deliveries), cx);
                     return Reply::Message(Box::new(delivery));
                 }
             }
@@ -174,6 +175,11 @@ impl QueueState {
         }
         Some(state)
     }
+}
+
+/// Tells the host what has happened to a message, if this replica `leads`. Returns whether that was news to the host.
+fn track(leads: bool, number: u64, event: MessageEvent, cx: &mut Cx<'_>) -> bool {
+    leads && cx.track_message(number, event)
 }
 
 /// In a snapshot, marks the index of a recognised message that is a dead letter.
@@ -282,7 +288,6 @@ impl RaftNode {
     /// The entry at a position was applied, and had this step.
     pub(super) fn stepped(&mut self, at: Position, step: &QueueStep, reply: &Reply, cx: &mut Cx<'_>) {
         let Some(state) = self.machine.queue() else { return };
-        cx.gauge(MESSAGES, state.len() as u64);
         let settings = &state.settings;
         match (step, reply) {
             (QueueStep::Capture(message), Reply::Unknown(_)) if settings.replies == QueueReplies::Done => {

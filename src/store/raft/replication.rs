@@ -410,7 +410,7 @@ impl RaftNode {
             let index = self.machine.applied() + 1;
             let Some(entry) = self.log.get(index) else { return };
             let is_asked = !self.asked.is_empty();
-            let reply = self.machine.apply(entry, is_asked, cx);
+            let reply = self.machine.apply(entry, (is_asked, matches!(self.role, Role::Leader(_))), cx);
             let term = entry.term;
             if let RaftCommand::Queue(_, step) = &entry.command {
                 let step = step.clone();

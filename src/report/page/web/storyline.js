@@ -11,7 +11,7 @@ const CURVE = 84;
 const TIMES = 18;
 
 /** Queues, by what they are called in a run, and in words. @type {Record<string, string>} */
-const QUEUES = { waiting_for_core: 'waiting for a processor of', waiting: 'waiting to be let in at', messages: 'messages in' };
+const QUEUES = { waiting_for_core: 'waiting for a processor of', waiting_for_processor: 'waiting for the event loop of', waiting: 'waiting to be let in at', messages: 'messages in' };
 
 export class Storyline {
     /**

@@ -1,0 +1,165 @@
+//! Figures, expectations and charts read the same measures, and these agree with what happened.
+
+use partita::check::{Phase, Quantity, Subject};
+use partita::host::{Exchange, NodeId, Reply, Request, Tag};
+use partita::kernel::{Span, Time};
+use partita::scenario::Run;
+use serde_json::json;
+
+use super::{each_with, for_all, healthy, members, read, run, traced};
+
+fn figure(run: &Run, name: &str, subject: &Subject) -> Quantity {
+    let found = run.figures.iter().find(|figure| figure.name == name && figure.subject == *subject);
+    found.map_or(Quantity::Nothing, |figure| figure.quantity)
+}
+
+/// The nanoseconds of an interval that lie between the warm-up and the end of the load.
+fn measured(run: &Run, from: Time, to: Time) -> u64 {
+    let window = run.windows.of(Phase::Always)[0];
+    to.min(Time::from_nanos(window.end.as_nanos() - 1)).since(from.max(window.start)).as_nanos()
+}
+
+#[test]
+fn a_figure_equals_what_the_expectation_of_its_name_observes() {
+    for_all(|file| {
+        let (mut file, mut expectations, mut figures) = (file.clone(), Vec::new(), Vec::new());
+        let of_services = [
+            ("busy", "busy", json!({ "at_most": 1 })),
+            ("waiting", "most_waiting", json!({ "at_most": 0 })),
+            ("waited", "waited", json!({ "at_most": "1h" })),
+            ("wasted", "wasted", json!({ "at_most": 1 })),
+            ("availability", "availability", json!({ "at_least": 0 })),
+        ];
+        let of_clients = [
+            ("attempts", "attempts_per_operation", json!({ "at_most": 9 })),
+            ("degraded", "degraded", json!({ "at_most": 1 })),
+        ];
+        let kinds = [
+            ("services", &of_services[..], Subject::Service as fn(_) -> _),
+            ("clients", &of_clients, Subject::Client),
+        ];
+        for (part, measures, subject) in kinds {
+            for (name, _) in members(&mut file[part]) {
+                for (expectation, figure, limit) in measures {
+                    expectations.push(json!({ "of": name, *expectation: limit }));
+                    figures.push((*figure, subject(name.clone())));
+                }
+            }
+        }
+        file["hypothesis"] = json!({ "always": expectations });
+        let run = run(&file);
+        for (check, (name, subject)) in
+            run.checks.iter().zip(figures).filter(|(check, _)| check.observed != "nothing")
+        {
+            let observed = check.observed.split(' ').next().expect("a value");
+            let number = || observed.trim_end_matches('%').parse::<f64>().expect("a number");
+            let is_equal = match figure(&run, name, &subject) {
+                Quantity::Count(count) => observed == count.to_string(),
+                Quantity::Time(span) => observed == span.to_string(),
+                Quantity::Share(parts) if observed.ends_with('%') => {
+                    parts <= 1_000_000_000 && (number() - parts as f64 / 1e7).abs() <= 0.01
+                }
+                Quantity::Share(parts) => (number() - parts as f64 / 1e9).abs() <= 0.01,
+                _ => false,
+            };
+            assert!(is_equal, "{:?}\n{check:#?}", figure(&run, name, &subject));
+        }
+        true
+    });
+}
+
+#[test]
+fn figures_do_not_depend_on_what_a_run_keeps_and_no_share_exceeds_one() {
+    for_all(|file| {
+        let mut file = file.clone();
+        file["hypothesis"] = json!({ "always": [{ "availability": { "at_least": 0 } }] });
+        let (scenario, kept) = (read(&file), traced(&file));
+        assert_eq!(scenario.measure(scenario.seed).expect("a run").figures, kept.figures);
+        for figure in kept.figures.iter().filter(|figure| figure.name != "attempts_per_operation") {
+            assert!(!matches!(figure.quantity, Quantity::Share(1_000_000_001..)), "{figure:?}");
+        }
+        true
+    });
+}
+
+/// Each computation takes 2 ms and ends with a record, so the trace tells when cores were busy.
+#[test]
+fn busy_time_equals_the_work_that_was_done() {
+    const WORK: Span = Span::from_millis(2);
+    for_all(|file| {
+        let mut file = healthy(file);
+        for (_, service) in members(&mut file["services"]) {
+            super::remove(service, &["host"]);
+            each_with(service, "work", &mut |step| step["work"] = json!(WORK.to_string()));
+            // A computation that begins after its deadline is skipped, and has a record too.
+            service.get_mut("handler").into_iter().for_each(|handler| handler["deadlines"] = json!("ignore"));
+        }
+        let run = traced(&file);
+        for load in run.replica_loads() {
+            let facts = run.trace.records().iter().map(|record| record.fact);
+            let ends =
+                facts.filter(|fact| fact.tag == Tag::WorkDone as u8 && fact.a == load.node.0).map(|fact| fact.time);
+            let work: u64 =
+                ends.map(|end| measured(&run, Time::from_nanos(end.as_nanos() - WORK.as_nanos()), end)).sum();
+            assert_eq!(load.busy.as_nanos(), work, "{}", run.name(load.node));
+        }
+        run.replica_loads().iter().any(|load| !load.busy.is_zero())
+    });
+}
+
+/// The charts come from the lengths of the lines, and the figure from the single waits.
+#[test]
+fn the_integral_of_a_line_equals_the_sum_of_its_waits() {
+    for_all(|file| {
+        let (run, mut has_waited) = (traced(file), false);
+        for service in file["services"].as_object().expect("services").keys() {
+            let lines = ["waiting", "waiting_for_core", "waiting_for_processor", "messages"];
+            let mut integral = 0;
+            for gauge in run.gauges.iter().filter(|gauge| gauge.of == *service && lines.contains(&gauge.name)) {
+                let ends = gauge.steps.iter().skip(1).map(|&(at, _)| at).chain([run.simulated]);
+                integral += gauge
+                    .steps
+                    .iter()
+                    .zip(ends)
+                    .map(|(&(at, length), end)| length * measured(&run, at, end))
+                    .sum::<u64>();
+            }
+            let sum = figure(&run, "total_waiting_time", &Subject::Service(service.clone()));
+            assert_eq!(sum, Quantity::Time(Span::from_nanos(integral)), "{service}");
+            has_waited |= integral > 0;
+        }
+        has_waited
+    });
+}
+
+#[test]
+fn attempts_are_those_of_the_list_of_calls() {
+    for_all(|file| {
+        let mut file = file.clone();
+        let names: Vec<String> = members(&mut file["services"]).map(|(name, _)| name.clone()).collect();
+        let always: Vec<_> =
+            names.iter().map(|name| json!({ "of": name, "attempts": { "at_most": 1000 } })).collect();
+        file["hypothesis"] = json!({ "always": always });
+        let run = traced(&file);
+        for (name, check) in names.iter().zip(&run.checks) {
+            let is_replica = |node: NodeId| run.homes[node.0 as usize].service.as_ref() == Some(name);
+            let is_poll = |call: &Exchange| {
+                matches!(call.asked.0, Request::Take | Request::Acknowledge { .. })
+                    || matches!(call.ended, Some((_, Ok(Reply::Message(_)))))
+            };
+            let (mut firsts, mut sent, mut operations) = (std::collections::BTreeMap::new(), 0, 0);
+            for (number, call) in
+                run.exchanges.iter().enumerate().filter(|(_, call)| is_replica(call.callee) && !is_poll(call))
+            {
+                let (first, made) =
+                    *firsts.entry(call.asked.1.idempotency.ok_or(number)).or_insert((number, call.made));
+                let counts = measured(&run, made, made + Span::from_nanos(1));
+                (sent, operations) = (sent + counts, operations + counts * u64::from(first == number));
+            }
+            if operations > 0 {
+                assert_eq!(check.explanation, format!("{sent} requests were sent for {operations} operations."));
+            }
+        }
+        true
+    });
+}
