@@ -7,8 +7,10 @@ use partita_kernel::Table;
 
 use super::{NodeId, Reply, Simulation, Value};
 
-/// An operation of a client: its place in the history, on the disks and in the checks.
+/// An operation of a client: its place in the history, on the disks and in the checks, and its first call.
 const OPERATION: u64 = 600;
+/// The part of that for the first call: three spans and a key.
+const FIRST_CALL: u64 = 3 * SPAN + KEY;
 /// A call that is kept.
 const CALL: u64 = 450;
 /// A span of a request, with its places in the indices.
@@ -58,7 +60,7 @@ impl Footprint {
     /// The least memory for a number of operations and of calls that are not kept.
     #[must_use]
     pub const fn of_counted_load(operations: u64, calls: u64) -> Self {
-        Self { calls: calls.saturating_mul(COUNTED_CALL), ..Self::of_load(operations, 0) }
+        Self { calls: calls.saturating_sub(operations).saturating_mul(COUNTED_CALL), ..Self::of_load(operations, 0) }
     }
 
     /// The sum of its parts.
@@ -123,12 +125,11 @@ impl Simulation {
         let load = Footprint::of_load(self.usage.operations, core.calls.exchanges().len() as u64);
         let open = core.measures.unfinished() + core.calls.open_count();
         let (keys, pending) = core.measures.remembered();
+        let spans = core.spans.as_ref().map_or(0, |spans| spans.len() as u64);
+        let further_calls =
+            (spans * SPAN + (keys + core.chances.len()) * KEY).saturating_sub(self.usage.operations * FIRST_CALL);
         Footprint {
-            calls: load.calls
-                + core.readings.count() * READING
-                + core.spans.as_ref().map_or(0, |spans| spans.len() as u64 * SPAN)
-                + (keys + core.chances.len()) * KEY
-                + pending * PENDING_CALL,
+            calls: load.calls + further_calls + core.readings.count() * READING + pending * PENDING_CALL,
             lists: self.usage.elements * ELEMENT,
             backlog: open.saturating_mul(OPEN_REQUEST).saturating_add(core.agenda.len() as u64 * PENDING_EVENT),
             trace: core.trace.records().len() as u64 * RECORD,

@@ -1,4 +1,4 @@
-//! Loads at and beyond the memory limit. An operation counts 600 bytes, a kept call 450, and another call 120.
+//! Loads at and beyond the memory limit. An operation counts 600 bytes, a kept call 450, and any other call after the first 120.
 
 use serde_json::{Value, json};
 
@@ -67,8 +67,8 @@ fn a_closed_loop_ends_at_the_limit() {
     let closed = ("/clients/users/arrivals", json!({ "closed": { "sessions": 10, "think": "1ms" } }));
     let operations =
         stopped(&run(&[limit("6MB"), ("/duration", json!("1h")), closed], false), "the history of operations");
-    // An operation also has a key of 20 bytes. The limit is checked every 4,096 events, and an operation has at least three.
-    assert!((9_600..=10_000 + 4_096 / 3).contains(&operations), "{operations}");
+    // The limit is checked every 4,096 events, and an operation has at least three.
+    assert!((9_900..=10_000 + 4_096 / 3).contains(&operations), "{operations}");
 }
 
 #[test]
@@ -89,8 +89,8 @@ fn the_explanation_names_what_takes_the_memory() {
 fn warnings_and_sweeps_count_the_calls_of_an_operation() {
     let services = json!({ "api": handler(json!([{ "call": "store" }])), "store": { "single": {} } });
     let changes = [("/services", services), ("/duration", json!("2000s"))];
-    // Two million operations with two calls each: 2 * (600 + 2 * 120) MB.
-    assert_eq!(scenario(&changes).runs_at_once(), 8_000 / 1_680);
+    // Two million operations with two calls each: 2 * (600 + 120) MB.
+    assert_eq!(scenario(&changes).runs_at_once(), 8_000 / 1_440);
     // The calls are kept for the store's history: 2 * (600 + 2 * 450) MB.
     let changes = [&changes[..], &[("/hypothesis/always", json!(["linearizable"]))]].concat();
     let large = scenario(&changes);
