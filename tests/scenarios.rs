@@ -117,7 +117,7 @@ patterns/rollout         refuted       availability availability             56a
 patterns/rollout-taken-back holds         -       -                        d5f3974446014f2b
 patterns/rush            refuted       availability availability             40810679f9f5e0a3
 patterns/rush-without-advice holds         -       -                        c4beacd085898c48
-patterns/scale-in-time   holds         -       -                        9eaddf298b32054b
+patterns/scale-in-time   holds         -       -                        be639186d6857fb4
 patterns/scale-steady    holds         -       -                        3cb2426c19a69661
 patterns/scale-swings    refuted       availability availability             83d4cb6896ce2eeb
 patterns/scale-too-late  refuted       availability availability             b0aad46a925657de

@@ -62,7 +62,10 @@ impl Routes {
                 called.extend(calls.filter(|&name| kind.takes_from() != Some(name)).filter_map(place));
             }
             let kind = service[0];
-            let holds = answers.is_empty() && kind.is_about_objects(&any_write()) && !keeps_messages(kind);
+            let holds = kind.declaration().may_hold_objects()
+                && answers.is_empty()
+                && kind.is_about_objects(&any_write())
+                && !keeps_messages(kind);
             if holds {
                 called.clear();
             } else {

@@ -368,13 +368,14 @@ fn guards_tell_what_they_did() {
         &[("ok", 1)],
         &["rate_limit: 4, 0 failed, 1 refused [empty 1x 90ms -1] 0..1"],
     );
-    // Two further attempts are allowed for four requests, and none is left for the others.
+    // Two further attempts are allowed for four requests, and none is left for the others. Each is paid for when it
+    // starts, after its backoff of 100 ms.
     let budget = RetryBudget::new(500_000_000, 0, Span::from_secs(10));
     let retry = retry_with(|retry| retry.budget = Some(budget));
     let told = accounts(&[retry, timeout(50)], &reads(&[0, 1_000, 2_000, 3_000]), &[("timeout", 0)]);
     assert_eq!(
         told,
-        ["retry: 4, 4 failed, 2 repeated [spent 3x 9.85s -0] 0..1", "timeout: 6, 0 failed, 6 timed_out []"]
+        ["retry: 4, 4 failed, 2 repeated [spent 3x 9.65s -0] 0..1", "timeout: 6, 0 failed, 6 timed_out []"]
     );
 }
 

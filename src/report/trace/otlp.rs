@@ -148,9 +148,7 @@ fn span(file: &TraceFile, leg: &Leg<'_>, queues: &BTreeSet<&str>, trace: &str, (
         LegKind::Disk | LegKind::Work => (INTERNAL, leg.said.to_owned(), Vec::new()),
     };
     attributes.extend(leg.failure.as_ref().map(|failure| text("error.type", failure)));
-    if let Some(span) = leg.span.filter(|span| !span.outcome.is_empty() && !span.is_error()) {
-        attributes.push(if span.outcome == DEGRADED { degraded() } else { text("partita.outcome", &span.outcome) });
-    }
+    attributes.extend(leg.span.filter(|span| span.outcome == DEGRADED).map(|_| degraded()));
     let times = (leg.start, leg.end);
     finished(trace, (id, Some(parent)), (&name, kind), times, attributes, leg.failure.as_deref())
 }
