@@ -69,7 +69,6 @@ pub use trace::{Selection, TraceFile, TraceForm, difference, trace_file, why};
 pub(crate) use values::digest;
 #[cfg(any(feature = "cli", feature = "playground"))]
 pub(crate) use values::integer;
-#[cfg(feature = "cli")]
 pub(crate) use visible::visible;
 #[doc(hidden)]
 pub use {edn::history_edn_of, history::history_lines_of};

@@ -180,11 +180,6 @@ impl TraceFile {
         self.trace.records.is_empty()
     }
 
-    /// The operation with this id.
-    pub(super) fn operation(&self, id: &str) -> Option<&TraceOperation> {
-        self.header.operations.iter().find(|operation| operation.id == id)
-    }
-
     pub(super) fn records(&self) -> &[Record] {
         &self.trace.records
     }

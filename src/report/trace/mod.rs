@@ -14,6 +14,7 @@ mod inferred_legs;
 mod jsonl;
 mod legs;
 mod otlp;
+#[cfg(feature = "cli")]
 mod outline;
 mod reading;
 mod select;

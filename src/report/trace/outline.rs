@@ -15,7 +15,8 @@ impl TraceFile {
     /// work of disks are left to the list of events.
     pub(crate) fn outlines(&self, ids: &[String]) -> String {
         let reading = TraceReading::new(self);
-        let operations = ids.iter().filter_map(|id| self.operation(id));
+        let operations =
+            ids.iter().filter_map(|id| self.header.operations.iter().find(|operation| operation.id == *id));
         operations.map(|operation| self.outline(operation, &reading.legs(operation))).collect()
     }
 
