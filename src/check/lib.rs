@@ -79,3 +79,5 @@ pub use StateEffect as Effect;
 /// The earlier name of [`QueueModel`].
 #[doc(hidden)]
 pub use QueueModel as Queue;
+#[doc(hidden)]
+pub use sentence::count as counted;

@@ -68,7 +68,7 @@ pub(super) fn list<T: Display>(items: &[T], shown: usize) -> String {
 }
 
 /// `1 operation`, `2 operations`.
-pub(super) fn count(number: usize, noun: &str) -> String {
+pub fn count(number: usize, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }
 

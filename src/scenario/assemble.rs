@@ -132,6 +132,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
     for service in &mut services {
         service.others = layout.other_settings(&service.name).to_vec();
     }
+    let routes = Routes::new(services.iter().map(|service| (service.name.as_str(), service.versions().collect())));
     let mut scenario = Scenario {
         title: written.title,
         story: written.story,
@@ -152,8 +153,8 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         heal: written.heal,
         limits: written.limits,
         memory_limit: written.memory_limit,
-        holders: holders(&services),
-        routes: Routes::new(services.iter().map(|service| (service.name.as_str(), service.versions().collect()))),
+        holders: holders(&services, &routes),
+        routes,
         is_changed: false,
         zones: layout.zone_names(),
         link,

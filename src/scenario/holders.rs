@@ -2,31 +2,23 @@
 
 use std::collections::BTreeMap;
 
-use partita_kernel::Gather;
-
 use super::model::ServiceSpec;
+use super::routes::Routes;
 
 /// Returns the holder of each service: the service itself, unless all its requests lead to one other service.
-pub(super) fn holders(services: &[ServiceSpec]) -> Vec<usize> {
-    let mut search = HolderSearch { next: successors(services), settled: vec![None; services.len()] };
+pub(super) fn holders(services: &[ServiceSpec], routes: &Routes) -> Vec<usize> {
+    let mut search = HolderSearch { next: successors(services, routes), settled: vec![None; services.len()] };
     (0..services.len()).map(|service| search.holder(service, &mut BTreeMap::new())).collect()
 }
 
 /// The services from which each service gets its answers, or else the workers that take its messages.
-fn successors(services: &[ServiceSpec]) -> Vec<Vec<usize>> {
-    let places: BTreeMap<&str, usize> = services.iter().map(|service| service.name.as_str()).zip(0..).gather();
-    let place = |name: &String| places.get(name.as_str()).copied();
-    let mut workers = vec![Vec::new(); services.len()];
-    for (worker, service) in services.iter().enumerate() {
-        if let Some(queue) = service.what.takes_from().as_ref().and_then(place) {
-            workers[queue].push(worker);
-        }
-    }
-    let next = |(service, workers): (&ServiceSpec, Vec<usize>)| {
-        let called: Vec<usize> = service.what.answers_from().iter().filter_map(place).collect();
-        if called.is_empty() { workers } else { called }
+fn successors(services: &[ServiceSpec], routes: &Routes) -> Vec<Vec<usize>> {
+    let next = |(place, service): (usize, &ServiceSpec)| {
+        let answering = service.what.declaration().answers_from().iter();
+        let called: Vec<usize> = answering.filter_map(|name| routes.place(name)).collect();
+        if called.is_empty() { routes.workers(place).to_vec() } else { called }
     };
-    services.iter().zip(workers).map(next).collect()
+    services.iter().enumerate().map(next).collect()
 }
 
 /// A depth-first search that visits each service once. Only services that lead to a cycle are visited again from another start,

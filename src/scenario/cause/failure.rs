@@ -15,7 +15,7 @@ pub(super) enum CauseKind {
     Lost(CallLoss),
     /// The process died while it served the request.
     Died,
-    /// The replica could reach only so many replicas of its service, itself included.
+    /// The replica could reach only this number of replicas of its service, itself included.
     TooFewReplicas(usize),
     NoLeader,
     RefusedAtEntry,

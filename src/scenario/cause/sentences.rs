@@ -222,20 +222,23 @@ impl<'a> Account<'_, 'a> {
         }
     }
 
-    /// The name of the service of a group, and all its replicas during the times of the group.
+    /// The service of a group, its name and its replicas.
     fn service_of(&self, group: &[Cause<'a>]) -> (usize, &'a str, &'a [NodeId]) {
         let service = self.explainer.service(group[0].node).unwrap_or_default();
         (service, &self.explainer.scenario.services[service].name, self.explainer.reach.replicas(service))
     }
 
-    /// The wanted faults that were active at some of these nodes during an interval.
+    /// The wanted faults that were active at one of these nodes during most of the intervals.
     fn active_at_any(
         &self,
         nodes: &[NodeId],
-        interval: (Time, Time),
+        intervals: &[(Time, Time)],
         is_wanted: impl Fn(&FaultReport, Harm) -> bool,
     ) -> Vec<&'a FaultReport> {
-        let of_node = |&node: &NodeId| active_at(self.explainer.faults, &[(node, interval)], &is_wanted);
+        let of_node = |&node: &NodeId| {
+            let places: Vec<_> = intervals.iter().map(|&interval| (node, interval)).collect();
+            active_at(self.explainer.faults, &places, &is_wanted)
+        };
         let mut faults: Vec<_> = nodes.iter().flat_map(of_node).collect();
         faults.arrange_by_key(|fault| &fault.id);
         faults.dedup_by_key(|fault| &fault.id);
@@ -245,9 +248,9 @@ impl<'a> Account<'_, 'a> {
     fn too_few_replicas(&self, reached: usize, group: &[Cause<'a>]) -> String {
         let (service, name, replicas) = self.service_of(group);
         let during = group.iter().fold((Time::MAX, Time::ZERO), |(from, to), it| (from.min(it.from), to.max(it.to)));
-        let mut faults = self.active_at_any(replicas, during, separates);
+        let mut faults = self.active_at_any(replicas, &[during], separates);
         if faults.is_empty() {
-            faults = self.active_at_any(replicas, during, |_, harm| harm == Harm::Loses);
+            faults = self.active_at_any(replicas, &[during], |_, harm| harm == Harm::Loses);
         }
         let due_to = with_fault(&faults, |fault| format!(", due to {fault}"));
         let is_majority = self.explainer.needs_majority(service, group[0].request);
@@ -270,13 +273,15 @@ impl<'a> Account<'_, 'a> {
             others => format!(", and {others} more times for less"),
         };
         let leader = self.explainer.leader_until(service, start);
-        let deposing = self.active_at_any(leader.as_slice(), (start, start), separates);
+        let deposing = self.active_at_any(leader.as_slice(), &[(start, start)], separates);
         let due_to = named(&deposing).map(|fault| format!(", due to {fault}")).unwrap_or_else(|| {
             // The first election needs no fault.
             let is_wanted = |fault: &FaultReport, harm| {
                 leader.is_some() && prolongs(TimeUse::Within(SpanKind::Serve), fault, harm)
             };
-            with_fault(&self.active_at_any(replicas, (start, start), is_wanted), |fault| format!(", during {fault}"))
+            with_fault(&self.active_at_any(replicas, &[(start, start)], is_wanted), |fault| {
+                format!(", during {fault}")
+            })
         });
         let since = if start == Time::ZERO { "the start".to_owned() } else { start.to_string() };
         format!("found no leader: \"{name}\" had none for {} from {since}{due_to}{others}.", end.since(start))
@@ -285,32 +290,26 @@ impl<'a> Account<'_, 'a> {
     /// What made a use of time long, as far as the run shows it; it ends the sentence.
     fn condition(&self, used: TimeUse, nodes: &[NodeId], places: &[Whereabouts]) -> String {
         let is_line = matches!(used, TimeUse::Within(SpanKind::CoreWait | SpanKind::EntryWait | SpanKind::HostWait));
-        is_line.then(|| self.saturation(nodes, places)).flatten().unwrap_or_else(|| {
-            let explainer = self.explainer;
-            let is_wanted = |fault: &FaultReport, harm| prolongs(used, fault, harm);
-            let service = nodes.first().and_then(|&node| explainer.service(node));
-            // A replica waits for its peers, and a queue for its workers.
-            let (services, there) = match (used, &service) {
-                (TimeUse::Within(SpanKind::Serve), Some(_)) => (service.as_slice(), "at that service"),
-                (TimeUse::Within(SpanKind::Queued), &Some(queue)) => {
-                    (explainer.scenario.routes.workers(queue), "at its workers")
-                }
-                _ => (&[][..], "there"),
-            };
-            let mut active = active_at(explainer.faults, places, is_wanted);
-            if there != "there" {
-                let at = |&node: &NodeId| {
-                    let places: Vec<_> = places.iter().map(|&(_, interval)| (node, interval)).collect();
-                    active_at(explainer.faults, &places, is_wanted)
-                };
-                active =
-                    services.iter().flat_map(|&service| explainer.reach.replicas(service)).flat_map(at).collect();
-                active.arrange_by_key(|fault| &fault.id);
-                active.dedup_by_key(|fault| &fault.id);
+        if let Some(saturation) = is_line.then(|| self.saturation(nodes, places)).flatten() {
+            return saturation;
+        }
+        let explainer = self.explainer;
+        let is_wanted = |fault: &FaultReport, harm| prolongs(used, fault, harm);
+        let at_services = |services: &[usize]| {
+            let replicas: Vec<_> = services.iter().flat_map(|&it| explainer.reach.replicas(it)).copied().collect();
+            let intervals: Vec<_> = places.iter().map(|&(_, interval)| interval).collect();
+            self.active_at_any(&replicas, &intervals, is_wanted)
+        };
+        // A replica waits for its peers, and a queue for its workers.
+        let (active, there) = match (used, nodes.first().and_then(|&node| explainer.service(node))) {
+            (TimeUse::Within(SpanKind::Serve), Some(service)) => (at_services(&[service]), "at that service"),
+            (TimeUse::Within(SpanKind::Queued), Some(queue)) => {
+                (at_services(explainer.scenario.routes.workers(queue)), "at its workers")
             }
-            let was = if active.len() == 1 { "was" } else { "were" };
-            with_fault(&active, |fault| format!(", while {fault} {was} active {there}")) + "."
-        })
+            _ => (active_at(explainer.faults, places, is_wanted), "there"),
+        };
+        let was = if active.len() == 1 { "was" } else { "were" };
+        with_fault(&active, |fault| format!(", while {fault} {was} active {there}")) + "."
     }
 
     fn saturation(&self, nodes: &[NodeId], places: &[Whereabouts]) -> Option<String> {

@@ -1,12 +1,12 @@
 //! Why a write is lost, late or doubled, as far as its deliveries show it.
 
 use partita_check::Replica;
+use partita_check::counted;
 use partita_host::{NotDone, Reply, Request, Value};
 use partita_load::Operation;
 
 use super::ServiceEvidence;
 use super::deliveries::WriteDelivery;
-use super::stores::counted;
 use crate::heal::Heal;
 
 /// The events that a worker and a queue count when a message gets no further.

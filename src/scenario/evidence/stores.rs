@@ -4,7 +4,7 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_check::{Check, Class, Evidence, Expectation, FinalState, Phase, Replica, Verdict, lost_writes};
+use partita_check::{Check, Class, Evidence, Expectation, FinalState, Phase, Replica, Verdict, counted, lost_writes};
 use partita_host::{Request, Simulation};
 use partita_kernel::{Gather, stable_hash};
 use partita_load::{History, Operation, Outcome};
@@ -266,9 +266,4 @@ impl<'a> ServiceEvidence<'a> {
     pub(super) fn deliveries(&self) -> &Deliveries<'a> {
         self.deliveries.get_or_init(|| Deliveries::new(self.scenario, self.simulation))
     }
-}
-
-/// `1 lost write`, `2 lost writes`.
-pub(super) fn counted(number: usize, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }

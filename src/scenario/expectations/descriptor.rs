@@ -8,7 +8,7 @@ use partita_kernel::Span;
 
 use super::observations::Judge;
 
-/// An expectation with its settings: all that reading a file, setting up a run and judged_by it need to know.
+/// An expectation with its settings: all that reading a file, setting up a run and judging it need to know.
 #[derive(Clone, Debug)]
 pub(crate) struct Descriptor {
     /// Its key in scenario files, and the name of its checks.
