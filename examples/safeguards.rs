@@ -42,6 +42,8 @@ const CANDIDATES: usize = 8;
 /// What shrinking aims at.
 const FEW_FAULTS: usize = 5;
 const FEW_OPERATIONS: usize = 12;
+/// The aim for `hedge`. Its failure needs ten late answers, and each request is late by a chance of 4% that shifts when another is removed.
+const FEW_OPERATIONS_BY_CHANCE: usize = 100;
 
 /// A kind of store or service, its safeguards, and its profiles, the general one first.
 struct Store {
@@ -311,12 +313,13 @@ fn find(store: &Store, safeguard: &str, seeds: u64) -> Outcome<Option<Found>> {
         let shrunk = shrink(&scenario, seed, &Registry::standard(), (BUDGET - spent).min(BUDGET / 2))?;
         spent = BUDGET.min(spent + shrunk.runs);
         let cpu = (finding, cpu_seconds() - start);
-        let size = |shrunk: &Shrunk| (!is_small(shrunk.after), shrunk.after.faults + shrunk.after.operations);
+        let size =
+            |shrunk: &Shrunk| (!is_small(safeguard, shrunk.after), shrunk.after.faults + shrunk.after.operations);
         best = match best {
             Some(best) if size(&best.shrunk) <= size(&shrunk) => Some(Found { runs: spent, cpu, ..best }),
             _ => Some(Found { first, seed, shrunk, runs: spent, cpu }),
         };
-        if spent >= BUDGET || best.as_ref().is_some_and(|best| is_small(best.shrunk.after)) {
+        if spent >= BUDGET || best.as_ref().is_some_and(|best| is_small(safeguard, best.shrunk.after)) {
             break;
         }
     }
@@ -495,11 +498,12 @@ fn sampled(store: &Store, safeguard: &str, rows: &[Vec<&str>]) -> Outcome<Option
 
 /// What is wrong with the size of a shrunk failure, if something is.
 fn too_large(kind: &str, safeguard: &str, after: Size) -> Option<String> {
-    (!is_small(after)).then(|| format!("{kind} without {safeguard}: shrunk to {after} only"))
+    (!is_small(safeguard, after)).then(|| format!("{kind} without {safeguard}: shrunk to {after} only"))
 }
 
-const fn is_small(size: Size) -> bool {
-    size.faults <= FEW_FAULTS && size.operations <= FEW_OPERATIONS
+fn is_small(safeguard: &str, size: Size) -> bool {
+    let operations = if safeguard == "hedge" { FEW_OPERATIONS_BY_CHANCE } else { FEW_OPERATIONS };
+    size.faults <= FEW_FAULTS && size.operations <= operations
 }
 
 /// The time that this thread has spent on a processor, where the system tells it (Linux); else nothing.
@@ -527,7 +531,8 @@ meet the trouble that they are for, at random times.
 
 `first` is the first of SEEDS seeds that is refuted, counted from 0. `seed` is the one whose run was shrunk: of the first eight that are
 refuted the one with the fewest faults, or where that would not become small in half of the budget, the next with what is left. Sizes are
-faults / operations, at first and when shrunk (at most 5 / 12 is wanted); `what is left` has also the single messages and the
+faults / operations, at first and when shrunk (at most 5 / 12 is wanted, and 5 / 100 for `hedge`, whose failure needs ten requests that are
+slow by a chance of 4%); `what is left` has also the single messages and the
 [points](points.md) that matter; `runs` is what shrinking spent in all, of 2,000 at most; processor seconds are for finding the first and for
 shrinking. All but these is the same whenever the page is printed.
 

@@ -20,7 +20,7 @@ use super::balance::Balancer;
 use super::guard::{Attempts, Came, FailureKind, Feedback};
 use super::{Balance, Done, Guard, Reason};
 use memory::{GuardState, note_budget};
-use parts::{ActiveCall, Conclusion, Layer, LayerState, Transition, rejection, waited_for};
+use parts::{ActiveCall, Conclusion, Layer, LayerState, Transition, end_of_wait, rejection};
 
 pub use parts::{Directive, Ticket};
 
@@ -138,7 +138,7 @@ impl CallSite {
                 self.directives.push_back(Directive::Waited { figure: self.guards[level].cost(), time: waited });
                 let is_late = until <= now;
                 self.activities
-                    .push((ticket.call, waited_for(&self.guards[level], self.balancer.service(), waited, is_late)));
+                    .push((ticket.call, end_of_wait(&self.guards[level], self.balancer.service(), is_late)));
                 match self.memories.get_mut(level) {
                     Some(GuardState::Gate(line)) if is_late => line.leave(&ticket),
                     Some(GuardState::Gate(line)) => line.turn_away(&ticket),
@@ -233,6 +233,8 @@ impl CallSite {
                 GuardState::Gate(line) => match line.come(ticket, now, draws) {
                     Came::Passes(_, permit) => LayerState::Admitted(permit),
                     Came::Waits => {
+                        let (guard, callee) = (self.guards[level].name(), self.balancer.service());
+                        self.activities.push((number, Activity::GuardWaitBegan { guard, callee }));
                         in_line = Some((until.min(line.end_of_wait(now)), line.again()));
                         LayerState::InLine
                     }
@@ -448,10 +450,8 @@ impl CallSite {
                 (LayerState::InLine, Some(GuardState::Gate(line))) => {
                     line.leave(&ticket);
                     let timed_out = feedback == Feedback::GivenUp;
-                    self.activities.push((
-                        number,
-                        waited_for(&self.guards[level], self.balancer.service(), now.since(since), timed_out),
-                    ));
+                    self.activities
+                        .push((number, end_of_wait(&self.guards[level], self.balancer.service(), timed_out)));
                     self.directives.push_back(Directive::Forget { ticket });
                 }
                 (LayerState::Repeats { is_planned: true, .. }, _) => {
@@ -481,8 +481,7 @@ impl CallSite {
             let waited = now.since(call.layers[place].since);
             self.directives.push_back(Directive::Waited { figure: self.guards[level].cost(), time: waited });
             self.directives.push_back(Directive::Forget { ticket });
-            self.activities
-                .push((ticket.call, waited_for(&self.guards[level], self.balancer.service(), waited, false)));
+            self.activities.push((ticket.call, end_of_wait(&self.guards[level], self.balancer.service(), false)));
             match permit {
                 Some(permit) => {
                     call.layers[place].state = LayerState::Admitted(permit);

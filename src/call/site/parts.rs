@@ -132,8 +132,8 @@ pub(super) fn rejection(guard: &Guard) -> Conclusion {
     Conclusion::Failed(FailureKind::Rejected, Reason::RefusedBy(guard.name().to_owned()))
 }
 
-pub(super) const fn waited_for(guard: &Guard, callee: NodeId, length: Span, timed_out: bool) -> Activity {
-    Activity::WaitedForGuard { guard: guard.name(), callee, length, timed_out }
+pub(super) const fn end_of_wait(guard: &Guard, callee: NodeId, timed_out: bool) -> Activity {
+    Activity::GuardWaitEnded { guard: guard.name(), callee, timed_out }
 }
 
 impl ActiveCall {

@@ -4,6 +4,7 @@ use serde_json::Value;
 
 use partita_kernel::Span;
 
+use super::capacities::limits;
 use super::chance::{MOST_LEFT, has_chance};
 use super::edit::{LENGTHS, faults, members, size, span, span_at};
 
@@ -16,6 +17,8 @@ pub(super) struct ScenarioSize {
     cast: u64,
     /// Everything else that is said: the parts of the text.
     said: u64,
+    /// The sum of the limits of services.
+    room: u64,
     /// How long operations are started, to two digits.
     duration: Span,
     /// Whether messages take a time of their own.
@@ -39,6 +42,7 @@ impl ScenarioSize {
             parts: (size.faults + size.messages + size.operations + chance) as u64,
             cast: (size.clients + members(&scenario["services"]).count()) as u64 + size.replicas,
             said: said(scenario),
+            room: limits(scenario).iter().map(|&(_, value, _)| value).sum(),
             duration: coarse(duration),
             latency: scenario["network"]["latency"] != PLAIN_LATENCY,
             digits: times.iter().map(|&nanos| digits(nanos)).sum(),

@@ -4,6 +4,7 @@
 //! listed one by one. Every step proposes a smaller scenario; it is kept if its run fails by the same check, class and anomaly.
 //! Removing a fault or an operation shifts no other draw (kernel contract), which is what makes most removals succeed.
 
+mod capacities;
 mod chance;
 mod ddmin;
 mod edit;

@@ -2,6 +2,7 @@
 
 use std::ops::ControlFlow::{self, Continue};
 
+use super::capacities::capacities;
 use super::focus::focus;
 use super::freeze::freeze;
 use super::late::late;
@@ -24,6 +25,10 @@ pub(super) fn all(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
         network(shrinker)?;
         freeze(shrinker)?;
         faults(shrinker, Shrinker::ask)?;
+        // Whole clients and services go in a few runs; single operations may use up the budget.
+        clients(shrinker)?;
+        services(shrinker)?;
+        capacities(shrinker)?;
         operations(shrinker, Shrinker::ask_without_operations)?;
         clients(shrinker)?;
         merge_clients(shrinker)?;

@@ -47,19 +47,26 @@ impl fmt::Debug for SpanId {
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub enum Activity {
-    /// Since its arrival, the request has waited for its turn.
-    WaitedAtEntry,
+    /// From now on, the request waits for its turn.
+    EntryWaitBegan,
+    /// The request no longer waits for its turn.
+    EntryWaitEnded,
     /// Since its last activity, the request has waited for work that belongs to another request, such as a shared fetch.
     WaitedFor(SpanId),
-    /// Until now, a call has waited for a guard.
-    WaitedForGuard {
+    /// From now on, a call waits for a guard.
+    GuardWaitBegan {
         /// The name of the guard.
         guard: &'static str,
         /// A replica of the service that is called.
         callee: NodeId,
-        /// The length of the wait.
-        length: Span,
-        /// Whether the wait ended because the call ran out of time.
+    },
+    /// A call no longer waits for a guard.
+    GuardWaitEnded {
+        /// The name of the guard.
+        guard: &'static str,
+        /// The replica that was given when the wait began.
+        callee: NodeId,
+        /// Whether the call ran out of time.
         timed_out: bool,
     },
     /// From now on, a call waits this long before its next attempt.

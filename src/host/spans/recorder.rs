@@ -1,6 +1,6 @@
 //! The recording of spans while a run goes on.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use partita_kernel::{Span, Table, Time, stable_hash};
 
@@ -22,6 +22,8 @@ pub(crate) struct SpanRecorder {
     /// The span that an event works for. It is void at any other event, so that plain messages need not reset it.
     current: Option<(u64, u32)>,
     computations: BTreeMap<(NodeId, ComputationId), u32>,
+    /// The open waits at entries and guards: the parent, the name of the guard, the node behind it, and the span.
+    waits: BTreeSet<(u32, u32, NodeId, u32)>,
     /// For each change that a service has got, by [`message_key`]: its serving, and when a queue last gave it to a worker.
     messages: Table<u64, (u32, Option<Time>)>,
     /// The time in the queue of the message that answers a poll.
@@ -154,17 +156,22 @@ impl SpanRecorder {
         let Some(since) = self.get(parent).map(|owner| owner.start) else { return };
         let instant = (now, now);
         let (kind, times, outcome, guard, peer) = match activity {
-            // `SpanTrees` moves the start of these two behind the earlier activities.
-            Activity::WaitedAtEntry => (SpanKind::EntryWait, (since, now), SpanOutcome::Done, None, None),
+            Activity::EntryWaitBegan => return self.begin_wait(SpanKind::EntryWait, (parent, NONE, node), node, now),
+            Activity::EntryWaitEnded => return self.end_wait((parent, NONE, node), SpanOutcome::Done, now),
+            // `SpanTrees` moves its start behind the earlier activities.
             Activity::WaitedFor(other) => {
                 let link = self.index(other);
                 return self
                     .add_time(SpanKind::SharedWait, parent, node, (since, now))
                     .map_or((), |wait| wait.link = link);
             }
-            Activity::WaitedForGuard { guard, callee, length, timed_out } => {
-                let outcome = if timed_out { SpanOutcome::TimedOut } else { SpanOutcome::Done };
-                (SpanKind::GuardWait, ((now - length).max(since), now), outcome, Some(guard), Some(callee))
+            Activity::GuardWaitBegan { guard, callee } => {
+                let place = (parent, self.name(guard), callee);
+                return self.begin_wait(SpanKind::GuardWait, place, node, now);
+            }
+            Activity::GuardWaitEnded { guard, callee, timed_out } => {
+                let place = (parent, self.name(guard), callee);
+                return self.end_wait(place, if timed_out { SpanOutcome::TimedOut } else { SpanOutcome::Done }, now);
             }
             Activity::Backoff(length) => (SpanKind::Backoff, (now, now + length), SpanOutcome::Done, None, None),
             Activity::Sleep(length) => (SpanKind::Sleep, (now, now + length), SpanOutcome::Done, None, None),
@@ -179,6 +186,20 @@ impl SpanRecorder {
             if let Some(span) = self.add(kind, parent, node, times) {
                 (span.outcome, span.name, span.peer) = (outcome, name, peer.unwrap_or(node));
             }
+        }
+    }
+
+    fn begin_wait(&mut self, kind: SpanKind, (parent, name, peer): (u32, u32, NodeId), node: NodeId, now: Time) {
+        let wait = self.open(kind, parent, (node, peer), now);
+        self.spans[wait as usize].name = name;
+        self.waits.insert((parent, name, peer, wait));
+    }
+
+    /// Ends the oldest wait of a request at one place.
+    fn end_wait(&mut self, (parent, name, peer): (u32, u32, NodeId), outcome: SpanOutcome, now: Time) {
+        if let Some(&open) = self.waits.range((parent, name, peer, 0)..(parent, name, peer, NONE)).next() {
+            self.waits.remove(&open);
+            self.close(open.3, outcome, now);
         }
     }
 

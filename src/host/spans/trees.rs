@@ -44,7 +44,7 @@ impl SpanTrees {
         let siblings =
             || span.parent().into_iter().flat_map(|parent| self.children(parent)).map(|it| (it, &self.spans[it]));
         match (span.kind, span.outcome) {
-            (SpanKind::EntryWait | SpanKind::SharedWait, _) => {
+            (SpanKind::SharedWait, _) => {
                 let earlier = siblings().filter(|&(sibling, it)| sibling < index && it.end <= span.end);
                 span.start = earlier.map(|(_, it)| it.end).fold(span.start, Time::max);
             }
@@ -61,8 +61,8 @@ impl SpanTrees {
                     span.outcome = SpanOutcome::Failed;
                 }
             }
-            // The computation was taken back.
-            (SpanKind::CoreWait, SpanOutcome::Open) => {
+            // The computation was taken back, or the request ended while it waited.
+            (SpanKind::CoreWait | SpanKind::EntryWait | SpanKind::GuardWait, SpanOutcome::Open) => {
                 span.end = span.parent().map_or(span.end, |parent| self.spans[parent].end.max(span.start));
             }
             _ => {}

@@ -55,6 +55,16 @@ fn with_fault(faults: &[&FaultReport], clause: impl FnOnce(String) -> String) ->
     named(faults).map_or(String::new(), clause)
 }
 
+/// The sentences of an explanation with a space before them, or nothing.
+fn spaced(explanation: Option<Explanation>) -> String {
+    explanation.map_or(String::new(), |(_, sentences)| format!(" {sentences}"))
+}
+
+/// The kind of the cause behind another cause, to be appended to the kind of that one.
+fn kind_behind(explanation: Option<&Explanation>) -> String {
+    explanation.map_or(String::new(), |(kind, _)| format!(" behind: {kind}"))
+}
+
 impl<'a> Account<'_, 'a> {
     /// The largest groups of failures with one cause, and the number of the others.
     pub(super) fn of_failures(&self, causes: Vec<Cause<'a>>, subject: FailureSubject) -> Option<Explanation> {
@@ -92,7 +102,7 @@ impl<'a> Account<'_, 'a> {
             1 => sentences.push("One request had another cause.".to_owned()),
             others => sentences.push(format!("The other {others} requests had other causes.")),
         }
-        Some((self.kind_of(&groups[0]), sentences.join(" ")))
+        Some((self.kind_of(&groups[0], subject), sentences.join(" ")))
     }
 
     /// The failures by their cause, and by service if that is wanted, the largest group first.
@@ -116,8 +126,10 @@ impl<'a> Account<'_, 'a> {
     }
 
     /// The cause of a group, without what shrinking may change: numbers, nodes and the names of faults.
-    fn kind_of(&self, group: &[Cause<'a>]) -> String {
+    fn kind_of(&self, group: &[Cause<'a>], subject: FailureSubject) -> String {
         let Cause { kind, name, from, node, .. } = group[0];
+        let is_detailed = matches!(subject, FailureSubject::Requests(_));
+        let behind = || kind_behind(is_detailed.then(|| self.behind_guard(group)).flatten().as_ref());
         match kind {
             CauseKind::TooFewReplicas(_) => "too few replicas".to_owned(),
             CauseKind::NoLeader => {
@@ -128,8 +140,20 @@ impl<'a> Account<'_, 'a> {
             // Whether a crash meets a request on its way or at work is a matter of timing.
             CauseKind::Died => format!("{:?}", CauseKind::Lost(CallLoss::Down)),
             CauseKind::Lost(_) | CauseKind::Ended(_) => format!("{kind:?}"),
-            _ => format!("{kind:?} {}", name.unwrap_or_default()),
+            CauseKind::Slow(used @ TimeUse::Within(SpanKind::EntryWait | SpanKind::GuardWait)) => {
+                self.kind_of_use(used, node, name) + &behind()
+            }
+            CauseKind::Slow(used) => self.kind_of_use(used, node, name),
+            CauseKind::RefusedAtEntry | CauseKind::RefusedByGuard => {
+                format!("{kind:?} {}{}", name.unwrap_or_default(), behind())
+            }
         }
+    }
+
+    /// The same for a use of time at a node's service.
+    fn kind_of_use(&self, used: TimeUse, node: NodeId, guard: Option<&str>) -> String {
+        let service = self.explainer.service(node).map(|service| &*self.explainer.scenario.services[service].name);
+        format!("{:?} {} {}", CauseKind::Slow(used), service.unwrap_or_default(), guard.unwrap_or_default())
     }
 
     /// What happened to a group of failures, from the verb on.
@@ -139,7 +163,7 @@ impl<'a> Account<'_, 'a> {
         let (were, their) = if group.len() == 1 { ("was", "its") } else { ("were", "their") };
         let guard = first.name.unwrap_or("guard").replace('_', " ");
         let is_detailed = matches!(subject, FailureSubject::Requests(_));
-        let behind = || if is_detailed { self.behind_guard(group) } else { String::new() };
+        let behind = || spaced(is_detailed.then(|| self.behind_guard(group)).flatten());
         let meanwhile = |kind| self.condition(TimeUse::Within(kind), &nodes, &places_of(group));
         match first.kind {
             CauseKind::Lost(loss) => self.loss(loss, group, &nodes),
@@ -317,8 +341,7 @@ impl<'a> Account<'_, 'a> {
     }
 
     /// Why a guard refused or delayed a group of requests: the failures that it had seen, or what those did that it had admitted.
-    /// Sentences with a space before them, or nothing.
-    fn behind_guard(&self, group: &[Cause<'a>]) -> String {
+    fn behind_guard(&self, group: &[Cause<'a>]) -> Option<Explanation> {
         let (explainer, spans) = (self.explainer, self.explainer.trees.all());
         let (first, last) =
             group.iter().fold((Time::MAX, Time::ZERO), |(from, to), it| (from.min(it.to), to.max(it.to)));
@@ -327,9 +350,9 @@ impl<'a> Account<'_, 'a> {
         let of_failures = |calls: &[usize], which| {
             let failed = calls.iter().filter(|&&call| explainer.is_failure_to_guard(call));
             let causes = failed.map(|&call| explainer.cause_of(call, group[0].request)).collect();
-            self.of_failures(causes, FailureSubject::Calls(which)).map(|(_, sentences)| sentences)
+            self.of_failures(causes, FailureSubject::Calls(which))
         };
-        let sentences = match group[0].name {
+        match group[0].name {
             Some("rate_limit") => None,
             Some("circuit_breaker") => {
                 let calls = explainer.opening_calls(group);
@@ -345,12 +368,11 @@ impl<'a> Account<'_, 'a> {
                 let calls: Vec<_> = admitted().filter(|&call| spans[call].end >= first).collect();
                 self.largest_use(&calls, group, "The requests that it had admitted")
             }
-        };
-        sentences.map_or(String::new(), |sentences| format!(" {sentences}"))
+        }
     }
 
     /// A sentence on where some calls spent most of their time behind the guard of a group.
-    fn largest_use(&self, calls: &[usize], group: &[Cause<'a>], subject: &str) -> Option<String> {
+    fn largest_use(&self, calls: &[usize], group: &[Cause<'a>], subject: &str) -> Option<Explanation> {
         let explainer = self.explainer;
         let entry = explainer.service(group[0].node).filter(|_| group[0].behind == group[0].node);
         let is_behind = |it: &PathSegment| {
@@ -362,7 +384,8 @@ impl<'a> Account<'_, 'a> {
         let (nodes, used) = (largest.nodes(), largest.used);
         let (place, condition) =
             (explainer.use_in_words(used, &nodes, largest.guard), self.condition(used, &nodes, &places));
-        Some(format!("{subject} spent {percent}% of their time {place}{condition}"))
+        let kind = self.kind_of_use(used, *nodes.first()?, largest.guard);
+        Some((kind, format!("{subject} spent {percent}% of their time {place}{condition}")))
     }
 
     /// Where the late answers spent their time.
@@ -384,26 +407,29 @@ impl<'a> Account<'_, 'a> {
             .iter()
             .filter(|it| u128::from(it.length().as_nanos()) * largest.segments.len() as u128 >= largest.nanos);
         let places: Vec<_> = long.map(|it| (it.node, (it.from, it.to))).collect();
-        let detail = match used {
-            TimeUse::LostCall | TimeUse::Within(SpanKind::Backoff) => {
-                self.failures_before(late, used).map(|(_, sentences)| format!(" {sentences}"))
-            }
-            TimeUse::Within(SpanKind::GuardWait) => {
+        let condition = self.condition(used, &nodes, &places);
+        let behind = match used {
+            TimeUse::LostCall | TimeUse::Within(SpanKind::Backoff) => self.failures_before(late, used),
+            TimeUse::Within(SpanKind::GuardWait | SpanKind::EntryWait) => {
                 let wait = |it: &PathSegment| {
                     let span = &explainer.trees.all()[it.span];
                     explainer.cause_at(CauseKind::Slow(used), span.node, span, &late[0].0.request)
                 };
-                Some(self.behind_guard(&largest.segments.iter().map(wait).collect::<Vec<_>>()))
+                self.behind_guard(&largest.segments.iter().map(wait).collect::<Vec<_>>())
             }
-            _ => Some(self.condition(used, &nodes, &places)).filter(|condition| condition != ".").map(|condition| {
-                format!(
-                    " The largest part was spent {}{condition}",
-                    explainer.use_in_words(used, &nodes, largest.guard)
-                )
-            }),
+            _ => None,
         };
-        let kind = format!("{:?} {}", CauseKind::Slow(used), largest.guard.unwrap_or_default());
-        Some((kind, format!("{took}: {words}.{}", detail.unwrap_or_default())))
+        let kind = self.kind_of_use(used, *nodes.first()?, largest.guard) + &kind_behind(behind.as_ref());
+        let is_explained_behind =
+            matches!(used, TimeUse::LostCall | TimeUse::Within(SpanKind::Backoff | SpanKind::GuardWait));
+        let detail = match is_explained_behind || condition == "." {
+            true => spaced(behind),
+            false => format!(
+                " The largest part was spent {}{condition}",
+                explainer.use_in_words(used, &nodes, largest.guard)
+            ),
+        };
+        Some((kind, format!("{took}: {words}.{detail}")))
     }
 
     /// The account of the calls that were lost, or after which callers backed off, on the critical paths of these operations.

@@ -27,6 +27,7 @@ impl HandlerNode {
                 Came::Refused(_) => return self.refuse(number, cx),
                 Came::Waits => {
                     cx.begin_wait(number);
+                    cx.record(job.span, Activity::EntryWaitBegan);
                     job.wait_ends = line.end_of_wait(now);
                     let deadline = if self.deadlines == Deadlines::Propagate { job.expires } else { u64::MAX };
                     let end = job.wait_ends.min(Time::from_nanos(deadline));
@@ -59,7 +60,7 @@ impl HandlerNode {
     pub(super) fn end_wait(&mut self, number: u64, cx: &mut Context<'_, Self>) {
         let Some(job) = self.jobs.get(number) else { return };
         let Some(line) = self.entry.get_mut(job.permits.len()) else { return };
-        cx.record(job.span, Activity::WaitedAtEntry);
+        cx.record(job.span, Activity::EntryWaitEnded);
         if self.deadlines == Deadlines::Propagate && job.expires < job.wait_ends.as_nanos() {
             line.leave(&number);
             self.drop_expired(number, EXPIRED_IN_LINE, cx);
@@ -85,7 +86,7 @@ impl HandlerNode {
             while let Some((number, permit)) = self.entry[place].next(now, &mut draws) {
                 let Some(job) = self.jobs.get_mut(number) else { continue };
                 cx.cancel_timer(HandlerTimer::Job(number));
-                cx.record(job.span, Activity::WaitedAtEntry);
+                cx.record(job.span, Activity::EntryWaitEnded);
                 job.permits.extend(permit);
                 let is_late = self.deadlines == Deadlines::Propagate && job.expires <= now.as_nanos();
                 match permit {
