@@ -313,9 +313,9 @@ fn mentions_of_kinds<'t>(text: &'t str, kinds: &[&str]) -> Vec<&'t str> {
 const NOT_ABOUT_KINDS: &[(&str, &str)] = &[
     ("scenario/clients", "single"),
     ("scenario/network", "queue"),
-    ("scenario/faults/links", "queue"),
-    ("scenario/expectations/standard", "queue"),
-    ("scenario/chaos/page", "majority_register"),
+    ("scenario/fields/faults/links", "queue"),
+    ("scenario/fields/expectations/standard", "queue"),
+    ("scenario/fields/chaos/page", "majority_register"),
     ("import/meaning", "queue"),
     ("check/expectation", "queue"),
     ("fault/links", "queue"),

@@ -40,7 +40,10 @@ fn families_and_parameters_are_described_as_in_the_schema() {
         let parameters = family.parameters.iter();
         described.extend(parameters.map(|it| ((family.name.to_owned(), it.name.to_owned()), it.says.to_owned())));
     }
-    assert_eq!(described, read, "`FAMILIES` in src/fault/ against the fields of the entries in src/scenario/faults/");
+    assert_eq!(
+        described, read,
+        "`FAMILIES` in src/fault/ against the fields of the entries in src/scenario/fields/faults/"
+    );
 }
 
 /// Five replicas, a client, and these faults.

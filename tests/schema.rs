@@ -1,6 +1,6 @@
 //! The schema of scenario files: committed, not stale, and of one mind with the reader.
 
-#[path = "../src/scenario/input/tests/validator.rs"]
+#[path = "../src/scenario/reader/input/tests/validator.rs"]
 mod validator;
 
 use std::path::{Path, PathBuf};

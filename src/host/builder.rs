@@ -9,21 +9,21 @@ use petgraph::visit::EdgeRef;
 
 use partita_kernel::{Agenda, Span, Streams, Time, Trace, stable_hash_str};
 
-use super::call::OpenCalls;
-use super::core::{CLIENT, Core, CoreDraws, CurrentEvent, NO_RECORD};
-use super::drive::DiskTiming;
-use super::measures::{Accumulators, KeyTable};
-use super::network::{Endpoint, Link, Network};
-use super::parts::{NodeParts, NodeState};
-use super::point::Point;
-use super::pool::Pool;
-use super::priorities::{Priorities, PrioritySettings};
-use super::readings::Readings;
-use super::record::{Census, Tag};
-use super::service::{Birth, ErasedService, ReplicaGroup};
-use super::sign::Lookouts;
-use super::simulation::{Limits, Simulation};
-use super::{ClockSync, DEFAULT_CAPACITY, Drift, Node, NodeId, Watch};
+use crate::calls::call::OpenCalls;
+use crate::core::{CLIENT, Core, CoreDraws, CurrentEvent, NO_RECORD};
+use crate::disk::drive::DiskTiming;
+use crate::network::priorities::{Priorities, PrioritySettings};
+use crate::network::{Endpoint, Link, Network};
+use crate::point::Point;
+use crate::pool::Pool;
+use crate::processes::parts::{NodeParts, NodeState};
+use crate::service::{Birth, ErasedService, ReplicaGroup};
+use crate::simulation::{Limits, Simulation};
+use crate::telemetry::measures::{Accumulators, KeyTable};
+use crate::telemetry::readings::Readings;
+use crate::telemetry::record::{Census, Tag};
+use crate::telemetry::sign::TriggerWatches;
+use crate::{ClockSync, DEFAULT_CAPACITY, Drift, Node, NodeId, Watch};
 
 /// A zone of the network (a rack, a data centre), as [`Builder::zone`] numbers them.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -55,7 +55,7 @@ pub struct HostSettings {
     pub clock_drift: Drift,
     /// How it keeps its clocks right; `None`: not at all.
     pub clock_sync: Option<ClockSync>,
-    /// After how long a process that has ended itself ([`super::Context::exit`]) is started again.
+    /// After how long a process that has ended itself ([`crate::Context::exit`]) is started again.
     pub restart_after: Span,
 }
 
@@ -207,12 +207,12 @@ impl Builder {
         self
     }
 
-    /// Switches a point of [`super::Context::maybe`] on, to be taken this many of 10^9 times.
+    /// Switches a point of [`crate::Context::maybe`] on, to be taken this many of 10^9 times.
     pub fn switch_on(&mut self, name: &str, ppb: u64) -> &mut Self {
         self.switch_on_between(name, ppb, Time::ZERO, Time::MAX)
     }
 
-    /// Switches a point of [`super::Context::maybe`] on from `start` to `stop`, which is no part of it.
+    /// Switches a point of [`crate::Context::maybe`] on from `start` to `stop`, which is no part of it.
     pub fn switch_on_between(&mut self, name: &str, ppb: u64, start: Time, stop: Time) -> &mut Self {
         self.maybes.insert(name.to_owned(), Point { start, stop, ..Point::always(ppb) });
         self
@@ -309,7 +309,7 @@ impl Builder {
         if let Some(settings) = self.priorities {
             network.faults.prioritize(Priorities::new(settings, self.seed));
         }
-        let directory = super::Directory::new(self.parts.iter().map(|part| part.name_hash).collect());
+        let directory = crate::Directory::new(self.parts.iter().map(|part| part.name_hash).collect());
         let mut core = Core {
             seed: self.seed,
             agenda: Agenda::default(),
@@ -344,7 +344,7 @@ impl Builder {
             directory,
             listed: BTreeMap::new(),
             limits_callers: false,
-            lookouts: Lookouts::default(),
+            lookouts: TriggerWatches::default(),
             client_turns: Vec::new(),
         };
         if self.keep_calls {

@@ -6,9 +6,9 @@
 
 use partita_kernel::{EventClass, Span, Time};
 
-use super::event::{Event, Packet};
-use super::tally::Touch;
-use super::{FaultId, NodeId, Passage, SentMessage, Simulation};
+use crate::event::{Event, Packet};
+use crate::telemetry::tally::Touch;
+use crate::{FaultId, NodeId, Passage, SentMessage, Simulation};
 
 /// A message that arrives next, and could arrive later.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -18,9 +18,9 @@ pub struct Delivery {
     pub from: NodeId,
     /// Its receiver.
     pub to: NodeId,
-    /// What it is, as [`super::MessageFault::kind`] has it.
+    /// What it is, as [`crate::MessageFault::kind`] has it.
     pub kind: &'static str,
-    /// Which one of its kind on this link, as [`super::MessageFault::nth`] counts.
+    /// Which one of its kind on this link, as [`crate::MessageFault::nth`] counts.
     pub nth: u64,
     /// When it was sent.
     pub sent: Time,

@@ -2,16 +2,16 @@
 
 use partita_kernel::{Draw, Purpose, Span, Stream};
 
-use super::call_packet::CallPacket;
-use super::clock_faults::ClockInfluence;
-use super::core::Core;
-use super::event::{Body, Outgoing};
-use super::pool::Pool;
-use super::record::Tag;
-use super::sign::SeenSign;
-use super::tally::Touch;
-use super::timers::{Deadline, Timers};
-use super::{
+use crate::calls::call_packet::CallPacket;
+use crate::clocks::clock_faults::ClockInfluence;
+use crate::clocks::timers::{Deadline, Timers};
+use crate::core::Core;
+use crate::event::{Body, Outgoing};
+use crate::pool::Pool;
+use crate::telemetry::record::Tag;
+use crate::telemetry::sign::SeenSign;
+use crate::telemetry::tally::Touch;
+use crate::{
     CallError, CallId, CausalContext, ComputationId, DiskId, DiskOperation, IdempotencyKey, Node, NodeId, NotDone,
     Reply, ReplyTo, Request, RequestId, RoleTaken, Terms, Trail, WallTime,
 };

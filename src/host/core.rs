@@ -8,22 +8,22 @@ use partita_kernel::{
     stable_hash, stable_hash_str,
 };
 
-use super::call::{OpenCall, OpenCalls};
-use super::call_packet::{CallPacket, Expiry};
-use super::clock_faults::ClockInfluence;
-use super::event::{Body, Event, Outgoing, Packet, Task, TimerHandle, class};
-use super::measures::{Accumulators, KeyTable};
-use super::network::{Network, next_ordinal};
-use super::parts::{NodeParts, NodeState};
-use super::point::Point;
-use super::pool::Pool;
-use super::readings::Readings;
-use super::record::{Census, Tag};
-use super::run_queue::{Job, JobEnd};
-use super::sign::Lookouts;
-use super::spans::SpanRecorder;
-use super::tally::{Tally, Touch};
-use super::{
+use crate::calls::call::{OpenCall, OpenCalls};
+use crate::calls::call_packet::{CallPacket, Expiry};
+use crate::clocks::clock_faults::ClockInfluence;
+use crate::event::{Body, Event, Outgoing, Packet, Task, TimerHandle, class};
+use crate::network::{Network, next_ordinal};
+use crate::point::Point;
+use crate::pool::Pool;
+use crate::processes::parts::{NodeParts, NodeState};
+use crate::processes::run_queue::{Job, JobEnd};
+use crate::telemetry::measures::{Accumulators, KeyTable};
+use crate::telemetry::readings::Readings;
+use crate::telemetry::record::{Census, Tag};
+use crate::telemetry::sign::TriggerWatches;
+use crate::telemetry::spans::SpanRecorder;
+use crate::telemetry::tally::{Tally, Touch};
+use crate::{
     Breach, CallError, CallId, Directory, DiskOperation, DropCause, FaultId, GuardAccount, IdempotencyKey, NodeId,
     Reply, Request, RoleTaken, Stamp, Terms, Violation,
 };
@@ -61,7 +61,7 @@ pub enum End {
     BudgetSpent,
     /// The numbers of the pending events ran out: 2^36 events, or 2^24 pending at once.
     NumbersExhausted,
-    /// The flag was set by which the run can be called off ([`Simulation::cancelled_by`](super::Simulation::cancelled_by)).
+    /// The flag was set by which the run can be called off ([`Simulation::cancelled_by`](crate::Simulation::cancelled_by)).
     Cancelled,
     /// A node's code panicked.
     Panic {
@@ -120,14 +120,14 @@ pub(crate) struct Core {
     /// The record of requests, if it is kept.
     pub(crate) spans: Option<Box<SpanRecorder>>,
     pub(crate) directory: Directory,
-    /// By service that has a list: see [`super::Simulation::listed`].
+    /// By service that has a list: see [`crate::Simulation::listed`].
     pub(crate) listed: BTreeMap<String, u32>,
     pub(crate) streams: Streams,
     pub(crate) shuffle_ties: bool,
-    /// The points of [`super::Context::maybe`] that are switched on.
+    /// The points of [`crate::Context::maybe`] that are switched on.
     pub(crate) maybes: BTreeMap<String, Point>,
     pub(crate) draws: CoreDraws,
-    /// How often each thing was left to [`super::Context::chance`].
+    /// How often each thing was left to [`crate::Context::chance`].
     pub(crate) chances: KeyTable,
     /// The work of the guards of processes that have crashed.
     pub(crate) accounts: Vec<(NodeId, GuardAccount)>,
@@ -135,7 +135,7 @@ pub(crate) struct Core {
     pub(crate) readings: Readings,
     /// Whether some nodes accept requests of certain nodes only.
     pub(crate) limits_callers: bool,
-    pub(crate) lookouts: Lookouts,
+    pub(crate) lookouts: TriggerWatches,
     /// Clients that have crashed or started again, until they are asked for.
     pub(crate) client_turns: Vec<(NodeId, bool)>,
 }
@@ -536,7 +536,7 @@ impl Core {
         part.stream.get_or_insert_with(|| open_stream(streams, NODE_STREAM, &part.name, part.incarnation))
     }
 
-    /// See [`super::Context::chance`]; `service` is given by its first replica.
+    /// See [`crate::Context::chance`]; `service` is given by its first replica.
     pub(crate) fn chance(
         &mut self,
         service: u32,

@@ -2,7 +2,7 @@
 
 use partita_kernel::{EventClass, Span};
 
-use super::{CallError, CallId, CausalContext, ComputationId, DiskId, DiskResult, FaultId, NodeId, Reply};
+use crate::{CallError, CallId, CausalContext, ComputationId, DiskId, DiskResult, FaultId, NodeId, Reply};
 
 /// The classes of events: at one instant, lower classes happen first. This order is a documented guarantee.
 pub mod class {

@@ -29,55 +29,24 @@
 //! Absent here: JSON, scenarios, checkers, and any kind of store. Clients are ends of links without a process;
 //! layer 4 decides what they do.
 
-mod accounts;
-mod ailments;
 mod builder;
-mod call;
-mod call_packet;
+mod calls;
 mod choice;
-mod clock;
-mod clock_faults;
-mod clock_sync;
-mod computations;
+mod clocks;
 mod context;
 mod core;
-mod counts;
-mod dials;
-mod directory;
 mod disk;
-mod disk_faults;
-mod disturb;
-mod drive;
 mod event;
-mod footprint;
-mod life;
-mod link_faults;
-mod links;
-mod measures;
-mod message_log;
 mod network;
 mod node;
 mod node_set;
-mod ordinals;
-mod parking;
-mod parts;
 mod point;
 mod pool;
-mod priorities;
-mod readings;
-mod record;
-mod request;
-mod run_queue;
+mod processes;
 mod service;
-mod sign;
 mod simulation;
-mod spans;
-mod stamps;
-mod tally;
-mod terms;
-mod timers;
-mod uptime;
-mod watch;
+mod switches;
+mod telemetry;
 
 #[cfg(test)]
 mod tests;
@@ -86,53 +55,55 @@ mod tests;
 #[cfg(test)]
 extern crate self as partita_host;
 
-pub use accounts::{GuardAccount, StateTime};
-pub use ailments::{MemoryLimit, PanicOn, PlantedPanic};
 pub use builder::{BuildError, Builder, HostSettings, MOST_ZONES, ZoneId};
-pub use call::{CallError, CallId, Exchange, Notice, ReplyTo, RequestId, Trail};
+pub use calls::call::{CallError, CallId, Exchange, Notice, ReplyTo, RequestId, Trail};
+pub use calls::directory::Directory;
+pub use calls::request::{Key, NotDone, QueuedRequest, Reply, Request, Value};
+pub use calls::terms::{CausalContext, IdempotencyKey, Terms};
 pub use choice::Delivery;
-pub use clock::{Clock, Drift, WALL_EPOCH_NANOS, WallTime};
-pub use clock_sync::ClockSync;
-pub use computations::ComputationId;
+pub use clocks::clock::{Clock, Drift, WALL_EPOCH_NANOS, WallTime};
+pub use clocks::clock_sync::ClockSync;
+pub use clocks::stamps::Stamp;
 pub use context::Context;
 pub use core::End;
-pub use dials::SwitchId;
-pub use directory::Directory;
+pub use disk::disk_faults::{DiskAccess, DiskFault};
+pub use disk::drive::DiskTiming;
 pub use disk::{
     CrashKeeps, CrashLoss, DEFAULT_CAPACITY, Disk, DiskError, DiskOperation, DiskOutput, DiskResult, LARGEST_FILE,
     SECTOR_BYTES,
 };
-pub use disk_faults::{DiskAccess, DiskFault};
-pub use drive::DiskTiming;
 pub use event::class;
-#[doc(hidden)]
-pub use footprint::Footprint;
-pub use life::{CrashSettings, FaultId};
-pub use links::{BurstLoss, ConnectionFault, Cut, CutAt, LinkFault, Links, MessageDeed, MessageFault, OldPlace};
-#[doc(hidden)]
-pub use measures::{CallCounts, EarlyAnswer};
-pub use measures::{MessageEvent, ReplicaLoad};
-pub use message_log::{Passage, SentMessage};
+pub use network::links::{
+    BurstLoss, ConnectionFault, Cut, CutAt, LinkFault, Links, MessageDeed, MessageFault, OldPlace,
+};
+pub use network::message_log::{Passage, SentMessage};
+pub use network::priorities::PrioritySettings;
 pub use network::{DropCause, Link};
 pub use node::{Message, Node, NodeId, View};
 pub use node_set::NodeSet;
 pub use point::Point;
-pub use priorities::PrioritySettings;
-#[doc(hidden)]
-pub use readings::RUN_QUEUE;
-pub use readings::{COMPUTED, EXPIRED_AT_WORK, FOR_CORE, MESSAGES, REQUESTS, WAITED, WAITING};
-pub use record::{Census, Tag};
-pub use request::{Key, NotDone, QueuedRequest, Reply, Request, Value};
+pub use processes::ailments::{MemoryLimit, PanicOn, PlantedPanic};
+pub use processes::computations::ComputationId;
+pub use processes::life::{CrashSettings, FaultId};
 pub use service::Birth;
-pub use sign::{Lookout, Sign};
 pub use simulation::{Limits, Simulation, Step};
-pub use spans::{Activity, SpanId};
+pub use switches::SwitchId;
+pub use telemetry::accounts::{GuardAccount, StateTime};
 #[doc(hidden)]
-pub use spans::{CallLoss, RequestSpan, SpanKind, SpanOutcome, SpanTrees};
-pub use stamps::Stamp;
-pub use tally::{Tally, Touch};
-pub use terms::{CausalContext, IdempotencyKey, Terms};
-pub use watch::{Breach, Invariants, RoleTaken, Violation, Watch};
+pub use telemetry::footprint::Footprint;
+#[doc(hidden)]
+pub use telemetry::measures::{CallCounts, EarlyAnswer};
+pub use telemetry::measures::{MessageEvent, ReplicaLoad};
+#[doc(hidden)]
+pub use telemetry::readings::RUN_QUEUE;
+pub use telemetry::readings::{COMPUTED, EXPIRED_AT_WORK, FOR_CORE, MESSAGES, REQUESTS, WAITED, WAITING};
+pub use telemetry::record::{Census, Tag};
+pub use telemetry::sign::{Lookout, Sign};
+pub use telemetry::spans::{Activity, SpanId};
+#[doc(hidden)]
+pub use telemetry::spans::{CallLoss, RequestSpan, SpanKind, SpanOutcome, SpanTrees};
+pub use telemetry::tally::{Tally, Touch};
+pub use telemetry::watch::{Breach, Invariants, RoleTaken, Violation, Watch};
 
 /// A disk operation that a node has started.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -6,7 +6,7 @@ use std::hash::Hash;
 
 use partita_kernel::Time;
 
-use super::{
+use crate::{
     CallError, CallId, ComputationId, Context, DiskId, DiskResult, GuardAccount, Key, Reply, Request, RequestId,
     Value,
 };
@@ -44,7 +44,7 @@ pub trait Node: Clone + 'static {
     /// replies that the request is unsupported.
     fn request(&mut self, id: RequestId, request: &Request, cx: &mut Context<'_, Self>) {
         let _ = request;
-        cx.reply(id, Reply::NotDone(super::NotDone::Unsupported));
+        cx.reply(id, Reply::NotDone(crate::NotDone::Unsupported));
     }
 
     /// The answer to [`Context::call`], or why there is none.

@@ -2,7 +2,7 @@
 
 use std::hash::{Hash, Hasher};
 
-use super::NodeId;
+use crate::NodeId;
 
 /// A set of nodes.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

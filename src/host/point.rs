@@ -7,11 +7,11 @@
 
 use partita_kernel::{Draw, Time, stable_hash_str};
 
-use super::core::Core;
-use super::record::Tag;
-use super::{NodeId, Simulation};
+use crate::core::Core;
+use crate::telemetry::record::Tag;
+use crate::{NodeId, Simulation};
 
-/// A point of [`super::Context::maybe`] that is switched on.
+/// A point of [`crate::Context::maybe`] that is switched on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Point {
@@ -68,7 +68,7 @@ impl Core {
 }
 
 impl Simulation {
-    /// The points of [`super::Context::maybe`] that are switched on, by name.
+    /// The points of [`crate::Context::maybe`] that are switched on, by name.
     pub fn maybes(&self) -> impl Iterator<Item = (&str, Point)> {
         self.core.maybes.iter().map(|(name, &point)| (name.as_str(), point))
     }

@@ -10,14 +10,14 @@ use std::sync::Arc;
 
 use partita_kernel::{Time, stable_hash, stable_hash_str};
 
-use super::core::{Bodies, Core};
-use super::event::{Packet, TimerHandle};
-use super::pool::Pool;
-use super::record::Tag;
-use super::sign::SeenSign;
-use super::timers::Timers;
-use super::watch::{Watch, Watcher};
-use super::{
+use crate::clocks::timers::Timers;
+use crate::core::{Bodies, Core};
+use crate::event::{Packet, TimerHandle};
+use crate::pool::Pool;
+use crate::telemetry::record::Tag;
+use crate::telemetry::sign::SeenSign;
+use crate::telemetry::watch::{Watch, Watcher};
+use crate::{
     CallError, CallId, CausalContext, ComputationId, Context, DiskId, DiskResult, GuardAccount, Message, Node,
     NodeId, Reply, Request, RequestId, Terms, View,
 };

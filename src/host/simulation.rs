@@ -8,18 +8,18 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use partita_kernel::{EventClass, Span, Time, stable_hash};
 
-use super::call_packet::{CallPacket, Expiry, said};
-use super::core::{Bodies, CLIENT, Core, CoreDraws, CurrentEvent, End, NO_RECORD};
-use super::event::{Body, Event, Packet, Task, class};
-use super::footprint::Usage;
-use super::measures::Accumulators;
-use super::parts::{NodeParts, NodeState};
-use super::point::Point;
-use super::record::{Census, Tag};
-use super::service::{ErasedService, NoBodies};
-use super::sign::SeenSign;
-use super::spans::SpanRecorder;
-use super::{
+use crate::calls::call_packet::{CallPacket, Expiry, said};
+use crate::core::{Bodies, CLIENT, Core, CoreDraws, CurrentEvent, End, NO_RECORD};
+use crate::event::{Body, Event, Packet, Task, class};
+use crate::point::Point;
+use crate::processes::parts::{NodeParts, NodeState};
+use crate::service::{ErasedService, NoBodies};
+use crate::telemetry::footprint::Usage;
+use crate::telemetry::measures::Accumulators;
+use crate::telemetry::record::{Census, Tag};
+use crate::telemetry::sign::SeenSign;
+use crate::telemetry::spans::SpanRecorder;
+use crate::{
     CallError, CallId, CausalContext, DropCause, NodeId, NodeSet, Notice, Reply, ReplyTo, Request, RequestId, Terms,
 };
 
@@ -92,7 +92,7 @@ pub enum Step {
     Ended(End),
 }
 
-/// A simulation: hosts, nodes, network and what is pending. Built by [`super::Builder`].
+/// A simulation: hosts, nodes, network and what is pending. Built by [`crate::Builder`].
 ///
 /// A clone goes on as the original would.
 #[derive(Clone)]

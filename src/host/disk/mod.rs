@@ -18,6 +18,8 @@
 mod content;
 mod crash;
 mod damage;
+pub(crate) mod disk_faults;
+pub(crate) mod drive;
 mod image;
 #[cfg(test)]
 mod tests;

@@ -4,11 +4,11 @@ use std::borrow::Cow;
 
 use partita_kernel::{Trace, stable_hash};
 
-use super::super::event::{Event, Task};
-use super::super::message_log::MessageLog;
-use super::super::record::Census;
-use super::super::{Exchange, FaultId, NodeId, Notice, Request, RoleTaken, SentMessage, Tally, View, Violation};
 use super::Simulation;
+use crate::event::{Event, Task};
+use crate::network::message_log::MessageLog;
+use crate::telemetry::record::Census;
+use crate::{Exchange, FaultId, NodeId, Notice, Request, RoleTaken, SentMessage, Tally, View, Violation};
 
 impl Simulation {
     /// The name of a node.
@@ -129,13 +129,13 @@ impl Simulation {
     }
 
     /// Every call of a client or a node and what came of it, in the order in which they were made, if the simulation was built to
-    /// [keep them](super::super::Builder::keep_calls).
+    /// [keep them](crate::Builder::keep_calls).
     #[must_use]
     pub fn exchanges(&self) -> &[Exchange] {
         self.core.calls.exchanges()
     }
 
-    /// The notices that have arrived, in the order of time: see [`Context::notify`](super::super::Context::notify).
+    /// The notices that have arrived, in the order of time: see [`Context::notify`](crate::Context::notify).
     #[must_use]
     pub fn notices(&self) -> &[Notice] {
         self.core.calls.notices()

@@ -17,9 +17,9 @@ use std::collections::BTreeMap;
 use partita_kernel::{Span, Time};
 
 use self::actors::{Actor, Heard, Play, Word, actors, ms};
-use super::record::Tag;
-use super::tally::Touch;
-use super::{
+use crate::telemetry::record::Tag;
+use crate::telemetry::tally::Touch;
+use crate::{
     Builder, CrashKeeps, CrashSettings, End, FaultId, HostSettings, Link, NodeId, Reply, Request, Simulation, Step,
     ZoneId, class,
 };

@@ -1,0 +1,327 @@
+//! Calls between services: one request to one node, one answer or none.
+//!
+//! Choosing a replica, trying another and retrying are the caller's business (`partita::call`).
+
+use std::fmt;
+use std::sync::Arc;
+
+use partita_kernel::{EventId, Table, Time};
+
+use crate::{Clock, IdempotencyKey, NodeId, Reply, Request, Terms};
+
+/// A call that a node or a client has open.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct CallId(pub(crate) u64);
+
+impl CallId {
+    /// The call with this number in the trace.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn from_number(number: u64) -> Self {
+        Self(number)
+    }
+
+    /// Its number in the run, as records of the trace have it.
+    #[must_use]
+    pub const fn number(self) -> u64 {
+        self.0
+    }
+
+    /// The call that a message was part of which died, by its label in the trace.
+    #[doc(hidden)]
+    pub fn of_dropped(label: &str) -> Option<Self> {
+        let (_, said) = label.split_once('\t')?;
+        let (number, _) = said.strip_prefix("call ")?.split_once(':')?;
+        number.parse().ok().map(Self)
+    }
+}
+
+impl From<CallId> for u64 {
+    fn from(call: CallId) -> Self {
+        call.0
+    }
+}
+
+/// A request that a node has to answer. Hand it to [`crate::Context::reply`], once.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct RequestId {
+    pub(crate) call: CallId,
+    pub(crate) from: NodeId,
+}
+
+impl RequestId {
+    /// Who asks.
+    #[must_use]
+    pub const fn from(self) -> NodeId {
+        self.from
+    }
+}
+
+/// Why a call has no reply.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[non_exhaustive]
+pub enum CallError {
+    /// No process listened: the request certainly had no effect.
+    Refused,
+    /// The process died after it had received the request: it may have had an effect.
+    Reset,
+    /// No answer came in time: the request may have had an effect, or may still have one.
+    Timeout,
+}
+
+impl CallError {
+    /// Whether the request certainly had no effect.
+    #[must_use]
+    pub const fn certainly_not_done(self) -> bool {
+        matches!(self, Self::Refused)
+    }
+
+    /// Its name in traces and histories.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Refused => "refused",
+            Self::Reset => "reset",
+            Self::Timeout => "timeout",
+        }
+    }
+}
+
+impl fmt::Display for CallError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Refused => "the connection was refused",
+            Self::Reset => "the connection was reset",
+            Self::Timeout => "no answer in time",
+        })
+    }
+}
+
+/// The client to notify when a request is done ([`Context::notify`](crate::Context::notify)), and the key of that request.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
+pub struct ReplyTo {
+    /// A client.
+    pub client: NodeId,
+    /// The key of its request.
+    pub key: IdempotencyKey,
+}
+
+/// The path of a request so far, as headers would carry it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
+pub struct Trail {
+    /// The client to notify when the work is done.
+    pub reply_to: Option<ReplyTo>,
+    /// How many services have passed it on.
+    pub hops: u32,
+}
+
+/// What the host remembers of an open call.
+#[derive(Clone, Debug)]
+pub(crate) struct OpenCall {
+    pub(crate) caller: NodeId,
+    pub(crate) callee: NodeId,
+    /// The record of the event at which it was made.
+    pub(crate) cause: u64,
+    /// What the caller knows the call by, handed back with the answer.
+    pub(crate) tag: u64,
+    /// When the caller gives up, on its monotonic clock.
+    pub(crate) gives_up: u64,
+    /// The instant of that if the clock does not change, and its event.
+    pub(crate) deadline: Option<(Time, EventId)>,
+    /// Whether the callee's process has the request: a crash then resets the connection.
+    pub(crate) received: bool,
+}
+
+/// A call and its result, as [`Simulation::exchanges`](crate::Simulation::exchanges) lists them.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
+pub struct Exchange {
+    /// Who asked.
+    pub caller: NodeId,
+    /// The node that was asked.
+    pub callee: NodeId,
+    /// What was asked, and on which terms.
+    pub asked: Arc<(Request, Terms)>,
+    /// When.
+    pub made: Time,
+    /// When the caller learned the answer, or that there is none; `None` if the call was open at the end or the caller died.
+    pub ended: Option<(Time, Result<Reply, CallError>)>,
+    /// When the node answered; `None` if it has not, or has only refused.
+    pub answered: Option<Time>,
+    /// The request for which it was made, if the caller has said so.
+    pub reply_to: Option<ReplyTo>,
+}
+
+/// A notice after an early answer ([`Context::notify`](crate::Context::notify)), as it arrived.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
+pub struct Notice {
+    /// Who was told, and of which request.
+    pub to: ReplyTo,
+    /// When.
+    pub at: Time,
+}
+
+/// The open calls.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct OpenCalls {
+    open: Table<CallId, OpenCall>,
+    made: u64,
+    /// The version of the callers' code that matters to those who handle a request, where it has one.
+    versions: Table<CallId, u32>,
+    /// The trails of open calls, where the callers have told them.
+    trails: Table<CallId, Trail>,
+    /// Every call by its number, if they are kept.
+    exchanges: Option<Vec<Exchange>>,
+    notices: Vec<Notice>,
+}
+
+impl OpenCalls {
+    pub(crate) fn open(&mut self, call: OpenCall) -> CallId {
+        let id = CallId(self.made);
+        self.made += 1;
+        self.open.insert(id, call);
+        id
+    }
+
+    /// Keeps every call from now on.
+    pub(crate) fn keep(&mut self) {
+        self.exchanges = Some(Vec::new());
+    }
+
+    /// Notes what the call that was made last asks.
+    pub(crate) fn note_asked(
+        &mut self,
+        (caller, callee): (NodeId, NodeId),
+        asked: &Arc<(Request, Terms)>,
+        made: Time,
+    ) {
+        if let Some(exchanges) = &mut self.exchanges {
+            exchanges.push(Exchange {
+                caller,
+                callee,
+                asked: Arc::clone(asked),
+                made,
+                ended: None,
+                answered: None,
+                reply_to: None,
+            });
+        }
+    }
+
+    /// Notes what came of a call.
+    pub(crate) fn note_ended(&mut self, id: CallId, at: Time, result: &Result<Reply, CallError>) {
+        if let Some(exchange) = self.exchange(id) {
+            exchange.ended = Some((at, result.clone()));
+        }
+    }
+
+    /// Notes that a node has done what a call asked for.
+    pub(crate) fn note_answered(&mut self, id: CallId, at: Time, reply: &Reply) {
+        if let Some(exchange) = self.exchange(id)
+            && !matches!(reply, Reply::NotDone(_))
+        {
+            exchange.answered = Some(at);
+        }
+    }
+
+    /// Notes a notice that has arrived.
+    pub(crate) fn note_notice(&mut self, notice: Notice) {
+        self.notices.push(notice);
+    }
+
+    pub(crate) fn notices(&self) -> &[Notice] {
+        &self.notices
+    }
+
+    fn exchange(&mut self, id: CallId) -> Option<&mut Exchange> {
+        self.exchanges.as_mut()?.get_mut(usize::try_from(id.0).unwrap_or(usize::MAX))
+    }
+
+    pub(crate) fn exchanges(&self) -> &[Exchange] {
+        self.exchanges.as_deref().unwrap_or_default()
+    }
+
+    /// Says in which version a call speaks.
+    pub(crate) fn speak(&mut self, id: CallId, version: u32) {
+        self.versions.insert(id, version);
+    }
+
+    /// Says what the request of a call has passed.
+    pub(crate) fn leave_trail(&mut self, id: CallId, trail: Trail) {
+        self.trails.insert(id, trail);
+        self.exchange(id).into_iter().for_each(|exchange| exchange.reply_to = trail.reply_to);
+    }
+
+    pub(crate) fn trail(&self, id: CallId) -> Option<Trail> {
+        self.trails.get(id).copied()
+    }
+
+    pub(crate) fn version(&self, id: CallId) -> u32 {
+        self.versions.get(id).copied().unwrap_or_default()
+    }
+
+    pub(crate) fn take_exchanges(&mut self) -> Vec<Exchange> {
+        self.exchanges.take().unwrap_or_default()
+    }
+
+    pub(crate) fn get_mut(&mut self, id: CallId) -> Option<&mut OpenCall> {
+        self.open.get_mut(id)
+    }
+
+    pub(crate) const fn open_count(&self) -> u64 {
+        self.open.len() as u64
+    }
+
+    pub(crate) fn is_open(&self, id: CallId) -> bool {
+        self.open.get(id).is_some()
+    }
+
+    pub(crate) fn close(&mut self, id: CallId) -> Option<OpenCall> {
+        self.trails.remove(id);
+        self.open.remove(id)
+    }
+
+    /// Every open call, in the order in which they were made.
+    fn all(&self) -> impl Iterator<Item = (CallId, &OpenCall)> {
+        self.open.sorted().into_iter().map(|(id, call)| (CallId(id), call))
+    }
+
+    /// Closes every call of a caller.
+    pub(crate) fn close_all_of(&mut self, caller: NodeId) -> Vec<OpenCall> {
+        let ids: Vec<_> = self.all().filter(|(_, call)| call.caller == caller).map(|(id, _)| id).collect();
+        ids.into_iter().filter_map(|id| self.open.remove(id)).collect()
+    }
+
+    /// The calls of a caller that it gives up at another instant by this clock: call, old event, new instant.
+    pub(crate) fn moved(&self, caller: NodeId, clock: &Clock, now: Time) -> Vec<(CallId, EventId, Time)> {
+        let moved = |(id, call): (CallId, &OpenCall)| {
+            let (before, event) = call.deadline?;
+            let at = clock.when_monotonic(now, call.gives_up);
+            (at != before).then_some((id, event, at))
+        };
+        self.all().filter(|(_, call)| call.caller == caller).filter_map(moved).collect()
+    }
+
+    /// Every open call, with its caller and its target.
+    pub(crate) fn ends(&self) -> impl Iterator<Item = (CallId, NodeId, NodeId)> {
+        self.all().map(|(id, call)| (id, call.caller, call.callee))
+    }
+
+    /// The open calls whose request this node has received, with their callers.
+    pub(crate) fn received_by(&self, callee: NodeId) -> Vec<(CallId, NodeId)> {
+        let received = |call: &&OpenCall| call.received && call.callee == callee;
+        self.all().filter(|(_, call)| received(call)).map(|(id, call)| (id, call.caller)).collect()
+    }
+
+    pub(crate) fn clear(&mut self) {
+        self.open.clear();
+        self.versions.clear();
+        self.trails.clear();
+        self.made = 0;
+        self.exchanges.iter_mut().for_each(Vec::clear);
+        self.notices.clear();
+    }
+}

@@ -1,0 +1,133 @@
+//! Service discovery: what callers know about the replicas of other services.
+
+use std::fmt;
+use std::ops::Range;
+use std::sync::Arc;
+
+use partita_kernel::stable_hash;
+
+use crate::{Context, Key, Node, NodeId, NodeSet, Request, Simulation};
+
+/// What callers know about the replicas of all services, at one instant.
+///
+/// It is a snapshot that is cheap to clone and to compare. The default lists every replica and knows no names.
+#[derive(Clone, Default)]
+pub struct Directory(Arc<DirectoryEntries>);
+
+/// Decides whether a request has to reach the leader of a service.
+type LeaderRule = Arc<dyn Fn(&Request) -> bool + Send + Sync>;
+
+#[derive(Clone, Default)]
+struct DirectoryEntries {
+    /// The hash of each node's name.
+    names: Arc<[u64]>,
+    unlisted: NodeSet,
+    /// The rule of each service, with the numbers of its replicas.
+    leader_rules: Vec<(Range<u32>, LeaderRule)>,
+}
+
+impl Directory {
+    pub(crate) fn new(names: Arc<[u64]>) -> Self {
+        Self(Arc::new(DirectoryEntries { names, ..DirectoryEntries::default() }))
+    }
+
+    /// Whether callers send requests to a replica. One that is parked, starting or draining is not listed; one that has crashed is.
+    #[must_use]
+    pub fn is_listed(&self, replica: NodeId) -> bool {
+        !self.0.unlisted.contains(replica)
+    }
+
+    /// Whether a request has to reach the leader of the service of `replica`, if that service has one.
+    #[must_use]
+    pub fn needs_leader(&self, replica: NodeId, request: &Request) -> bool {
+        let rule = self.0.leader_rules.iter().find(|(replicas, _)| replicas.contains(&replica.0));
+        rule.is_none_or(|(_, rule)| rule(request))
+    }
+
+    /// The score of a replica for an object in rendezvous hashing: the object belongs to the replica with the highest one. It depends
+    /// on the replica's name, and not on the other services of a scenario.
+    #[must_use]
+    pub fn affinity(&self, key: Option<Key>, replica: NodeId) -> u64 {
+        let key = key.map(|key| key.0);
+        self.0
+            .names
+            .get(replica.0 as usize)
+            .map_or_else(|| stable_hash(&(key, replica.0)), |name| stable_hash(&(key, name)))
+    }
+
+    /// Lists all replicas again.
+    pub(crate) fn reset(&mut self) {
+        Arc::make_mut(&mut self.0).unlisted = NodeSet::default();
+    }
+}
+
+impl PartialEq for Directory {
+    /// Two directories are equal if they are the same snapshot.
+    fn eq(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.0, &other.0)
+    }
+}
+
+impl fmt::Debug for Directory {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Directory").field("unlisted", &self.0.unlisted).finish_non_exhaustive()
+    }
+}
+
+impl Simulation {
+    /// What callers know now.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn client_directory(&self) -> &Directory {
+        &self.core.directory
+    }
+
+    /// Declares which requests have to reach the leader of a service; by default all do.
+    #[doc(hidden)]
+    pub fn declare_leader_rule(&mut self, service: &str, rule: impl Fn(&Request) -> bool + Send + Sync + 'static) {
+        if let Some(&(first, count)) = self.core.services.get(service) {
+            Arc::make_mut(&mut self.core.directory.0).leader_rules.push((first..first + count, Arc::new(rule)));
+        }
+    }
+
+    /// Lists only these replicas of a service.
+    #[doc(hidden)]
+    pub fn list_replicas(&mut self, service: &str, listed: &NodeSet) {
+        let (replicas, mut prefix) = (self.replicas(service), 0);
+        let unlisted = &mut Arc::make_mut(&mut self.core.directory.0).unlisted;
+        for (count, replica) in (1..).zip(replicas) {
+            if listed.contains(replica) {
+                unlisted.remove(replica);
+                prefix = count;
+            } else {
+                unlisted.insert(replica);
+            }
+        }
+        self.core.listed.insert(service.to_owned(), prefix);
+    }
+
+    /// Lets callers know only the first replicas of a service, up to this number.
+    pub fn list(&mut self, service: &str, count: u32) {
+        self.list_replicas(service, &self.replicas(service).take(count as usize).collect());
+    }
+
+    /// The length of the shortest prefix of a service's replicas that contains all listed ones; `None` if it has no list.
+    #[must_use]
+    pub fn listed(&self, service: &str) -> Option<usize> {
+        self.core.listed.get(service).map(|&count| count as usize)
+    }
+}
+
+impl<N: Node> Context<'_, N> {
+    /// What this node knows about the replicas of other services.
+    #[must_use]
+    pub const fn directory(&self) -> &Directory {
+        &self.core.directory
+    }
+
+    /// As [`Simulation::listed`]. [`Self::directory`] is exact.
+    #[must_use]
+    pub fn listed(&self, service: &str) -> Option<usize> {
+        self.core.listed.get(service).map(|&count| count as usize)
+    }
+}

@@ -1,0 +1,7 @@
+//! Calls between services: requests, replies, their metadata, and service discovery.
+
+pub(crate) mod call;
+pub(crate) mod call_packet;
+pub(crate) mod directory;
+pub(crate) mod request;
+pub(crate) mod terms;

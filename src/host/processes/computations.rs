@@ -1,0 +1,266 @@
+//! Computations: work that takes a core of the node's machine while the node goes on handling events.
+//!
+//! An event loop beside as many workers as there are cores: callbacks never wait for a computation, so a saturated
+//! node still refuses requests and hears its timers. [`Context::work`](crate::Context::work) is the other thing: the
+//! node itself is busy, and everything else waits.
+//!
+//! The guards that exist for overload would fail in a service that is saturated by `work`: it could neither refuse a
+//! request nor notice a timeout. The price is a second model of a processor; `work` is right for the short handlers of
+//! a store.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use partita_kernel::{EventId, Span, Time};
+
+use crate::core::{Core, scale};
+use crate::event::{Event, Task, class};
+use crate::telemetry::readings::{COMPUTED, FOR_CORE, ReadingKind};
+use crate::{NodeId, Simulation};
+
+/// A computation that a node has asked for with [`Context::compute`](crate::Context::compute).
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct ComputationId(pub(crate) u64);
+
+impl From<ComputationId> for u64 {
+    fn from(computation: ComputationId) -> Self {
+        computation.0
+    }
+}
+
+/// The computations of one machine.
+#[derive(Clone, Debug)]
+pub(crate) struct Computations {
+    /// How many run at once.
+    cores: u32,
+    asked: u64,
+    running: BTreeMap<ComputationId, RunningComputation>,
+    /// In the order in which they were asked for.
+    waiting: VecDeque<WaitingComputation>,
+    /// By what time of the node's monotonic clock some of them have to begin.
+    limits: BTreeMap<ComputationId, u64>,
+    /// Those that began too late, and so took no time.
+    skipped: BTreeSet<ComputationId>,
+    /// For how long cores have computed, without what still runs.
+    busy: Span,
+    is_paused: bool,
+}
+
+#[derive(Clone, Debug)]
+struct WaitingComputation {
+    id: ComputationId,
+    work: Span,
+    asked: Time,
+    /// The record of the handler that asked.
+    cause: u64,
+}
+
+#[derive(Clone, Debug)]
+struct RunningComputation {
+    cause: u64,
+    cost: Span,
+    ends: ComputationEnds,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum ComputationEnds {
+    At(Time, Option<EventId>),
+    /// After so much more computing, once the node goes on.
+    AfterPause(Span),
+}
+
+impl Computations {
+    pub(crate) const fn new(cores: u32) -> Self {
+        Self {
+            cores,
+            asked: 0,
+            running: BTreeMap::new(),
+            waiting: VecDeque::new(),
+            limits: BTreeMap::new(),
+            skipped: BTreeSet::new(),
+            busy: Span::ZERO,
+            is_paused: false,
+        }
+    }
+
+    pub(crate) const fn number(&mut self) -> ComputationId {
+        self.asked += 1;
+        ComputationId(self.asked)
+    }
+
+    /// Gives a computation a time of the node's monotonic clock: if it begins later, it takes no time.
+    pub(crate) fn limit(&mut self, id: ComputationId, until: u64) {
+        self.limits.insert(id, until);
+    }
+
+    /// Whether a computation that has ended began too late, and so took no time. It is forgotten with the answer.
+    pub(crate) fn was_skipped(&mut self, id: ComputationId) -> bool {
+        self.skipped.remove(&id)
+    }
+
+    /// The number of computations that are running and not paused.
+    pub(crate) fn running(&self) -> u64 {
+        if self.is_paused { 0 } else { self.running.len() as u64 }
+    }
+
+    /// When each waiting computation was asked for.
+    pub(crate) fn waiting_since(&self) -> impl Iterator<Item = Time> {
+        self.waiting.iter().map(|waiting| waiting.asked)
+    }
+
+    /// The computation that begins next, if a core is free.
+    fn next(&mut self) -> Option<WaitingComputation> {
+        if self.is_paused || self.running.len() >= self.cores as usize {
+            return None;
+        }
+        self.waiting.pop_front()
+    }
+
+    /// How much a pause holds.
+    pub(crate) fn held(&self) -> u64 {
+        (self.running.len() + self.waiting.len()) as u64
+    }
+
+    fn pending(&self) -> impl Iterator<Item = EventId> + '_ {
+        self.running.values().filter_map(|running| match running.ends {
+            ComputationEnds::At(_, event) => event,
+            ComputationEnds::AfterPause(_) => None,
+        })
+    }
+
+    /// Drops everything, as a crash does. What the cores have done is not taken back.
+    fn clear(&mut self) {
+        self.running.clear();
+        self.waiting.clear();
+        self.limits.clear();
+        self.skipped.clear();
+    }
+
+    pub(crate) fn reset(&mut self) {
+        *self = Self::new(self.cores);
+    }
+}
+
+impl Core {
+    /// Lets a computation begin, or wait for a core.
+    pub(crate) fn compute(&mut self, node: NodeId, id: ComputationId, work: Span) {
+        let (cause, asked) = (self.moment.record, self.now());
+        self.part(node).computations.waiting.push_back(WaitingComputation { id, work, asked, cause });
+        self.begin_computations(node);
+        self.measure_computations(node);
+    }
+
+    /// Takes back a computation that has not begun, and returns whether there was one.
+    pub(crate) fn take_back(&mut self, node: NodeId, id: ComputationId) -> bool {
+        let computations = &mut self.part(node).computations;
+        computations.limits.remove(&id);
+        let place = computations.waiting.iter().position(|waiting| waiting.id == id);
+        let Some(waiting) = place.and_then(|place| computations.waiting.remove(place)) else { return false };
+        self.end_wait(node, waiting.asked);
+        self.measure_computations(node);
+        true
+    }
+
+    /// Updates the numbers of waiting computations and of busy cores.
+    fn measure_computations(&mut self, node: NodeId) {
+        let length = self.part(node).computations.waiting.len() as u64;
+        self.set_gauge(node, FOR_CORE, length);
+        self.measure_cores(node);
+    }
+
+    /// Begins what waits, as long as a core is free.
+    fn begin_computations(&mut self, node: NodeId) {
+        while let Some(WaitingComputation { id, work, asked, cause }) = self.part(node).computations.next() {
+            let now = self.now();
+            self.end_wait(node, asked);
+            let part = self.part(node);
+            let limit = part.computations.limits.remove(&id);
+            let is_late = limit.is_some_and(|until| part.clock.monotonic_at(now) >= until);
+            let cost = if is_late { Span::ZERO } else { scale(work, part.ails.slowness_ppb(part.slowness_ppb)) };
+            if is_late {
+                part.computations.skipped.insert(id);
+            }
+            self.touch_slowdowns(node);
+            self.span_work(node, id, cost);
+            let at = self.now() + cost;
+            let event = self.schedule(at, class::WORK, node, Event::Computed { node, id });
+            let running = RunningComputation { cause, cost, ends: ComputationEnds::At(at, event) };
+            self.part(node).computations.running.insert(id, running);
+        }
+    }
+
+    /// Drops the computations of a process that dies.
+    pub(crate) fn stop_computations(&mut self, node: NodeId) {
+        while let Some(waiting) = self.part(node).computations.waiting.pop_front() {
+            self.end_wait(node, waiting.asked);
+        }
+        let Self { parts, agenda, .. } = self;
+        let computations = &mut parts[node.0 as usize].computations;
+        for event in computations.pending() {
+            agenda.cancel(event);
+        }
+        computations.clear();
+        self.measure_computations(node);
+    }
+
+    /// Stops the cores of a node that is paused.
+    pub(crate) fn pause_computations(&mut self, node: NodeId) {
+        let now = self.now();
+        let Self { parts, agenda, .. } = self;
+        let computations = &mut parts[node.0 as usize].computations;
+        computations.is_paused = true;
+        for running in computations.running.values_mut() {
+            if let ComputationEnds::At(at, event) = running.ends {
+                if let Some(event) = event {
+                    agenda.cancel(event);
+                }
+                running.ends = ComputationEnds::AfterPause(at.since(now));
+            }
+        }
+        self.measure_cores(node);
+    }
+
+    /// Lets the cores go on after a pause.
+    pub(crate) fn resume_computations(&mut self, node: NodeId) {
+        let now = self.now();
+        self.part(node).computations.is_paused = false;
+        let held = |(&id, running): (&ComputationId, &RunningComputation)| match running.ends {
+            ComputationEnds::AfterPause(rest) => Some((id, now + rest)),
+            ComputationEnds::At(..) => None,
+        };
+        let held: Vec<_> = self.part(node).computations.running.iter().filter_map(held).collect();
+        for (id, at) in held {
+            let event = self.schedule(at, class::WORK, node, Event::Computed { node, id });
+            if let Some(running) = self.part(node).computations.running.get_mut(&id) {
+                running.ends = ComputationEnds::At(at, event);
+            }
+        }
+        self.begin_computations(node);
+        self.measure_computations(node);
+    }
+}
+
+impl Simulation {
+    /// A computation ends: its core takes the next one, and the node hears of it.
+    pub(crate) fn end_computation(&mut self, node: NodeId, id: ComputationId) {
+        let computations = &mut self.core.part(node).computations;
+        let Some(RunningComputation { cause, cost, .. }) = computations.running.remove(&id) else { return };
+        computations.busy = computations.busy + cost;
+        let now = self.core.agenda.now();
+        self.core.readings.add(node, (ReadingKind::Span, COMPUTED), now, cost.as_nanos());
+        self.core.begin_computations(node);
+        self.core.measure_computations(node);
+        self.run_or_wait(node, Task::Computed { id, cause });
+    }
+
+    /// How many cores a node has for computations.
+    #[must_use]
+    pub fn cores(&self, node: NodeId) -> u32 {
+        self.core.parts[node.0 as usize].computations.cores
+    }
+
+    /// For how long the cores of a node have computed so far, all together; computations under way are not in it.
+    #[must_use]
+    pub fn computed(&self, node: NodeId) -> Span {
+        self.core.parts[node.0 as usize].computations.busy
+    }
+}

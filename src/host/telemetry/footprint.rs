@@ -1,0 +1,139 @@
+//! An estimate of the memory that a run needs, and its limit.
+//!
+//! The estimate is computed from counts, not from the allocator, so a run ends at the same event on every machine. The sizes were
+//! fitted to the peak resident memory of `partita run`, so they include what checks and reports need after the last event.
+
+use partita_kernel::Table;
+
+use crate::{NodeId, Reply, Simulation, Value};
+
+/// An operation of a client: its place in the history, on the disks and in the checks, and its first call.
+const OPERATION: u64 = 600;
+/// The part of that for the first call: three spans and a key.
+const FIRST_CALL: u64 = 3 * SPAN + KEY;
+/// A call that is kept.
+const CALL: u64 = 450;
+/// A span of a request, with its places in the indices.
+const SPAN: u64 = 64;
+/// The least that a call needs if it is not kept: its spans and its idempotency key.
+const COUNTED_CALL: u64 = 120;
+/// A reading that is kept.
+const READING: u64 = 24;
+/// An idempotency key that is remembered, for the counts of attempts or for a random draw.
+const KEY: u64 = 20;
+/// A call that may still get a reply.
+const PENDING_CALL: u64 = 130;
+/// An element of a list in a reply.
+const ELEMENT: u64 = 16;
+/// A request or queued message that a replica has not finished, or a call without an answer.
+const OPEN_REQUEST: u64 = 1_400;
+/// An event that is scheduled.
+const PENDING_EVENT: u64 = 100;
+/// A record of a trace that is kept, and its text in an export or a page.
+const RECORD: u64 = 700;
+
+/// The estimated memory of a run in bytes, by what it is needed for.
+#[doc(hidden)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
+pub struct Footprint {
+    /// The operations of clients, including those that wait for a session.
+    pub operations: u64,
+    /// What is kept of calls, and the readings.
+    pub calls: u64,
+    /// The lists and sets that reads have returned.
+    pub lists: u64,
+    /// Unfinished requests and pending events.
+    pub backlog: u64,
+    /// The records of the trace.
+    pub trace: u64,
+}
+
+impl Footprint {
+    /// The memory for a number of operations and of kept calls.
+    #[must_use]
+    pub const fn of_load(operations: u64, calls: u64) -> Self {
+        let (operations, calls) = (operations.saturating_mul(OPERATION), calls.saturating_mul(CALL));
+        Self { operations, calls, lists: 0, backlog: 0, trace: 0 }
+    }
+
+    /// The least memory for a number of operations and of calls that are not kept.
+    #[must_use]
+    pub const fn of_counted_load(operations: u64, calls: u64) -> Self {
+        Self { calls: calls.saturating_sub(operations).saturating_mul(COUNTED_CALL), ..Self::of_load(operations, 0) }
+    }
+
+    /// The sum of its parts.
+    #[must_use]
+    pub fn total(self) -> u64 {
+        [self.operations, self.calls, self.lists, self.backlog, self.trace].into_iter().fold(0, u64::saturating_add)
+    }
+}
+
+/// The counts that only the estimate needs.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Usage {
+    operations: u64,
+    /// The same operations by client.
+    by_client: Table<u64, u64>,
+    elements: u64,
+}
+
+impl Usage {
+    /// Counts the elements of a reply: the history keeps them, and so does a kept call.
+    pub(crate) fn add_reply(&mut self, reply: &Reply) {
+        if let Reply::Ok(value) | Reply::No(value) | Reply::Degraded(value) = reply {
+            self.elements += elements(value);
+        }
+    }
+}
+
+fn elements(value: &Value) -> u64 {
+    match value {
+        Value::Nil | Value::Int(_) => 0,
+        Value::List(list) => list.len() as u64,
+        Value::Siblings(values) | Value::Answers(values) => values.iter().map(|value| 1 + elements(value)).sum(),
+    }
+}
+
+impl Simulation {
+    /// Ends the run with [`End::MemorySpent`](crate::End::MemorySpent) soon after its [footprint](Self::footprint) exceeds `bytes`.
+    #[doc(hidden)]
+    pub const fn limit_memory(&mut self, bytes: u64) {
+        self.memory_limit = bytes;
+    }
+
+    /// Counts an operation that has arrived at a client.
+    #[doc(hidden)]
+    pub fn count_operation(&mut self, client: NodeId) {
+        self.usage.operations += 1;
+        *self.usage.by_client.get_or_default(client.0.into()) += 1;
+    }
+
+    /// The number of operations that have arrived at a client.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn operations_of(&self, client: NodeId) -> u64 {
+        self.usage.by_client.get(client.0.into()).copied().unwrap_or(0)
+    }
+
+    /// The estimated memory of the run so far. It takes constant time.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn footprint(&self) -> Footprint {
+        let core = &self.core;
+        let load = Footprint::of_load(self.usage.operations, core.calls.exchanges().len() as u64);
+        let open = core.measures.unfinished() + core.calls.open_count();
+        let (keys, pending) = core.measures.remembered();
+        let spans = core.spans.as_ref().map_or(0, |spans| spans.len() as u64);
+        let further_calls =
+            (spans * SPAN + (keys + core.chances.len()) * KEY).saturating_sub(self.usage.operations * FIRST_CALL);
+        Footprint {
+            calls: load.calls + further_calls + core.readings.count() * READING + pending * PENDING_CALL,
+            lists: self.usage.elements * ELEMENT,
+            backlog: open.saturating_mul(OPEN_REQUEST).saturating_add(core.agenda.len() as u64 * PENDING_EVENT),
+            trace: core.trace.records().len() as u64 * RECORD,
+            ..load
+        }
+    }
+}

@@ -1,0 +1,252 @@
+//! Counts of calls, by caller and by callee. They replace a list of all calls wherever no inner history is judged.
+//!
+//! A call counts in the period in which it was made, and an operation in that of its first attempt. The polls and acknowledgements of
+//! workers do not count: a worker waits at a queue for as long as that is empty, which is no fault of the queue.
+
+use partita_kernel::{Span, Table, Time, stable_hash};
+
+use super::{Accumulators, KeyTable, TimeWindow};
+use crate::core::{CLIENT, Core};
+use crate::{CallError, CallId, IdempotencyKey, NodeId, NodeSet, Reply, ReplyTo, Request, Simulation, Terms};
+
+/// What came of the calls that a node has made, or has been sent.
+#[doc(hidden)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
+pub struct CallCounts {
+    pub calls: u64,
+    /// The time from their start until their callers learned the result.
+    pub time: Span,
+    /// Those to which the callee replied with anything but a refusal.
+    pub replies: u64,
+    /// The replies for callers that had given up.
+    pub too_late: u64,
+    /// The answers to operations that had been answered before.
+    pub twice: u64,
+    /// Of a callee only: the operations, where calls with one idempotency key are one, and the calls for these operations.
+    pub operations: u64,
+    pub attempts: u64,
+    /// Of a callee only: the calls of other services, and how many of them were answered.
+    pub inner_calls: u64,
+    pub inner_calls_answered: u64,
+    /// The same by operation.
+    pub inner_operations: u64,
+    pub inner_operations_answered: u64,
+}
+
+impl std::iter::Sum for CallCounts {
+    fn sum<I: Iterator<Item = Self>>(all: I) -> Self {
+        all.fold(Self::default(), |one, other| Self {
+            calls: one.calls + other.calls,
+            time: one.time + other.time,
+            replies: one.replies + other.replies,
+            too_late: one.too_late + other.too_late,
+            twice: one.twice + other.twice,
+            operations: one.operations + other.operations,
+            attempts: one.attempts + other.attempts,
+            inner_calls: one.inner_calls + other.inner_calls,
+            inner_calls_answered: one.inner_calls_answered + other.inner_calls_answered,
+            inner_operations: one.inner_operations + other.inner_operations,
+            inner_operations_answered: one.inner_operations_answered + other.inner_operations_answered,
+        })
+    }
+}
+
+/// An answer that promises a notice when the request is done.
+#[doc(hidden)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct EarlyAnswer {
+    pub callee: NodeId,
+    pub to: ReplyTo,
+    /// When the call was made, and when the answer arrived.
+    pub made: Time,
+    pub at: Time,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct CallMeasures {
+    /// The calls that are open, and those that have failed and may still get a late reply.
+    pending: Table<CallId, MeasuredCall>,
+    /// By service and idempotency key: 1 + the period of the first attempt, and the flags below.
+    operations: KeyTable,
+    /// The nodes whose answers promise a notice.
+    notifying: NodeSet,
+    early_answers: Vec<EarlyAnswer>,
+}
+
+/// An attempt of the operation has got an answer; an attempt of another service has got one that counts for availability.
+const HAS_ANSWER: u32 = 1 << 31;
+const IS_SERVED: u32 = 1 << 30;
+const PERIOD: u32 = IS_SERVED - 1;
+
+#[derive(Clone, Copy, Debug)]
+struct MeasuredCall {
+    caller: NodeId,
+    callee: NodeId,
+    key: Option<IdempotencyKey>,
+    made: Time,
+    period: u32,
+    is_read: bool,
+    has_reply: bool,
+    has_failed: bool,
+}
+
+impl Accumulators {
+    /// Changes the counts of a call's caller and callee.
+    fn count_call(&mut self, call: &MeasuredCall, change: impl Fn(&mut CallCounts)) {
+        change(self.node_mut(call.caller).0.sent.at(call.period));
+        change(self.received(call.callee, call.period));
+    }
+
+    fn received(&mut self, callee: NodeId, period: u32) -> &mut CallCounts {
+        self.node_mut(callee).0.received.at(period)
+    }
+
+    /// The number of idempotency keys that are remembered, and of calls that wait for their end or for a late reply.
+    pub(crate) fn remembered(&self) -> (u64, u64) {
+        self.calls.as_ref().map_or((0, 0), |calls| (calls.operations.len(), calls.pending.len() as u64))
+    }
+}
+
+impl Core {
+    /// The state of a call's operation, if it has a key.
+    fn operation(&mut self, call: &MeasuredCall) -> Option<&mut u32> {
+        let hash = stable_hash(&(self.nodes[call.callee.0 as usize].service, call.key?));
+        Some(self.measures.calls.as_mut()?.operations.entry(hash))
+    }
+
+    fn is_inner(&self, call: &MeasuredCall) -> bool {
+        self.nodes[call.caller.0 as usize].service != CLIENT
+    }
+
+    pub(crate) fn measure_call(
+        &mut self,
+        id: CallId,
+        (caller, callee): (NodeId, NodeId),
+        (request, terms): &(Request, Terms),
+    ) {
+        if self.measures.calls.is_none() || matches!(request, Request::Take | Request::Acknowledge { .. }) {
+            return;
+        }
+        let (period, made, key, is_read) = (self.period(), self.now(), terms.idempotency, request.is_read());
+        let call = MeasuredCall { caller, callee, key, made, period, is_read, has_reply: false, has_failed: false };
+        let (is_first, first_period) = match self.operation(&call) {
+            Some(state) if *state != 0 => (false, (*state & PERIOD) - 1),
+            Some(state) => {
+                *state = period + 1;
+                (true, period)
+            }
+            None => (true, period),
+        };
+        let is_inner = self.is_inner(&call);
+        self.measures.count_call(&call, |counts| counts.calls += 1);
+        self.measures.received(callee, period).inner_calls += u64::from(is_inner);
+        let counts = self.measures.received(callee, first_period);
+        counts.attempts += 1;
+        counts.operations += u64::from(is_first);
+        counts.inner_operations += u64::from(is_first && is_inner);
+        if let Some(calls) = &mut self.measures.calls {
+            calls.pending.insert(id, call);
+        }
+    }
+
+    /// The callee replies, whether or not the caller still waits.
+    pub(crate) fn measure_reply(&mut self, id: CallId, reply: &Reply) {
+        let Some(calls) = &mut self.measures.calls else { return };
+        let Some(pending) = calls.pending.get_mut(id) else { return };
+        let counts = !pending.has_reply && !matches!(reply, Reply::NotDone(_));
+        pending.has_reply |= counts;
+        let call = *pending;
+        if call.has_failed {
+            calls.pending.remove(id);
+        }
+        if counts {
+            self.measures.count_call(&call, |counts| {
+                counts.replies += 1;
+                counts.too_late += u64::from(call.has_failed);
+            });
+        }
+    }
+
+    /// The caller is about to learn the result of a call, if that is still open.
+    pub(crate) fn measure_result(&mut self, id: CallId, result: &Result<Reply, CallError>) {
+        let Some(calls) = &mut self.measures.calls else { return };
+        let Some(pending) = calls.pending.get_mut(id).filter(|_| self.calls.is_open(id)) else { return };
+        pending.has_failed = result.is_err();
+        let (call, now) = (*pending, self.agenda.now());
+        if call.has_reply || *result != Err(CallError::Timeout) {
+            calls.pending.remove(id);
+        }
+        if matches!(result, Ok(Reply::Ok(_))) && calls.notifying.contains(call.callee) {
+            let caller = call.key.map(|key| ReplyTo { client: call.caller, key });
+            let to = self.calls.trail(id).and_then(|trail| trail.reply_to).or(caller);
+            calls.early_answers.extend(to.map(|to| EarlyAnswer {
+                callee: call.callee,
+                to,
+                made: call.made,
+                at: now,
+            }));
+        }
+        let is_answer = matches!(result, Ok(Reply::Ok(_) | Reply::No(_) | Reply::Degraded(_)));
+        // A degraded answer to a write does not tell its effect.
+        let is_served =
+            is_answer && self.is_inner(&call) && (call.is_read || !matches!(result, Ok(Reply::Degraded(_))));
+        let flags = if is_served { HAS_ANSWER | IS_SERVED } else { HAS_ANSWER };
+        let state = if is_answer { self.operation(&call) } else { None };
+        let before = state.map_or(call.period + 1, |state| std::mem::replace(state, *state | flags));
+        self.measures.count_call(&call, |counts| {
+            counts.time = counts.time + now.since(call.made);
+            counts.too_late += u64::from(call.has_reply && call.has_failed);
+            counts.twice += u64::from(before & HAS_ANSWER != 0);
+        });
+        if is_served {
+            self.measures.received(call.callee, call.period).inner_calls_answered += 1;
+            let first = self.measures.received(call.callee, (before & PERIOD) - 1);
+            first.inner_operations_answered += u64::from(before & IS_SERVED == 0);
+        }
+    }
+}
+
+impl Simulation {
+    /// Counts calls from now on, until a reset. The answers of the `notifying` nodes promise a notice.
+    #[doc(hidden)]
+    pub fn measure_calls(&mut self, notifying: NodeSet) {
+        self.core.measures.calls = Some(CallMeasures { notifying, ..CallMeasures::default() });
+    }
+
+    /// Frees what is remembered by idempotency key, to make room for the checks. The run must not go on afterwards.
+    #[doc(hidden)]
+    pub fn forget_keys(&mut self) {
+        self.core.chances.clear();
+        self.core.measures.calls.iter_mut().for_each(|calls| calls.operations.clear());
+    }
+
+    /// The calls that a node or client has made in a window.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn calls_sent(&self, node: NodeId, window: TimeWindow<'_>) -> CallCounts {
+        let measures = &self.core.measures;
+        measures.node(node).into_iter().flat_map(|node| node.sent.within(&measures.periods, window)).copied().sum()
+    }
+
+    /// The calls that were made to a node in a window.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn calls_received(&self, node: NodeId, window: TimeWindow<'_>) -> CallCounts {
+        let measures = &self.core.measures;
+        measures
+            .node(node)
+            .into_iter()
+            .flat_map(|node| node.received.within(&measures.periods, window))
+            .copied()
+            .sum()
+    }
+
+    /// The answers that have promised a notice, in the order of their arrival.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn early_answers(&self) -> &[EarlyAnswer] {
+        self.core.measures.calls.as_ref().map_or(&[], |calls| &calls.early_answers)
+    }
+}

@@ -1,0 +1,92 @@
+//! Gauges: what a node has at the moment, such as requests in progress.
+
+use super::level::TimeWeighted;
+use super::{TimeWindow, find, named};
+use crate::core::Core;
+use crate::telemetry::readings::{FOR_CORE, MESSAGES, REQUESTS, RUN_QUEUE, ReadingKind, WAITING};
+use crate::telemetry::sign::SeenSign;
+use crate::{Context, Node, NodeId, Simulation};
+
+/// The gauges that are lengths of lines.
+const LINES: [&str; 4] = [WAITING, FOR_CORE, RUN_QUEUE, MESSAGES];
+
+impl Core {
+    fn gauge(&self, node: NodeId, name: &str) -> Option<&TimeWeighted> {
+        find(&self.measures.node(node)?.gauges, name)
+    }
+
+    pub(crate) fn set_gauge(&mut self, node: NodeId, name: &'static str, value: u64) {
+        let before = self.gauge(node, name).map(TimeWeighted::value);
+        if before == Some(value) {
+            return;
+        }
+        self.period();
+        let (now, before) = (self.now(), before.unwrap_or(0));
+        let changed = |sum: u64| sum.saturating_sub(before).saturating_add(value);
+        let (accumulators, periods) = self.measures.node_mut(node);
+        named(&mut accumulators.gauges, name).set(value, now, periods);
+        if before == value {
+            return;
+        }
+        if LINES.contains(&name) {
+            accumulators.line.set(changed(accumulators.line.value()), now, periods);
+        }
+        if [REQUESTS, MESSAGES].contains(&name) {
+            self.measures.unfinished = changed(self.measures.unfinished);
+        }
+        self.readings.add(node, (ReadingKind::Gauge, name), now, value);
+        if self.lookouts.watches_gauges() {
+            self.show(node, SeenSign::Gauge(name, before, value));
+        }
+    }
+
+    /// Ends the gauges and waits of a process that has ended. Durable messages go on waiting.
+    pub(crate) fn end_gauges(&mut self, node: NodeId) {
+        let holds_messages = self.end_waits(node);
+        let gauges = self.measures.node(node).into_iter().flat_map(|node| &node.gauges);
+        let ended: Vec<_> =
+            gauges.map(|&(name, _)| name).filter(|&name| !(holds_messages && name == MESSAGES)).collect();
+        ended.into_iter().for_each(|name| self.set_gauge(node, name, 0));
+    }
+}
+
+impl Simulation {
+    /// The present value of a node's gauge, if the node has such a gauge.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn gauge_level(&self, node: NodeId, name: &str) -> Option<u64> {
+        self.core.gauge(node, name).map(TimeWeighted::value)
+    }
+
+    /// The integral of a node's gauge from the start of the run, in nanoseconds.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn gauge_integral(&self, node: NodeId, name: &str) -> u128 {
+        self.core.gauge(node, name).map_or(0, |gauge| gauge.integral(self.now()))
+    }
+
+    /// The highest value of a node's gauge in a window.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn highest_in(&self, node: NodeId, name: &str, window: TimeWindow<'_>) -> u64 {
+        let gauge = self.core.gauge(node, name);
+        gauge
+            .and_then(|gauge| gauge.highest_in(window, self.now(), &self.core.measures.periods))
+            .map_or(0, |peak| peak.value)
+    }
+
+    /// Says what a client measures of itself, as [`Context::gauge`] does, if the trace of the run is kept.
+    pub fn draw_gauge(&mut self, client: NodeId, name: &'static str, value: u64) {
+        if self.core.trace.is_keeping() {
+            self.core.readings.add(client, (ReadingKind::Gauge, name), self.core.agenda.now(), value);
+        }
+    }
+}
+
+impl<N: Node> Context<'_, N> {
+    /// Says what this node measures of itself, such as how many requests wait. Faults can start when it rises above a value. It falls
+    /// to zero when the process ends.
+    pub fn gauge(&mut self, name: &'static str, value: u64) {
+        self.core.set_gauge(self.me, name, value);
+    }
+}

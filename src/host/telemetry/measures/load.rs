@@ -1,0 +1,92 @@
+//! The load of a replica: how busy its cores were, and what waited there.
+
+use std::cmp::Reverse;
+
+use partita_kernel::{Span, Time};
+
+use super::periods::{contains, overlap};
+use super::{TimeWindow, find};
+use crate::core::Core;
+use crate::telemetry::readings::WAITED;
+use crate::{NodeId, Simulation};
+
+/// The load of one replica in a part of a run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct ReplicaLoad {
+    /// The replica.
+    pub node: NodeId,
+    /// The time that its cores spent on events and computations, including unfinished ones; at most `core_time`.
+    pub busy: Span,
+    /// The time of all its cores while its process existed.
+    pub core_time: Span,
+    /// The largest number of requests, events and messages that waited there, and when it was first reached; `None` if nothing waited.
+    pub most_waiting: Option<(u64, Time)>,
+    /// The time from then until nothing waited; `None` if that never happened.
+    pub backlog_gone_after: Option<Span>,
+    /// The longest wait that began in that part of the run, and its start. Waits that were given up or have not ended count too.
+    pub waited: Option<(Span, Time)>,
+    /// The sum of all waits, as far as they lie in that part of the run. A message of a queue counts until it is done.
+    pub time_in_line: Span,
+}
+
+impl ReplicaLoad {
+    /// The share of the time in which its cores were busy, in parts per billion; `None` if its process never existed.
+    #[must_use]
+    pub fn busy_share(&self) -> Option<u64> {
+        let share =
+            (u128::from(self.busy.as_nanos()) * 1_000_000_000).checked_div(self.core_time.as_nanos().into())?;
+        u64::try_from(share).ok()
+    }
+}
+
+impl Core {
+    /// Updates the number of busy cores of a node, after work has begun, ended, stopped or resumed.
+    pub(crate) fn measure_cores(&mut self, node: NodeId) {
+        let part = &self.parts[node.0 as usize];
+        let running = part.run.running() + part.computations.running();
+        if running != self.measures.node(node).map_or(0, |node| node.busy.value()) {
+            self.period();
+            let now = self.now();
+            let (accumulators, periods) = self.measures.node_mut(node);
+            accumulators.busy.set(running, now, periods);
+        }
+    }
+}
+
+impl Simulation {
+    /// The time that the cores of a node have spent on events and computations so far, in nanoseconds.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn busy_time(&self, node: NodeId) -> u128 {
+        self.core.measures.node(node).map_or(0, |node| node.busy.integral(self.now()))
+    }
+
+    /// The load of a replica in a window.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn load_in(&self, node: NodeId, window: TimeWindow<'_>) -> ReplicaLoad {
+        let (now, periods, accumulators) = (self.now(), &self.core.measures.periods, self.core.measures.node(node));
+        let up = window.iter().fold(Span::ZERO, |sum, part| sum + self.time_up(node, part.start, part.end));
+        let core_time = up.times(self.cores(node).into());
+        // Events and computations have cores of their own, so that together they can do more work than there is time.
+        let busy = accumulators.map_or(0, |node| node.busy.integral_in(window, now, periods));
+        let busy = Span::from_nanos(u64::try_from(busy).unwrap_or(u64::MAX)).min(core_time);
+        let peak = accumulators.and_then(|node| node.line.highest_in(window, now, periods));
+        let ended = accumulators.and_then(|node| find(&node.durations, WAITED));
+        let ended = ended.into_iter().flat_map(|waits| waits.within(periods, window)).flatten().copied();
+        let open = self.core.in_line(node).filter(|&(since, waits)| waits && contains(window, since));
+        let longest = ended.chain(open.map(|(since, _)| (now.since(since), Reverse(since)))).max();
+        let left = accumulators.into_iter().flat_map(|node| node.time_in_line.within(periods, window)).copied();
+        let in_line = left.chain(self.core.in_line(node).map(|(since, _)| overlap(window, since, now)));
+        ReplicaLoad {
+            node,
+            busy,
+            core_time,
+            most_waiting: peak.map(|peak| (peak.value, peak.at)),
+            backlog_gone_after: peak.map_or(Some(Span::ZERO), |peak| Some(peak.cleared?.since(peak.at))),
+            waited: longest.filter(|(span, _)| !span.is_zero()).map(|(span, Reverse(since))| (span, since)),
+            time_in_line: in_line.fold(Span::ZERO, |sum, span| sum + span),
+        }
+    }
+}

@@ -1,0 +1,180 @@
+//! Measures: accumulators that the host updates as things happen, from time 0. They are not part of the trace, and change no run.
+//!
+//! Triggers and the autoscaler read them live. Figures and expectations read them through a window. For that, the driver divides
+//! the run into periods wherever a window can start or end, and each accumulator keeps one value for each period. So their memory
+//! grows with the number of faults, and not with the number of requests.
+
+mod calls;
+mod gauges;
+mod key_table;
+mod level;
+mod load;
+mod periods;
+mod waits;
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use partita_kernel::{Span, Time};
+
+pub use self::calls::{CallCounts, EarlyAnswer};
+pub(crate) use self::key_table::KeyTable;
+pub use self::load::ReplicaLoad;
+pub(crate) use self::periods::{TimeWindow, WHOLE_RUN};
+pub use self::waits::MessageEvent;
+
+use self::calls::CallMeasures;
+use self::level::TimeWeighted;
+use self::periods::{ByPeriod, Periods};
+use self::waits::TrackedMessages;
+use crate::core::Core;
+use crate::telemetry::readings::ReadingKind;
+use crate::{NodeId, Simulation};
+
+/// The measures of all nodes.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Accumulators {
+    periods: Periods,
+    /// How long after a fault the next period starts.
+    grace: Span,
+    /// How many faults of single messages have started their periods.
+    message_faults: usize,
+    /// By node; a node that has measured nothing has none.
+    nodes: Vec<Option<Box<NodeAccumulators>>>,
+    /// By the index of a service that tracks its messages.
+    messages: BTreeMap<u32, TrackedMessages>,
+    calls: Option<CallMeasures>,
+    /// The requests and queued messages that all nodes have now.
+    unfinished: u64,
+}
+
+/// The longest duration that began in a period, and when.
+type Longest = Option<(Span, Reverse<Time>)>;
+
+#[derive(Clone, Debug, Default)]
+struct NodeAccumulators {
+    counts: Vec<(&'static str, ByPeriod<u64>)>,
+    durations: Vec<(&'static str, ByPeriod<Longest>)>,
+    gauges: Vec<(&'static str, TimeWeighted)>,
+    /// The handlers and computations that are running.
+    busy: TimeWeighted,
+    /// The sum of the gauges of all lines.
+    line: TimeWeighted,
+    /// The time that those who have left a line spent in it.
+    time_in_line: ByPeriod<Span>,
+    /// The starts of the waits that the node has announced.
+    waits: BTreeMap<u64, Time>,
+    sent: ByPeriod<CallCounts>,
+    received: ByPeriod<CallCounts>,
+}
+
+/// The accumulator of a name, which is added if it is new. A node has few of them.
+fn named<'a, T: Default>(all: &'a mut Vec<(&'static str, T)>, name: &'static str) -> &'a mut T {
+    let place = all.iter().position(|(other, _)| *other == name).unwrap_or(all.len());
+    if place == all.len() {
+        all.push((name, T::default()));
+    }
+    &mut all[place].1
+}
+
+fn find<'a, T>(all: &'a [(&'static str, T)], name: &str) -> Option<&'a T> {
+    all.iter().find(|(other, _)| *other == name).map(|(_, value)| value)
+}
+
+impl Accumulators {
+    fn node(&self, node: NodeId) -> Option<&NodeAccumulators> {
+        self.nodes.get(node.0 as usize)?.as_deref()
+    }
+
+    fn node_mut(&mut self, node: NodeId) -> (&mut NodeAccumulators, &Periods) {
+        let index = node.0 as usize;
+        if self.nodes.len() <= index {
+            self.nodes.resize_with(index + 1, || None);
+        }
+        (self.nodes[index].get_or_insert_default(), &self.periods)
+    }
+
+    fn split_at_fault(&mut self, at: Time) {
+        self.periods.split(at);
+        self.periods.split(at + self.grace);
+    }
+
+    pub(crate) const fn unfinished(&self) -> u64 {
+        self.unfinished
+    }
+
+    /// The counts of a node in a window, by name.
+    pub(crate) fn counts(&self, node: NodeId, window: TimeWindow<'_>) -> BTreeMap<&'static str, u64> {
+        let counts = self.node(node).into_iter().flat_map(|node| &node.counts);
+        counts.map(|(name, count)| (*name, count.within(&self.periods, window).sum())).collect()
+    }
+
+    /// The longest durations that began at a node in a window, by name.
+    pub(crate) fn longest(&self, node: NodeId, window: TimeWindow<'_>) -> BTreeMap<&'static str, Span> {
+        let longest = |durations: &ByPeriod<Longest>| {
+            durations.within(&self.periods, window).flatten().max().map_or(Span::ZERO, |&(span, _)| span)
+        };
+        let durations = self.node(node).into_iter().flat_map(|node| &node.durations);
+        durations.map(|(name, durations)| (*name, longest(durations))).collect()
+    }
+}
+
+impl Core {
+    /// The present period. Every update of an accumulator asks for it first.
+    fn period(&mut self) -> u32 {
+        // No token announces the fault of a single message, and nothing has been measured since it met its message.
+        let met = self.network.faults.times_met();
+        if met.len() != self.measures.message_faults {
+            self.measures.message_faults = met.len();
+            met.for_each(|at| self.measures.split_at_fault(at));
+        }
+        self.measures.periods.advance(self.agenda.now())
+    }
+
+    /// Adds to a count of a node.
+    pub(crate) fn add(&mut self, node: NodeId, name: &'static str, amount: u64) {
+        let period = self.period();
+        let count = named(&mut self.measures.node_mut(node).0.counts, name).at(period);
+        *count = count.saturating_add(amount);
+    }
+
+    /// Measures a duration that ends now. It belongs to the period in which it began.
+    pub(crate) fn measure(&mut self, node: NodeId, name: &'static str, span: Span) {
+        self.period();
+        let now = self.now();
+        let start = Time::from_nanos(now.as_nanos().saturating_sub(span.as_nanos()));
+        let (accumulators, periods) = self.measures.node_mut(node);
+        let longest = named(&mut accumulators.durations, name).at(periods.of(start));
+        *longest = Some((span, Reverse(start))).max(*longest);
+        self.readings.add(node, (ReadingKind::Span, name), now, span.as_nanos());
+    }
+}
+
+impl Simulation {
+    /// Starts periods at these instants, and sets the time after a fault at which another one starts.
+    #[doc(hidden)]
+    pub fn plan_periods(&mut self, starts: &[Time], grace: Span) {
+        self.core.measures.grace = grace;
+        starts.iter().for_each(|&at| self.core.measures.periods.split(at));
+    }
+
+    /// Starts a period now, because a fault starts or ends, and another one when the grace time is over.
+    #[doc(hidden)]
+    pub fn split_period(&mut self) {
+        self.core.measures.split_at_fault(self.core.agenda.now());
+    }
+
+    /// What a node has counted in a window, by name. A name that was counted only at other times has zero.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn counts_in(&self, node: NodeId, window: TimeWindow<'_>) -> BTreeMap<&'static str, u64> {
+        self.core.measures.counts(node, window)
+    }
+
+    /// The longest durations that began at a node in a window, by name.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn longest_in(&self, node: NodeId, window: TimeWindow<'_>) -> BTreeMap<&'static str, Span> {
+        self.core.measures.longest(node, window)
+    }
+}

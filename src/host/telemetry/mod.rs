@@ -1,0 +1,12 @@
+//! Observations of a run: trace records, spans, measures, counters and invariants.
+
+pub(crate) mod accounts;
+pub(crate) mod counts;
+pub(crate) mod footprint;
+pub(crate) mod measures;
+pub(crate) mod readings;
+pub(crate) mod record;
+pub(crate) mod sign;
+pub(crate) mod spans;
+pub(crate) mod tally;
+pub(crate) mod watch;

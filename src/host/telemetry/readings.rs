@@ -1,0 +1,100 @@
+//! Every single value of the measures, for charts and for users. A run keeps them only if it keeps its calls or its trace.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use partita_kernel::{Gather, Time};
+
+use crate::{NodeId, Simulation};
+
+/// Series of measured values, by node and name.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Readings {
+    series: Option<BTreeMap<(NodeId, &'static str), Series>>,
+    /// The number of values in all series.
+    count: u64,
+}
+
+#[derive(Clone, Debug)]
+struct Series {
+    kind: ReadingKind,
+    values: Vec<(Time, u64)>,
+}
+
+/// What a value says.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum ReadingKind {
+    /// There is so much from now on.
+    Gauge,
+    /// Something took so long.
+    Span,
+    /// Something has happened.
+    Event,
+}
+
+impl Readings {
+    pub(crate) fn keep(&mut self) {
+        self.series = Some(BTreeMap::new());
+    }
+
+    pub(crate) fn add(&mut self, node: NodeId, (kind, name): (ReadingKind, &'static str), now: Time, value: u64) {
+        if let Some(series) = &mut self.series {
+            let series = series.entry((node, name)).or_insert_with(|| Series { kind, values: Vec::new() });
+            series.values.push((now, value));
+            self.count += 1;
+        }
+    }
+
+    pub(crate) const fn count(&self) -> u64 {
+        self.count
+    }
+
+    pub(crate) fn clear(&mut self) {
+        self.series.iter_mut().for_each(BTreeMap::clear);
+        self.count = 0;
+    }
+}
+
+/// The name of a measure: how long a request or a message has waited at one place, until it was its turn.
+pub const WAITED: &str = "waited";
+
+/// The name of a count: requests whose callers gave up while they were worked on.
+pub const EXPIRED_AT_WORK: &str = "expired_while_working";
+
+/// The name of a gauge: how many requests a node has.
+pub const REQUESTS: &str = "requests";
+
+/// The name of a gauge: how many requests wait for their turn.
+pub const WAITING: &str = "waiting";
+
+/// The name of a gauge: how many messages are not done.
+pub const MESSAGES: &str = "messages";
+
+/// The name of a gauge: how many events wait for a node that is busy or paused.
+#[doc(hidden)]
+pub const RUN_QUEUE: &str = "waiting_for_processor";
+
+/// The name of a gauge: how many computations wait for a core.
+pub const FOR_CORE: &str = "waiting_for_core";
+
+/// The name of a reading: for how long a core has computed, at the end of each computation.
+pub const COMPUTED: &str = "computed";
+
+impl Simulation {
+    /// The names of the gauges that some of these nodes have shown.
+    #[must_use]
+    pub fn gauges(&self, nodes: &[NodeId]) -> BTreeSet<&'static str> {
+        let series = self.core.readings.series.iter().flatten();
+        let gauges = series.filter(|((node, _), series)| series.kind == ReadingKind::Gauge && nodes.contains(node));
+        gauges.map(|(&(_, name), _)| name).gather()
+    }
+
+    /// What a node has measured of itself under a name, in the order of time: each change of a gauge
+    /// ([`Context::gauge`](crate::Context::gauge)), each time that was measured ([`Context::measure`](crate::Context::measure), in
+    /// nanoseconds), each [computation](COMPUTED), or each thing that was counted ([`Context::count`](crate::Context::count)). Empty unless the simulation [keeps its calls](crate::Builder::keep_calls)
+    /// or its trace.
+    #[must_use]
+    pub fn readings(&self, node: NodeId, name: &'static str) -> &[(Time, u64)] {
+        let series = self.core.readings.series.as_ref();
+        series.and_then(|series| series.get(&(node, name))).map_or(&[], |series| series.values.as_slice())
+    }
+}

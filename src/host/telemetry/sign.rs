@@ -1,0 +1,197 @@
+//! Signs: the actions of nodes and clients that a triggered fault waits for.
+
+use partita_kernel::{EventClass, Span, Time};
+
+use crate::core::Core;
+use crate::{NodeId, NodeSet, Simulation};
+
+/// Something that can be seen from outside when it happens.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
+pub enum Sign {
+    /// A node takes on this role ([`crate::Context::role`]), in whatever epoch.
+    Role(String),
+    /// A node notes this ([`crate::Context::note`]).
+    Note(String),
+    /// A node reaches the rare path of this name ([`crate::Context::reached`]).
+    Reached(String),
+    /// A node begins to handle a message of this kind ([`crate::Message::kind`]).
+    Message(String),
+    /// A client learns a reply that says yes or a definite no.
+    Acknowledgement,
+    /// A gauge of a node ([`crate::Context::gauge`]) rises above a value.
+    Above {
+        /// The name of the gauge.
+        gauge: String,
+        /// The value.
+        value: u64,
+    },
+}
+
+/// A sign to look out for.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
+pub struct Lookout {
+    /// What to see.
+    pub sign: Sign,
+    /// Where: the node that acts, or the client that learns.
+    pub at: NodeSet,
+    /// How often it has to be seen: from 1.
+    pub times: u64,
+    /// From here on nothing is seen.
+    pub until: Time,
+    /// The class of the token that tells it, a nanosecond after the cause.
+    pub class: EventClass,
+}
+
+/// A sign as it happens.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum SeenSign<'a> {
+    Role(&'a str),
+    Note(&'a str),
+    Reached(&'a str),
+    Message(&'a str),
+    Acknowledgement,
+    /// A gauge, and its values before and now.
+    Gauge(&'a str, u64, u64),
+}
+
+impl Sign {
+    fn is(&self, seen: SeenSign<'_>) -> bool {
+        match (self, seen) {
+            (Self::Role(wanted), SeenSign::Role(seen))
+            | (Self::Note(wanted), SeenSign::Note(seen))
+            | (Self::Reached(wanted), SeenSign::Reached(seen))
+            | (Self::Message(wanted), SeenSign::Message(seen)) => wanted == seen,
+            (Self::Acknowledgement, SeenSign::Acknowledgement) => true,
+            (Self::Above { gauge, value }, SeenSign::Gauge(seen, before, now)) => {
+                gauge == seen && before <= *value && now > *value
+            }
+            _ => false,
+        }
+    }
+}
+
+/// From a cause to what it triggers.
+const REACTION: Span = Span::from_nanos(1);
+
+/// Everything that is looked out for in a run.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct TriggerWatches {
+    waiting: Vec<AwaitedSign>,
+    /// What came to pass, to be collected: the number of the lookout, and when its token comes.
+    fired: Vec<(usize, Time)>,
+    /// The kinds of messages among what is still to come, each once: all that a message of another kind costs a look at.
+    kinds: Vec<String>,
+    /// Whether it is still waited for a gauge.
+    watches_gauges: bool,
+}
+
+#[derive(Clone, Debug)]
+struct AwaitedSign {
+    lookout: Lookout,
+    seen: u64,
+}
+
+impl TriggerWatches {
+    /// Begins to look out; answers the lookout's number.
+    pub(crate) fn add(&mut self, lookout: Lookout) -> usize {
+        self.waiting.push(AwaitedSign { lookout, seen: 0 });
+        self.list_kinds();
+        self.waiting.len() - 1
+    }
+
+    /// Takes a sign; answers when tokens of which classes are to come for what it completes.
+    pub(crate) fn see(&mut self, now: Time, node: NodeId, sign: SeenSign<'_>) -> Vec<(Time, EventClass)> {
+        let at = now + REACTION;
+        let mut tokens = Vec::new();
+        for (number, AwaitedSign { lookout, seen }) in self.waiting.iter_mut().enumerate() {
+            if at < lookout.until && lookout.at.contains(node) && lookout.sign.is(sign) {
+                *seen += 1;
+                if *seen == lookout.times {
+                    self.fired.push((number, at));
+                    tokens.push((at, lookout.class));
+                }
+            }
+        }
+        if !tokens.is_empty() {
+            self.list_kinds();
+        }
+        tokens
+    }
+
+    /// Whether gauges matter.
+    pub(crate) const fn watches_gauges(&self) -> bool {
+        self.watches_gauges
+    }
+
+    fn list_kinds(&mut self) {
+        self.kinds.clear();
+        let is_gauge = |it: &AwaitedSign| matches!(it.lookout.sign, Sign::Above { .. }) && it.seen < it.lookout.times;
+        self.watches_gauges = self.waiting.iter().any(is_gauge);
+        for AwaitedSign { lookout, seen } in &self.waiting {
+            if let Sign::Message(kind) = &lookout.sign
+                && *seen < lookout.times
+                && !self.kinds.contains(kind)
+            {
+                self.kinds.push(kind.clone());
+            }
+        }
+    }
+
+    /// Whether any observer waits for messages of some kind.
+    #[inline]
+    pub(crate) const fn are_for_messages(&self) -> bool {
+        !self.kinds.is_empty()
+    }
+
+    /// Whether any observer waits for messages of this kind.
+    pub(crate) fn are_for_kind(&self, kind: &str) -> bool {
+        self.kinds.iter().any(|wanted| wanted == kind)
+    }
+
+    pub(crate) const fn is_empty(&self) -> bool {
+        self.waiting.is_empty()
+    }
+
+    /// What came to pass since it was last asked.
+    pub(crate) fn collect(&mut self) -> Vec<(usize, Time)> {
+        std::mem::take(&mut self.fired)
+    }
+
+    /// TriggerWatches for nothing any more.
+    pub(crate) fn clear(&mut self) {
+        *self = Self::default();
+    }
+}
+
+impl Core {
+    /// Shows a sign to the observers that wait for it. A token tells of what it completes.
+    #[cold]
+    pub(crate) fn show(&mut self, node: NodeId, sign: SeenSign<'_>) {
+        if self.lookouts.is_empty() {
+            return;
+        }
+        for (at, class) in self.lookouts.see(self.agenda.now(), node, sign) {
+            self.schedule_token(at, class, 0);
+        }
+    }
+}
+
+impl Simulation {
+    /// Begins to look out for a sign, and answers the lookout's number. A nanosecond after it has been seen often enough, a
+    /// token 0 of the lookout's class comes, and [`Self::signs`] says so.
+    pub fn look_out(&mut self, lookout: Lookout) -> usize {
+        self.core.lookouts.add(lookout)
+    }
+
+    /// What was seen since this was last asked: the number of the lookout, and when its token comes.
+    pub fn signs(&mut self) -> Vec<(usize, Time)> {
+        self.core.lookouts.collect()
+    }
+
+    /// Looks out for nothing any more.
+    pub fn stop_looking_out(&mut self) {
+        self.core.lookouts.clear();
+    }
+}

@@ -1,0 +1,397 @@
+//! The recording of spans while a run goes on.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use partita_kernel::{Span, Table, Time, stable_hash};
+
+use super::{Activity, CallLoss, NONE, RequestSpan, SpanId, SpanKind, SpanOutcome, SpanOwner, SpanTrees};
+use crate::calls::call_packet::CallPacket;
+use crate::core::Core;
+use crate::event::{Body, Outgoing, Packet};
+use crate::{CallError, CallId, ComputationId, DropCause, FaultId, NodeId, NotDone, Reply, Request, Terms};
+
+/// The spans so far. A span comes after its parent.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct SpanRecorder {
+    spans: Vec<RequestSpan>,
+    names: BTreeMap<String, u32>,
+    /// The client's name, the number and the root of each operation.
+    operations: Vec<(u32, u64, u32)>,
+    /// By the number of a call: its span, and that of its serving.
+    calls: Vec<[u32; 2]>,
+    /// The span that an event works for. It is void at any other event, so that plain messages need not reset it.
+    current: Option<(u64, u32)>,
+    computations: BTreeMap<(NodeId, ComputationId), u32>,
+    /// The open waits at entries and guards: the parent, the name of the guard, the node behind it, and the span.
+    waits: BTreeSet<(u32, u32, NodeId, u32)>,
+    /// For each change that a service has got, by [`message_key`]: its serving, and when a queue last gave it to a worker.
+    messages: Table<u64, (u32, Option<Time>)>,
+    /// The time in the queue of the message that answers a poll.
+    deliveries: Table<CallId, u32>,
+    /// For each node that has crashed, the number of spans at that time.
+    last_crashes: BTreeMap<NodeId, usize>,
+}
+
+/// Identifies a request at a service, and the message that a queue makes of it.
+fn message_key(service: u32, request: &Request, terms: &Terms) -> u64 {
+    stable_hash(&(service, request, terms.idempotency))
+}
+
+const fn outcome_of(result: Result<&Reply, CallError>) -> SpanOutcome {
+    match result {
+        Ok(Reply::Ok(_) | Reply::No(_) | Reply::Message(_)) => SpanOutcome::Done,
+        Ok(Reply::Degraded(_)) => SpanOutcome::Degraded,
+        Ok(Reply::Unknown(_)) => SpanOutcome::Unknown,
+        Ok(Reply::NotDone(NotDone::Redirect(_))) => SpanOutcome::Redirected,
+        Ok(Reply::NotDone(NotDone::Unavailable)) => SpanOutcome::Unavailable,
+        Ok(Reply::NotDone(NotDone::Overloaded)) => SpanOutcome::Overloaded,
+        Ok(Reply::NotDone(NotDone::Unsupported)) => SpanOutcome::Unsupported,
+        Ok(Reply::NotDone(NotDone::Failed)) => SpanOutcome::Failed,
+        Err(CallError::Refused) => SpanOutcome::ConnectionRefused,
+        Err(CallError::Reset) => SpanOutcome::ConnectionReset,
+        Err(CallError::Timeout) => SpanOutcome::TimedOut,
+    }
+}
+
+impl SpanRecorder {
+    pub(crate) const fn len(&self) -> usize {
+        self.spans.len()
+    }
+
+    fn open(&mut self, kind: SpanKind, parent: u32, (node, peer): (NodeId, NodeId), start: Time) -> u32 {
+        let (outcome, end) = (SpanOutcome::Open, Time::MAX);
+        self.spans.push(RequestSpan {
+            kind,
+            outcome,
+            loss: None,
+            node,
+            peer,
+            start,
+            end,
+            parent,
+            link: NONE,
+            name: NONE,
+        });
+        u32::try_from(self.spans.len() - 1).expect("the memory limit ends a run earlier")
+    }
+
+    /// Adds a span that is complete, unless it has no parent.
+    fn add(
+        &mut self,
+        kind: SpanKind,
+        parent: u32,
+        node: NodeId,
+        (start, end): (Time, Time),
+    ) -> Option<&mut RequestSpan> {
+        let index = (parent != NONE).then(|| self.open(kind, parent, (node, node), start))?;
+        self.close(index, SpanOutcome::Done, end)
+    }
+
+    /// The same, unless it takes no time.
+    fn add_time(
+        &mut self,
+        kind: SpanKind,
+        parent: u32,
+        node: NodeId,
+        (start, end): (Time, Time),
+    ) -> Option<&mut RequestSpan> {
+        self.add(kind, if start < end { parent } else { NONE }, node, (start, end))
+    }
+
+    fn close(&mut self, index: u32, outcome: SpanOutcome, end: Time) -> Option<&mut RequestSpan> {
+        let span = self.spans.get_mut(index as usize).filter(|span| span.outcome == SpanOutcome::Open)?;
+        (span.outcome, span.end) = (outcome, end);
+        Some(span)
+    }
+
+    fn get(&mut self, index: u32) -> Option<&mut RequestSpan> {
+        self.spans.get_mut(index as usize)
+    }
+
+    fn name(&mut self, name: &str) -> u32 {
+        let unused = self.names.len() as u32;
+        self.names.get(name).copied().unwrap_or_else(|| *self.names.entry(name.to_owned()).or_insert(unused))
+    }
+
+    fn of_call(&self, call: CallId) -> [u32; 2] {
+        self.calls.get(call.0 as usize).copied().unwrap_or([NONE; 2])
+    }
+
+    fn index(&self, id: SpanId) -> u32 {
+        match id.0 {
+            SpanOwner::Background => NONE,
+            SpanOwner::Served(call) => self.of_call(call)[1],
+            SpanOwner::Recorded(index) => index,
+        }
+    }
+
+    pub(super) fn current(&self, event: u64) -> SpanId {
+        let current = self.current.filter(|&(of, _)| of == event);
+        SpanId(current.map_or(SpanOwner::Background, |(_, index)| SpanOwner::Recorded(index)))
+    }
+
+    pub(super) fn resume(&mut self, id: SpanId, event: u64) {
+        self.current = Some((event, self.index(id)));
+    }
+
+    pub(super) fn begin_operation(
+        &mut self,
+        client: NodeId,
+        (name, number): (&str, u64),
+        intended: Time,
+        now: Time,
+    ) -> SpanId {
+        let (root, name) = (self.open(SpanKind::Operation, NONE, (client, client), intended), self.name(name));
+        self.operations.push((name, number, root));
+        self.add_time(SpanKind::SessionWait, root, client, (intended, now));
+        SpanId(SpanOwner::Recorded(root))
+    }
+
+    pub(super) fn end_operation(&mut self, operation: SpanId, outcome: SpanOutcome, now: Time) {
+        self.close(self.index(operation), outcome, now);
+    }
+
+    pub(super) fn add_activity(&mut self, id: SpanId, node: NodeId, activity: Activity, now: Time) {
+        let parent = self.index(id);
+        let Some(since) = self.get(parent).map(|owner| owner.start) else { return };
+        let instant = (now, now);
+        let (kind, times, outcome, guard, peer) = match activity {
+            Activity::EntryWaitBegan => return self.begin_wait(SpanKind::EntryWait, (parent, NONE, node), node, now),
+            Activity::EntryWaitEnded => return self.end_wait((parent, NONE, node), SpanOutcome::Done, now),
+            // `SpanTrees` moves its start behind the earlier activities.
+            Activity::WaitedFor(other) => {
+                let link = self.index(other);
+                return self
+                    .add_time(SpanKind::SharedWait, parent, node, (since, now))
+                    .map_or((), |wait| wait.link = link);
+            }
+            Activity::GuardWaitBegan { guard, callee } => {
+                let place = (parent, self.name(guard), callee);
+                return self.begin_wait(SpanKind::GuardWait, place, node, now);
+            }
+            Activity::GuardWaitEnded { guard, callee, timed_out } => {
+                let place = (parent, self.name(guard), callee);
+                return self.end_wait(place, if timed_out { SpanOutcome::TimedOut } else { SpanOutcome::Done }, now);
+            }
+            Activity::Backoff(length) => (SpanKind::Backoff, (now, now + length), SpanOutcome::Done, None, None),
+            Activity::Sleep(length) => (SpanKind::Sleep, (now, now + length), SpanOutcome::Done, None, None),
+            Activity::Refused { guard, callee } => {
+                (SpanKind::Failure, instant, SpanOutcome::Refused, Some(guard), callee)
+            }
+            Activity::NotUnderstood => (SpanKind::Failure, instant, SpanOutcome::NotUnderstood, None, None),
+            Activity::Expired => return self.close(parent, SpanOutcome::TimedOut, now).map_or((), |_| ()),
+        };
+        if times.0 < times.1 || outcome != SpanOutcome::Done {
+            let name = guard.map_or(NONE, |guard| self.name(guard));
+            if let Some(span) = self.add(kind, parent, node, times) {
+                (span.outcome, span.name, span.peer) = (outcome, name, peer.unwrap_or(node));
+            }
+        }
+    }
+
+    fn begin_wait(&mut self, kind: SpanKind, (parent, name, peer): (u32, u32, NodeId), node: NodeId, now: Time) {
+        let wait = self.open(kind, parent, (node, peer), now);
+        self.spans[wait as usize].name = name;
+        self.waits.insert((parent, name, peer, wait));
+    }
+
+    /// Ends the oldest wait of a request at one place.
+    fn end_wait(&mut self, (parent, name, peer): (u32, u32, NodeId), outcome: SpanOutcome, now: Time) {
+        if let Some(&open) = self.waits.range((parent, name, peer, 0)..(parent, name, peer, NONE)).next() {
+            self.waits.remove(&open);
+            self.close(open.3, outcome, now);
+        }
+    }
+
+    pub(super) fn finish(self, now: Time) -> SpanTrees {
+        let mut names = vec![String::new(); self.names.len()];
+        self.names.into_iter().for_each(|(name, index)| names[index as usize] = name);
+        SpanTrees::new(self.spans, names, self.operations, now)
+    }
+}
+
+/// The host's hooks. Each does nothing without a record.
+impl Core {
+    /// A call was opened.
+    pub(crate) fn span_call(&mut self, call: CallId, ends: (NodeId, NodeId), request: &Request) {
+        let (now, event) = (self.now(), self.moment.record);
+        let Some(spans) = &mut self.spans else { return };
+        // A poll is for the next message, not for the last one.
+        let parent = if *request == Request::Take { NONE } else { spans.index(spans.current(event)) };
+        if let (Request::Acknowledge { .. }, Some(delivery)) = (request, spans.get(parent))
+            && delivery.kind == SpanKind::Delivery
+        {
+            spans.close(parent, SpanOutcome::Done, now);
+        }
+        let span = spans.open(SpanKind::Call, parent, ends, now);
+        spans.spans[span as usize].link = u32::try_from(call.0).unwrap_or(NONE);
+        spans.calls.resize(call.0 as usize, [NONE; 2]);
+        spans.calls.push([span, NONE]);
+    }
+
+    /// A request has arrived at a host whose process will get it.
+    pub(crate) fn span_arrival(&mut self, call: CallId, Packet { from, to, .. }: Packet) {
+        let now = self.now();
+        let Some(spans) = &mut self.spans else { return };
+        let serve = spans.open(SpanKind::Serve, spans.of_call(call)[0], (to, from), now);
+        spans.calls.get_mut(call.0 as usize).into_iter().for_each(|[_, known]| *known = serve);
+    }
+
+    /// A process begins to handle a request.
+    pub(crate) fn span_request(&mut self, call: CallId, node: NodeId, (request, terms): &(Request, Terms)) {
+        let (now, event, service) = (self.now(), self.moment.record, self.nodes[node.0 as usize].service);
+        let Some(spans) = &mut self.spans else { return };
+        let [_, serve] = spans.of_call(call);
+        let Some(arrived) = spans.get(serve).map(|serve| serve.start) else { return };
+        spans.add_time(SpanKind::HostWait, serve, node, (arrived, now));
+        spans.current = Some((event, serve));
+        if !request.is_read() && request.key().is_some() {
+            // A request that is sent again stays the message of its first sending, unless that had no effect.
+            let key = message_key(service, request, terms);
+            let first = spans.messages.get(key).map(|&(first, _)| spans.spans[first as usize].outcome);
+            if !matches!(
+                first,
+                Some(SpanOutcome::Open | SpanOutcome::Done | SpanOutcome::Unknown | SpanOutcome::Crashed)
+            ) {
+                spans.messages.insert(key, (serve, None));
+            }
+        }
+    }
+
+    /// A process replies.
+    pub(crate) fn span_reply(&mut self, call: CallId, node: NodeId, reply: &Reply) {
+        let (now, service) = (self.now(), self.nodes[node.0 as usize].service);
+        let Some(spans) = &mut self.spans else { return };
+        let name = if let Reply::Unknown(reason) = reply { spans.name(reason) } else { NONE };
+        spans
+            .close(spans.of_call(call)[1], outcome_of(Ok(reply)), now)
+            .into_iter()
+            .for_each(|serve| serve.name = name);
+        let Reply::Message(message) = reply else { return };
+        let known = spans.messages.get_mut(message_key(service, &message.request, &message.terms));
+        let Some((sent, given_before)) = known.map(|(sent, given)| (*sent, given.replace(now))) else { return };
+        let RequestSpan { start, end, .. } = spans.spans[sent as usize];
+        let since = given_before.unwrap_or(if end <= now { end } else { start });
+        let queued = spans.open(SpanKind::Queued, sent, (node, node), since);
+        spans.close(queued, SpanOutcome::Done, now);
+        spans.deliveries.insert(call, queued);
+    }
+
+    /// The handler that made these effects has used its processor until now, and they leave.
+    pub(crate) fn span_departures(&mut self, node: NodeId, effects: &[Outgoing]) {
+        let now = self.now();
+        let Some(spans) = &mut self.spans else { return };
+        for effect in effects {
+            let Outgoing::Send { body: Body::Call(slot), .. } = *effect else { continue };
+            let worked = match *self.posts.get(slot) {
+                CallPacket::Request { call, .. } => {
+                    let call = spans.get(spans.of_call(call)[0]).filter(|call| call.end >= now);
+                    call.map(|call| (call.parent, std::mem::replace(&mut call.start, now)))
+                }
+                CallPacket::Answer { call, .. } => {
+                    let [_, serve] = spans.of_call(call);
+                    spans.get(serve).map(|span| (serve, std::mem::replace(&mut span.end, now)))
+                }
+                CallPacket::Notice { .. } => None,
+            };
+            if let Some((parent, since)) = worked {
+                spans.add_time(SpanKind::Work, parent, node, (since, now));
+            }
+        }
+    }
+
+    /// A packet was dropped, because of this fault if it is known.
+    pub(crate) fn span_drop(&mut self, packet: Packet, cause: DropCause, fault: Option<FaultId>) {
+        let (Some(spans), Body::Call(slot)) = (&mut self.spans, packet.body) else { return };
+        let (CallPacket::Request { call, .. } | CallPacket::Answer { call, .. }) = *self.posts.get(slot) else {
+            return;
+        };
+        let receiver = &self.nodes[packet.to.0 as usize];
+        let loss = match cause {
+            DropCause::Loss(_) => CallLoss::Lost,
+            DropCause::Corrupted(_) => CallLoss::Corrupted,
+            DropCause::Cut(_) => CallLoss::Cut,
+            DropCause::StaleName(_) => CallLoss::StaleName,
+            DropCause::QueueFull(_) => CallLoss::QueueFull,
+            DropCause::Refused(Some(_)) => CallLoss::Broken,
+            DropCause::Refused(None) if receiver.is_up && receiver.is_ready => CallLoss::Forbidden,
+            DropCause::Refused(None) if receiver.is_up => CallLoss::NotReady,
+            DropCause::Refused(None) | DropCause::ReceiverDown => CallLoss::Down,
+        };
+        let name = fault.and_then(|fault| self.fault_names.get(&fault)).map_or(NONE, |name| spans.name(name));
+        // A reply to a caller that has given up is no loss.
+        if let Some(call) = spans.get(spans.of_call(call)[0]).filter(|call| call.outcome == SpanOutcome::Open) {
+            (call.loss, call.name) = (Some(loss), name);
+        }
+    }
+
+    /// The host of a caller learns the end of a call.
+    pub(crate) fn span_call_end(&mut self, call: CallId, result: &Result<Reply, CallError>) {
+        let now = self.now();
+        let Some(spans) = &mut self.spans else { return };
+        spans.close(spans.of_call(call)[0], outcome_of(result.as_ref().map_err(|&error| error)), now);
+    }
+
+    /// A process begins to handle the end of a call.
+    pub(crate) fn span_answer(&mut self, call: CallId, result: &Result<Reply, CallError>) {
+        let (now, event) = (self.now(), self.moment.record);
+        let Some(spans) = &mut self.spans else { return };
+        let Some(&mut RequestSpan { mut parent, node, peer, end, .. }) = spans.get(spans.of_call(call)[0]) else {
+            return;
+        };
+        spans.add_time(SpanKind::HostWait, parent, node, (end, now));
+        if let Ok(Reply::Message(_)) = result {
+            let queued = spans.deliveries.remove(call).and_then(|queued| spans.get(queued).copied());
+            parent = spans.open(SpanKind::Delivery, queued.map_or(NONE, |queued| queued.parent), (node, peer), now);
+        }
+        spans.current = Some((event, parent));
+    }
+
+    /// A handler asks for a computation.
+    pub(crate) fn span_computation(&mut self, node: NodeId, id: ComputationId) {
+        let (now, event) = (self.now(), self.moment.record);
+        let Some(spans) = &mut self.spans else { return };
+        let parent = spans.index(spans.current(event));
+        if parent != NONE {
+            let wait = spans.open(SpanKind::CoreWait, parent, (node, node), now);
+            spans.computations.insert((node, id), wait);
+        }
+    }
+
+    /// A core begins a computation that takes `cost`.
+    pub(crate) fn span_work(&mut self, node: NodeId, id: ComputationId, cost: Span) {
+        let now = self.now();
+        let Some(spans) = &mut self.spans else { return };
+        let Some(&wait) = spans.computations.get(&(node, id)) else { return };
+        let Some(span) = spans.close(wait, SpanOutcome::Done, now) else { return };
+        if span.start == now {
+            (span.kind, span.end) = (SpanKind::Work, now + cost);
+        } else if let parent = span.parent
+            && spans.add_time(SpanKind::Work, parent, node, (now, now + cost)).is_some()
+        {
+            spans.computations.insert((node, id), spans.spans.len() as u32 - 1);
+        }
+    }
+
+    /// A process begins to handle the end of a computation.
+    pub(crate) fn span_computed(&mut self, node: NodeId, id: ComputationId) {
+        let (now, event) = (self.now(), self.moment.record);
+        let Some(spans) = &mut self.spans else { return };
+        let Some(work) = spans.computations.remove(&(node, id)) else { return };
+        let RequestSpan { parent, end, .. } = spans.spans[work as usize];
+        spans.add_time(SpanKind::HostWait, parent, node, (end, now));
+        spans.current = Some((event, parent));
+    }
+
+    /// A process has died, and its spans end with it.
+    pub(crate) fn span_crash(&mut self, node: NodeId, fault: FaultId) {
+        let now = self.now();
+        let Some(spans) = &mut self.spans else { return };
+        let name = self.fault_names.get(&fault).map_or(NONE, |name| spans.name(name));
+        let first = spans.last_crashes.insert(node, spans.spans.len()).unwrap_or(0);
+        for span in spans.spans[first..].iter_mut().filter(|span| span.node == node && span.end > now) {
+            (span.outcome, span.end, span.name) = (SpanOutcome::Crashed, now, name);
+        }
+        spans.computations.retain(|&(of, _), _| of != node);
+    }
+}

@@ -1,0 +1,90 @@
+//! The causes of unanswered, late and degraded requests, from the trees of their spans.
+//!
+//! An account adds up: each request has exactly one cause, and the parts of a critical path sum to the latency. Where a run has no record
+//! of its requests, there is no account.
+
+mod critical_path;
+mod explainer;
+mod failure;
+mod faults;
+mod guards;
+mod overload;
+mod replicas;
+mod sentences;
+mod time_shares;
+
+use std::collections::BTreeMap;
+
+use partita_check::Phase;
+use partita_kernel::{Span, Time};
+use partita_load::Operation;
+
+use crate::running::load::LoadJudge;
+pub(crate) use explainer::Explainer;
+use sentences::{Account, FailureSubject};
+
+/// The share of the answered requests that the note on the slowest ones is about: one in this many.
+const SLOWEST: usize = 100;
+
+/// What went wrong with the requests that are explained.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Symptom {
+    Unanswered,
+    /// Unanswered, or answered after more than this time.
+    Late(Span),
+    Degraded,
+}
+
+impl<'a> Explainer<'a> {
+    /// The account for the check with this name: why some of the operations that it is about have a symptom.
+    pub(crate) fn explain(
+        &self,
+        (check, phase): (String, Phase),
+        symptom: Symptom,
+        load: LoadJudge<'a>,
+        is_meant: impl Fn(&Operation) -> bool,
+    ) -> Option<String> {
+        let all = self.operations(|operation| is_meant(operation) && load.counts(operation.intended));
+        let with =
+            |has: &dyn Fn(&Operation) -> bool| all.iter().copied().filter(|(it, _)| has(it)).collect::<Vec<_>>();
+        let (failed, adjective) = match symptom {
+            Symptom::Degraded => (with(&Operation::is_degraded), "degraded"),
+            _ => (with(&|operation| !operation.outcome.is_answered()), "unanswered"),
+        };
+        let late = match symptom {
+            Symptom::Late(limit) => with(&|it| it.outcome.is_answered() && it.completed.since(it.intended) > limit),
+            _ => Vec::new(),
+        };
+        let account = Account { explainer: self, load, phase };
+        let causes = failed.iter().map(|&(operation, root)| self.cause_of(root, &operation.request)).collect();
+        let mut parts =
+            [account.of_failures(causes, FailureSubject::Requests(adjective)), account.of_late_answers(&late)];
+        if late.len() > failed.len() {
+            parts.reverse();
+        }
+        let (largest, _) = parts.iter().flatten().next()?;
+        self.largest.borrow_mut().entry(check).or_insert_with(|| largest.clone());
+        let sentences = parts.into_iter().flatten().map(|(_, sentences)| sentences);
+        let wrong: Vec<_> = failed.iter().chain(&late).map(|&(operation, _)| operation).collect();
+        let all = all.iter().map(|&(operation, _)| operation);
+        Some(sentences.chain(sentences::one_kind(&wrong, all)).collect::<Vec<_>>().join(" "))
+    }
+
+    /// The note on where the slowest answered requests spent their time; nothing if no service calls another.
+    pub(crate) fn slowest(&self) -> Option<String> {
+        let load = Time::ZERO + self.scenario.warm_up..Time::ZERO + self.scenario.duration;
+        let counts = |it: &Operation| it.outcome.is_answered() && load.contains(&it.intended);
+        let mut answered = self.scenario.has_calls_between_services().then(|| self.operations(counts))?;
+        let latency = |operation: &Operation| operation.completed.since(operation.intended);
+        answered.sort_unstable_by_key(|&(operation, root)| (std::cmp::Reverse(latency(operation)), root));
+        answered.truncate(answered.len().div_ceil(SLOWEST));
+        let least = latency(answered.last()?.0);
+        let shares = self.time_shares(answered.iter().map(|&(_, root)| root), |_| true).in_words(self)?;
+        Some(format!("The slowest 1% of the answered requests took {least} or more: {shares}."))
+    }
+
+    /// The kind of the largest cause of each check that was explained.
+    pub(crate) fn into_largest_causes(self) -> BTreeMap<String, String> {
+        self.largest.into_inner()
+    }
+}

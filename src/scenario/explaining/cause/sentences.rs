@@ -1,0 +1,462 @@
+//! Accounts of causes in words. Each sentence states what the spans of a group of requests show.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use partita_check::Phase;
+use partita_fault::FaultReport;
+use partita_host::{CallLoss, NodeId, SpanKind, SpanOutcome};
+use partita_kernel::{Arrange, Gather, Span, Time};
+use partita_load::Operation;
+
+use super::critical_path::{PathSegment, TimeUse};
+use super::explainer::Explainer;
+use super::failure::{Cause, CauseKind};
+use super::faults::{Whereabouts, active_at, named, prolongs, separates};
+use super::overload::RECENT;
+use crate::fields::faults::Harm;
+use crate::running::load::LoadJudge;
+
+/// The number of groups of requests that get a sentence.
+const GROUPS: usize = 3;
+
+/// A group after the first gets a sentence if it has at least one in this many requests.
+const SMALLEST: usize = 10;
+
+/// The kind of the largest cause, which stays the same when a scenario is shrunk, and the sentences.
+pub(super) type Explanation = (String, String);
+
+/// The failures that an account is about.
+#[derive(Clone, Copy)]
+pub(super) enum FailureSubject {
+    /// Operations of clients, with an adjective.
+    Requests(&'static str),
+    /// The failed calls that made a guard refuse or a caller wait, with the words that follow "call".
+    Calls(&'static str),
+}
+
+/// The account of one check.
+pub(super) struct Account<'e, 'a> {
+    pub(super) explainer: &'e Explainer<'a>,
+    /// The load in the check's phase.
+    pub(super) load: LoadJudge<'a>,
+    pub(super) phase: Phase,
+}
+
+fn nodes_of(causes: &[Cause<'_>]) -> Vec<NodeId> {
+    causes.iter().map(|cause| cause.node).gather::<BTreeSet<_>>().into_iter().collect()
+}
+
+fn places_of(causes: &[Cause<'_>]) -> Vec<Whereabouts> {
+    causes.iter().map(|cause| (cause.node, (cause.from, cause.to))).collect()
+}
+
+/// A clause with a fault, or nothing.
+fn with_fault(faults: &[&FaultReport], clause: impl FnOnce(String) -> String) -> String {
+    named(faults).map_or(String::new(), clause)
+}
+
+/// The sentences of an explanation with a space before them, or nothing.
+fn spaced(explanation: Option<Explanation>) -> String {
+    explanation.map_or(String::new(), |(_, sentences)| format!(" {sentences}"))
+}
+
+/// The kind of the cause behind another cause, to be appended to the kind of that one.
+fn kind_behind(explanation: Option<&Explanation>) -> String {
+    explanation.map_or(String::new(), |(kind, _)| format!(" behind: {kind}"))
+}
+
+impl<'a> Account<'_, 'a> {
+    /// The largest groups of failures with one cause, and the number of the others.
+    pub(super) fn of_failures(&self, causes: Vec<Cause<'a>>, subject: FailureSubject) -> Option<Explanation> {
+        let total = causes.len();
+        let mut groups = self.groups(&causes, true);
+        if groups.first()?.len() * 2 < total {
+            groups = self.groups(&causes, false);
+        }
+        let shown = if matches!(subject, FailureSubject::Requests(_)) { GROUPS } else { 1 };
+        let mut told = 0;
+        let mut sentences = Vec::new();
+        for group in groups.iter().take(shown) {
+            if told > 0 && group.len() * SMALLEST < total {
+                break;
+            }
+            told += group.len();
+            let count = group.len();
+            let counted = match subject {
+                FailureSubject::Requests(adjective) if total == 1 => format!("The one {adjective} request"),
+                FailureSubject::Requests(adjective) if count == total => format!("All {total} {adjective} requests"),
+                FailureSubject::Requests(adjective) if count == told => {
+                    format!("{count} of {total} {adjective} requests")
+                }
+                FailureSubject::Requests(_) if count == 1 => "Another request".to_owned(),
+                FailureSubject::Requests(_) => format!("Another {count} requests"),
+                FailureSubject::Calls(which) if total == 1 => format!("The one call {which}"),
+                FailureSubject::Calls(which) if count == total => format!("The {total} calls {which}"),
+                FailureSubject::Calls(which) => format!("{count} of the {total} calls {which}"),
+            };
+            sentences.push(format!("{counted} {}", self.predicate(group, subject)));
+        }
+        match total - told {
+            _ if matches!(subject, FailureSubject::Calls(_)) => {}
+            0 => {}
+            1 => sentences.push("One request had another cause.".to_owned()),
+            others => sentences.push(format!("The other {others} requests had other causes.")),
+        }
+        Some((self.kind_of(&groups[0], subject), sentences.join(" ")))
+    }
+
+    /// The failures by their cause, and by service if that is wanted, the largest group first.
+    fn groups(&self, causes: &[Cause<'a>], by_service: bool) -> Vec<Vec<Cause<'a>>> {
+        let mut groups = BTreeMap::<_, Vec<Cause<'a>>>::new();
+        for cause in causes {
+            let is_of_service =
+                by_service || matches!(cause.kind, CauseKind::TooFewReplicas(_) | CauseKind::NoLeader);
+            let service = self.explainer.service(cause.node).filter(|_| is_of_service);
+            // Losses by several faults are one group, and those without a fault another.
+            let name = if let CauseKind::Lost(_) | CauseKind::Died = cause.kind {
+                cause.name.map(|_| "")
+            } else {
+                cause.name
+            };
+            groups.entry((cause.kind, service, name)).or_default().push(*cause);
+        }
+        let mut groups: Vec<_> = groups.into_values().collect();
+        groups.arrange_by_key(|group| std::cmp::Reverse(group.len()));
+        groups
+    }
+
+    /// The cause of a group, without what shrinking may change: numbers, nodes and the names of faults.
+    fn kind_of(&self, group: &[Cause<'a>], subject: FailureSubject) -> String {
+        let Cause { kind, name, from, node, .. } = group[0];
+        let is_detailed = matches!(subject, FailureSubject::Requests(_));
+        let behind = || kind_behind(is_detailed.then(|| self.behind_guard(group)).flatten().as_ref());
+        match kind {
+            CauseKind::TooFewReplicas(_) => "too few replicas".to_owned(),
+            CauseKind::NoLeader => {
+                let first_gap =
+                    self.explainer.service(node).and_then(|service| self.explainer.leaderless(service).first());
+                if first_gap.is_some_and(|&(_, end)| from < end) { "no leader yet" } else { "no leader" }.to_owned()
+            }
+            // Whether a crash meets a request on its way or at work is a matter of timing.
+            CauseKind::Died => format!("{:?}", CauseKind::Lost(CallLoss::Down)),
+            CauseKind::Lost(_) | CauseKind::Ended(_) => format!("{kind:?}"),
+            CauseKind::Slow(used @ TimeUse::Within(SpanKind::EntryWait | SpanKind::GuardWait)) => {
+                self.kind_of_use(used, node, name) + &behind()
+            }
+            CauseKind::Slow(used) => self.kind_of_use(used, node, name),
+            CauseKind::RefusedAtEntry | CauseKind::RefusedByGuard => {
+                format!("{kind:?} {}{}", name.unwrap_or_default(), behind())
+            }
+        }
+    }
+
+    /// The same for a use of time at a node's service.
+    fn kind_of_use(&self, used: TimeUse, node: NodeId, guard: Option<&str>) -> String {
+        let service = self.explainer.service(node).map(|service| &*self.explainer.scenario.services[service].name);
+        format!("{:?} {} {}", CauseKind::Slow(used), service.unwrap_or_default(), guard.unwrap_or_default())
+    }
+
+    /// What happened to a group of failures, from the verb on.
+    fn predicate(&self, group: &[Cause<'a>], subject: FailureSubject) -> String {
+        let (first, nodes) = (group[0], nodes_of(group));
+        let (who, faults) = (self.explainer.who(&nodes), self.explainer.faults);
+        let (were, their) = if group.len() == 1 { ("was", "its") } else { ("were", "their") };
+        let guard = first.name.unwrap_or("guard").replace('_', " ");
+        let is_detailed = matches!(subject, FailureSubject::Requests(_));
+        let behind = || spaced(is_detailed.then(|| self.behind_guard(group)).flatten());
+        let meanwhile = |kind| self.condition(TimeUse::Within(kind), &nodes, &places_of(group));
+        match first.kind {
+            CauseKind::Lost(loss) => self.loss(loss, group, &nodes),
+            CauseKind::Died => {
+                let fault = with_fault(&self.faults_named_by(group), |fault| format!(": {fault}"));
+                format!("{were} being served by {who} at the time of a crash{fault}.")
+            }
+            CauseKind::TooFewReplicas(reached) => self.too_few_replicas(reached, group),
+            CauseKind::NoLeader => self.no_leader(group),
+            CauseKind::RefusedAtEntry => match self.saturation(&nodes, &places_of(group)) {
+                Some(saturation) => format!("{were} turned away by {who}{saturation}"),
+                // `max_concurrent` is a bulkhead too.
+                None if guard == "bulkhead" => format!("{were} turned away by {who}, which was full.{}", behind()),
+                None => format!("{were} turned away at the entry of {who}, by its {guard}.{}", behind()),
+            },
+            CauseKind::RefusedByGuard => format!("{were} refused by the {guard} of {who}.{}", behind()),
+            CauseKind::Slow(used) => {
+                let (place, condition) = (
+                    self.explainer.use_in_words(used, &nodes, first.name),
+                    self.condition(used, &nodes, &places_of(group)),
+                );
+                let is_line =
+                    matches!(used, TimeUse::Within(SpanKind::EntryWait | SpanKind::GuardWait)) && condition == ".";
+                let behind = if is_line { behind() } else { String::new() };
+                format!("timed out. The longest part of {their} time was spent {place}{condition}{behind}")
+            }
+            CauseKind::Ended(outcome) => match (outcome, first.name) {
+                (SpanOutcome::ConnectionReset, _) => {
+                    let active = active_at(faults, &places_of(group), |_, harm| harm == Harm::Breaks);
+                    format!(
+                        "lost the connection to {who}{}.",
+                        with_fault(&active, |fault| format!(" due to {fault}"))
+                    )
+                }
+                (SpanOutcome::Redirected, _) => format!("ran out of attempts after a redirect by {who}."),
+                (SpanOutcome::Unavailable, _) => format!("{were} told by {who} that it cannot serve."),
+                (SpanOutcome::Overloaded, _) => {
+                    format!("{were} turned away by {who} for lack of room{}", meanwhile(SpanKind::Queued))
+                }
+                (SpanOutcome::Unsupported, _) => format!("asked {who} for an operation that it does not have."),
+                (SpanOutcome::NotUnderstood, _) => {
+                    format!("had a newer version than {who} can understand (`understands`).")
+                }
+                (SpanOutcome::Unknown, Some(words)) => {
+                    format!("got an unknown outcome from {who}: \"{words}\"{}", meanwhile(SpanKind::Serve))
+                }
+                (SpanOutcome::Degraded, _) => format!("got a degraded answer from {who}."),
+                (SpanOutcome::Crashed, _) => format!("{were} open when the client {who} crashed."),
+                (SpanOutcome::Open, _) => format!("{were} still open when the run ended."),
+                (SpanOutcome::TimedOut, _) => format!("had no time left at {who}."),
+                _ => format!("failed at {who}."),
+            },
+        }
+    }
+
+    fn faults_named_by(&self, group: &[Cause<'a>]) -> Vec<&'a FaultReport> {
+        let names: BTreeSet<_> = group.iter().filter_map(|cause| cause.name).gather();
+        self.explainer.faults.iter().filter(|fault| names.contains(fault.id.as_str())).collect()
+    }
+
+    fn loss(&self, loss: CallLoss, group: &[Cause<'a>], nodes: &[NodeId]) -> String {
+        let (who, were) = (self.explainer.who(nodes), if group.len() == 1 { "was" } else { "were" });
+        let which = if nodes.len() == 1 || nodes.len() > 3 { "which was" } else { "which were" };
+        let faults = self.faults_named_by(group);
+        let fault = with_fault(&faults, |fault| format!(": {fault}"));
+        let by = |setting: &str| named(&faults).unwrap_or_else(|| format!("the network's `{setting}`"));
+        match loss {
+            CallLoss::Down => format!("{were} sent to {who}, {which} down{fault}."),
+            CallLoss::NotReady => format!("{were} sent to {who}, {which} still starting."),
+            CallLoss::Forbidden => format!("{were} refused by {who}, whose `callers` do not include the sender."),
+            CallLoss::Broken => format!("could not connect to {who}{fault}."),
+            CallLoss::Cut | CallLoss::StaleName => format!("waited for {who}, out of reach{fault}."),
+            CallLoss::QueueFull => {
+                format!("timed out because a full queue dropped a message to or from {who}{fault}.")
+            }
+            CallLoss::Lost => format!("timed out because {} lost a message to or from {who}.", by("loss")),
+            CallLoss::Corrupted => {
+                format!("timed out because {} damaged a message to or from {who}.", by("corruption"))
+            }
+        }
+    }
+
+    /// The service of a group, its name and its replicas.
+    fn service_of(&self, group: &[Cause<'a>]) -> (usize, &'a str, &'a [NodeId]) {
+        let service = self.explainer.service(group[0].node).unwrap_or_default();
+        (service, &self.explainer.scenario.services[service].name, self.explainer.reach.replicas(service))
+    }
+
+    /// The wanted faults that were active at one of these nodes during most of the intervals.
+    fn active_at_any(
+        &self,
+        nodes: &[NodeId],
+        intervals: &[(Time, Time)],
+        is_wanted: impl Fn(&FaultReport, Harm) -> bool,
+    ) -> Vec<&'a FaultReport> {
+        let of_node = |&node: &NodeId| {
+            let places: Vec<_> = intervals.iter().map(|&interval| (node, interval)).collect();
+            active_at(self.explainer.faults, &places, &is_wanted)
+        };
+        let mut faults: Vec<_> = nodes.iter().flat_map(of_node).collect();
+        faults.arrange_by_key(|fault| &fault.id);
+        faults.dedup_by_key(|fault| &fault.id);
+        faults
+    }
+
+    fn too_few_replicas(&self, reached: usize, group: &[Cause<'a>]) -> String {
+        let (service, name, replicas) = self.service_of(group);
+        let during = group.iter().fold((Time::MAX, Time::ZERO), |(from, to), it| (from.min(it.from), to.max(it.to)));
+        let mut faults = self.active_at_any(replicas, &[during], separates);
+        if faults.is_empty() {
+            faults = self.active_at_any(replicas, &[during], |_, harm| harm == Harm::Loses);
+        }
+        let due_to = with_fault(&faults, |fault| format!(", due to {fault}"));
+        let is_majority = self.explainer.needs_majority(service, group[0].request);
+        let (all, found) =
+            (replicas.len(), if is_majority { "no majority" } else { "too few of the needed replicas" });
+        let were = if reached == 1 { "was" } else { "were" };
+        format!("found {found}: only {reached} of the {all} replicas of \"{name}\" {were} up and in reach{due_to}.")
+    }
+
+    fn no_leader(&self, group: &[Cause<'a>]) -> String {
+        let (service, name, replicas) = self.service_of(group);
+        let is_met = |&&(start, end): &&(Time, Time)| group.iter().any(|cause| cause.from < end && start <= cause.to);
+        let gaps: Vec<_> = self.explainer.leaderless(service).iter().filter(is_met).collect();
+        let Some(&&(start, end)) = gaps.iter().max_by_key(|(start, end)| end.since(*start)) else {
+            return "found no leader.".to_owned();
+        };
+        let others = match gaps.len() - 1 {
+            0 => String::new(),
+            1 => ", and once more for less".to_owned(),
+            others => format!(", and {others} more times for less"),
+        };
+        let leader = self.explainer.leader_until(service, start);
+        let deposing = self.active_at_any(leader.as_slice(), &[(start, start)], separates);
+        let due_to = named(&deposing).map(|fault| format!(", due to {fault}")).unwrap_or_else(|| {
+            // The first election needs no fault.
+            let is_wanted = |fault: &FaultReport, harm| {
+                leader.is_some() && prolongs(TimeUse::Within(SpanKind::Serve), fault, harm)
+            };
+            with_fault(&self.active_at_any(replicas, &[(start, start)], is_wanted), |fault| {
+                format!(", during {fault}")
+            })
+        });
+        let since = if start == Time::ZERO { "the start".to_owned() } else { start.to_string() };
+        format!("found no leader: \"{name}\" had none for {} from {since}{due_to}{others}.", end.since(start))
+    }
+
+    /// What made a use of time long, as far as the run shows it; it ends the sentence.
+    fn condition(&self, used: TimeUse, nodes: &[NodeId], places: &[Whereabouts]) -> String {
+        let is_line = matches!(used, TimeUse::Within(SpanKind::CoreWait | SpanKind::EntryWait | SpanKind::HostWait));
+        if let Some(saturation) = is_line.then(|| self.saturation(nodes, places)).flatten() {
+            return saturation;
+        }
+        let explainer = self.explainer;
+        let is_wanted = |fault: &FaultReport, harm| prolongs(used, fault, harm);
+        let at_services = |services: &[usize]| {
+            let replicas: Vec<_> = services.iter().flat_map(|&it| explainer.reach.replicas(it)).copied().collect();
+            let intervals: Vec<_> = places.iter().map(|&(_, interval)| interval).collect();
+            self.active_at_any(&replicas, &intervals, is_wanted)
+        };
+        // A replica waits for its peers, and a queue for its workers.
+        let (active, there) = match (used, nodes.first().and_then(|&node| explainer.service(node))) {
+            (TimeUse::Within(SpanKind::Serve), Some(service)) => (at_services(&[service]), "at that service"),
+            (TimeUse::Within(SpanKind::Queued), Some(queue)) => {
+                (at_services(explainer.scenario.routes.workers(queue)), "at its workers")
+            }
+            _ => (active_at(explainer.faults, places, is_wanted), "there"),
+        };
+        let was = if active.len() == 1 { "was" } else { "were" };
+        with_fault(&active, |fault| format!(", while {fault} {was} active {there}")) + "."
+    }
+
+    fn saturation(&self, nodes: &[NodeId], places: &[Whereabouts]) -> Option<String> {
+        self.explainer.saturation((&self.load, self.phase), nodes, places)
+    }
+
+    /// Why a guard refused or delayed a group of requests: the failures that it had seen, or what those did that it had admitted.
+    fn behind_guard(&self, group: &[Cause<'a>]) -> Option<Explanation> {
+        let (explainer, spans) = (self.explainer, self.explainer.trees.all());
+        let (first, last) =
+            group.iter().fold((Time::MAX, Time::ZERO), |(from, to), it| (from.min(it.to), to.max(it.to)));
+        let admitted =
+            || explainer.admitted(group).into_iter().map(|(_, call)| call).filter(|&call| spans[call].start <= last);
+        let of_failures = |calls: &[usize], which| {
+            let failed = calls.iter().filter(|&&call| explainer.is_failure_to_guard(call));
+            let causes = failed.map(|&call| explainer.cause_of(call, group[0].request)).collect();
+            self.of_failures(causes, FailureSubject::Calls(which))
+        };
+        match group[0].name {
+            Some("rate_limit") => None,
+            Some("circuit_breaker") => {
+                let calls = explainer.opening_calls(group);
+                of_failures(&calls, "that failed as it opened").or_else(|| {
+                    self.largest_use(&calls, group, "The calls that ended as it opened were answered, and")
+                })
+            }
+            Some("throttle" | "outlier_detection") => {
+                let is_recent = |&call: &usize| spans[call].end <= last && first.since(spans[call].end) <= RECENT;
+                of_failures(&admitted().filter(is_recent).collect::<Vec<_>>(), "that failed in that time")
+            }
+            _ => {
+                let calls: Vec<_> = admitted().filter(|&call| spans[call].end >= first).collect();
+                self.largest_use(&calls, group, "The requests that it had admitted")
+            }
+        }
+    }
+
+    /// A sentence on where some calls spent most of their time behind the guard of a group.
+    fn largest_use(&self, calls: &[usize], group: &[Cause<'a>], subject: &str) -> Option<Explanation> {
+        let explainer = self.explainer;
+        let entry = explainer.service(group[0].node).filter(|_| group[0].behind == group[0].node);
+        let is_behind = |it: &PathSegment| {
+            it.used != TimeUse::Within(SpanKind::EntryWait) || entry.is_none() || explainer.service(it.node) != entry
+        };
+        let shares = explainer.time_shares(calls.iter().copied(), is_behind);
+        let (largest, percent) = shares.0.first().zip(shares.percentages().first().copied())?;
+        let places: Vec<_> = largest.segments.iter().map(|it| (it.node, (it.from, it.to))).collect();
+        let (nodes, used) = (largest.nodes(), largest.used);
+        let (place, condition) =
+            (explainer.use_in_words(used, &nodes, largest.guard), self.condition(used, &nodes, &places));
+        let kind = self.kind_of_use(used, *nodes.first()?, largest.guard);
+        Some((kind, format!("{subject} spent {percent}% of their time {place}{condition}")))
+    }
+
+    /// Where the late answers spent their time.
+    pub(super) fn of_late_answers(&self, late: &[(&'a Operation, usize)]) -> Option<Explanation> {
+        let explainer = self.explainer;
+        let shares = explainer.time_shares(late.iter().map(|&(_, root)| root), |_| true);
+        let (words, largest) = (shares.in_words(explainer)?, shares.0.first()?);
+        let mean = shares.0.iter().map(|share| share.nanos).sum::<u128>() / late.len() as u128;
+        let mean = Span::from_nanos(u64::try_from(mean / 1_000 * 1_000).unwrap_or(u64::MAX));
+        let took = if late.len() == 1 {
+            format!("The one late answer took {mean}")
+        } else {
+            format!("The {} late answers took {mean} on average", late.len())
+        };
+        let (nodes, used) = (largest.nodes(), largest.used);
+        // Segments weigh by their length: the few long ones show the cause.
+        let long = largest
+            .segments
+            .iter()
+            .filter(|it| u128::from(it.length().as_nanos()) * largest.segments.len() as u128 >= largest.nanos);
+        let places: Vec<_> = long.map(|it| (it.node, (it.from, it.to))).collect();
+        let condition = self.condition(used, &nodes, &places);
+        let behind = match used {
+            TimeUse::LostCall | TimeUse::Within(SpanKind::Backoff) => self.failures_before(late, used),
+            TimeUse::Within(SpanKind::GuardWait | SpanKind::EntryWait) => {
+                let wait = |it: &PathSegment| {
+                    let span = &explainer.trees.all()[it.span];
+                    explainer.cause_at(CauseKind::Slow(used), span.node, span, &late[0].0.request)
+                };
+                self.behind_guard(&largest.segments.iter().map(wait).collect::<Vec<_>>())
+            }
+            _ => None,
+        };
+        let kind = self.kind_of_use(used, *nodes.first()?, largest.guard) + &kind_behind(behind.as_ref());
+        let is_explained_behind =
+            matches!(used, TimeUse::LostCall | TimeUse::Within(SpanKind::Backoff | SpanKind::GuardWait));
+        let detail = match is_explained_behind || condition == "." {
+            true => spaced(behind),
+            false => format!(
+                " The largest part was spent {}{condition}",
+                explainer.use_in_words(used, &nodes, largest.guard)
+            ),
+        };
+        Some((kind, format!("{took}: {words}.{detail}")))
+    }
+
+    /// The account of the calls that were lost, or after which callers backed off, on the critical paths of these operations.
+    fn failures_before(&self, operations: &[(&'a Operation, usize)], used: TimeUse) -> Option<Explanation> {
+        let (explainer, mut causes) = (self.explainer, Vec::new());
+        for &(operation, root) in operations {
+            let segments = explainer.critical_path(root).into_iter().filter(|segment| segment.used == used);
+            let failed = segments.filter_map(|segment| explainer.failure_behind(&segment));
+            causes.extend(failed.map(|span| explainer.cause_of(span, &operation.request)));
+        }
+        self.of_failures(
+            causes,
+            FailureSubject::Calls(if used == TimeUse::LostCall { "without a reply" } else { "before a backoff" }),
+        )
+    }
+}
+
+/// A sentence that most of the `wrong` operations are reads, or writes, if their clients ask for the other kind about as often.
+pub(super) fn one_kind<'a>(wrong: &[&Operation], all: impl Iterator<Item = &'a Operation>) -> Option<String> {
+    let reads = |operations: &[&Operation]| operations.iter().filter(|it| it.request.is_read()).count();
+    let clients: BTreeSet<_> = wrong.iter().map(|operation| operation.client).gather();
+    let all: Vec<_> = all.filter(|it| clients.contains(&it.client)).collect();
+    let kinds =
+        [("reads", reads(wrong), reads(&all)), ("writes", wrong.len() - reads(wrong), all.len() - reads(&all))];
+    let (kind, part, usual) = kinds.into_iter().max_by_key(|&(_, part, _)| part)?;
+    // One or two may be of one kind by chance.
+    let is_striking = wrong.len() >= SMALLEST && part * 4 >= wrong.len() * 3 && usual * 5 <= all.len() * 3;
+    let part = if part == wrong.len() { "All".to_owned() } else { format!("{part} of the {}", wrong.len()) };
+    is_striking.then(|| format!("{part} are {kind}."))
+}

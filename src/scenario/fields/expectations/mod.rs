@@ -1,0 +1,20 @@
+//! Expectations as descriptors: a name, the fields in a scenario file, the evidence that a run must keep, and a judge.
+//!
+//! A new expectation is one file here with a `Kind<Descriptor>`, and a line in [`described`]. `figure.rs` is the example.
+
+mod convert;
+mod descriptor;
+mod figure;
+mod observations;
+mod standard;
+
+pub(crate) use descriptor::{Descriptor, JudgedBy, Needs, Scope};
+pub use observations::{Assessment, Judge, Observations};
+pub(crate) use standard::{in_role, standard};
+
+use crate::reader::input::Kind;
+
+/// The built-in expectations that have no variant of `partita_check::Expectation`.
+pub(crate) fn described() -> Vec<Kind<Descriptor>> {
+    vec![figure::kind()]
+}

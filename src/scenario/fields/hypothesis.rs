@@ -1,0 +1,176 @@
+//! The `hypothesis` part of a scenario: the expectations and their phases.
+
+use std::sync::Arc;
+
+use partita_check::{Expectation, Phase};
+use partita_kernel::Span;
+
+use crate::fields::expectations::{Descriptor, Needs, Scope, described, in_role, standard};
+use crate::reader::input::{
+    Fields, Kind, Shape, Spanned, duration, either, kind, list, name, named, object, untagged,
+};
+use crate::reader::problem::{Problem, Problems};
+
+/// What is expected to hold in a run.
+#[derive(Clone, Debug, Default)]
+pub struct Hypothesis {
+    /// The expectations that are variants of [`Expectation`], with their phase, in the order of the file. `figure` and those added
+    /// to the [registry](crate::Registry::with_expectation) are judged too, but are not in this list.
+    pub expectations: Vec<(Phase, Expectation)>,
+    /// How long after the last fault's end the phase "after" begins.
+    pub within: Span,
+    /// The roles that expectations name.
+    pub(crate) roles: Vec<Spanned<String>>,
+    /// For each of `expectations`: the client or service that it is about, if it names one.
+    subjects: Vec<Option<Spanned<String>>>,
+    /// The other expectations, each with its place among all.
+    others: Vec<(usize, Clause)>,
+}
+
+/// One expectation of a hypothesis.
+#[derive(Clone, Debug)]
+pub(crate) struct Clause {
+    pub(crate) phase: Phase,
+    /// The client or service that it is about, if it names one.
+    pub(crate) subject: Option<Spanned<String>>,
+    pub(crate) what: Descriptor,
+}
+
+impl Hypothesis {
+    /// Returns all expectations in the order of the file. They are converted anew, because a program may change `expectations`.
+    pub(crate) fn clauses(&self) -> Vec<Clause> {
+        let clause = |(place, (phase, expectation)): (usize, &(Phase, Expectation))| Clause {
+            phase: *phase,
+            subject: self.subjects.get(place).cloned().flatten(),
+            what: expectation.into(),
+        };
+        let mut clauses: Vec<_> = self.expectations.iter().enumerate().map(clause).collect();
+        for (place, clause) in &self.others {
+            clauses.insert(clauses.len().min(*place), clause.clone());
+        }
+        clauses
+    }
+
+    /// Returns the evidence that a run has to gather.
+    pub(crate) fn needs(&self) -> Needs {
+        self.clauses().iter().fold(Needs::default(), |needs, clause| needs.and(clause.what.needs))
+    }
+
+    /// Finds expectations of clients and services that do not exist, or that they cannot be about.
+    pub(crate) fn check_subjects(&self, services: &[&str], clients: &[&str], problems: &mut Problems) {
+        for Clause { subject, what, .. } in self.clauses() {
+            let Some(Spanned { value: name, place }) = &subject else { continue };
+            let (is_service, is_client) = (services.contains(&name.as_str()), clients.contains(&name.as_str()));
+            if what.scope == Scope::AllClients {
+                let says = format!("\"{}\" always applies to all clients: leave out \"of\"", what.name);
+                problems.add(Problem::new(place, says));
+            } else if !is_service && !is_client {
+                let known = services.iter().chain(clients).copied();
+                problems.add(Problem::unknown_name(place, "service or client", name, known));
+            } else if !is_service && what.scope == Scope::Service {
+                let says = format!("\"{}\" applies only to a service, but \"{name}\" is a client", what.name);
+                problems.add(Problem::new(place, says));
+            }
+        }
+    }
+
+    fn add(&mut self, phase: Phase, (expectation, subject): WrittenClause) {
+        match expectation {
+            WrittenExpectation::Variant(expectation, role) => {
+                self.expectations.push((phase, expectation));
+                self.roles.extend(role);
+                self.subjects.push(subject);
+            }
+            WrittenExpectation::Described(what) => {
+                let place = self.expectations.len() + self.others.len();
+                self.others.push((place, Clause { phase, subject, what }));
+            }
+        }
+    }
+}
+
+#[derive(Clone)]
+enum WrittenExpectation {
+    /// One for the public list, and the role that it names.
+    Variant(Expectation, Option<Spanned<String>>),
+    Described(Descriptor),
+}
+
+/// An expectation, and the client or service that it names.
+type WrittenClause = (WrittenExpectation, Option<Spanned<String>>);
+
+/// The expectations that were added to a registry.
+pub(crate) type AddedExpectations = Arc<[Kind<Descriptor>]>;
+
+pub(crate) fn hypothesis(added: AddedExpectations) -> Shape<Hypothesis> {
+    let expectations = list(named("expectation", move || expectation(&added)).spanned());
+    object(move |fields| {
+        let listed = |fields: &mut Fields<'_>, name, doc| {
+            fields.optional(name, doc, expectations.clone(), serde_json::json!([]))
+        };
+        let before = listed(fields, "before", "What holds before the first fault: the steady state.");
+        let during = listed(fields, "during", "What holds while at least one fault lasts.");
+        let after = fields.maybe("after", "What holds again after the last fault.", after(expectations.clone()));
+        let always = listed(fields, "always", "What holds over the whole run.");
+        let (within, after) = after?.unwrap_or_default();
+        let phases =
+            [(Phase::Before, before?), (Phase::During, during?), (Phase::After, after), (Phase::Always, always?)];
+        let mut hypothesis = Hypothesis { within, ..Hypothesis::default() };
+        for (phase, written) in phases {
+            for Spanned { value, place } in written {
+                if let (WrittenExpectation::Described(what), _) = &value
+                    && !what.has_phases
+                    && phase != Phase::Always
+                {
+                    let says = format!("\"{}\" is measured over the whole run, not {}", what.name, phase.words());
+                    fields
+                        .check(|_, problems| problems.add(Problem::new(&place, says).help("move it to \"always\"")));
+                }
+                hypothesis.add(phase, value);
+            }
+        }
+        Some(hypothesis)
+    })
+}
+
+fn after<T: 'static>(expectations: Shape<T>) -> Shape<(Span, T)> {
+    object(move |fields| {
+        let within = fields.optional(
+            "within",
+            "The time allowed for recovery after the end of the last fault.",
+            duration(),
+            "0s",
+        );
+        let hold = fields.required("hold", "What holds from then on.", expectations.clone());
+        Some((within?, hold?))
+    })
+}
+
+fn expectation(added: &[Kind<Descriptor>]) -> Shape<WrittenClause> {
+    let kinds = kinds(added);
+    let name_alone = untagged("expectation", kinds.clone()).map(|expectation| (expectation, None));
+    let in_full = object(move |fields| {
+        let subject = fields.maybe(
+            "of",
+            "The service that it applies to, as its callers see it; or, for expectations of availability, \
+             latency and load, a client. By default all clients, and the services that they call.",
+            name().spanned(),
+        );
+        let expectation = fields.kind_among("expectation", &kinds);
+        Some((expectation?, subject?))
+    });
+    either(name_alone, in_full)
+}
+
+/// Returns the built-in expectations, and then the added ones, which replace those of the same name.
+fn kinds(added: &[Kind<Descriptor>]) -> Vec<Kind<WrittenExpectation>> {
+    fn mapped<T: 'static>(of: Kind<T>, into: fn(T) -> WrittenExpectation) -> Kind<WrittenExpectation> {
+        kind(of.name, of.doc, of.settings.map(into))
+    }
+    let variants = standard().into_iter().map(|it| mapped(it, |it| WrittenExpectation::Variant(it, None)));
+    let in_role = mapped(in_role(), |(it, role)| WrittenExpectation::Variant(it, Some(role)));
+    let of_descriptor = |it| mapped(it, WrittenExpectation::Described);
+    let built_in = variants.chain([in_role]).chain(described().into_iter().map(of_descriptor));
+    let kept = built_in.filter(|kind| added.iter().all(|other| other.name != kind.name));
+    kept.chain(added.iter().cloned().map(of_descriptor)).collect()
+}

@@ -1,0 +1,154 @@
+//! Fault templates: the frequency, length and strength with which `chaos` and `swarm` use a family of faults, and the eligible services.
+
+use serde_json::{Value, json};
+
+use partita_kernel::Span;
+use partita_store::{Crashes, Tolerance};
+
+use crate::reader::units::duration;
+
+/// The calm, the realistic and the harsh value of a number.
+pub(crate) type Knob = [u64; 3];
+
+/// A use of a family by `chaos` and `swarm`.
+#[derive(Clone, Copy)]
+pub(crate) struct FaultTemplate {
+    /// Its name, a part of the names of its nemeses.
+    pub(crate) name: &'static str,
+    /// Whether a service tolerates it.
+    pub(crate) tolerated: fn(&ChaosTarget<'_>) -> bool,
+    /// The mean number of faults in a run.
+    pub(crate) faults: Knob,
+    /// The mean length of a fault in milliseconds; `None` if it ends by itself.
+    pub(crate) lasts_ms: Option<Knob>,
+    /// The strength of a fault, with its unit.
+    pub(crate) strength: Option<(Knob, &'static str)>,
+    /// When it spares a majority of the service.
+    pub(crate) keeps: Keeps,
+    /// Whether its faults do not overlap, because their factors would multiply.
+    pub(crate) one_at_a_time: bool,
+    /// The fields of a fault, for a service and a strength.
+    pub(crate) settings: fn(&ChaosTarget<'_>, u64) -> Value,
+}
+
+/// A template with the most frequent numbers, which takes no node out.
+pub(crate) const fn template(
+    name: &'static str,
+    tolerated: fn(&ChaosTarget<'_>) -> bool,
+    settings: fn(&ChaosTarget<'_>, u64) -> Value,
+) -> FaultTemplate {
+    FaultTemplate {
+        name,
+        tolerated,
+        faults: [1, 2, 6],
+        lasts_ms: Some([500, 2_000, 5_000]),
+        strength: None,
+        keeps: Keeps::Needless,
+        one_at_a_time: false,
+        settings,
+    }
+}
+
+/// When a template spares a majority of a service.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Keeps {
+    /// Unless the chaos is harsh and the service tolerates a crash of all replicas.
+    AsTolerated,
+    /// Unless the chaos is harsh.
+    UnlessHarsh,
+    /// Never: it takes no node out.
+    Needless,
+}
+
+/// A service under chaos.
+pub(crate) struct ChaosTarget<'a> {
+    pub(crate) name: &'a str,
+    pub(crate) tolerance: Tolerance,
+    /// Whether its hosts synchronize their clocks.
+    pub(crate) has_time_servers: bool,
+    /// Whether its wall clocks report a bound on their error.
+    pub(crate) claims_errors: bool,
+    pub(crate) reads_wall_clock: bool,
+    pub(crate) replicas: u32,
+    /// The memory in bytes that a replica needs for the clients' objects, if its kind states it.
+    pub(crate) memory: Option<u64>,
+    /// The replicas of each zone, if there are several zones.
+    pub(crate) zones: Vec<Vec<String>>,
+    /// The clients that call it.
+    pub(crate) clients: Vec<&'a str>,
+    /// Whether it calls other services.
+    pub(crate) is_in_front: bool,
+    /// The name of its kind.
+    pub(crate) kind: &'a str,
+    /// Its settings in the file, with all defaults.
+    pub(crate) written: &'a Value,
+}
+
+impl ChaosTarget<'_> {
+    /// The switches of its steps, in the order of the file.
+    pub(crate) fn switches(&self) -> Vec<&str> {
+        fn gather<'v>(value: &'v Value, found: &mut Vec<&'v str>) {
+            match value {
+                Value::Array(list) => list.iter().for_each(|value| gather(value, found)),
+                Value::Object(fields) => {
+                    found.extend(fields.get("if").and_then(|step| step["switch"].as_str()));
+                    fields.values().for_each(|value| gather(value, found));
+                }
+                _ => {}
+            }
+        }
+        let mut found = Vec::new();
+        gather(self.written, &mut found);
+        found
+    }
+
+    pub(crate) fn one(&self) -> Value {
+        json!({ "one": { "of": self.name } })
+    }
+
+    pub(crate) fn all(&self) -> Value {
+        json!({ "all": { "of": self.name } })
+    }
+
+    /// Its settings with longer timings, as far as these may differ between replicas.
+    pub(crate) fn slower(&self, times: u64) -> Value {
+        let mut settings = self.written[self.kind].clone();
+        for name in self.tolerance.timings {
+            if let Some(span) = settings.pointer_mut(&format!("/{name}"))
+                && let Some(Ok(read)) = span.as_str().map(duration)
+            {
+                *span = json!(Span::from_nanos(read.as_nanos().saturating_mul(times)).to_string());
+            }
+        }
+        json!({ self.kind: settings })
+    }
+}
+
+pub(crate) fn crashes(of: &ChaosTarget<'_>) -> bool {
+    of.tolerance.crashes != Crashes::None
+}
+
+pub(crate) const fn pauses(of: &ChaosTarget<'_>) -> bool {
+    of.tolerance.pauses
+}
+
+pub(crate) const fn partitions(of: &ChaosTarget<'_>) -> bool {
+    of.tolerance.partitions
+}
+
+pub(crate) const fn messages(of: &ChaosTarget<'_>) -> bool {
+    of.tolerance.messages
+}
+
+/// Faults of messages among replicas, which need more than one.
+pub(crate) const fn among(of: &ChaosTarget<'_>) -> bool {
+    messages(of) && of.replicas > 1
+}
+
+pub(crate) const fn clocks(of: &ChaosTarget<'_>) -> bool {
+    of.tolerance.clocks && of.reads_wall_clock
+}
+
+pub(crate) const fn damage(of: &ChaosTarget<'_>) -> bool {
+    of.tolerance.damage
+}

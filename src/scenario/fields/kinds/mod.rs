@@ -1,0 +1,69 @@
+//! The built-in kinds of service and the readers of their settings, one file for each.
+
+mod cache;
+mod handler;
+mod majority_register;
+mod queue;
+mod quorum;
+mod raft;
+mod single;
+mod transactional;
+mod without;
+
+use partita_store::{Raft, ReplicatedQueue, Single};
+
+use crate::fields::registry::Registry;
+
+impl Registry {
+    /// Every built-in kind.
+    #[must_use]
+    pub fn standard() -> Self {
+        Self::new()
+        .with(
+            "handler",
+            "A service in front of others: it works, waits, and passes requests on.",
+            1..=1_001,
+            handler::handler,
+        )
+        .with_either(
+            "cache",
+            "A cache in front of another service, or beside it: it answers reads from memory for a while.",
+            1..=1_001,
+            cache::cache,
+        )
+        .with_replicated(
+            "queue",
+            "A queue that captures requests for the workers of a `handler`. With several replicas, its messages are in their Raft log.",
+            1..=1_001,
+            queue::queue,
+            |queue| ReplicatedQueue { queue, raft: Raft::default() },
+        )
+        .with(
+            "single",
+            "One node with a write-ahead log: a store of registers with compare-and-set.",
+            Single::REPLICAS..=Single::REPLICAS,
+            single::single,
+        )
+        .with(
+            "majority_register",
+            "Registers that majorities of the replicas read and write, without a leader (Attiya, Bar-Noy, Dolev \
+             1995).",
+            3..=1_001,
+            majority_register::majority_register,
+        )
+        .with(
+            "quorum",
+            "A store without a leader that stays writeable: R and W of N replicas answer, and versions are \
+             reconciled later (Dynamo, 2007).",
+            3..=100,
+            quorum::quorum,
+        )
+        .with("raft", "A replicated state machine with a leader (Ongaro 2014).", 3..=1_001, raft::raft)
+        .with(
+            "transactional",
+            "Objects on shards, and transactions across them with snapshots and two-phase commit.",
+            3..=100,
+            transactional::transactional,
+        )
+    }
+}

@@ -1,0 +1,480 @@
+//! The registry of the kinds of service and the expectations that a scenario file can name.
+//!
+//! A kind is one entry: its name, what it is, how its settings are read, and the [`Protocol`] that they make. The
+//! built-in kinds have nothing that a user's cannot have.
+
+use std::any::Any;
+use std::collections::BTreeMap;
+use std::ops::{Range, RangeInclusive};
+use std::sync::{Arc, LazyLock};
+
+use partita_check::{AnyModel, Model};
+use partita_host::{Builder, HostSettings, Invariants, Key, NodeId, NodeSet, Request, ZoneId};
+use partita_store::{Declaration, Dependency, Promise, Protocol, RarePoint, Tolerance};
+
+use crate::fields::expectations::{Descriptor, Judge};
+use crate::fields::hypothesis::AddedExpectations;
+use crate::reader::input::{Fields, Kind, count, kind, name_flaw, object};
+
+/// The properties of a service that are monitored while it runs.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
+pub struct Watched {
+    /// Whether the invariants of its replicas are checked. See [`Protocol::invariants`].
+    pub invariants: bool,
+    /// In which order requests take effect. See [`Protocol::order`].
+    pub order: bool,
+}
+
+/// A configured service, ready to be deployed, whatever its protocol.
+pub trait Deployable: Send + Sync {
+    /// How many replicas it has.
+    fn replicas(&self) -> u32;
+    /// This, to find out which kind it is.
+    fn as_any(&self) -> &dyn Any;
+    /// Whether another is of the same kind.
+    fn is_like(&self, other: &dyn Deployable) -> bool;
+    /// Adds its replicas to a simulation, one for each zone in `placement`, and returns their numbers. The `watched` properties are
+    /// checked after every event. Faults may give the replicas the settings in `others`, which are of the same kind.
+    fn deploy(
+        &self,
+        name: &str,
+        placement: &[ZoneId],
+        host: &HostSettings,
+        watched: Watched,
+        others: &[Arc<dyn Deployable>],
+        builder: &mut Builder,
+    ) -> Range<u32>;
+    /// What it is. See [`Protocol::declaration`].
+    fn declaration(&self) -> &Declaration {
+        static STORE: LazyLock<Declaration> = LazyLock::new(Declaration::default);
+        &STORE
+    }
+    /// Whether it has invariants. See [`Protocol::invariants`].
+    fn has_invariants(&self) -> bool;
+    /// Its rare paths. See [`Protocol::rare_paths`].
+    fn rare_paths(&self) -> &'static [&'static str];
+    /// Its points. See [`Protocol::rare_points`].
+    fn rare_points(&self) -> &'static [RarePoint];
+    /// Its roles. See [`Protocol::roles`].
+    fn roles(&self) -> &'static [&'static str];
+    /// Whether it recovers. See [`Protocol::recovers`].
+    fn recovers(&self) -> bool;
+    /// What it promises. See [`Protocol::promises`].
+    fn promises(&self) -> Vec<Promise>;
+    /// Under which faults. See [`Protocol::tolerates`].
+    fn tolerates(&self) -> Tolerance;
+    /// Whether its replicas ask what time it is. See [`Protocol::reads_wall_clock`].
+    fn reads_wall_clock(&self) -> bool;
+    /// About how much memory a replica needs. See [`Protocol::memory_bytes`].
+    fn memory_bytes(&self, objects: u64) -> Option<u64>;
+    /// Whether a replica is to hold an object. See [`Protocol::holds`].
+    fn holds(&self, key: Key, replica: NodeId, replicas: &[NodeId]) -> bool;
+    /// The same for many objects. See [`Protocol::holders`].
+    fn holders(&self, keys: &[Key], replicas: &[NodeId]) -> Vec<NodeSet> {
+        let holders = |&key: &Key| replicas.iter().copied().filter(|&node| self.holds(key, node, replicas)).collect();
+        keys.iter().map(holders).collect()
+    }
+    /// Whether a request is about objects. See [`Protocol::is_about_objects`].
+    fn is_about_objects(&self, request: &Request) -> bool;
+    /// Whether it has such an operation. See [`Protocol::understands`].
+    fn understands(&self, request: &Request) -> bool {
+        let _ = request;
+        true
+    }
+    /// What its objects are, if its kind has a model of its own: see [`Registry::with_model`].
+    fn model(&self) -> Option<&AnyModel>;
+    /// The services that it calls. See [`Protocol::calls`].
+    fn calls(&self) -> Vec<Dependency> {
+        Vec::new()
+    }
+    /// Those that a request needs. See [`Protocol::needs`].
+    fn needs(&self, request: &Request) -> Vec<Dependency> {
+        let _ = request;
+        Vec::new()
+    }
+    /// The same when its replicas have just started. See [`Protocol::needs_at_first`].
+    fn needs_at_first(&self, request: &Request) -> Vec<Dependency> {
+        self.needs(request)
+    }
+    /// Where its objects are. See [`Protocol::passes_on_to`].
+    fn passes_on_to(&self) -> Option<String> {
+        None
+    }
+    /// The services that may have the answer. See [`Protocol::answers_from`].
+    fn answers_from(&self) -> Vec<String> {
+        self.passes_on_to().into_iter().collect()
+    }
+    /// The queue that it works on. See [`Protocol::takes_from`].
+    fn takes_from(&self) -> Option<String> {
+        None
+    }
+    /// Whether its number of replicas may change. See [`Protocol::scales`].
+    fn scales(&self) -> bool {
+        false
+    }
+    /// Whether it recognises repeated operations. See [`Protocol::applies_once`].
+    fn applies_once(&self) -> bool {
+        false
+    }
+    /// Whether the idempotency key of a read can matter to it.
+    #[doc(hidden)]
+    fn recognises_reads(&self) -> bool {
+        self.applies_once()
+    }
+    /// Whether a request has to reach the leader. See [`Protocol::needs_leader`].
+    fn needs_leader(&self, request: &Request) -> bool {
+        let _ = request;
+        true
+    }
+    /// Whether a request could be served. See [`Protocol::can_serve`].
+    fn can_serve(&self, request: &Request, contact: NodeId, reachable: &NodeSet, replicas: &[NodeId]) -> bool;
+}
+
+struct Deployment<P> {
+    protocol: Arc<P>,
+    declaration: Declaration,
+    replicas: u32,
+    model: Option<AnyModel>,
+}
+
+impl<P: Protocol> Deployable for Deployment<P> {
+    fn replicas(&self) -> u32 {
+        self.replicas
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+
+    fn is_like(&self, other: &dyn Deployable) -> bool {
+        other.as_any().is::<Self>()
+    }
+
+    fn deploy(
+        &self,
+        name: &str,
+        placement: &[ZoneId],
+        host: &HostSettings,
+        watched: Watched,
+        others: &[Arc<dyn Deployable>],
+        builder: &mut Builder,
+    ) -> Range<u32> {
+        let others = others.iter().filter_map(|other| other.as_any().downcast_ref::<Self>());
+        let protocols: Vec<_> = [self].into_iter().chain(others).map(|one| Arc::clone(&one.protocol)).collect();
+        let order = if watched.order { self.protocol.order() } else { None };
+        let invariants = if watched.invariants { self.protocol.invariants() } else { None };
+        let watch = Invariants::together(order.into_iter().chain(invariants).collect());
+        builder.watched_service(
+            name,
+            placement,
+            host,
+            move |birth| protocols[birth.settings as usize].node(birth),
+            watch,
+        )
+    }
+
+    fn declaration(&self) -> &Declaration {
+        &self.declaration
+    }
+
+    fn has_invariants(&self) -> bool {
+        self.protocol.invariants().is_some()
+    }
+
+    fn rare_paths(&self) -> &'static [&'static str] {
+        self.protocol.rare_paths()
+    }
+
+    fn rare_points(&self) -> &'static [RarePoint] {
+        P::rare_points()
+    }
+
+    fn roles(&self) -> &'static [&'static str] {
+        self.protocol.roles()
+    }
+
+    fn recovers(&self) -> bool {
+        self.protocol.recovers()
+    }
+
+    fn promises(&self) -> Vec<Promise> {
+        self.protocol.promises()
+    }
+
+    fn tolerates(&self) -> Tolerance {
+        self.protocol.tolerates()
+    }
+
+    fn reads_wall_clock(&self) -> bool {
+        self.protocol.reads_wall_clock()
+    }
+
+    fn memory_bytes(&self, objects: u64) -> Option<u64> {
+        self.protocol.memory_bytes(objects)
+    }
+
+    fn holds(&self, key: Key, replica: NodeId, replicas: &[NodeId]) -> bool {
+        self.protocol.holds(key, replica, replicas)
+    }
+
+    fn holders(&self, keys: &[Key], replicas: &[NodeId]) -> Vec<NodeSet> {
+        self.protocol.holders(keys, replicas)
+    }
+
+    fn is_about_objects(&self, request: &Request) -> bool {
+        self.protocol.is_about_objects(request)
+    }
+
+    fn understands(&self, request: &Request) -> bool {
+        self.protocol.understands(request)
+    }
+
+    fn model(&self) -> Option<&AnyModel> {
+        self.model.as_ref()
+    }
+
+    fn calls(&self) -> Vec<Dependency> {
+        self.declaration.calls().to_vec()
+    }
+
+    fn needs(&self, request: &Request) -> Vec<Dependency> {
+        self.protocol.needs(request)
+    }
+
+    fn needs_at_first(&self, request: &Request) -> Vec<Dependency> {
+        self.protocol.needs_at_first(request)
+    }
+
+    fn passes_on_to(&self) -> Option<String> {
+        self.protocol.passes_on_to()
+    }
+
+    fn answers_from(&self) -> Vec<String> {
+        self.declaration.answers_from().to_vec()
+    }
+
+    fn takes_from(&self) -> Option<String> {
+        self.declaration.takes_from().map(str::to_owned)
+    }
+
+    fn scales(&self) -> bool {
+        self.declaration.scales()
+    }
+
+    fn applies_once(&self) -> bool {
+        self.declaration.applies_once()
+    }
+
+    fn recognises_reads(&self) -> bool {
+        self.protocol.recognises_reads()
+    }
+
+    fn needs_leader(&self, request: &Request) -> bool {
+        self.protocol.needs_leader(request)
+    }
+
+    fn can_serve(&self, request: &Request, contact: NodeId, reachable: &NodeSet, replicas: &[NodeId]) -> bool {
+        self.protocol.can_serve(request, contact, reachable, replicas)
+    }
+}
+
+/// A service with this number of `replicas`, or the reason why the number is invalid.
+fn deploy<P: Protocol>(protocol: P, replicas: u32, model: Option<AnyModel>) -> Result<Arc<dyn Deployable>, String> {
+    match protocol.refuses(replicas) {
+        Some(reason) => Err(reason),
+        None => {
+            let declaration = protocol.declaration();
+            Ok(Arc::new(Deployment { protocol: Arc::new(protocol), declaration, replicas, model }))
+        }
+    }
+}
+
+/// One of two protocols.
+pub(crate) enum EitherProtocol<P, Q> {
+    One(P),
+    Other(Q),
+}
+
+/// Which kinds of service and expectations there are. [`Registry::standard`] has the built-in ones; add your own.
+#[derive(Clone, Default)]
+pub struct Registry {
+    kinds: BTreeMap<String, Kind<Arc<dyn Deployable>>>,
+    points: BTreeMap<String, &'static [RarePoint]>,
+    expectations: BTreeMap<String, Kind<Descriptor>>,
+}
+
+impl Registry {
+    /// No kinds of service, and only the built-in expectations.
+    #[must_use]
+    pub fn new() -> Self {
+        Self::default()
+    }
+
+    /// Adds a kind: `name` is its key in scenario files and `doc` one sentence about it; `replicas` is the allowed range for the
+    /// number of replicas, and its start the default; `read` asks for the kind's own settings and makes the protocol. A kind of the
+    /// same name is replaced.
+    #[must_use]
+    pub fn with<P: Protocol>(
+        self,
+        name: &str,
+        doc: &str,
+        replicas: RangeInclusive<u32>,
+        read: impl Fn(&mut Fields<'_>) -> Option<P> + Send + Sync + 'static,
+    ) -> Self {
+        self.add(name, doc, replicas, P::rare_points(), read, |protocol, replicas| deploy(protocol, replicas, None))
+    }
+
+    /// As [`Registry::with`], for a kind that is another protocol with more than one replica.
+    #[must_use]
+    pub(crate) fn with_replicated<P: Protocol, Q: Protocol>(
+        self,
+        name: &str,
+        doc: &str,
+        replicas: RangeInclusive<u32>,
+        read: impl Fn(&mut Fields<'_>) -> Option<P> + Send + Sync + 'static,
+        replicated: fn(P) -> Q,
+    ) -> Self {
+        self.add(name, doc, replicas, P::rare_points(), read, move |protocol, replicas| {
+            match protocol.refuses(replicas) {
+                Some(reason) => Err(reason),
+                None if replicas > 1 => deploy(replicated(protocol), replicas, None),
+                None => deploy(protocol, replicas, None),
+            }
+        })
+    }
+
+    /// As [`Registry::with`], for a kind that is one of two protocols, as its settings say.
+    #[must_use]
+    pub(crate) fn with_either<P: Protocol, Q: Protocol>(
+        self,
+        name: &str,
+        doc: &str,
+        replicas: RangeInclusive<u32>,
+        read: impl Fn(&mut Fields<'_>) -> Option<EitherProtocol<P, Q>> + Send + Sync + 'static,
+    ) -> Self {
+        self.add(name, doc, replicas, P::rare_points(), read, |protocol, replicas| match protocol {
+            EitherProtocol::One(protocol) => deploy(protocol, replicas, None),
+            EitherProtocol::Other(protocol) => deploy(protocol, replicas, None),
+        })
+    }
+
+    /// As [`Registry::with`], for a kind whose objects Partita does not know: `model` describes them, and the expectation
+    /// `linearizable` judges them by it. With [`Model::object`], custom requests can address them. The model is separate from the
+    /// protocol, since layer 3 knows no checkers.
+    #[must_use]
+    pub fn with_model<P: Protocol>(
+        self,
+        name: &str,
+        doc: &str,
+        replicas: RangeInclusive<u32>,
+        model: impl Model + Send + Sync + 'static,
+        read: impl Fn(&mut Fields<'_>) -> Option<P> + Send + Sync + 'static,
+    ) -> Self {
+        let model = AnyModel::new(model);
+        self.add(name, doc, replicas, P::rare_points(), read, move |protocol, replicas| {
+            deploy(protocol, replicas, Some(model.clone()))
+        })
+    }
+
+    /// Adds an expectation: `name` is its key in a `hypothesis` and `doc` one sentence about it; `read` asks for its settings and
+    /// makes its judge. An expectation of the same name is replaced.
+    ///
+    /// ```
+    /// # mod partita { pub use partita_check as check; pub use partita_scenario as scenario; }
+    /// use partita::check::{Class, Verdict};
+    /// use partita::scenario::input::count;
+    /// use partita::scenario::{Assessment, Judge, Observations, Registry, RunOptions, Scenario};
+    ///
+    /// struct Answers(usize);
+    ///
+    /// impl Judge for Answers {
+    ///     fn expected(&self) -> String {
+    ///         format!("at least {} answers", self.0)
+    ///     }
+    ///
+    ///     fn judge(&self, seen: &Observations<'_>) -> Assessment {
+    ///         let answers = seen.operations().filter(|(_, operation)| operation.outcome.is_answered()).count();
+    ///         let (observed, explanation) = (format!("{answers} answers"), format!("{answers} operations were answered."));
+    ///         match answers >= self.0 {
+    ///             true => Assessment::holds(observed, explanation),
+    ///             false => Assessment::refuted(Class::Availability, observed, explanation),
+    ///         }
+    ///     }
+    /// }
+    ///
+    /// let registry = Registry::standard().with_expectation("answers", "The number of answers.", |fields| {
+    ///     Some(Answers(fields.required("at_least", "The smallest number.", count(0..=1_000_000_u32))? as usize))
+    /// });
+    /// let file = br#"{
+    ///     "version": 1, "title": "Ten reads", "duration": "1s",
+    ///     "services": { "store": { "single": {} } },
+    ///     "clients": { "c": { "calls": "store", "arrivals": { "constant": "10/s" }, "operations": { "read": 1 } } },
+    ///     "hypothesis": { "always": [{ "answers": { "at_least": 20 } }] }
+    /// }"#;
+    /// let run = Scenario::parse("a.json", file, &registry)?.run(RunOptions { seed: 1, keep_trace: false })?;
+    /// assert_eq!(run.verdict, Verdict::Refuted(Class::Availability));
+    /// # Ok::<(), Box<dyn std::error::Error>>(())
+    /// ```
+    ///
+    /// # Panics
+    /// If the name does not match `[a-z][a-z0-9_-]*`, or is `of` or `note`, which are fields of every expectation.
+    #[must_use]
+    pub fn with_expectation<J: Judge>(
+        mut self,
+        name: &str,
+        doc: &str,
+        read: impl Fn(&mut Fields<'_>) -> Option<J> + Send + Sync + 'static,
+    ) -> Self {
+        assert!(
+            name_flaw(name).is_none() && !["of", "note"].contains(&name),
+            "an expectation cannot be called {name:?}"
+        );
+        let own = name.to_owned();
+        let settings = object(read).map(move |judge| Descriptor::new(&own, judge));
+        self.expectations.insert(name.to_owned(), kind(name, doc, settings));
+        self
+    }
+
+    fn add<S: 'static>(
+        mut self,
+        name: &str,
+        doc: &str,
+        replicas: RangeInclusive<u32>,
+        points: &'static [RarePoint],
+        read: impl Fn(&mut Fields<'_>) -> Option<S> + Send + Sync + 'static,
+        deploy: impl Fn(S, u32) -> Result<Arc<dyn Deployable>, String> + Send + Sync + 'static,
+    ) -> Self {
+        let settings = object(move |fields| {
+            let default = *replicas.start();
+            let replicas = fields.optional("replicas", "The number of replicas.", count(replicas.clone()), default);
+            let protocol = read(fields);
+            let (protocol, replicas) = (protocol?, replicas?);
+            let refuse = |reason| fields.refuse("replicas", format!("there cannot be {replicas} replicas: {reason}"));
+            deploy(protocol, replicas).map_err(refuse).ok()
+        });
+        self.kinds.insert(name.to_owned(), kind(name, doc, settings));
+        self.points.insert(name.to_owned(), points);
+        self
+    }
+
+    /// The kinds in the order of their names.
+    pub(crate) fn kinds(&self) -> Arc<[Kind<Arc<dyn Deployable>>]> {
+        self.kinds.values().cloned().collect()
+    }
+
+    /// The added expectations in the order of their names.
+    pub(crate) fn expectations(&self) -> AddedExpectations {
+        self.expectations.values().cloned().collect()
+    }
+
+    /// The kinds' names and the points that each declares, in the order of the names. See [`Protocol::rare_points`].
+    pub fn rare_points(&self) -> impl Iterator<Item = (&str, &'static [RarePoint])> {
+        self.points.iter().map(|(name, &points)| (name.as_str(), points))
+    }
+
+    /// The kinds' names and what each is, in the order of the names.
+    pub fn names(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.kinds.values().map(|kind| (kind.name.as_str(), kind.doc.as_str()))
+    }
+}

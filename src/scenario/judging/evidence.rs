@@ -1,0 +1,312 @@
+//! The evidence by which each service is judged. An object is a store and a key, so each service has its own history, and the
+//! final state of the stores behind it.
+
+mod deliveries;
+mod reasons;
+mod stores;
+
+use std::borrow::Cow;
+use std::cell::OnceCell;
+use std::collections::BTreeSet;
+
+use partita_check::{
+    AnyModel, Budget, Check, Declared, Evidence, Expectation, Figure, JudgedIsolation, Linearizability, Phase,
+    Quantity, Replica, Verdict, Windows, diverged_as_asked, linearizable_as_asked, service_figures,
+};
+use partita_host::{Key, Request, RoleTaken, Simulation, Violation};
+use partita_kernel::{Gather, Span};
+use partita_load::{History, Operation};
+
+use crate::explaining::clock_order;
+use crate::fields::model::Scenario;
+use crate::judging::hops;
+use deliveries::Deliveries;
+
+/// What the clients of one service saw, and what its live replicas hold at the end.
+pub(crate) struct ServiceEvidence<'a> {
+    scenario: &'a Scenario,
+    simulation: &'a Simulation,
+    name: &'a str,
+    /// Whether some client calls it.
+    is_called: bool,
+    /// Whether its checks name the service, because others are judged, too.
+    is_named: bool,
+    /// Its place in the scenario.
+    service: usize,
+    /// The history of the run.
+    whole: &'a History,
+    /// Made on first use: most checks and figures ask only for the services that clients call.
+    own: OnceCell<OwnHistory<'a>>,
+    /// What its live replicas hold; none if they do not show their objects.
+    replicas: Vec<Replica>,
+    hides_objects: bool,
+    violations: Option<Vec<(&'static str, String)>>,
+    roles: Vec<Declared>,
+    /// The roles that its kind may take on; nothing if it declares none.
+    declares: &'static [&'static str],
+    applied: Cow<'a, [Request]>,
+    model: Option<&'a AnyModel>,
+    /// What was found of its transactions, by the first expectation that asks.
+    isolation: JudgedIsolation,
+    /// Made on first use: only several stores and explanations need them.
+    deliveries: OnceCell<Deliveries<'a>>,
+}
+
+/// The operations of all callers on the objects of one service.
+struct OwnHistory<'a> {
+    history: Cow<'a, History>,
+    /// Where each of its operations stands in the history of the run, if it does there; `None` if that is its own.
+    places: Option<Vec<Option<usize>>>,
+}
+
+impl<'a> ServiceEvidence<'a> {
+    fn own(&self) -> &OwnHistory<'a> {
+        let Self { scenario, simulation, service, whole, .. } = *self;
+        self.own.get_or_init(|| {
+            let mut calls = hops::history(scenario, service, simulation, scenario.about_objects(service));
+            calls.operations.retain(|operation| !operation.is_degraded());
+            calls.append(hops::bypassing_writes(scenario, service, simulation));
+            let places = places(scenario, whole, service);
+            if places.len() == whole.operations.len() && calls.operations.is_empty() {
+                return OwnHistory { history: Cow::Borrowed(whole), places: None };
+            }
+            let (history, places) = hops::with_calls(selected(whole, &places), &places, calls);
+            OwnHistory { history: Cow::Owned(history), places: Some(places) }
+        })
+    }
+
+    /// The operations of its callers, and the writes that reached its stores in other ways.
+    pub(crate) fn history(&self) -> &History {
+        &self.own().history
+    }
+
+    /// The operations at these places in the history of the run.
+    pub(crate) fn operations_of_run(&self, places: &[usize]) -> Vec<&'a Operation> {
+        places.iter().map(|&place| &self.whole.operations[place]).collect()
+    }
+
+    /// Whether its history is not linearizable on one of these objects.
+    pub(crate) fn is_refuted_on(&self, keys: &BTreeSet<Key>) -> bool {
+        let (mut history, budget) = (self.history().clone(), self.scenario.budget());
+        history.operations.retain(|operation| operation.request.key().is_none_or(|key| keys.contains(&key)));
+        let answer = match self.model {
+            Some(model) => model.linearizable(&history, budget),
+            None => linearizable_as_asked(&history, budget),
+        };
+        matches!(answer, Linearizability::Refuted { .. })
+    }
+
+    /// The evidence on every service: first those that clients call, in the order of [`Scenario::called`].
+    pub(crate) fn of_all(scenario: &'a Scenario, history: &'a History, simulation: &'a Simulation) -> Vec<Self> {
+        let called = scenario.called();
+        let others = (0..scenario.services.len()).filter(|service| !called.contains(service));
+        let evidence = |service: usize| {
+            let name = scenario.services[service].name.as_str();
+            let what = &scenario.services[service].what;
+            let has_invariants = what.has_invariants();
+            let violations = has_invariants.then(|| violations(simulation, name));
+            let is_called = called.contains(&service);
+            let is_named = if is_called { called.len() > 1 } else { scenario.services.len() > 1 };
+            let replicas = live_replicas(scenario, service, simulation);
+            let (hides_objects, replicas) = (replicas.is_none(), replicas.unwrap_or_default());
+            let holder = &scenario.services[scenario.holder(service)];
+            let (roles, declares) = (roles(simulation, name), what.roles());
+            let (applied, model) = (simulation.applied(&holder.name), holder.what.model());
+            let of_stores = || scenario.routes.answering_stores(service).into_iter();
+            let model = model.or_else(|| of_stores().find_map(|store| scenario.services[store].what.model()));
+            let isolation = JudgedIsolation::new();
+            Self {
+                scenario,
+                simulation,
+                name,
+                is_called,
+                is_named,
+                service,
+                whole: history,
+                own: OnceCell::new(),
+                replicas,
+                hides_objects,
+                violations,
+                roles,
+                declares,
+                applied,
+                model,
+                isolation,
+                deliveries: OnceCell::new(),
+            }
+        };
+        called.iter().copied().chain(others).map(evidence).collect()
+    }
+
+    /// Its name.
+    pub(crate) const fn name(&self) -> &'a str {
+        self.name
+    }
+
+    /// Its place among the services of the scenario.
+    pub(crate) const fn place(&self) -> usize {
+        self.service
+    }
+
+    /// What its callers have changed, or may have.
+    pub(crate) fn writes(&self) -> History {
+        let mut history = self.history().clone();
+        history.operations.retain(|operation| !operation.request.is_read());
+        history
+    }
+
+    /// How many operations its callers asked for.
+    pub(crate) fn operations(&self) -> usize {
+        self.history().operations.len()
+    }
+
+    /// Whether some client calls it.
+    pub(crate) const fn is_called(&self) -> bool {
+        self.is_called
+    }
+
+    /// Whether clients ask it for objects, or its replicas show some.
+    pub(crate) fn has_data(&self) -> bool {
+        !self.hides_objects || !self.history().operations.is_empty()
+    }
+
+    /// What is measured of this service's data; `converged` says how long the replicas took to agree, if they do.
+    pub(crate) fn figures(&self, converged: impl FnOnce(&[Replica], bool) -> Quantity) -> Vec<Figure> {
+        let agree = diverged_as_asked(self.history(), &self.replicas).is_empty();
+        let mut figures =
+            service_figures(self.name, self.history(), &self.replicas, converged(&self.replicas, agree));
+        // Services in front of stores may hold writes back, or spread them over several stores.
+        let is_exact = |lost: &Figure| lost.quantity == Quantity::Count(0) && self.has_one_store();
+        if let Some(lost) = figures.iter_mut().find(|figure| figure.name == "lost_writes" && !is_exact(figure)) {
+            lost.quantity = Quantity::Count(self.missing_writes(&self.stores()).lost.len() as u64);
+        }
+        figures
+    }
+
+    /// Whether no store is behind it but the one from which it has all its answers.
+    fn has_one_store(&self) -> bool {
+        let holder = self.scenario.holder(self.service);
+        self.scenario.routes.stores(self.service).iter().all(|&store| store == holder)
+    }
+
+    /// Whether it shows what an expectation speaks of that is about replicas.
+    pub(crate) fn shows(&self, expectation: &Expectation) -> bool {
+        match expectation {
+            Expectation::Invariants => self.violations.is_some(),
+            Expectation::Convergence if self.is_called => !self.hides_objects,
+            Expectation::Convergence => self.replicas.iter().any(|replica| !replica.entries.is_empty()),
+            _ => expectation.role().is_some_and(|role| {
+                self.declares.contains(&role) || self.roles.iter().any(|declared| declared.role == role)
+            }),
+        }
+    }
+
+    /// Judges an expectation of this service alone. Where others are called too, the check names the service.
+    pub(crate) fn judge(&self, phase: Phase, expectation: &Expectation, windows: &Windows, budget: Budget) -> Check {
+        let violations = self.violations.as_deref();
+        let evidence = Evidence {
+            history: self.history(),
+            windows,
+            replicas: &self.replicas,
+            violations,
+            roles: &self.roles,
+            applied: &self.applied,
+            model: self.model,
+            recovery: None,
+            isolation: Some(&self.isolation),
+            budget,
+        };
+        let mut check = match expectation {
+            Expectation::LostWrites { .. }
+            | Expectation::Doubled { .. }
+            | Expectation::Resurrected { .. }
+            | Expectation::Convergence => self.judge_state(phase, expectation, &evidence),
+            _ => expectation.judge(phase, &evidence),
+        };
+        if check.verdict == Verdict::Inconclusive
+            && !expectation.is_of_replicas()
+            && self.history().operations.is_empty()
+            && let Some(advice) = self.scenario.without_store(self.service)
+        {
+            check.explanation = advice;
+        }
+        clock_order::explain(&mut check, self.history(), self.simulation);
+        check.service = Some(self.name.to_owned());
+        if self.is_named {
+            check.name = format!("{}:{}", check.name, self.name);
+        }
+        if let Some(places) = &self.own().places {
+            check.moved_to(places);
+        }
+        check
+    }
+
+    /// The time from the last write that another service sent to a store to the end of the run, if that is less than half of `settle`.
+    fn late_write(&self, store: usize) -> Option<Span> {
+        let Self { scenario, simulation, .. } = *self;
+        let calls = hops::received(simulation, &scenario.services[store].name);
+        let is_of_client = |node| scenario.clients.iter().any(|client| client.node == node);
+        let last = calls.filter(|call| !call.asked.0.is_read() && !is_of_client(call.caller)).last()?;
+        Some(simulation.now().since(last.made)).filter(|quiet| quiet.times(2) < scenario.settle)
+    }
+}
+
+/// Where the operations stand in the history that are about the objects of one service.
+fn places(scenario: &Scenario, history: &History, service: usize) -> Vec<usize> {
+    let is_about_objects = scenario.about_objects(service);
+    let is_meant = |&index: &usize| {
+        let operation = &history.operations[index];
+        scenario.service_of(operation.client) == Some(service)
+            && !operation.is_degraded()
+            && is_about_objects(&operation.request)
+    };
+    (0..history.operations.len()).filter(is_meant).collect()
+}
+
+fn selected(history: &History, places: &[usize]) -> History {
+    let operations = places.iter().map(|&index| history.operations[index].clone()).collect();
+    History { clients: history.clients.clone(), operations }
+}
+
+/// The roles that the replicas of a service took on.
+fn roles(simulation: &Simulation, service: &str) -> Vec<Declared> {
+    let replicas: Vec<_> = simulation.replicas(service).collect();
+    let of_service = simulation.roles().iter().filter(|taken| replicas.contains(&taken.node));
+    let declared = of_service.map(|&RoleTaken { at, node, role, epoch, until }| {
+        let node = simulation.name(node).to_owned();
+        Declared { at, until, node, role, epoch }
+    });
+    declared.collect()
+}
+
+/// What was seen of the service's replicas that its invariants forbid: the invariant, and when, where and what.
+fn violations(simulation: &Simulation, service: &str) -> Vec<(&'static str, String)> {
+    let replicas: Vec<_> = simulation.replicas(service).collect();
+    let of_service = simulation.violations().iter().filter(|violation| replicas.contains(&violation.node));
+    of_service
+        .map(|Violation { at, node, breach, .. }| {
+            (breach.invariant, format!("At {at}, on {}: {}", simulation.name(*node), breach.explanation))
+        })
+        .collect()
+}
+
+/// What the live replicas of a service hold, as they say themselves; `None` if they do not show their objects.
+pub(crate) fn live_replicas(scenario: &Scenario, service: usize, simulation: &Simulation) -> Option<Vec<Replica>> {
+    let service = &scenario.services[scenario.holder(service)];
+    let nodes: Vec<_> = simulation.replicas(&service.name).collect();
+    let live = nodes.iter().copied().filter(|&node| simulation.is_up(node));
+    let views = live.map(|node| {
+        let view = simulation.inspect(node);
+        (!view.hides_objects).then_some((node, view.entries))
+    });
+    let views: Vec<_> = views.collect::<Option<_>>()?;
+    let keys: BTreeSet<_> = views.iter().flat_map(|(_, entries)| entries.iter().map(|(key, ..)| *key)).gather();
+    let keys: Vec<_> = keys.into_iter().collect();
+    let holders = service.what.holders(&keys, &nodes);
+    let replica = |(node, entries)| {
+        let elsewhere = keys.iter().zip(&holders).filter(|(_, holders)| !holders.contains(node));
+        let elsewhere = elsewhere.map(|(key, _)| *key).collect();
+        Replica { node: simulation.name(node).to_owned(), entries, elsewhere }
+    };
+    Some(views.into_iter().map(replica).collect())
+}

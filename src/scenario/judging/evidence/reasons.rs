@@ -1,0 +1,179 @@
+//! Why a write is lost, late or doubled, as far as its deliveries show it.
+
+use partita_check::Replica;
+use partita_check::counted;
+use partita_host::{NotDone, Reply, Request, Value};
+use partita_load::Operation;
+
+use super::ServiceEvidence;
+use super::deliveries::WriteDelivery;
+use crate::fields::heal::Heal;
+
+/// The events that a worker and a queue count when a message gets no further.
+const NOT_UNDERSTOOD: &str = "not_understood";
+const DEAD_LETTERS: &str = "dead_letters";
+
+impl ServiceEvidence<'_> {
+    pub(crate) fn quoted(&self, service: usize) -> String {
+        format!("\"{}\"", self.scenario.services[service].name)
+    }
+
+    /// The deliveries of a write on its way from this service to a store, or to any store.
+    fn way(&self, write: &Request, store: Option<usize>) -> Vec<WriteDelivery<'_>> {
+        let (routes, behind) = (&self.scenario.routes, self.scenario.routes.behind(self.service));
+        let is_on_the_way = |delivery: &&WriteDelivery<'_>| {
+            behind.contains(&delivery.to) && store.is_none_or(|store| routes.behind(delivery.to).contains(&store))
+        };
+        self.deliveries().of(write).iter().filter(is_on_the_way).copied().collect()
+    }
+
+    /// The sentence on a service that has rejected a write for what it is, and will do so again.
+    fn rejection(&self, way: &[WriteDelivery<'_>]) -> Option<String> {
+        let is_unsupported =
+            |it: &&WriteDelivery<'_>| matches!(it.call.ended, Some((_, Ok(Reply::NotDone(NotDone::Unsupported)))));
+        if let Some(delivery) = way.iter().find(is_unsupported) {
+            return Some(format!(
+                "{} has no operation `{}`.",
+                self.quoted(delivery.to),
+                delivery.call.asked.0.kind()
+            ));
+        }
+        let is_last = |service: &usize| way.iter().all(|delivery| delivery.from != Some(*service));
+        way.iter().map(|delivery| delivery.to).filter(is_last).find_map(|service| {
+            let rejected = self.deliveries().counted(service, NOT_UNDERSTOOD);
+            let requests = counted(usize::try_from(rejected).ok().filter(|&it| it > 0)?, "request");
+            Some(format!("{} rejected the version of {requests}: see its `understands`.", self.quoted(service)))
+        })
+    }
+
+    /// The sentences on a lost write. `replicas` are those of its store.
+    pub(super) fn why_lost(
+        &self,
+        write: &Operation,
+        store: Option<usize>,
+        replicas: Option<&[Replica]>,
+    ) -> Option<String> {
+        let (scenario, way) = (self.scenario, self.way(&write.request, store));
+        let is_stored = |it: &&WriteDelivery<'_>| scenario.routes.is_store(it.to) && it.is_acknowledged();
+        let stored = way.iter().rfind(is_stored);
+        if stored.is_some() || store == Some(self.service) {
+            let is_blank =
+                |replicas: &[Replica]| !replicas.is_empty() && replicas.iter().all(|it| it.entries.is_empty());
+            // Without a fault, only a node that hides its objects without saying so can look like this.
+            let has_faults =
+                !scenario.plan.faults.is_empty() || !scenario.nemeses.is_empty() || scenario.chaos.is_some();
+            if replicas.is_some_and(is_blank) && !has_faults {
+                let hint =
+                    "No live replica shows any object. A node that stores none must call `View::hides_objects`.";
+                return Some(hint.to_owned());
+            }
+            return self.overtaken(write, stored?, replicas?);
+        }
+        if way.is_empty() {
+            return None;
+        }
+        let mut sentences = vec![match store {
+            Some(store) if self.deliveries().to(store).next().is_none() => {
+                format!("No write reached {}.", self.quoted(store))
+            }
+            Some(store) if way.iter().any(|it| it.to == store) => {
+                format!("It was sent to {}, and never acknowledged there.", self.quoted(store))
+            }
+            Some(store) => format!("It never reached {}.", self.quoted(store)),
+            None => "No store acknowledged it.".to_owned(),
+        }];
+        let mut queues: Vec<usize> = way.iter().filter(|it| it.is_acknowledged()).map(|it| it.to).collect();
+        queues.sort_unstable();
+        queues.dedup();
+        for queue in queues {
+            let dead = usize::try_from(self.deliveries().counted(queue, DEAD_LETTERS)).unwrap_or(usize::MAX);
+            sentences
+                .extend((dead > 0).then(|| format!("{} has {}.", self.quoted(queue), counted(dead, "dead letter"))));
+        }
+        sentences.extend(self.rejection(&way));
+        Some(sentences.join(" "))
+    }
+
+    /// The sentence on a write whose store holds the value of an older one, which another service sent there afterwards.
+    fn overtaken(&self, write: &Operation, stored: &WriteDelivery<'_>, replicas: &[Replica]) -> Option<String> {
+        let key = write.request.key()?;
+        let held = replicas.iter().flat_map(|replica| &replica.entries).filter(|entry| entry.0 == key);
+        let older = held.map(|(_, _, value): &(_, _, Value)| Request::Write { key, value: value.clone() });
+        let deliveries = older.flat_map(|older| self.deliveries().of(&older));
+        let mut later =
+            deliveries.filter(|it| it.to == stored.to && it.may_count() && it.call.made >= stored.call.made);
+        let sender = later.find_map(|delivery| delivery.from)?;
+        Some(format!("{} sent the older value to {} after this write.", self.quoted(sender), self.quoted(stored.to)))
+    }
+
+    /// The sentence on writes that still wait in front of a store, with a leading space; empty if there is nothing to say.
+    pub(super) fn why_late(&self, writes: &[&Operation], store: Option<usize>) -> String {
+        let ways: Vec<_> = writes.iter().map(|write| self.way(&write.request, store)).collect();
+        if let Some(rejection) = ways.iter().find_map(|way| self.rejection(way)) {
+            return format!(" {rejection}");
+        }
+        let taken = |way: &Vec<WriteDelivery<'_>>| {
+            let worker = way.iter().rfind(|it| it.is_from_queue())?.to;
+            Some((way.iter().filter(|it| it.is_from_queue() && it.to == worker).count(), worker))
+        };
+        match ways.iter().filter_map(taken).max() {
+            Some((times @ 2.., worker)) => {
+                format!(" {} took one of them {times} times without completing it.", self.quoted(worker))
+            }
+            _ if matches!(self.scenario.heal, Heal::Nothing | Heal::Core) => String::new(),
+            _ => " A longer `settle` allows more time.".to_owned(),
+        }
+    }
+
+    /// The sentence on where a write that a store holds twice was first multiplied.
+    pub(crate) fn why_doubled(&self, write: &Request) -> Option<String> {
+        let (scenario, Request::Append { key, element }) = (self.scenario, write) else { return None };
+        let is_doubled = |(held, _, value): &(_, _, Value)| {
+            held == key && matches!(value, Value::List(list) if list.iter().filter(|it| *it == element).count() > 1)
+        };
+        let store = scenario.routes.stores(self.service).into_iter().find(|&store| {
+            let replicas = super::live_replicas(scenario, store, self.simulation).unwrap_or_default();
+            replicas.iter().flat_map(|replica| &replica.entries).any(is_doubled)
+        })?;
+        let mut way = self.way(write, Some(store));
+        way.retain(WriteDelivery::may_count);
+        let received = |service: usize| way.iter().filter(|it| it.to == service).count();
+        let name = self.quoted(store);
+        match received(store) {
+            0 => return None,
+            1 if store == self.service => return None,
+            1 => return Some(format!("It began in {name}, which got this write once.")),
+            // It should have recognised the copies, unless they came too late for that.
+            _ if scenario.services[store].what.declaration().applies_once() => return None,
+            _ => {}
+        }
+        let applies = format!("{name} applies every copy.");
+        if received(self.service) > 1 && !scenario.services[self.service].what.declaration().applies_once()
+            || store == self.service
+        {
+            let own = self.quoted(self.service);
+            return Some(format!(
+                "{own} got this write {} times from its callers; {applies}",
+                received(self.service)
+            ));
+        }
+        way.iter().filter_map(|delivery| delivery.from).find_map(|service| {
+            let sent: Vec<_> = way.iter().filter(|it| it.from == Some(service)).collect();
+            let mut to: Vec<_> = sent.iter().map(|it| it.to).collect();
+            to.sort_unstable();
+            to.dedup();
+            let is_recognised =
+                |to: &[usize]| matches!(to, [only] if scenario.services[*only].what.declaration().applies_once());
+            if received(service) == 0 || sent.len() <= received(service) || is_recognised(&to) {
+                return None;
+            }
+            let names = to.iter().map(|&to| self.quoted(to)).collect::<Vec<_>>().join(" and ");
+            let deed = match to[..] {
+                _ if sent[0].is_from_queue() => format!("delivered this write {} times to {names}", sent.len()),
+                [_] => format!("sent this write {} times to {names}", sent.len()),
+                _ => format!("passed this write on to {names}"),
+            };
+            Some(format!("It began in {}, which {deed}; {applies}", self.quoted(service)))
+        })
+    }
+}

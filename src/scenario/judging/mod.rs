@@ -1,0 +1,8 @@
+//! The checks of a finished run, and the evidence for them.
+
+pub(crate) mod evidence;
+pub(crate) mod hops;
+pub(crate) mod judge;
+pub(crate) mod observe;
+pub(crate) mod reach;
+pub(crate) mod recovery;

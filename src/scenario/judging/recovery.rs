@@ -1,0 +1,111 @@
+//! Recovery after the load: healing, and the check that clients then make progress.
+
+use partita_call::Policy;
+use partita_check::{Recovery, probes};
+use partita_host::{CrashKeeps, CrashSettings, FaultId, NodeId, Simulation};
+use partita_kernel::{Draw, Purpose, Span, Streams, Time, stable_hash_str};
+use partita_load::{ClientSettings, Load, ScriptedOperation, Workload};
+
+use crate::fields::model::{Scenario, client_settings, later_load};
+use crate::judging::reach::Reach;
+
+const CORE: Purpose = Purpose::new("core");
+
+/// How the replicas outside the core fail: as by a loss of power.
+const FAILS: CrashSettings = CrashSettings { silent: true, keeps: CrashKeeps::Independent };
+
+/// Lets the replicas outside a random majority of every service fail permanently, and returns them.
+pub(crate) fn freeze(simulation: &mut Simulation, scenario: &Scenario, seed: u64) -> Vec<NodeId> {
+    let mut streams = Streams::new(seed);
+    let fault = FaultId(stable_hash_str("outside the core"));
+    let mut frozen = Vec::new();
+    for service in &scenario.services {
+        let mut replicas: Vec<_> = simulation.present(&service.name).collect();
+        // Services have different names, so their streams are different.
+        if let Ok(mut stream) = streams.open(CORE, &service.name) {
+            stream.shuffle(&mut replicas);
+        }
+        let core = replicas.len() / 2 + 1;
+        frozen.extend(replicas.into_iter().skip(core));
+    }
+    frozen.sort_unstable();
+    frozen.iter().for_each(|&node| simulation.crash(fault, node, FAILS));
+    frozen
+}
+
+/// Clients that are asked once more for everything that they use.
+#[derive(Clone)]
+pub(crate) struct Probing {
+    pub(crate) load: Load,
+    pub(crate) healed: Time,
+    total: usize,
+    /// When they are given up.
+    pub(crate) deadline: Time,
+}
+
+/// The operations start within the first such part of the time that they have: at once would be a stampede.
+const STARTS_WITHIN: u64 = 10;
+
+/// An operation that was open in the instant of the heal was open while things were broken.
+const AFTER: Span = Span::from_nanos(1);
+
+impl Probing {
+    /// The clients of a scenario whose hypothesis speaks of liveness, after a load; `None` for any other.
+    pub(crate) fn new(scenario: &Scenario, load: &Load, seed: u64, simulation: &mut Simulation) -> Option<Self> {
+        let within = scenario.hypothesis.needs().probes?;
+        let healed = simulation.now();
+        let deadline = healed + within;
+        let history = load.clone().finish(healed).history;
+        let mut total = 0;
+        let mut clients = Vec::new();
+        for (index, client) in (0..).zip(&scenario.clients) {
+            let requests = probes(&history, index);
+            total += requests.len();
+            let apart = Span::from_nanos(within.as_nanos() / STARTS_WITHIN / (requests.len() as u64).max(1));
+            let planned = (0..).zip(requests).map(|(number, request)| {
+                let at = healed + AFTER + apart.times(number);
+                ScriptedOperation { number, session: None, at, request, answers: None, asks: None }
+            });
+            let (node, settings) = client_settings(scenario, client);
+            // A client that does not give up: each of its attempts is as patient as its operations were.
+            let patience = settings.policy.attempt_timeout.unwrap_or(settings.timeout);
+            let policy = Policy { attempts: u32::MAX, attempt_timeout: Some(patience), ..settings.policy };
+            let workload = Workload::Scripted(planned.collect());
+            clients.push((node, ClientSettings { policy, timeout: within, stop: deadline, workload, ..settings }));
+        }
+        let load = later_load(scenario, 1, clients, seed, simulation)?;
+        Some(Self { load, healed, total, deadline })
+    }
+
+    /// Whether every operation has ended.
+    pub(crate) fn is_over(&self) -> bool {
+        self.load.ended() == self.total
+    }
+
+    /// What came of it.
+    pub(crate) fn finish(self, scenario: &Scenario, simulation: &Simulation, reach: &Reach) -> Recovery {
+        let now = simulation.now();
+        let is_over = self.is_over();
+        let probes = self.load.finish(now).history;
+        let excused = reach.unavailable_by_design(scenario, &probes, now);
+        let pending = if is_over { Vec::new() } else { pending(simulation) };
+        Recovery { healed: self.healed, probes, excused, pending }
+    }
+}
+
+/// What nodes wait for.
+fn pending(simulation: &Simulation) -> Vec<(String, Vec<String>)> {
+    let mut pending = Vec::new();
+    for node in simulation.nodes() {
+        let mut reasons = simulation.inspect(node).waits_for;
+        if !simulation.is_up(node) {
+            reasons.push("its process, which is down".to_owned());
+        } else if !simulation.is_ready(node) {
+            reasons.push("its own readiness".to_owned());
+        }
+        if !reasons.is_empty() {
+            pending.push((simulation.name(node).to_owned(), reasons));
+        }
+    }
+    pending
+}

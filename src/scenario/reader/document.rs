@@ -1,0 +1,336 @@
+//! A scenario file in memory: its text and its tree, and changes to it.
+
+use std::cmp::Reverse;
+use std::ops::Range;
+use std::sync::Arc;
+
+use serde_json::Value;
+
+use partita_kernel::{Arrange, NotText, decode, packed};
+
+use crate::reader::parse::{SyntaxError, parse};
+use crate::reader::problem::{Place, Problem, Problems, Source, closest, quoted};
+use crate::reader::tree::{Tree, TreeValue, list_index, pointer_tokens};
+use crate::reader::yaml;
+
+/// A JSON text together with its spanned tree: every position in the tree is a position in the text.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Document {
+    source: Arc<Source>,
+    tree: Tree,
+    /// Whether it is no longer as its author wrote it.
+    is_changed: bool,
+}
+
+impl Document {
+    /// Reads the bytes of a file. `name` is what messages call it.
+    ///
+    /// # Errors
+    /// The first byte that is no text ([`decode`]), or the first syntax error, alone; or every repeated key.
+    pub fn parse(name: impl Into<String>, bytes: &[u8]) -> Result<Self, Problems> {
+        let (text, flaws) = match (packed(bytes), decode(bytes)) {
+            (Some(says), _) => (String::new(), vec![SyntaxError { span: 0..0, says: says.into(), label: None }]),
+            (None, Ok(text)) => (text.into_owned(), Vec::new()),
+            (None, Err(NotText { text, at, says })) => {
+                let span = at..at + char::REPLACEMENT_CHARACTER.len_utf8();
+                (text, vec![SyntaxError { span, says, label: Some("save the file as UTF-8".into()) }])
+            }
+        };
+        let source = Arc::new(Source { name: name.into(), text });
+        let parsed = if flaws.is_empty() { parse(&source.text) } else { Err(flaws) };
+        match parsed {
+            Ok(tree) => Ok(Self { source, tree, is_changed: false }),
+            Err(flaws) => Err(problems_of(source, flaws)),
+        }
+    }
+
+    /// A document made by a program: the value, pretty-printed, so that messages have lines to show.
+    ///
+    /// # Errors
+    /// A value nested too deeply.
+    pub fn from_value(name: impl Into<String>, value: &Value) -> Result<Self, Problems> {
+        Self::parse(name, format!("{value:#}").as_bytes())
+    }
+
+    /// A document of which no message is to be shown, since it has no text: reading it takes half of the time.
+    #[doc(hidden)]
+    pub fn without_text(value: &Value) -> Self {
+        let source = Arc::new(Source { name: String::new(), text: String::new() });
+        Self { source, tree: Tree::of_value(value, &(0..0)), is_changed: false }
+    }
+
+    /// The text and its name.
+    #[must_use]
+    pub fn source(&self) -> &Arc<Source> {
+        &self.source
+    }
+
+    /// The root of the tree.
+    #[must_use]
+    pub fn tree(&self) -> &Tree {
+        &self.tree
+    }
+
+    /// An empty collection for the problems of this document.
+    #[must_use]
+    pub fn problems(&self) -> Problems {
+        Problems::new(Arc::clone(&self.source))
+    }
+
+    /// This document with the value at `pointer` (RFC 6901) replaced by a JSON text, or added: under a new key of
+    /// an object that is there, or at the end of a list (the token `-` or the list's length).
+    ///
+    /// It is the text that is edited, so positions and line numbers stay those that an editor shows. `null` takes away what is there,
+    /// since no part of a scenario is null.
+    ///
+    /// # Errors
+    /// Says which part of the pointer leads nowhere, or what is wrong with the JSON text.
+    pub fn set(&self, pointer: &str, json: &str) -> Result<Self, String> {
+        let value = json.trim();
+        parse(value).map_err(|flaws| {
+            let (line, column) =
+                Source { name: String::new(), text: value.to_owned() }.line_and_column(flaws[0].span.start);
+            let example = if value.contains(['[', '{', '"', '\'']) { "text" } else { value };
+            format!(
+                "{value:?} is not JSON: {} (line {line}, column {column}); text needs double quotes, and in a shell \
+                 single quotes around all of it, as in '/POINTER=\"{example}\"'",
+                flaws[0].says
+            )
+        })?;
+        let (range, inserted) = match value {
+            "null" if !pointer.is_empty() => (self.extent(pointer)?, String::new()),
+            _ => self.edit(pointer, value)?,
+        };
+        let mut text = self.source.text.clone();
+        text.replace_range(range, &inserted);
+        let too_deep = |problems: Problems| problems.iter().map(|p| p.says.clone()).collect::<Vec<_>>().join("; ");
+        let changed = Self::parse(self.source.name.clone(), text.as_bytes()).map_err(too_deep)?;
+        Ok(Self { is_changed: true, ..changed })
+    }
+
+    /// Sets several values, given as pointers and JSON texts, in their order. Removals by `null` come last, starting from the end
+    /// of a list, so that all pointers refer to the unchanged file.
+    ///
+    /// # Errors
+    /// The first change that cannot be made, as `/pointer=JSON`, and why.
+    pub fn set_all<'a>(&self, changes: impl IntoIterator<Item = (&'a str, &'a str)>) -> Result<Self, String> {
+        let (mut removals, others): (Vec<_>, Vec<_>) =
+            changes.into_iter().partition(|(_, json)| json.trim() == "null");
+        removals.arrange_by_key(|(pointer, _)| Reverse(by_place(pointer)));
+        let mut document = self.clone();
+        for (pointer, json) in others.into_iter().chain(removals) {
+            document = document.set(pointer, json).map_err(|says| format!("{pointer}={json}: {says}"))?;
+        }
+        Ok(document)
+    }
+
+    /// Whether it is no longer as its author wrote it.
+    pub(crate) const fn is_changed(&self) -> bool {
+        self.is_changed
+    }
+
+    /// The bytes of the entry at `pointer`, with its key and the comma that parts it from its neighbours.
+    fn extent(&self, pointer: &str) -> Result<Range<usize>, String> {
+        let (parents, _) = pointer.rsplit_once('/').ok_or_else(|| not_a_pointer(pointer))?;
+        let missing = || format!("there is nothing at {pointer} that `null` could remove");
+        let spans: Vec<Range<usize>> = match self.tree.pointer(parents).map(|parent| &parent.node) {
+            Some(TreeValue::Object(members)) => {
+                members.iter().map(|member| member.key_span.start..member.value.span.end).collect()
+            }
+            Some(TreeValue::List(items)) => items.iter().map(|item| item.span.clone()).collect(),
+            _ => return self.edit(pointer, "null").and_then(|_| Err(missing())),
+        };
+        let value = self.tree.pointer(pointer).ok_or_else(missing)?;
+        let place = spans.iter().position(|span| span.end == value.span.end).ok_or_else(missing)?;
+        Ok(match (place.checked_sub(1), spans.get(place + 1)) {
+            (_, Some(next)) => spans[place].start..next.start,
+            (Some(before), None) => spans[before].end..spans[place].end,
+            (None, None) => spans[place].clone(),
+        })
+    }
+
+    /// Which bytes to replace by which text in order to set the value at `pointer`.
+    fn edit(&self, pointer: &str, value: &str) -> Result<(Range<usize>, String), String> {
+        let tokens = pointer_tokens(pointer).ok_or_else(|| not_a_pointer(pointer))?;
+        let Some((last, parents)) = tokens.split_last() else {
+            return Ok((self.tree.span.clone(), value.to_owned()));
+        };
+        let mut parent = &self.tree;
+        let mut place = Place { pointer: String::new(), span: 0..0 };
+        for token in parents {
+            parent = parent.child(token).ok_or_else(|| nothing_at(parent, &place, token))?;
+            place = place.child(token, 0..0);
+        }
+        if let Some(old) = parent.child(last) {
+            return Ok((old.span.clone(), value.to_owned()));
+        }
+        let close = parent.span.end - 1;
+        let (before, entry) = match &parent.node {
+            TreeValue::Object(members) => {
+                let entry = format!("{}: {value}", quoted(last));
+                (members.last().map(|member| member.key_span.start..member.value.span.end), entry)
+            }
+            TreeValue::List(items) if last == "-" || list_index(last) == Some(items.len()) => {
+                (items.last().map(|item| item.span.clone()), value.to_owned())
+            }
+            _ => return Err(nothing_at(parent, &place, last)),
+        };
+        Ok(match before {
+            Some(before) => (before.end..before.end, format!(",{}{entry}", self.space_before(before.start))),
+            None => (close..close, entry),
+        })
+    }
+
+    /// The space before an entry: a line break and the indentation if it begins a line, otherwise a blank.
+    fn space_before(&self, start: usize) -> &str {
+        let text = &self.source.text[..start];
+        let line = text.trim_end_matches([' ', '\t']);
+        if line.ends_with('\n') { &text[line.len() - 1..] } else { " " }
+    }
+}
+
+fn not_a_pointer(text: &str) -> String {
+    format!("{text:?} is not a JSON Pointer: it must begin with `/`, as in /services/store")
+}
+
+/// The tokens of a pointer, so that those into one list are in the order of the list.
+fn by_place(pointer: &str) -> Vec<(Option<usize>, &str)> {
+    pointer.split('/').map(|token| (list_index(token), token)).collect()
+}
+
+fn problems_of(source: Arc<Source>, flaws: Vec<SyntaxError>) -> Problems {
+    let yaml = yaml::recognised(&source.text);
+    let mut problems = Problems::new(source);
+    if let Some(problem) = yaml {
+        problems.add(problem);
+        return problems;
+    }
+    for SyntaxError { span, says, label } in flaws {
+        let place = Place { pointer: String::new(), span };
+        problems.add(Problem { label, ..Problem::new(&place, says) });
+    }
+    problems
+}
+
+/// Why `token` leads nowhere from `parent`, which stands at `place`.
+fn nothing_at(parent: &Tree, place: &Place, token: &str) -> String {
+    let missing = place.child(token, 0..0).pointer;
+    let whole = if place.pointer.is_empty() { "the document" } else { &place.pointer };
+    match &parent.node {
+        TreeValue::Object(members) => {
+            let near = closest(token, members.iter().map(|member| member.key.as_str()));
+            let hint = near.map_or(String::new(), |near| format!("; did you mean {}?", quoted(near)));
+            format!("there is nothing at {missing}: {whole} has no key {}{hint}", quoted(token))
+        }
+        TreeValue::List(items) => format!("there is nothing at {missing}: {whole} is a list of {}", items.len()),
+        _ => format!("there is nothing at {missing}: {whole} is neither an object nor a list"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const TEXT: &str = "{\n  \"seed\": 42,\n  \"faults\": [ { \"crash\": {} } ],\n  \"none\": [ ]\n}\n";
+
+    #[test]
+    fn set_edits_the_text() {
+        let check = |pointer, json, from: &str, to: &str| {
+            let document = Document::parse("a.json", TEXT.as_bytes()).unwrap().set(pointer, json).unwrap();
+            assert_eq!(document.source().text, TEXT.replacen(from, to, 1), "{pointer}");
+        };
+        check("/seed", "7", "42", "7");
+        check("/faults/0/crash", " {\"at\": \"1s\"} ", "{}", "{\"at\": \"1s\"}");
+        check("/faults/0/crash/at", "\"1s\"", "{}", "{\"at\": \"1s\"}");
+        check("/faults/-", "1", "} } ]", "} }, 1 ]");
+        check("/faults/1", "1", "} } ]", "} }, 1 ]");
+        check("/none/0", "[2]", "[ ]", "[ [2]]");
+        check("/x\"~1y", "true", "[ ]\n", "[ ],\n  \"x\\\"/y\": true\n");
+        check("", "[]", TEXT.trim(), "[]");
+    }
+
+    #[test]
+    fn null_takes_away() {
+        let text = r#"{ "a": 1, "b": [1, 2 , 3], "c": {"d~": 0} }"#;
+        let check = |changes: &[&str], expected: &str| {
+            let document = Document::parse("a.json", text.as_bytes()).unwrap();
+            let changed = document.set_all(changes.iter().map(|change| change.split_once('=').unwrap()));
+            assert_eq!(
+                changed.map_or_else(|says| says, |changed| changed.source().text.clone()),
+                expected,
+                "{changes:?}"
+            );
+        };
+        check(&["/a=null"], r#"{ "b": [1, 2 , 3], "c": {"d~": 0} }"#);
+        check(&["/c=null"], r#"{ "a": 1, "b": [1, 2 , 3] }"#);
+        check(&["/c/d~0=null"], r#"{ "a": 1, "b": [1, 2 , 3], "c": {} }"#);
+        // The pointers mean the file as it stands, in whatever order they come.
+        check(&["/b/0=null", "/b/2=null", "/b/1=5"], r#"{ "a": 1, "b": [5], "c": {"d~": 0} }"#);
+        check(&["/b=null", "/b/1=null"], r#"{ "a": 1, "c": {"d~": 0} }"#);
+        check(&["/d=null"], "/d=null: there is nothing at /d that `null` could remove");
+        check(&["/b/3=null"], "/b/3=null: there is nothing at /b/3 that `null` could remove");
+        check(&["/b/x/y=null"], "/b/x/y=null: there is nothing at /b/x: /b is a list of 3");
+        check(&["a=null"], "a=null: \"a\" is not a JSON Pointer: it must begin with `/`, as in /services/store");
+    }
+
+    #[test]
+    fn set_says_what_is_missing() {
+        let document = Document::parse("a.json", TEXT.as_bytes()).unwrap();
+        let check = |pointer, json, expected: &str| {
+            assert_eq!(document.set(pointer, json).unwrap_err(), expected, "{pointer}");
+        };
+        check("seed", "1", "\"seed\" is not a JSON Pointer: it must begin with `/`, as in /services/store");
+        check(
+            "/fault/0/crash",
+            "1",
+            "there is nothing at /fault: the document has no key \"fault\"; did you mean \"faults\"?",
+        );
+        check(
+            "/faults/0/partition/at",
+            "1",
+            "there is nothing at /faults/0/partition: /faults/0 has no key \"partition\"",
+        );
+        check("/faults/2", "1", "there is nothing at /faults/2: /faults is a list of 1");
+        check("/faults/first", "1", "there is nothing at /faults/first: /faults is a list of 1");
+        check("/seed/x", "1", "there is nothing at /seed/x: /seed is neither an object nor a list");
+        check(
+            "/seed",
+            "1s",
+            "\"1s\" is not JSON: `1s` is not a number (line 1, column 1); text needs double quotes, and in a shell single quotes around all of it, as in '/POINTER=\"1s\"'",
+        );
+    }
+
+    #[test]
+    fn a_set_value_may_nest_too_deeply_where_it_stands() {
+        let document = Document::parse("a.json", TEXT.as_bytes()).unwrap();
+        let deep = format!("{}{}", "[".repeat(128), "]".repeat(128));
+        assert_eq!(document.set("/seed", &deep).unwrap_err(), "nested too deeply: the limit is 128 levels");
+    }
+
+    #[test]
+    fn bytes_that_are_not_utf_8_are_located() {
+        let problems = Document::parse("a.json", b"{\n \"a\": \"\xc3\x28\" }").unwrap_err();
+        assert_eq!(
+            problems.to_string(),
+            "error: the file is not UTF-8 text: byte 9 is 0xc3\n  --> a.json:2:8\n  = save the file as UTF-8"
+        );
+        assert!(Document::parse("a.json", b"\xff").unwrap_err().len() == 1);
+        assert!(Document::parse("a.json", b"\"\xe2\x82").unwrap_err().len() == 1);
+    }
+
+    #[test]
+    fn packed_files_are_named() {
+        let problems = Document::parse("a.json.gz", b"\x1f\x8b\x08\0\0").expect_err("it is packed").to_string();
+        assert!(problems.contains("this is compressed with gzip; unpack it first"), "{problems}");
+    }
+
+    #[test]
+    fn a_generated_document_has_lines() {
+        let value = serde_json::json!({ "a": [1, { "b": "x" }] });
+        let document = Document::from_value("generated", &value).unwrap();
+        assert_eq!(document.tree().to_value(), value);
+        let place = document.tree().pointer("/a/1/b").unwrap().span.start;
+        assert_eq!(document.source().line_and_column(place), (5, 12));
+        assert_eq!(Document::without_text(&value).tree().to_value(), value);
+    }
+}

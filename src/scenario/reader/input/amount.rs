@@ -1,0 +1,85 @@
+//! The shape of a value whose unit the file chooses: a number, a percentage or a duration.
+
+use std::fmt;
+
+use serde_json::{Value, json};
+
+use partita_check::BILLION;
+use partita_kernel::Span;
+
+use super::scalars::{Scalar, ScalarForm};
+use super::shape::{Shape, Types};
+use crate::reader::tree::TreeValue;
+use crate::reader::units::{self, PERCENTAGE_PATTERN, UnitKind};
+
+/// An exact value that is not negative.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Amount {
+    /// In billionths.
+    Number(u128),
+    /// In parts per billion.
+    Percentage(u64),
+    Duration(Span),
+}
+
+impl Amount {
+    /// Returns a number or a percentage in billionths.
+    pub(crate) fn billionths(self) -> Option<u128> {
+        match self {
+            Self::Number(number) => Some(number),
+            Self::Percentage(share) => Some(share.into()),
+            Self::Duration(_) => None,
+        }
+    }
+}
+
+impl fmt::Display for Amount {
+    /// Writes every digit, so that a value never looks equal to a bound that it exceeds.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (billionths, unit) = match *self {
+            Self::Number(number) => (number, ""),
+            Self::Percentage(share) => (u128::from(share) * 100, "%"),
+            Self::Duration(span) => return span.fmt(f),
+        };
+        let (whole, part) = (billionths / u128::from(BILLION), billionths % u128::from(BILLION));
+        match part {
+            0 => write!(f, "{whole}{unit}"),
+            _ => write!(f, "{whole}.{}{unit}", format!("{part:09}").trim_end_matches('0')),
+        }
+    }
+}
+
+/// `3`, `1.5`, `"20%"` or `"250ms"`.
+pub(crate) fn amount() -> Shape<Amount> {
+    Shape::new(ScalarForm(AnyAmount))
+}
+
+struct AnyAmount;
+
+impl Scalar<Amount> for AnyAmount {
+    fn value(&self, node: &TreeValue) -> Result<Amount, Option<String>> {
+        let amount = match node {
+            TreeValue::Number(number) => units::billionths(number).map(Amount::Number),
+            TreeValue::Text(text) if text.contains('%') => units::percentage(text).map(Amount::Percentage),
+            TreeValue::Text(text) => units::duration(text).map(Amount::Duration),
+            _ => return Err(None),
+        };
+        amount.map_err(Some)
+    }
+
+    fn schema(&self) -> Value {
+        json!({ "title": "number, percentage or duration", "anyOf": [
+            { "type": "number", "minimum": 0 },
+            { "type": "string", "pattern": PERCENTAGE_PATTERN },
+            { "type": "string", "pattern": units::pattern(UnitKind::Duration) },
+        ], "examples": [0, "20%", "250ms"] })
+    }
+
+    fn types(&self) -> Types {
+        Types::NUMBER.and(Types::TEXT)
+    }
+
+    fn expects(&self) -> String {
+        "a number, a percentage or a duration such as 3, \"20%\" or \"250ms\"".into()
+    }
+}

@@ -1,0 +1,445 @@
+//! Shapes made of shapes: lists, maps, alternatives, definitions, and changed values.
+
+use std::sync::LazyLock;
+
+use serde_json::{Map, Value, json};
+
+use super::scalars::{NAME_PATTERN, name, name_flaw};
+use super::shape::{Definitions, Form, Input, Reading, Shape, Spanned, Types};
+use crate::reader::problem::{Problem, quoted};
+use crate::reader::tree::TreeValue;
+
+impl<T: 'static> Shape<T> {
+    /// The same notation for another value.
+    #[must_use]
+    pub fn map<U: 'static>(self, into: impl Fn(T) -> U + Send + Sync + 'static) -> Shape<U> {
+        self.try_map(move |value| Ok(into(value)))
+    }
+
+    /// The same notation for another value, where not every value has one: the text of an error becomes a
+    /// problem at the value's place.
+    #[must_use]
+    pub fn try_map<U: 'static>(self, into: impl Fn(T) -> Result<U, String> + Send + Sync + 'static) -> Shape<U> {
+        Shape::new(TryMap { shape: self, into })
+    }
+
+    /// The same with the place where it is written.
+    #[must_use]
+    pub fn spanned(self) -> Shape<Spanned<T>> {
+        Shape::new(WithPlace(self))
+    }
+
+    /// The same, but a value with problems reads as `None` instead of spoiling what it is part of, so that one
+    /// broken element of a list does not keep the others from being checked. The problems stay reported.
+    #[must_use]
+    pub fn lenient(self) -> Shape<Option<T>> {
+        Shape::new(Lenient(self))
+    }
+}
+
+/// A list of any length.
+#[must_use]
+pub fn list<T: 'static>(shape: Shape<T>) -> Shape<Vec<T>> {
+    Shape::new(List { shape, at_least: 0 })
+}
+
+/// A list of at least one element.
+#[must_use]
+pub fn non_empty_list<T: 'static>(shape: Shape<T>) -> Shape<Vec<T>> {
+    Shape::new(List { shape, at_least: 1 })
+}
+
+struct List<T> {
+    shape: Shape<T>,
+    at_least: usize,
+}
+
+impl<T> Form<Vec<T>> for List<T> {
+    fn read(&self, mut input: Input<'_>) -> Option<Reading<Vec<T>>> {
+        let TreeValue::List(items) = &input.tree.node else {
+            input.unexpected(&self.expects(), None);
+            return None;
+        };
+        if items.len() < self.at_least {
+            input.unexpected(&self.expects(), None);
+            return None;
+        }
+        // Every item is read, even after one that cannot be: all problems are wanted.
+        let read =
+            items.iter().enumerate().map(|(index, item)| self.shape.0.read(input.child(&index.to_string(), item)));
+        let read: Vec<Option<Reading<T>>> = read.collect();
+        let (mut value, mut resolved) = (Vec::with_capacity(read.len()), Vec::with_capacity(read.len()));
+        for reading in read {
+            let reading = reading?;
+            value.push(reading.value);
+            resolved.push(reading.resolved);
+        }
+        Some(Reading { value, resolved: Value::Array(resolved) })
+    }
+
+    fn describe(&self, definitions: &mut Definitions) -> Value {
+        let mut schema = json!({ "type": "array", "items": self.shape.0.describe(definitions) });
+        if self.at_least > 0 {
+            schema["minItems"] = json!(self.at_least);
+        }
+        schema
+    }
+
+    fn types(&self) -> Types {
+        Types::LIST
+    }
+
+    fn expects(&self) -> String {
+        match self.at_least {
+            0 => "a list".into(),
+            _ => "a list that is not empty".into(),
+        }
+    }
+}
+
+/// An object whose keys are names of the author's choice (`[a-z][a-z0-9_-]*`), in the order of the file. It is
+/// the one kind of object without a `note`: there that is a name like any other.
+#[must_use]
+pub fn map<T: 'static>(shape: Shape<T>) -> Shape<Vec<(Spanned<String>, T)>> {
+    Shape::new(Entrywise { shape, keys: NAMES, known: Vec::new() })
+}
+
+/// An object whose keys are JSON Pointers, in the order of the file.
+#[must_use]
+pub fn by_pointer<T: 'static>(shape: Shape<T>) -> Shape<Vec<(Spanned<String>, T)>> {
+    Shape::new(Entrywise { shape, keys: POINTERS, known: Vec::new() })
+}
+
+/// An object whose keys are titles for people, in the order of the file.
+#[must_use]
+pub(crate) fn titled<T: 'static>(shape: Shape<T>) -> Shape<Vec<(Spanned<String>, T)>> {
+    Shape::new(Entrywise { shape, keys: TITLES, known: Vec::new() })
+}
+
+/// An object whose keys are names of points (`[a-z][a-z0-9_.-]*`), in the order of the file. The schema tells of those that are
+/// `known`, each with what it is; others are read as well.
+#[must_use]
+pub(crate) fn point_names<T: 'static>(
+    known: impl IntoIterator<Item = (String, String)>,
+    shape: Shape<T>,
+) -> Shape<Vec<(Spanned<String>, T)>> {
+    Shape::new(Entrywise { shape, keys: POINTS, known: known.into_iter().collect() })
+}
+
+struct Entrywise<T> {
+    shape: Shape<T>,
+    keys: KeyRule,
+    /// Keys that the schema tells of, each with what it is.
+    known: Vec<(String, String)>,
+}
+
+/// What the keys of an object may be.
+#[derive(Clone, Copy)]
+struct KeyRule {
+    /// One of them.
+    noun: &'static str,
+    /// All of them.
+    plural: &'static str,
+    /// What they look like, for JSON Schema.
+    pattern: &'static str,
+    /// Why a text is no such key, if it is none.
+    flaw: fn(&str) -> Option<&'static str>,
+}
+
+const NAMES: KeyRule = KeyRule { noun: "a name", plural: "names", pattern: NAME_PATTERN, flaw: name_flaw };
+
+const POINTERS: KeyRule =
+    KeyRule { noun: "a JSON Pointer", plural: "JSON Pointers", pattern: "^/", flaw: pointer_flaw };
+
+const TITLES: KeyRule = KeyRule { noun: "a title", plural: "titles", pattern: "^\\S", flaw: title_flaw };
+
+const POINTS: KeyRule = KeyRule {
+    noun: "the name of a point",
+    plural: "names of points",
+    pattern: "^[a-z][a-z0-9_.-]*$",
+    flaw: point_flaw,
+};
+
+fn point_flaw(text: &str) -> Option<&'static str> {
+    let flaw = name_flaw(&text.replace('.', "_"));
+    flaw.map(|_| "a point's name must begin with a-z and continue with a-z, 0-9, _, - and .")
+}
+
+fn title_flaw(text: &str) -> Option<&'static str> {
+    (!text.starts_with(|c: char| !c.is_whitespace())).then_some("begin with a word, as in \"Replicas\"")
+}
+
+fn pointer_flaw(text: &str) -> Option<&'static str> {
+    (!text.starts_with('/')).then_some("begins with `/`, as in /network/loss")
+}
+
+type Entries<T> = Vec<(Spanned<String>, T)>;
+
+impl<T> Form<Entries<T>> for Entrywise<T> {
+    fn read(&self, mut input: Input<'_>) -> Option<Reading<Entries<T>>> {
+        let TreeValue::Object(members) = &input.tree.node else {
+            input.unexpected(&self.expects(), None);
+            return None;
+        };
+        let (mut value, mut resolved) = (Vec::with_capacity(members.len()), Map::new());
+        for member in members {
+            let place = input.place.child(&member.key, member.key_span.clone());
+            let flaw = (self.keys.flaw)(&member.key);
+            if let Some(flaw) = flaw {
+                let says = format!("{} is not {}", quoted(&member.key), self.keys.noun);
+                input.problems.add(Problem::new(&place, says).label(flaw));
+            }
+            let reading = self.shape.0.read(input.child(&member.key, &member.value));
+            if let (None, Some(reading)) = (flaw, reading) {
+                value.push((Spanned { value: member.key.clone(), place }, reading.value));
+                resolved.insert(member.key.clone(), reading.resolved);
+            }
+        }
+        (value.len() == members.len()).then_some(Reading { value, resolved: Value::Object(resolved) })
+    }
+
+    fn describe(&self, definitions: &mut Definitions) -> Value {
+        let values = self.shape.0.describe(definitions);
+        let mut schema = json!({
+            "type": "object", "propertyNames": { "pattern": self.keys.pattern }, "additionalProperties": values,
+        });
+        for (name, doc) in &self.known {
+            schema["properties"][name] = values.clone();
+            schema["properties"][name]["description"] = json!(doc);
+        }
+        schema
+    }
+
+    fn types(&self) -> Types {
+        Types::OBJECT
+    }
+
+    fn expects(&self) -> String {
+        format!("an object with {} as keys", self.keys.plural)
+    }
+}
+
+/// One of two shapes, told apart by their JSON types: `"all"` or `["store-0"]`.
+///
+/// # Panics
+/// If both read values of one JSON type.
+#[must_use]
+pub fn either<T: 'static>(one: Shape<T>, other: Shape<T>) -> Shape<T> {
+    assert!(
+        !one.0.types().overlaps(other.0.types()),
+        "{} and {} are of one type",
+        one.0.expects(),
+        other.0.expects()
+    );
+    Shape::new(EitherForm { one, other })
+}
+
+struct EitherForm<T> {
+    one: Shape<T>,
+    other: Shape<T>,
+}
+
+impl<T> Form<T> for EitherForm<T> {
+    fn read(&self, input: Input<'_>) -> Option<Reading<T>> {
+        let found = Types::of(&input.tree.node);
+        if self.one.0.types().overlaps(found) {
+            self.one.0.read(input)
+        } else if self.other.0.types().overlaps(found) {
+            self.other.0.read(input)
+        } else {
+            input.unexpected(&self.expects(), None);
+            None
+        }
+    }
+
+    fn describe(&self, definitions: &mut Definitions) -> Value {
+        json!({ "anyOf": [self.one.0.describe(definitions), self.other.0.describe(definitions)] })
+    }
+
+    fn types(&self) -> Types {
+        self.one.0.types().and(self.other.0.types())
+    }
+
+    fn expects(&self) -> String {
+        format!("{} or {}", self.one.0.expects(), self.other.0.expects())
+    }
+}
+
+/// A shape that stands once in the schema, under `$defs`, and may contain itself: `build` is called when it is
+/// needed, so a function may call itself inside `named`.
+#[must_use]
+pub fn named<T: 'static>(name: impl Into<String>, build: impl Fn() -> Shape<T> + Send + Sync + 'static) -> Shape<T> {
+    Shape::new(Definition { name: name.into(), shape: LazyLock::new(build) })
+}
+
+struct Definition<T, B> {
+    name: String,
+    /// Built at its first use: a shape may contain itself.
+    shape: LazyLock<Shape<T>, B>,
+}
+
+impl<T: 'static, B: Fn() -> Shape<T> + Send + Sync> Form<T> for Definition<T, B> {
+    fn read(&self, input: Input<'_>) -> Option<Reading<T>> {
+        self.shape.0.read(input)
+    }
+
+    fn describe(&self, definitions: &mut Definitions) -> Value {
+        if !definitions.0.contains_key(&self.name) {
+            // Known from now on, so that a reference inside its own description finds it.
+            definitions.0.insert(self.name.clone(), Value::Null);
+            let schema = self.shape.0.describe(definitions);
+            definitions.0.insert(self.name.clone(), schema);
+        }
+        json!({ "$ref": format!("#/$defs/{}", self.name) })
+    }
+
+    fn types(&self) -> Types {
+        self.shape.0.types()
+    }
+
+    fn expects(&self) -> String {
+        self.shape.0.expects()
+    }
+}
+
+/// See [`Shape::try_map`].
+pub(super) struct TryMap<T, F> {
+    pub(super) shape: Shape<T>,
+    pub(super) into: F,
+}
+
+impl<T, U, F: Fn(T) -> Result<U, String> + Send + Sync> Form<U> for TryMap<T, F> {
+    fn read(&self, input: Input<'_>) -> Option<Reading<U>> {
+        let Input { tree, place, problems } = input;
+        let reading = self.shape.0.read(Input { tree, place: place.clone(), problems })?;
+        match (self.into)(reading.value) {
+            Ok(value) => Some(Reading { value, resolved: reading.resolved }),
+            Err(says) => {
+                problems.add(Problem::new(&place, says));
+                None
+            }
+        }
+    }
+
+    fn describe(&self, definitions: &mut Definitions) -> Value {
+        self.shape.0.describe(definitions)
+    }
+
+    fn types(&self) -> Types {
+        self.shape.0.types()
+    }
+
+    fn expects(&self) -> String {
+        self.shape.0.expects()
+    }
+}
+
+/// See [`Shape::spanned`].
+pub(super) struct WithPlace<T>(pub(super) Shape<T>);
+
+impl<T> Form<Spanned<T>> for WithPlace<T> {
+    fn read(&self, input: Input<'_>) -> Option<Reading<Spanned<T>>> {
+        let place = input.place.clone();
+        let Reading { value, resolved } = self.0.0.read(input)?;
+        Some(Reading { value: Spanned { value, place }, resolved })
+    }
+
+    fn describe(&self, definitions: &mut Definitions) -> Value {
+        self.0.0.describe(definitions)
+    }
+
+    fn types(&self) -> Types {
+        self.0.0.types()
+    }
+
+    fn expects(&self) -> String {
+        self.0.0.expects()
+    }
+}
+
+/// The name of a service of the same scenario. A name that none has is a problem at its place.
+#[must_use]
+pub fn service_name() -> Shape<String> {
+    Shape::new(ServiceName(name()))
+}
+
+struct ServiceName(Shape<String>);
+
+impl Form<String> for ServiceName {
+    fn read(&self, input: Input<'_>) -> Option<Reading<String>> {
+        let Input { tree, place, problems } = input;
+        let reading = self.0.0.read(Input { tree, place: place.clone(), problems: &mut *problems })?;
+        problems.mention_service(&place, &reading.value);
+        Some(reading)
+    }
+
+    fn describe(&self, definitions: &mut Definitions) -> Value {
+        self.0.0.describe(definitions)
+    }
+
+    fn types(&self) -> Types {
+        self.0.0.types()
+    }
+
+    fn expects(&self) -> String {
+        "the name of a service".into()
+    }
+}
+
+/// The same shape, which also remarks on values that are valid and probably not meant: with what is said, and a help.
+pub(crate) fn remarking<T: 'static>(
+    shape: Shape<T>,
+    remarks: impl Fn(&T) -> Vec<(&'static str, &'static str)> + Send + Sync + 'static,
+) -> Shape<T> {
+    Shape::new(Remarking(shape, remarks))
+}
+
+struct Remarking<T, F>(Shape<T>, F);
+
+impl<T: 'static, F: Fn(&T) -> Vec<(&'static str, &'static str)> + Send + Sync> Form<T> for Remarking<T, F> {
+    fn read(&self, input: Input<'_>) -> Option<Reading<T>> {
+        let Input { tree, place, problems } = input;
+        let reading = self.0.0.read(Input { tree, place: place.clone(), problems: &mut *problems })?;
+        for (says, help) in (self.1)(&reading.value) {
+            problems.remark(Problem::new(&place, says).help(help));
+        }
+        Some(reading)
+    }
+
+    fn describe(&self, definitions: &mut Definitions) -> Value {
+        self.0.0.describe(definitions)
+    }
+
+    fn types(&self) -> Types {
+        self.0.0.types()
+    }
+
+    fn expects(&self) -> String {
+        self.0.0.expects()
+    }
+}
+
+/// See [`Shape::lenient`].
+pub(super) struct Lenient<T>(pub(super) Shape<T>);
+
+impl<T> Form<Option<T>> for Lenient<T> {
+    fn read(&self, input: Input<'_>) -> Option<Reading<Option<T>>> {
+        let tree = input.tree;
+        Some(match self.0.0.read(input) {
+            Some(Reading { value, resolved }) => Reading { value: Some(value), resolved },
+            None => Reading { value: None, resolved: tree.to_value() },
+        })
+    }
+
+    fn describe(&self, definitions: &mut Definitions) -> Value {
+        self.0.0.describe(definitions)
+    }
+
+    fn types(&self) -> Types {
+        self.0.0.types()
+    }
+
+    fn expects(&self) -> String {
+        self.0.0.expects()
+    }
+}

@@ -1,0 +1,361 @@
+//! Objects: the fields that a reader asks for, read or described.
+
+use serde_json::{Map, Value, json};
+
+use super::shape::{Definitions, Form, Input, Kind, Reading, Shape, Types};
+use crate::reader::problem::{Place, Problem, Problems, listed, quoted};
+use crate::reader::tree::{Member, Tree, TreeValue};
+
+/// The field that every object has.
+const NOTE: &str = "note";
+
+/// An object, read by a function that asks for its fields.
+///
+/// The function serves two modes. It must ask for all the fields before it uses any (`?` comes last): when the
+/// object is described, every answer is `None`.
+#[must_use]
+pub fn object<T: 'static>(read: impl Fn(&mut Fields<'_>) -> Option<T> + Send + Sync + 'static) -> Shape<T> {
+    Shape::new(ObjectShape(Box::new(read)))
+}
+
+type Reader<T> = dyn Fn(&mut Fields<'_>) -> Option<T> + Send + Sync;
+
+/// There are hundreds of readers and fields, so the code that is generic over their types is kept short.
+struct ObjectShape<T>(Box<Reader<T>>);
+
+/// The fields that a reader asks for.
+fn description<'a>(ask: &dyn Fn(&mut Fields<'_>), definitions: &'a mut Definitions) -> Describing<'a> {
+    let describing = Describing { definitions, properties: Map::new(), required: Vec::new(), kinds: Vec::new() };
+    let mut fields = Fields(Mode::Describing(describing));
+    ask(&mut fields);
+    match fields.0 {
+        Mode::Describing(describing) => describing,
+        Mode::Reading(_) => unreachable!("a mode never changes"),
+    }
+}
+
+/// Lets `read` read an object, and answers its resolved form. `ask` is the same reader without a result.
+fn read_object(
+    input: Input<'_>,
+    read: &mut dyn FnMut(&mut Fields<'_>),
+    ask: &dyn Fn(&mut Fields<'_>),
+) -> Option<Value> {
+    let TreeValue::Object(members) = &input.tree.node else {
+        input.unexpected("an object", None);
+        return None;
+    };
+    let place = Place { span: opening(input.tree, input.problems), pointer: input.place.pointer };
+    let asked = vec![None; members.len()];
+    let reading = Members { members, place, problems: input.problems, asked, defaults: Map::new(), kindless: None };
+    let mut fields = Fields(Mode::Reading(reading));
+    let _ = fields.maybe(NOTE, "", super::text());
+    read(&mut fields);
+    let Mode::Reading(mut reading) = fields.0 else { unreachable!("a mode never changes") };
+    if reading.asked.contains(&None) {
+        reading.report_strangers(&description(ask, &mut Definitions::default()));
+    } else if let Some((noun, names)) = &reading.kindless {
+        let says = format!("the kind of this {noun} is missing");
+        let help = format!("add one of the keys {}", listed(names.iter().map(String::as_str)));
+        reading.problems.add(Problem::new(&reading.place, says).help(help));
+    }
+    Some(reading.resolved())
+}
+
+impl<T> ObjectShape<T> {
+    fn asking(&self) -> impl Fn(&mut Fields<'_>) {
+        |fields| drop((self.0)(fields))
+    }
+}
+
+impl<T> Form<T> for ObjectShape<T> {
+    fn read(&self, input: Input<'_>) -> Option<Reading<T>> {
+        let mut value = None;
+        let resolved = read_object(input, &mut |fields| value = (self.0)(fields), &self.asking())?;
+        Some(Reading { value: value?, resolved })
+    }
+
+    fn describe(&self, definitions: &mut Definitions) -> Value {
+        description(&self.asking(), definitions).into_schema()
+    }
+
+    fn types(&self) -> Types {
+        Types::OBJECT
+    }
+
+    fn expects(&self) -> String {
+        "an object".into()
+    }
+}
+
+/// The brace that opens an object: what is missing from an object is missing there. A whole object would
+/// underline many lines.
+fn opening(tree: &Tree, problems: &Problems) -> std::ops::Range<usize> {
+    let written = problems.source().text.as_bytes().get(tree.span.start) == Some(&b'{');
+    tree.span.start..if written { tree.span.start + 1 } else { tree.span.end }
+}
+
+/// The fields of one object: a reader asks for each of them once, by name.
+pub struct Fields<'a>(Mode<'a>);
+
+enum Mode<'a> {
+    Reading(Members<'a>),
+    Describing(Describing<'a>),
+}
+
+impl Fields<'_> {
+    /// A field that has to be there.
+    pub fn required<T: 'static>(&mut self, name: &str, doc: &str, shape: Shape<T>) -> Option<T> {
+        let mut field = Field::of(&shape);
+        self.ask(name, doc, &mut field, Absence::Refused);
+        field.value
+    }
+
+    /// A field with a default, given in the notation of the file. A default that the shape cannot read is
+    /// reported like a value of the file, so any test that reads the object finds it.
+    pub fn optional<T: 'static>(
+        &mut self,
+        name: &str,
+        doc: &str,
+        shape: Shape<T>,
+        default: impl Into<Value>,
+    ) -> Option<T> {
+        let mut field = Field::of(&shape);
+        self.ask(name, doc, &mut field, Absence::Filled(default.into()));
+        field.value
+    }
+
+    /// A field that may be left out and then is `Some(None)`; the outer `None` means a problem, as always.
+    pub fn maybe<T: 'static>(&mut self, name: &str, doc: &str, shape: Shape<T>) -> Option<Option<T>> {
+        let mut field = Field::of(&shape);
+        let is_absent = self.ask(name, doc, &mut field, Absence::Allowed);
+        if is_absent { Some(None) } else { field.value.map(Some) }
+    }
+
+    /// Reads or describes a field; answers whether the object that is read lacks it.
+    fn ask(&mut self, name: &str, doc: &str, field: &mut dyn AnyField, absence: Absence) -> bool {
+        let members = match &mut self.0 {
+            Mode::Reading(members) => members,
+            Mode::Describing(describing) => {
+                describing.property(name, doc, field, absence);
+                return false;
+            }
+        };
+        let index = members.members.iter().position(|member| member.key == name);
+        match (index, absence) {
+            (Some(index), _) => members.read(index, field),
+            (None, Absence::Allowed) => {}
+            (None, Absence::Filled(default)) => members.fill_in(name, field, &default),
+            (None, Absence::Refused) => {
+                let problem = Problem::new(&members.place, format!("the field {} is missing", quoted(name)));
+                members.problems.add(problem.help(format!("{} is {}: {doc}", quoted(name), field.expects())));
+            }
+        }
+        index.is_none()
+    }
+
+    /// The one key that gives the object's kind, beside the other fields: `"crash"` in `{ "id": "fifth", "crash": { … } }`. `noun`
+    /// names the object in messages. An object has at most one such key.
+    pub fn kind<T: 'static>(&mut self, noun: &str, kinds: Vec<Kind<T>>) -> Option<T> {
+        self.kind_among(noun, &kinds)
+    }
+
+    /// As [`Self::kind`], for kinds that many objects share.
+    pub(crate) fn kind_among<T: 'static>(&mut self, noun: &str, kinds: &[Kind<T>]) -> Option<T> {
+        match &mut self.0 {
+            Mode::Reading(members) => members.ask_kind(noun, kinds),
+            Mode::Describing(describing) => {
+                for kind in kinds {
+                    describing.property(&kind.name, &kind.doc, &Field::of(&kind.settings), Absence::Allowed);
+                    describing.kinds.push(kind.name.clone());
+                }
+                None
+            }
+        }
+    }
+
+    /// Reports that the value of a field does not fit (the object itself, if the field was left out).
+    pub fn refuse(&mut self, name: &str, says: impl Into<String>) {
+        if let Mode::Reading(members) = &mut self.0 {
+            let place = match members.members.iter().find(|member| member.key == name) {
+                Some(member) => members.place.child(name, member.value.span.clone()),
+                None => members.place.clone(),
+            };
+            members.problems.add(Problem::new(&place, says));
+        }
+    }
+
+    /// Runs a check of several fields together, which may add problems; it gets the place of the object. It does
+    /// not run when the object is described.
+    pub fn check(&mut self, check: impl FnOnce(&Place, &mut Problems)) {
+        if let Mode::Reading(members) = &mut self.0 {
+            check(&members.place, members.problems);
+        }
+    }
+}
+
+/// The treatment of a field that is left out.
+enum Absence {
+    Refused,
+    Allowed,
+    Filled(Value),
+}
+
+/// The shape of a field, and its value once it is read.
+struct Field<'a, T> {
+    shape: &'a Shape<T>,
+    value: Option<T>,
+}
+
+impl<'a, T> Field<'a, T> {
+    const fn of(shape: &'a Shape<T>) -> Self {
+        Self { shape, value: None }
+    }
+}
+
+/// A [`Field`] of any type.
+trait AnyField {
+    /// Keeps the value, and answers its resolved form.
+    fn read(&mut self, input: Input<'_>) -> Option<Value>;
+    fn describe(&self, definitions: &mut Definitions) -> Value;
+    fn expects(&self) -> String;
+}
+
+impl<T> AnyField for Field<'_, T> {
+    fn read(&mut self, input: Input<'_>) -> Option<Value> {
+        let Reading { value, resolved } = self.shape.0.read(input)?;
+        self.value = Some(value);
+        Some(resolved)
+    }
+
+    fn describe(&self, definitions: &mut Definitions) -> Value {
+        self.shape.0.describe(definitions)
+    }
+
+    fn expects(&self) -> String {
+        self.shape.0.expects()
+    }
+}
+
+/// An object that is being read.
+struct Members<'a> {
+    members: &'a [Member],
+    /// Its opening brace.
+    place: Place,
+    problems: &'a mut Problems,
+    /// The resolved form of each member, once it was asked for.
+    asked: Vec<Option<Value>>,
+    defaults: Map<String, Value>,
+    /// What has no kind, and the kinds, if none is here.
+    kindless: Option<(String, Vec<String>)>,
+}
+
+impl Members<'_> {
+    fn read(&mut self, index: usize, field: &mut dyn AnyField) {
+        let Member { key, value, .. } = &self.members[index];
+        let place = self.place.child(key, value.span.clone());
+        let resolved = field.read(Input { tree: value, place, problems: self.problems });
+        self.asked[index] = Some(resolved.unwrap_or_else(|| value.to_value()));
+    }
+
+    fn fill_in(&mut self, name: &str, field: &mut dyn AnyField, default: &Value) {
+        let tree = Tree::of_value(default, &self.place.span);
+        let place = self.place.child(name, self.place.span.clone());
+        if let Some(resolved) = field.read(Input { tree: &tree, place, problems: self.problems }) {
+            self.defaults.insert(name.into(), resolved);
+        }
+    }
+
+    fn ask_kind<T>(&mut self, noun: &str, kinds: &[Kind<T>]) -> Option<T> {
+        let of_key = |key: &str| kinds.iter().find(|kind| kind.name == key);
+        let found = |(index, member): (usize, &Member)| Some((index, of_key(&member.key)?));
+        let found: Vec<(usize, &Kind<T>)> = self.members.iter().enumerate().filter_map(found).collect();
+        let Some((&(first, kind), others)) = found.split_first() else {
+            self.kindless = Some((noun.into(), kinds.iter().map(|kind| kind.name.clone()).collect()));
+            return None;
+        };
+        for &(index, other) in others {
+            let place = self.place.child(&other.name, self.members[index].key_span.clone());
+            let says = format!(
+                "each {noun} has exactly one kind: {} conflicts with {}",
+                quoted(&other.name),
+                quoted(&kind.name)
+            );
+            self.problems.add(Problem::new(&place, says));
+            self.read(index, &mut Field::of(&other.settings));
+        }
+        let mut field = Field::of(&kind.settings);
+        self.read(first, &mut field);
+        if others.is_empty() { field.value } else { None }
+    }
+
+    /// Reports each unknown member.
+    fn report_strangers(&mut self, known: &Describing<'_>) {
+        let names = || known.properties.keys().map(String::as_str);
+        for (member, asked) in self.members.iter().zip(&self.asked) {
+            if asked.is_some() {
+                continue;
+            }
+            let place = self.place.child(&member.key, member.key_span.clone());
+            // Where no key says the kind, the first stranger is taken for a misspelt one.
+            let problem = match self.kindless.take() {
+                Some((noun, kinds)) => {
+                    Problem::unknown_kind(&place, &noun, &member.key, kinds.iter().map(String::as_str))
+                        .suggest(&member.key, names())
+                }
+                None => Problem::new(&place, format!("unknown field {}", quoted(&member.key)))
+                    .suggest(&member.key, names())
+                    .help(format!("known fields: {}", listed(names()))),
+            };
+            self.problems.add(problem);
+        }
+    }
+
+    /// The members in the order of the file, then the defaults.
+    fn resolved(self) -> Value {
+        let named = |(member, asked): (&Member, Option<Value>)| {
+            (member.key.clone(), asked.unwrap_or_else(|| member.value.to_value()))
+        };
+        Value::Object(self.members.iter().zip(self.asked).map(named).chain(self.defaults).collect())
+    }
+}
+
+/// An object that is being described.
+struct Describing<'a> {
+    definitions: &'a mut Definitions,
+    properties: Map<String, Value>,
+    required: Vec<String>,
+    kinds: Vec<String>,
+}
+
+impl Describing<'_> {
+    fn property(&mut self, name: &str, doc: &str, field: &dyn AnyField, absence: Absence) {
+        let mut schema = Map::new();
+        schema.insert("description".into(), json!(doc));
+        if let Value::Object(body) = field.describe(self.definitions) {
+            schema.extend(body);
+        }
+        match absence {
+            Absence::Refused => self.required.push(name.into()),
+            Absence::Filled(default) => drop(schema.insert("default".into(), default)),
+            Absence::Allowed => {}
+        }
+        let before = self.properties.insert(name.into(), Value::Object(schema));
+        assert!(before.is_none(), "two fields of one object are named {name:?}");
+    }
+
+    fn into_schema(mut self) -> Value {
+        self.property(NOTE, "A comment without effect.", &Field::of(&super::text()), Absence::Allowed);
+        let mut schema = Map::new();
+        schema.insert("type".into(), json!("object"));
+        schema.insert("properties".into(), Value::Object(self.properties));
+        schema.insert("additionalProperties".into(), json!(false));
+        if !self.required.is_empty() {
+            schema.insert("required".into(), json!(self.required));
+        }
+        if !self.kinds.is_empty() {
+            let choices: Vec<Value> = self.kinds.iter().map(|kind| json!({ "required": [kind] })).collect();
+            schema.insert("oneOf".into(), json!(choices));
+        }
+        Value::Object(schema)
+    }
+}

@@ -1,0 +1,10 @@
+//! The generic reader of JSON with positions, units and shapes. It knows no field of a scenario.
+
+pub(crate) mod document;
+pub mod input;
+pub(crate) mod parse;
+pub(crate) mod problem;
+pub(crate) mod range;
+pub(crate) mod tree;
+pub(crate) mod units;
+pub(crate) mod yaml;

@@ -1,0 +1,45 @@
+//! What the built-in kinds and guards count, declared once. Any other name that a node counts is a count of the whole run after the
+//! warm-up, and is a figure only in the runs in which it was counted.
+
+use partita_host::{EXPIRED_AT_WORK, MESSAGES, REQUESTS};
+
+pub(super) use crate::running::load::{CACHE_HITS, CACHE_MISSES};
+
+/// The prefix of the sums of time that are reported as shares.
+pub(super) const SHARE_PREFIX: &str = "share_in_";
+
+/// Who can count something, and so has a figure of zero if it never does.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum CountedBy {
+    /// A service that has this gauge.
+    Gauge(&'static str),
+    /// A service that counts hits or misses.
+    Cache,
+    /// A service with a guard at its entry.
+    EntryGuard,
+    /// A caller with this guard.
+    Guard(&'static str),
+}
+
+pub(super) const COUNTS: [(&str, CountedBy); 17] = [
+    ("answered_too_late", CountedBy::Gauge(REQUESTS)),
+    ("expired_while_waiting", CountedBy::Gauge(REQUESTS)),
+    (EXPIRED_AT_WORK, CountedBy::Gauge(REQUESTS)),
+    ("dead_letters", CountedBy::Gauge(MESSAGES)),
+    (CACHE_HITS, CountedBy::Cache),
+    (CACHE_MISSES, CountedBy::Cache),
+    ("cache_stale_answers", CountedBy::Cache),
+    ("cache_outdated_fills", CountedBy::Cache),
+    ("refused_at_entry", CountedBy::EntryGuard),
+    ("refused_by_circuit_breaker", CountedBy::Guard("circuit_breaker")),
+    ("refused_by_bulkhead", CountedBy::Guard("bulkhead")),
+    ("refused_by_adaptive_limit", CountedBy::Guard("adaptive_limit")),
+    ("refused_by_rate_limit", CountedBy::Guard("rate_limit")),
+    ("refused_by_throttle", CountedBy::Guard("throttle")),
+    ("share_in_bulkhead", CountedBy::Guard("bulkhead")),
+    ("share_in_rate_limit", CountedBy::Guard("rate_limit")),
+    ("share_in_retry", CountedBy::Guard("retry")),
+];
+
+/// The counts that an expectation reads. They end with the load, as its window does; the others go on while the run settles.
+pub(super) const JUDGED: [&str; 3] = [CACHE_HITS, CACHE_MISSES, EXPIRED_AT_WORK];

@@ -1,0 +1,17 @@
+//! One run of a scenario, from its deployment to its results.
+
+pub(crate) mod choices;
+pub(crate) mod coverage;
+pub(crate) mod deploy;
+pub(crate) mod gauges;
+pub(crate) mod guard_uses;
+pub(crate) mod load;
+pub(crate) mod measures;
+pub(crate) mod memory;
+pub(crate) mod outcome;
+pub(crate) mod replica_set;
+pub(crate) mod resolve;
+pub(crate) mod run;
+pub(crate) mod scaling;
+pub(crate) mod settling;
+pub(crate) mod snapshots;
