@@ -16,6 +16,8 @@ pub use cache::{Cache, CacheBeside, CacheBesideNode, CacheBesideTimer, CacheNode
 #[doc(hidden)]
 pub use circuits::CircuitState;
 pub use handler::{Aside, Deadlines, Handler, HandlerNode, HandlerStep, HandlerTimer, Work};
+#[doc(hidden)]
+pub use handler::{CallStep, HandlerSpec, StepSpec};
 
 /// The place from which a replica calls a service; `None` if there is no such service.
 fn call_site<N: Node>(

@@ -112,7 +112,7 @@ impl HandlerNode {
         (terms, left): (Terms, Span),
         cx: &mut Context<'_, Self>,
     ) -> Option<CallId> {
-        let Aside { service, timeout } = self.program.caches.get(place)?.as_ref()?;
+        let Aside { service, timeout } = self.program.calls.get(place)?.cache.as_ref()?;
         let key = request.key()?;
         // Not another one if that is down: then there would be two places for the object, and an old value in one.
         let replica = cx.service(service)?.max_by_key(|&replica| cx.directory().affinity(Some(key), replica))?;

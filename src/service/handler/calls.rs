@@ -5,9 +5,9 @@ use partita_host::{CausalContext, Context};
 use partita_kernel::{Span, Time};
 
 use super::super::{call_site, patience_without_deadline, refreshed};
-use super::Deadlines;
 use super::node::{GUARDS, HandlerNode, HandlerTimer};
 use super::strand::{Awaited, PartialAnswer};
+use super::{CallStep, Deadlines};
 
 /// The timeout of a call that has neither a deadline nor a `timeout` guard.
 const DEFAULT_TIMEOUT: Span = Span::from_secs(60);
@@ -22,7 +22,7 @@ impl HandlerNode {
         let now = cx.monotonic_now();
         let Some(strand) = self.strands.get_mut(number) else { return };
         let Some(job) = self.jobs.get(strand.job) else { return };
-        let (service, guards, balance) = &self.program.calls[place];
+        let CallStep { service, guards, balance, .. } = &self.program.calls[place];
         let patience = match self.deadlines {
             Deadlines::Propagate if job.expires < u64::MAX => Span::from_nanos(job.expires.saturating_sub(now)),
             _ => patience_without_deadline(guards, DEFAULT_TIMEOUT),
@@ -54,7 +54,7 @@ impl HandlerNode {
                     let Some(job) = strand.and_then(|strand| self.jobs.get(strand.job)) else { continue };
                     cx.resume(job.span);
                     let terms = job.terms.for_call(place as u64);
-                    let version = self.program.versions[place].unwrap_or(job.version);
+                    let version = self.program.calls[place].version.unwrap_or(job.version);
                     let id = cx.call_in_version(to, (job.request.clone(), version), terms, timeout);
                     cx.leave_trail(id, job.trail);
                     self.asked.insert(id, (place, ticket));

@@ -5,7 +5,7 @@ use partita_host::EXPIRED_AT_WORK;
 use partita_store::Declaration;
 
 use super::node::EXPIRED_IN_LINE;
-use super::{Handler, HandlerStep};
+use super::{CallStep, HandlerSpec, StepSpec};
 
 /// What every handler may count.
 const COUNTS: [&str; 6] = [
@@ -17,37 +17,20 @@ const COUNTS: [&str; 6] = [
     EXPIRED_AT_WORK,
 ];
 
-pub(super) fn declaration(handler: &Handler) -> Declaration {
-    let mut steps = Vec::new();
-    flatten(&handler.steps, &mut steps);
+pub(super) fn declaration(handler: &HandlerSpec) -> Declaration {
+    let steps = StepSpec::flattened(&handler.steps);
     let mut declaration = Declaration::of(handler).router().counting(COUNTS);
     for step in &steps {
-        if let HandlerStep::Call { guards, balance, cache, .. } = step {
+        if let StepSpec::Call(call) = step {
+            let CallStep { guards, balance, cache, .. } = &**call;
             let caches = cache.iter().map(|cache| &cache.service);
             declaration = declaration.using_caches(caches).counting(refusal_counts(guards, balance));
         }
     }
-    if !steps.iter().any(|step| matches!(step, HandlerStep::Work(_))) {
+    if !steps.iter().any(|step| matches!(step, StepSpec::Work(_))) {
         declaration = declaration.without_computation();
     }
     let Some(work) = &handler.work else { return declaration };
     let declaration = declaration.counting(work.remembers_for.map(|_| "recognised"));
     if work.acknowledges_before { declaration.acknowledging_before_work() } else { declaration }
-}
-
-/// Adds these steps and all that they contain.
-fn flatten<'s>(steps: &'s [HandlerStep], all: &mut Vec<&'s HandlerStep>) {
-    for step in steps {
-        all.push(step);
-        match step {
-            HandlerStep::Work(_) | HandlerStep::Wait(..) | HandlerStep::Understands(_) | HandlerStep::Call { .. } => {
-            }
-            HandlerStep::All(branches) => branches.iter().for_each(|branch| flatten(branch, all)),
-            HandlerStep::ByKind { reads: one, writes: other }
-            | HandlerStep::If { then: one, otherwise: other, .. } => {
-                flatten(one, all);
-                flatten(other, all);
-            }
-        }
-    }
 }

@@ -17,7 +17,7 @@ use super::calls::site_number;
 use super::program::HandlerProgram;
 use super::strand::{Awaited, Strand};
 use super::worker::QueueCall;
-use super::{Deadlines, Handler, Work};
+use super::{Deadlines, HandlerSpec, Work};
 
 /// A request was dropped because its caller no longer waited when its turn came.
 pub(super) const EXPIRED: &str = "handler.expired_while_waiting";
@@ -35,7 +35,7 @@ const MOST_HOPS: u32 = 100;
 /// The random choices of guards.
 pub(super) const GUARDS: Purpose = Purpose::new("handler guards");
 
-/// A replica of [`Handler`].
+/// A replica of [`Handler`](super::Handler).
 #[derive(Clone, Debug)]
 pub struct HandlerNode {
     pub(super) program: Arc<HandlerProgram>,
@@ -119,7 +119,7 @@ pub enum HandlerTimer {
 }
 
 impl HandlerNode {
-    pub(super) fn new(settings: &Handler, program: Arc<HandlerProgram>, birth: Birth) -> Self {
+    pub(super) fn new(settings: &HandlerSpec, program: Arc<HandlerProgram>, birth: Birth) -> Self {
         Self {
             sites: program.calls.iter().map(|_| None).collect(),
             calling: program.calls.iter().map(|_| Table::new()).collect(),

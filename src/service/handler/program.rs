@@ -1,60 +1,10 @@
-//! A handler's steps for a request: nested as its author wrote them, and compiled to a program with jumps, which needs no
-//! stack where steps run in parallel.
+//! A handler's steps, compiled to a program with jumps, which needs no stack where steps run in parallel.
 
-use std::sync::Arc;
-
-use partita_call::{Balance, Guard};
 use partita_host::SwitchId;
 use partita_kernel::{Sampler, Span};
 
 use super::super::circuits::has_breaker;
-use super::Aside;
-
-/// One of the things that a handler does with a request, one after the other.
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub enum HandlerStep {
-    /// A core of the machine computes.
-    Work(Sampler),
-    /// Time passes that takes no core: a span of its own, and another for each request that the replica serves then.
-    Wait(Sampler, Span),
-    /// Another service gets the request. Its answer is the handler's, unless a later call has another.
-    Call {
-        /// The service.
-        service: String,
-        /// The guards of the call, outermost first.
-        guards: Arc<[Guard]>,
-        /// The choice of a replica.
-        balance: Balance,
-        /// The version in which it is asked; `None`: that of the request.
-        version: Option<u32>,
-        /// The cache that is asked first, and filled.
-        cache: Option<Aside>,
-    },
-    /// Requests of a later version than this fail here: old code does not know their form.
-    Understands(u32),
-    /// Lists of steps in parallel. The handler goes on when all have ended; the answer is that of the first list. If another one fails,
-    /// the answer is degraded.
-    All(Vec<Vec<Self>>),
-    /// Steps that an operator can switch off, and others instead.
-    If {
-        /// The switch.
-        switch: SwitchId,
-        /// Its usual position.
-        usual: bool,
-        /// The steps while it is on.
-        then: Vec<Self>,
-        /// The steps while it is off.
-        otherwise: Vec<Self>,
-    },
-    /// Steps for requests that change nothing, and others for those that change something.
-    ByKind {
-        /// For reads.
-        reads: Vec<Self>,
-        /// For all others.
-        writes: Vec<Self>,
-    },
-}
+use super::{CallStep, StepSpec};
 
 /// An instruction. Unless it says otherwise, the next one follows.
 #[derive(Clone, Debug)]
@@ -81,19 +31,15 @@ pub(super) enum Instruction {
     Answer,
 }
 
-/// The instructions of a handler, and its calls: the service, the guards, and the choice of a replica.
+/// The instructions of a handler, and its calls.
 #[derive(Clone, Debug, Default)]
 pub(super) struct HandlerProgram {
     pub(super) instructions: Vec<Instruction>,
-    pub(super) calls: Vec<(String, Arc<[Guard]>, Balance)>,
-    /// The version in which each asks, where it is not that of the request.
-    pub(super) versions: Vec<Option<u32>>,
-    /// The cache beside each.
-    pub(super) caches: Vec<Option<Aside>>,
+    pub(super) calls: Vec<CallStep>,
 }
 
 impl HandlerProgram {
-    pub(super) fn new(steps: &[HandlerStep]) -> Self {
+    pub(super) fn new(steps: &[StepSpec]) -> Self {
         let mut program = Self::default();
         program.add(steps);
         program.instructions.push(Instruction::Answer);
@@ -102,7 +48,7 @@ impl HandlerProgram {
 
     /// Whether a circuit breaker guards one of its calls.
     pub(super) fn has_breaker(&self) -> bool {
-        self.calls.iter().any(|(_, guards, _)| has_breaker(guards))
+        self.calls.iter().any(|call| has_breaker(&call.guards))
     }
 
     /// The number of the call that an instruction makes.
@@ -110,31 +56,29 @@ impl HandlerProgram {
         if let Some(Instruction::Call(place)) = self.instructions.get(instruction) { Some(*place) } else { None }
     }
 
-    fn add(&mut self, steps: &[HandlerStep]) {
+    fn add(&mut self, steps: &[StepSpec]) {
         for step in steps {
             match step {
-                HandlerStep::Work(span) => self.instructions.push(Instruction::Work(span.clone())),
-                HandlerStep::Wait(span, each) => self.instructions.push(Instruction::Wait(span.clone(), *each)),
-                HandlerStep::Understands(version) => self.instructions.push(Instruction::Understands(*version)),
-                HandlerStep::Call { service, guards, balance, version, cache } => {
-                    let place = self.calls.len();
+                StepSpec::Work(span) => self.instructions.push(Instruction::Work(span.clone())),
+                StepSpec::Wait(span, each) => self.instructions.push(Instruction::Wait(span.clone(), *each)),
+                StepSpec::Understands(version) => self.instructions.push(Instruction::Understands(*version)),
+                StepSpec::Call(call) => {
+                    let (place, cache) = (self.calls.len(), &call.cache);
                     self.instructions.extend(cache.iter().map(|_| Instruction::Look(place)));
                     self.instructions.push(Instruction::Call(place));
                     self.instructions.extend(cache.iter().map(|_| Instruction::Tell(place)));
-                    self.calls.push((service.clone(), Arc::clone(guards), balance.clone()));
-                    self.versions.push(*version);
-                    self.caches.push(cache.clone());
+                    self.calls.push(CallStep::clone(call));
                 }
-                HandlerStep::All(branches) => self.add_fork(branches),
-                HandlerStep::ByKind { reads, writes } => self.add_choice(Instruction::IfWrite, reads, writes),
-                HandlerStep::If { switch, usual, then, otherwise } => {
+                StepSpec::All(branches) => self.add_fork(branches),
+                StepSpec::ByKind { reads, writes } => self.add_choice(Instruction::IfWrite, reads, writes),
+                StepSpec::If { switch, usual, then, otherwise } => {
                     self.add_choice(|there| Instruction::IfOff(*switch, *usual, there), then, otherwise);
                 }
             }
         }
     }
 
-    fn add_fork(&mut self, branches: &[Vec<HandlerStep>]) {
+    fn add_fork(&mut self, branches: &[Vec<StepSpec>]) {
         let fork = self.reserve();
         let mut starts = Vec::with_capacity(branches.len());
         for branch in branches {
@@ -146,12 +90,7 @@ impl HandlerProgram {
     }
 
     /// Adds two lists of steps, and before them the instruction that goes to the second one.
-    fn add_choice(
-        &mut self,
-        choose: impl FnOnce(usize) -> Instruction,
-        first: &[HandlerStep],
-        second: &[HandlerStep],
-    ) {
+    fn add_choice(&mut self, choose: impl FnOnce(usize) -> Instruction, first: &[StepSpec], second: &[StepSpec]) {
         let choice = self.reserve();
         self.add(first);
         let end_of_first = self.reserve();

@@ -7,6 +7,7 @@ mod queue;
 mod quorum;
 mod raft;
 mod single;
+mod steps;
 mod transactional;
 mod without;
 

@@ -1,0 +1,131 @@
+//! The steps of a handler.
+
+use partita_host::SwitchId;
+use partita_kernel::Span;
+use partita_service::{Aside, CallStep, StepSpec};
+
+use crate::fields::balance::balance;
+use crate::fields::distribution::distribution;
+use crate::fields::guards::guards;
+use crate::reader::input::{
+    Fields, Kind, Shape, boolean, count, either, kind, list, name, named, non_empty_list, object, positive_duration,
+    service_name,
+};
+
+/// How long a cache beside a service is waited for: the default of mcrouter.
+const ASIDE: Span = Span::from_secs(1);
+
+fn aside(fields: &mut Fields<'_>) -> Option<Aside> {
+    let service = fields.required("service", "The cache.", service_name());
+    let timeout = fields.optional(
+        "timeout",
+        "The time after which the call proceeds without the cache.",
+        positive_duration(),
+        ASIDE.to_string(),
+    );
+    Some(Aside { service: service?, timeout: timeout? })
+}
+
+pub(super) fn steps() -> Shape<Vec<StepSpec>> {
+    list(named("step", || {
+        object(|fields| {
+            let step = fields.kind("step", kinds());
+            let guards = fields.maybe("guards", "The guards of a `call`, the outermost first.", guards());
+            let balance =
+                fields.maybe("balance", "The choice of a replica for a `call`; by default in turn.", balance());
+            let each = fields.maybe(
+                "per_request",
+                "An additional `wait` for each request that the replica serves at that time, such as for a shared \
+                 lock.",
+                positive_duration(),
+            );
+            let version = fields.maybe(
+                "version",
+                "The request format version that a `call` uses; by default that of the incoming request, initially \
+                 0. See `understands`.",
+                count(0..=1_000),
+            );
+            let cache = fields.maybe(
+                "cache",
+                "A `cache` beside the service of a `call`: it is asked first, then the service, whose answer is \
+                 put into it; writes invalidate the object.",
+                either(service_name().map(|service| Aside { service, timeout: ASIDE }), object(aside)),
+            );
+            let (step, guards, balance, version, cache) = (step?, guards?, balance?, version?, cache?);
+            let step = match (step, each?) {
+                (StepSpec::Wait(span, _), Some(each)) => StepSpec::Wait(span, each),
+                (step, None) => step,
+                (_, Some(_)) => {
+                    fields.refuse("per_request", "this applies only to a \"wait\"");
+                    return None;
+                }
+            };
+            let given = [
+                ("guards", guards.is_some()),
+                ("balance", balance.is_some()),
+                ("version", version.is_some()),
+                ("cache", cache.is_some()),
+            ];
+            match (step, given.into_iter().find(|(_, is_given)| *is_given)) {
+                (StepSpec::Call(call), _) => {
+                    let (guards, balance) = (guards.unwrap_or_default(), balance.unwrap_or_default());
+                    Some(StepSpec::Call(Box::new(CallStep { guards, balance, version, cache, ..*call })))
+                }
+                (_, Some((name, _))) => {
+                    fields.refuse(name, "this applies only to a \"call\"");
+                    None
+                }
+                (step, None) => Some(step),
+            }
+        })
+    }))
+}
+
+fn kinds() -> Vec<Kind<StepSpec>> {
+    vec![
+        kind("work", "A core of the machine is busy for this long.", distribution().map(StepSpec::Work)),
+        kind(
+            "wait",
+            "Time passes without using a core.",
+            distribution().map(|span| StepSpec::Wait(span, Span::ZERO)),
+        ),
+        kind(
+            "call",
+            "Another service gets the request. Its answer becomes the answer to the request, unless a later call replaces it.",
+            service_name().map(|service| StepSpec::Call(Box::new(CallStep::to(service)))),
+        ),
+        kind(
+            "understands",
+            "The newest request version that this code understands; with a later one, such as during a rolling \
+             upgrade, the request fails here.",
+            count(0..=1_000).map(StepSpec::Understands),
+        ),
+        kind(
+            "all",
+            "Lists of steps that run in parallel. The next step follows when all have ended; the first list \
+             provides the answer.",
+            non_empty_list(steps()).map(StepSpec::All),
+        ),
+        kind(
+            "if",
+            "Steps that an operator can switch off (see the fault `switch`).",
+            object(|fields| {
+                let switch = fields.required("switch", "The name of the switch.", name());
+                let usual = fields.optional("on", "Its usual position.", boolean(), true);
+                let then = fields.optional("then", "The steps while it is on.", steps(), serde_json::json!([]));
+                let otherwise = fields.optional("else", "The steps while it is off.", steps(), serde_json::json!([]));
+                let switch = SwitchId::new(&switch?);
+                Some(StepSpec::If { switch, usual: usual?, then: then?, otherwise: otherwise? })
+            }),
+        ),
+        kind(
+            "by_request",
+            "Different steps for reads and for requests that change state.",
+            object(|fields| {
+                let reads = fields.optional("reads", "The steps for reads.", steps(), serde_json::json!([]));
+                let writes = fields.optional("writes", "The steps for all others.", steps(), serde_json::json!([]));
+                Some(StepSpec::ByKind { reads: reads?, writes: writes? })
+            }),
+        ),
+    ]
+}

@@ -1,0 +1,126 @@
+//! The public settings of a handler, and their conversion into the internal form, which alone has an implementation.
+
+use std::sync::Arc;
+
+use partita_call::{Balance, Guard};
+use partita_host::{Birth, NodeId, NodeSet, Request, SwitchId};
+use partita_kernel::{Sampler, Span};
+use partita_store::{Declaration, Dependency, Protocol, Tolerance};
+
+use super::{Aside, CallStep, Deadlines, HandlerNode, HandlerSpec, StepSpec, Work};
+
+/// The kind `handler`, with its settings.
+#[derive(Clone, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
+pub struct Handler {
+    /// The guards at the entry of each replica, outermost first. Only gates matter there; without any, it serves all requests at once.
+    pub guards: Arc<[Guard]>,
+    /// What it does about the deadlines of its callers.
+    pub deadlines: Deadlines,
+    /// What it does for a request, in this order.
+    pub steps: Vec<HandlerStep>,
+    /// The queue whose messages it works on, besides the requests that it gets.
+    pub work: Option<Work>,
+}
+
+/// One of the things that a handler does with a request, one after the other.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub enum HandlerStep {
+    /// A core of the machine computes.
+    Work(Sampler),
+    /// Time passes that takes no core: a span of its own, and another for each request that the replica serves then.
+    Wait(Sampler, Span),
+    /// Another service gets the request. Its answer is the handler's, unless a later call has another.
+    Call {
+        /// The service.
+        service: String,
+        /// The guards of the call, outermost first.
+        guards: Arc<[Guard]>,
+        /// The choice of a replica.
+        balance: Balance,
+        /// The version in which it is asked; `None`: that of the request.
+        version: Option<u32>,
+        /// The cache that is asked first, and filled.
+        cache: Option<Aside>,
+    },
+    /// Requests of a later version than this fail here: old code does not know their form.
+    Understands(u32),
+    /// Lists of steps in parallel. The handler goes on when all have ended; the answer is that of the first list. If another one fails,
+    /// the answer is degraded.
+    All(Vec<Vec<Self>>),
+    /// Steps that an operator can switch off, and others instead.
+    If {
+        /// The switch.
+        switch: SwitchId,
+        /// Its usual position.
+        usual: bool,
+        /// The steps while it is on.
+        then: Vec<Self>,
+        /// The steps while it is off.
+        otherwise: Vec<Self>,
+    },
+    /// Steps for requests that change nothing, and others for those that change something.
+    ByKind {
+        /// For reads.
+        reads: Vec<Self>,
+        /// For all others.
+        writes: Vec<Self>,
+    },
+}
+
+impl From<&Handler> for HandlerSpec {
+    fn from(Handler { guards, deadlines, steps, work }: &Handler) -> Self {
+        Self { guards: Arc::clone(guards), deadlines: *deadlines, steps: converted(steps), work: work.clone() }
+    }
+}
+
+fn converted(steps: &[HandlerStep]) -> Vec<StepSpec> {
+    let convert = |step: &HandlerStep| match step.clone() {
+        HandlerStep::Work(span) => StepSpec::Work(span),
+        HandlerStep::Wait(span, each) => StepSpec::Wait(span, each),
+        HandlerStep::Call { service, guards, balance, version, cache } => {
+            StepSpec::Call(Box::new(CallStep { guards, balance, version, cache, ..CallStep::to(service) }))
+        }
+        HandlerStep::Understands(version) => StepSpec::Understands(version),
+        HandlerStep::All(branches) => StepSpec::All(branches.iter().map(|branch| converted(branch)).collect()),
+        HandlerStep::If { switch, usual, then, otherwise } => {
+            StepSpec::If { switch, usual, then: converted(&then), otherwise: converted(&otherwise) }
+        }
+        HandlerStep::ByKind { reads, writes } => {
+            StepSpec::ByKind { reads: converted(&reads), writes: converted(&writes) }
+        }
+    };
+    steps.iter().map(convert).collect()
+}
+
+/// Implements methods of [`Protocol`] by those of the internal form.
+macro_rules! by_spec {
+    ($(fn $name:ident($($argument:ident: $type:ty),*) -> $result:ty;)+) => {
+        $(fn $name(&self, $($argument: $type),*) -> $result {
+            HandlerSpec::from(self).$name($($argument),*)
+        })+
+    };
+}
+
+impl Protocol for Handler {
+    type Node = HandlerNode;
+
+    by_spec! {
+        fn node(birth: Birth) -> HandlerNode;
+        fn declaration() -> Declaration;
+        fn tolerates() -> Tolerance;
+        fn roles() -> &'static [&'static str];
+        fn scales() -> bool;
+        fn reads_wall_clock() -> bool;
+        fn rare_paths() -> &'static [&'static str];
+        fn is_about_objects(request: &Request) -> bool;
+        fn passes_on_to() -> Option<String>;
+        fn answers_from() -> Vec<String>;
+        fn takes_from() -> Option<String>;
+        fn needs(request: &Request) -> Vec<Dependency>;
+        fn needs_at_first(request: &Request) -> Vec<Dependency>;
+        fn calls() -> Vec<Dependency>;
+        fn can_serve(request: &Request, contact: NodeId, reachable: &NodeSet, replicas: &[NodeId]) -> bool;
+    }
+}
