@@ -32,7 +32,7 @@ export const SETTINGS = {
 
 /** What stores answer. @type {Record<string, string[]>} */
 export const STORES = {
-    single: ['read', 'write', 'compare_and_set'],
+    single: ['read', 'write', 'compare_and_set', 'append', 'insert', 'add'],
     majority_register: ['read', 'write'],
     quorum: ['read', 'write'],
     raft: ['read', 'write', 'compare_and_set', 'append', 'insert'],

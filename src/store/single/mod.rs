@@ -1,4 +1,4 @@
-//! `single`: registers on one node, kept in a write-ahead log on its disk.
+//! `single`: registers, append logs, sets and counters on one node, kept in a write-ahead log on its disk.
 //!
 //! A request takes effect when its record is accepted by the [log](super::log): what is written is in the log before
 //! it is in memory (the write-ahead rule: Gray and Reuter, Transaction Processing, 1993). Reads see only
@@ -6,11 +6,13 @@
 //!
 //! The store has no replication. A second replica would be another store, which is why there is [one](Single::REPLICAS).
 
+mod change;
 mod order;
 mod points;
 #[cfg(test)]
 mod tests;
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_host::{
@@ -19,8 +21,9 @@ use partita_host::{
 };
 use partita_kernel::Span;
 
-use super::log::{Acceptance, Log, LogEvent, LogFailure, LogRecord, RecordReader, TORN_TAIL, put_number, put_value};
+use super::log::{Acceptance, Log, LogEvent, LogFailure, TORN_TAIL};
 use super::{Crashes, Promise, Protocol, RarePoint, Tolerance};
+use change::{ObjectAction, ObjectChange};
 use order::WriteOrder;
 
 /// When written records are made durable.
@@ -91,7 +94,7 @@ impl Protocol for Single {
             SyncPolicy::Always | SyncPolicy::Never => None,
         };
         let log = Log::new("wal", self.acceptance());
-        SingleNode { log, interval, sync_is_due: false, registers: BTreeMap::new(), waiting: Vec::new() }
+        SingleNode { log, interval, sync_is_due: false, objects: BTreeMap::new(), waiting: Vec::new() }
     }
 
     fn order(&self) -> Option<Box<dyn Watch<SingleNode>>> {
@@ -99,7 +102,7 @@ impl Protocol for Single {
     }
 
     fn memory_bytes(&self, objects: u64) -> Option<u64> {
-        Some(objects.saturating_mul(REGISTER_BYTES))
+        Some(objects.saturating_mul(OBJECT_BYTES))
     }
 
     fn rare_paths(&self) -> &'static [&'static str] {
@@ -126,7 +129,7 @@ impl Protocol for Single {
     }
 
     fn understands(&self, request: &Request) -> bool {
-        matches!(request, Request::Read { .. } | Request::Write { .. } | Request::CompareAndSet { .. })
+        matches!(request, Request::Read { .. }) || ObjectChange::of(request).is_some()
     }
 
     fn tolerates(&self) -> Tolerance {
@@ -145,39 +148,19 @@ impl Protocol for Single {
 /// How long answers are held back at [`points::HOLD_ANSWERS`].
 const HELD_FOR: Span = Span::from_millis(5);
 
-/// What a register takes in memory, about: a key, a number and a value in a tree.
-const REGISTER_BYTES: u64 = 64;
-
-/// What a register was set to.
-#[derive(Clone, Debug)]
-struct RegisterWrite {
-    key: Key,
-    value: Value,
-    /// What it had to be, if that was asked for. The disk need not know it.
-    expected: Option<Value>,
-}
-
-impl LogRecord for RegisterWrite {
-    fn encode(&self, bytes: &mut Vec<u8>) {
-        put_number(self.key.0, bytes);
-        put_value(&self.value, bytes);
-    }
-
-    fn decode(fields: &mut RecordReader<'_>) -> Option<Self> {
-        Some(Self { key: Key(fields.number()?), value: fields.value()?, expected: None })
-    }
-}
+/// The approximate memory of an object: a key, a number and a value in a tree.
+const OBJECT_BYTES: u64 = 64;
 
 /// The one replica of [`Single`].
 #[derive(Clone, Debug)]
 pub struct SingleNode {
-    log: Log<RegisterWrite>,
+    log: Log<ObjectChange>,
     /// How long acknowledged records may stay unsynced, if the node has to sync them on its own.
     interval: Option<Span>,
     /// Whether the timer for that is set.
     sync_is_due: bool,
-    /// What is accepted, with the number of its record.
-    registers: BTreeMap<Key, (u64, Value)>,
+    /// The accepted value of each object, with the number of its last record.
+    objects: BTreeMap<Key, (u64, Value)>,
     /// Answers that hold once the record of this number is accepted.
     waiting: Vec<(u64, RequestId, Reply)>,
 }
@@ -200,26 +183,19 @@ impl Node for SingleNode {
     }
 
     fn request(&mut self, id: RequestId, request: &Request, cx: &mut Context<'_, Self>) {
-        match request {
-            Request::Read { key } => {
-                let value = self.registers.get(key).map_or(Value::Nil, |(_, value)| value.clone());
-                cx.reply(id, Reply::Ok(value));
+        if let Request::Read { key } = request {
+            let value = self.objects.get(key).map_or(Value::Nil, |(_, value)| value.clone());
+            return cx.reply(id, Reply::Ok(value));
+        }
+        let Some(change) = ObjectChange::of(request) else {
+            return cx.reply(id, Reply::NotDone(NotDone::Unsupported));
+        };
+        match self.objection(&change) {
+            Some((seen, reply)) => {
+                self.waiting.push((seen, id, reply));
+                self.answer_accepted(cx);
             }
-            Request::Write { key, value } => {
-                self.set(id, RegisterWrite { key: *key, value: value.clone(), expected: None }, cx);
-            }
-            Request::CompareAndSet { key, expected, new } => {
-                let (seen, found) = self.newest(*key);
-                if found == expected {
-                    let expected = Some(expected.clone());
-                    self.set(id, RegisterWrite { key: *key, value: new.clone(), expected }, cx);
-                } else {
-                    let reply = Reply::No(found.clone());
-                    self.waiting.push((seen, id, reply));
-                    self.answer_accepted(cx);
-                }
-            }
-            _ => cx.reply(id, Reply::NotDone(NotDone::Unsupported)),
+            None => self.write(id, change, cx),
         }
     }
 
@@ -245,7 +221,7 @@ impl Node for SingleNode {
             // What it holds may not be what is on its disk, so it has to read that again.
             LogEvent::Failed(LogFailure::Unknown) => cx.exit("its disk has failed"),
         }
-        cx.holds(self.registers.len() as u64 * REGISTER_BYTES);
+        cx.holds(self.objects.len() as u64 * OBJECT_BYTES);
     }
 
     fn timer(&mut self, timer: SingleTimer, cx: &mut Context<'_, Self>) {
@@ -259,7 +235,7 @@ impl Node for SingleNode {
     }
 
     fn observe(&self, view: &mut View) {
-        for (key, (version, value)) in &self.registers {
+        for (key, (version, value)) in &self.objects {
             view.entry(*key, *version, value.clone());
         }
         view.applied(self.log.accepted());
@@ -271,23 +247,50 @@ impl Node for SingleNode {
 }
 
 impl SingleNode {
-    /// What a register will hold when all that is pending is accepted, and the number of that record.
-    fn newest(&self, key: Key) -> (u64, &Value) {
-        let pending = self.log.pending().rev().find(|(_, setting)| setting.key == key);
-        match (pending, self.registers.get(&key)) {
-            (Some((number, setting)), _) => (number, &setting.value),
-            (None, Some((number, value))) => (*number, value),
-            (None, None) => (0, &Value::Nil),
+    /// The reply to a change that cannot take effect after the pending ones, and the number of the record on which that depends.
+    fn objection(&self, ObjectChange { key, action }: &ObjectChange) -> Option<(u64, Reply)> {
+        match action {
+            ObjectAction::Set { expected, .. } => {
+                let expected = expected.as_ref()?;
+                let (seen, found) = self.newest(*key, |_| true);
+                (*found != *expected).then(|| (seen, Reply::No(found.into_owned())))
+            }
+            _ => {
+                // Only the type of a list matters here, so a long one is not copied to add its pending elements.
+                let (seen, found) = self.newest(*key, |held| !matches!(held, Value::List(_)));
+                (!action.fits(&found)).then_some((seen, Reply::NotDone(NotDone::Unsupported)))
+            }
         }
     }
 
-    fn apply(&mut self, records: Vec<(u64, RegisterWrite)>) {
-        self.registers.extend(records.into_iter().map(|(number, setting)| (setting.key, (number, setting.value))));
+    /// The value of an object after all pending records, and the number of the last one. Records that only extend a value are skipped
+    /// unless that value `is_needed` exactly.
+    fn newest(&self, key: Key, is_needed: impl Fn(&Value) -> bool) -> (u64, Cow<'_, Value>) {
+        let (mut last, accepted) =
+            self.objects.get(&key).map_or((0, &Value::Nil), |(number, value)| (*number, value));
+        let mut held = Cow::Borrowed(accepted);
+        for (number, change) in self.log.pending().filter(|(_, change)| change.key == key) {
+            last = number;
+            match &change.action {
+                ObjectAction::Set { value, .. } => held = Cow::Borrowed(value),
+                action if is_needed(&held) => action.clone().apply(held.to_mut()),
+                _ => {}
+            }
+        }
+        (last, held)
     }
 
-    fn set(&mut self, id: RequestId, setting: RegisterWrite, cx: &mut Context<'_, Self>) {
+    fn apply(&mut self, records: Vec<(u64, ObjectChange)>) {
+        for (number, ObjectChange { key, action }) in records {
+            let (version, held) = self.objects.entry(key).or_default();
+            *version = number;
+            action.apply(held);
+        }
+    }
+
+    fn write(&mut self, id: RequestId, change: ObjectChange, cx: &mut Context<'_, Self>) {
         let is_refused = cx.maybe(points::REFUSE_WRITE.name);
-        match if is_refused { None } else { self.log.push(setting, cx) } {
+        match if is_refused { None } else { self.log.push(change, cx) } {
             Some(number) => self.waiting.push((number, id, Reply::Ok(Value::Nil))),
             None => cx.reply(id, Reply::NotDone(NotDone::Unavailable)),
         }

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use partita_host::{Breach, NodeId, Request, Watch};
 
-use super::{RegisterWrite, SingleNode};
+use super::SingleNode;
 
 /// What the log holds. What a crash or a failed disk took out of it had never taken effect, or is lost: then what clients were
 /// told has no order, and this one explains nothing.
@@ -16,16 +16,6 @@ pub(super) struct WriteOrder {
     accepted: usize,
 }
 
-impl RegisterWrite {
-    fn request(&self) -> Request {
-        let Self { key, value, expected } = self.clone();
-        match expected {
-            Some(expected) => Request::CompareAndSet { key, expected, new: value },
-            None => Request::Write { key, value },
-        }
-    }
-}
-
 impl Watch<SingleNode> for WriteOrder {
     fn look(&mut self, _: NodeId, replica: &SingleNode) -> Vec<Breach> {
         let log = &replica.log;
@@ -35,7 +25,7 @@ impl Watch<SingleNode> for WriteOrder {
             self.accepted = length(log.accepted());
             self.requests.truncate(length(log.last()));
             let known = self.requests.len().saturating_sub(self.accepted);
-            self.requests.extend(log.pending().skip(known).map(|(_, setting)| setting.request()));
+            self.requests.extend(log.pending().skip(known).map(|(_, change)| change.request()));
         }
         Vec::new()
     }

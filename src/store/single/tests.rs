@@ -31,6 +31,49 @@ fn registers_are_set_compared_and_read() {
 }
 
 #[test]
+fn logs_sets_and_counters_survive_a_crash() {
+    let mut store = Harness::new(always(), 1, &slow_disks());
+    let [log, set, counter] = [1, 2, 3].map(Key);
+    for number in [5, -2, 5, 3] {
+        assert_eq!(store.ask(0, Request::Append { key: log, element: number }), done());
+        assert_eq!(store.ask(0, Request::Insert { key: set, element: number }), done());
+        assert_eq!(store.ask(0, Request::Add { key: counter, delta: number }), done());
+    }
+    let expected = [
+        (log, 10, Value::List(vec![5, -2, 5, 3])),
+        (set, 11, Value::List(vec![-2, 3, 5])),
+        (counter, 12, Value::Int(11)),
+    ];
+    assert_eq!(store.view(0).entries, expected);
+    store.power_cycle(&[0], CrashKeeps::Nothing);
+    assert_eq!(store.view(0).entries, expected);
+}
+
+#[test]
+fn a_change_is_checked_against_the_pending_ones() {
+    let mut store = Harness::new(always(), 1, &slow_disks());
+    let (append, add) = (|element| Request::Append { key: X, element }, |delta| Request::Add { key: X, delta });
+    let unsupported = || Ok(Reply::NotDone(NotDone::Unsupported));
+    let (requests, expected): (Vec<_>, Vec<_>) = [
+        (append(1), done()),
+        (append(2), done()),
+        (add(1), unsupported()),
+        (compare_and_set(1, 2), Ok(Reply::No(Value::List(vec![1, 2])))),
+        (write(4), done()),
+        (append(3), unsupported()),
+        (add(3), done()),
+        (add(i64::MAX - 6), unsupported()),
+        (compare_and_set(7, 8), done()),
+    ]
+    .into_iter()
+    .unzip();
+    let calls: Vec<_> = requests.into_iter().map(|request| store.call(0, request)).collect();
+    store.run_for(Span::from_millis(50));
+    assert_eq!(calls.iter().filter_map(|&call| store.result(call).cloned()).collect::<Vec<_>>(), expected);
+    assert_eq!(store.ask(0, read()), found(8));
+}
+
+#[test]
 fn a_crash_takes_what_the_policy_lets_it_take() {
     let check = |store: Single, left| {
         let mut store = Harness::new(store, 1, &slow_disks());

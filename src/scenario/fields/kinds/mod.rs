@@ -41,7 +41,7 @@ impl Registry {
         )
         .with(
             "single",
-            "One node with a write-ahead log: a store of registers with compare-and-set.",
+            "One node with a write-ahead log: a store of registers, append logs, sets and counters.",
             Single::REPLICAS..=Single::REPLICAS,
             single::single,
         )
