@@ -4,6 +4,7 @@ mod balancing;
 mod bounded_figures;
 mod caches;
 mod causes;
+mod dead_letters;
 mod guards;
 mod hops;
 mod load;
@@ -29,6 +30,16 @@ use serde_json::{Value as Json, json};
 
 /// A scenario of these services and other parts: messages take 1 ms, and clients call `api` once.
 fn scenario(registry: &Registry, services: &Json, parts: &Json) -> Scenario {
+    Scenario::read(&document(services, parts), registry).unwrap_or_else(|problems| panic!("{problems}"))
+}
+
+/// The errors in a scenario.
+fn errors(services: &Json, parts: &Json) -> Vec<String> {
+    let problems = Scenario::read(&document(services, parts), &Registry::standard()).err();
+    problems.iter().flat_map(|problems| problems.iter()).map(|problem| problem.says.clone()).collect()
+}
+
+fn document(services: &Json, parts: &Json) -> Document {
     let mut file = json!({
         "version": 1,
         "title": "A test",
@@ -52,8 +63,7 @@ fn scenario(registry: &Registry, services: &Json, parts: &Json) -> Scenario {
             _ => file[name] = part.clone(),
         }
     }
-    let document = Document::parse("test", file.to_string().as_bytes()).expect("JSON");
-    Scenario::read(&document, registry).unwrap_or_else(|problems| panic!("{problems}"))
+    Document::parse("test", file.to_string().as_bytes()).expect("JSON")
 }
 
 fn run(services: &Json, parts: &Json) -> Run {

@@ -445,7 +445,7 @@ impl Core {
         let call =
             self.calls.open(OpenCall { caller, callee, cause, tag, gives_up, deadline: None, received: false });
         self.schedule_give_up(caller, call, at);
-        self.span_call(call, (caller, callee), &asked.0);
+        self.span_call(call, (caller, callee), &asked);
         self.measure_call(call, (caller, callee), &asked);
         let request = Arc::new(asked);
         self.calls.note_asked((caller, callee), &request, now);

@@ -161,6 +161,7 @@ fn deed(request: &Request, found: Option<&Value>) -> (&'static str, String) {
         Request::Custom { name, .. } if name == GENERATE => (GENERATE, found()),
         Request::Take
         | Request::Acknowledge { .. }
+        | Request::Extend { .. }
         | Request::Fill { .. }
         | Request::Forget { .. }
         | Request::Custom { .. } => ("custom", format!("{:?}", request.to_string())),

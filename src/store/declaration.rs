@@ -26,6 +26,7 @@ pub struct Declaration {
     never_computes: bool,
     caches: Vec<String>,
     counts: Vec<String>,
+    dead_letters_to: Option<String>,
 }
 
 /// The part that a service plays in a system.
@@ -161,6 +162,17 @@ impl Declaration {
 
     pub const fn max_deliveries(&self) -> Option<u32> {
         if let Function::Queue { max_deliveries, .. } = self.function { max_deliveries } else { None }
+    }
+
+    /// It moves its dead letters to this queue.
+    #[must_use]
+    pub fn moving_dead_letters_to(mut self, queue: String) -> Self {
+        self.calls.push(Dependency { service: queue.clone(), attempts: 1, patience: None, attempt: None });
+        Self { dead_letters_to: Some(queue), ..self }
+    }
+
+    pub fn dead_letters_to(&self) -> Option<&str> {
+        self.dead_letters_to.as_deref()
     }
 
     pub const fn acknowledges_before_work(&self) -> bool {

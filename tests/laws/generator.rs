@@ -3,6 +3,8 @@
 //! Services are made from the stores upwards, and each calls only earlier ones, so there is no cycle. Limits and timeouts are near the
 //! load and the latencies, so that guards act in many runs and not in all.
 
+mod operations;
+
 use partita::kernel::{Draw, SplitMix64};
 use serde_json::{Map, Value as Json, json};
 
@@ -98,6 +100,7 @@ impl Generator {
             2 | 3 => file["swarm"] = json!(self.pick(&["calm", "harsh"])),
             _ => file["faults"] = (0..self.between(1, 3)).map(|_| self.fault()).collect(),
         }
+        self.add_operations(&mut file);
         file
     }
 

@@ -1,7 +1,7 @@
 //! Figures, expectations and charts read the same measures, and these agree with what happened.
 
 use partita::check::{Phase, Quantity, Subject};
-use partita::host::{Exchange, NodeId, Reply, Request, Tag};
+use partita::host::{Exchange, NodeId, Reply, Tag};
 use partita::kernel::{Span, Time};
 use partita::scenario::Run;
 use serde_json::json;
@@ -144,8 +144,7 @@ fn attempts_are_those_of_the_list_of_calls() {
         for (name, check) in names.iter().zip(&run.checks) {
             let is_replica = |node: NodeId| run.homes[node.0 as usize].service.as_ref() == Some(name);
             let is_poll = |call: &Exchange| {
-                matches!(call.asked.0, Request::Take | Request::Acknowledge { .. })
-                    || matches!(call.ended, Some((_, Ok(Reply::Message(_)))))
+                call.asked.0.is_of_worker() || matches!(call.ended, Some((_, Ok(Reply::Message(_)))))
             };
             let (mut firsts, mut sent, mut operations) = (std::collections::BTreeMap::new(), 0, 0);
             for (number, call) in

@@ -42,11 +42,11 @@ fn every_call_is_in_the_tree_of_its_request_or_is_background_work() {
                     assert_eq!(operation.request.key(), request.key())
                 }
                 Some(operation) => assert_eq!(&operation.request, request, "{exchange:?}"),
-                // Only polls, a cache's own work and what follows from that are for no request.
+                // Only polls, heartbeats, a cache's own work and what follows from that are for no request.
                 None if span.parent().is_none() => {
                     let service = run.homes[span.node.0 as usize].service.as_ref().expect("no client");
                     let is_of_cache = file["services"][service].get("cache").is_some();
-                    assert!(is_of_cache || *request == Request::Take, "{exchange:?}");
+                    assert!(is_of_cache || matches!(request, Request::Take | Request::Extend { .. }), "{exchange:?}");
                 }
                 None => assert!(has_caches || request.key().is_none(), "{exchange:?}"),
             }

@@ -131,6 +131,12 @@ pub enum Request {
         /// The object.
         key: Key,
     },
+    /// Start the visibility timeout of a message again, because its worker is still busy with it. The answer is a "no" if that comes
+    /// too late.
+    Extend {
+        /// The receipt of the [`QueuedRequest`].
+        receipt: u64,
+    },
 }
 
 /// The answer to a [`Request`]. It says whether the request took effect, certainly did not, or may have.
@@ -205,6 +211,7 @@ impl Request {
             Self::Transaction(_) => "transaction",
             Self::Take => "take",
             Self::Acknowledge { .. } => "acknowledge",
+            Self::Extend { .. } => "extend",
             Self::Fill { .. } => "fill",
             Self::Forget { .. } => "forget",
             Self::Custom { name, .. } => name,
@@ -227,8 +234,19 @@ impl Request {
             | Self::Release { key, .. }
             | Self::Fill { key, .. }
             | Self::Forget { key } => Some(*key),
-            Self::Transaction(_) | Self::Take | Self::Acknowledge { .. } | Self::Custom { .. } => None,
+            Self::Transaction(_)
+            | Self::Take
+            | Self::Acknowledge { .. }
+            | Self::Extend { .. }
+            | Self::Custom { .. } => None,
         }
+    }
+
+    /// Whether a worker sends it to its queue to take a message, to keep it or to acknowledge it.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn is_of_worker(&self) -> bool {
+        matches!(self, Self::Take | Self::Acknowledge { .. } | Self::Extend { .. })
     }
 
     /// Whether it changes nothing, so that a retry is safe.
@@ -332,6 +350,7 @@ impl fmt::Display for Request {
             }
             Self::Take => f.write_str("take a message"),
             Self::Acknowledge { receipt } => write!(f, "acknowledge the message {receipt}"),
+            Self::Extend { receipt } => write!(f, "extend the visibility of the message {receipt}"),
             Self::Fill { key, value: Some(value), .. } => write!(f, "fill {key} = {value}"),
             Self::Fill { key, value: None, .. } => write!(f, "give up filling {key}"),
             Self::Forget { key } => write!(f, "forget {key}"),

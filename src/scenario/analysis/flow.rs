@@ -90,7 +90,9 @@ impl<'a> Flow<'a> {
     pub(crate) fn find_idle(&self, warnings: &mut Problems) {
         for (service, deployed) in self.written {
             let (name, Some((what, ..))) = (&service.value, deployed) else { continue };
-            if what.declaration().is_queue() && self.workers(name).next().is_none() {
+            // Dead letters often only wait for a person.
+            let holds_dead_letters = self.known.keys().any(|queue| self.dead_letters_to(queue) == Some(name));
+            if what.declaration().is_queue() && !holds_dead_letters && self.workers(name).next().is_none() {
                 let says = format!("no handler consumes the queue {}", quoted(name));
                 let help = format!("give a handler \"from\": {}", quoted(name));
                 warnings.add(Problem::new(&service.place, says).help(help));
@@ -110,6 +112,29 @@ impl<'a> Flow<'a> {
                 let says = format!("{} takes its work from {}, which is not a queue", quoted(name), quoted(&from));
                 warnings.add(Problem::new(&service.place, says).help("to call a store, use a step"));
             }
+        }
+    }
+
+    fn dead_letters_to(&self, queue: &str) -> Option<&'a str> {
+        self.known.get(queue)?.0.declaration().dead_letters_to()
+    }
+
+    /// Dead letters that go to something other than a queue that captures them at once, or that return to their own queue.
+    pub(crate) fn find_wrong_dead_letters(&self, problems: &mut Problems) {
+        for (service, _) in self.written {
+            let Some(to) = self.dead_letters_to(&service.value) else { continue };
+            let way = std::iter::successors(Some(to), |queue| self.dead_letters_to(queue));
+            let (why, help) = if self.is(to, |it| !it.is_queue()) {
+                ("which is not a queue", "name a `queue` in \"dead_letters_to\"")
+            } else if way.take(self.known.len()).any(|queue| queue == service.value) {
+                ("from where they return to it", "let the last queue keep or drop its dead letters")
+            } else if self.is(to, |it| it.reports_completion() && !it.notifies()) {
+                ("which does not acknowledge them at once", "set its \"replies\" to `captured` or `notified`")
+            } else {
+                continue;
+            };
+            let says = format!("the dead letters of {} go to {}, {why}", quoted(&service.value), quoted(to));
+            problems.add(Problem::new(&service.place, says).help(help));
         }
     }
 
@@ -183,7 +208,8 @@ impl<'a> Flow<'a> {
             return Some(name);
         }
         let needed = what.needs_at_first(request).into_iter().map(|needed| needed.service);
-        let next: Vec<String> = needed.chain(self.workers(service).map(str::to_owned)).collect();
+        let later = self.workers(service).chain(self.dead_letters_to(service));
+        let next: Vec<String> = needed.chain(later.map(str::to_owned)).collect();
         next.iter().find_map(|next| self.refuses(next, request, visited))
     }
 }

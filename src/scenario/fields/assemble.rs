@@ -91,6 +91,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
     let flow = Flow::new(written_services);
     flow.find_circles(problems, &mut warnings);
     flow.find_wrong_caches(problems);
+    flow.find_wrong_dead_letters(problems);
     flow.find_idle(&mut warnings);
     for (name, client) in written_clients {
         let Some(client) = client else { continue };

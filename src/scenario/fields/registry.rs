@@ -9,7 +9,7 @@ use std::ops::{Range, RangeInclusive};
 use std::sync::{Arc, LazyLock};
 
 use partita_check::{AnyModel, Model};
-use partita_host::{Builder, HostSettings, Invariants, Key, NodeId, NodeSet, Request, ZoneId};
+use partita_host::{Birth, Builder, HostSettings, Invariants, Key, NodeId, NodeSet, Request, ZoneId};
 use partita_store::{Declaration, Dependency, Promise, Protocol, RarePoint, Tolerance};
 
 use crate::fields::expectations::{Descriptor, Judge};
@@ -131,8 +131,26 @@ pub trait Deployable: Send + Sync {
     fn can_serve(&self, request: &Request, contact: NodeId, reachable: &NodeSet, replicas: &[NodeId]) -> bool;
 }
 
-struct Deployment<P> {
+/// Builds a replica of a protocol.
+type BuildNode<P> = Arc<dyn Fn(&P, Birth) -> <P as Protocol>::Node + Send + Sync>;
+
+/// A protocol with the settings for which its frozen type has no field. They are in its declaration, and in the function that builds
+/// its replicas.
+pub(crate) struct Extended<P: Protocol> {
+    pub(crate) protocol: P,
+    pub(crate) declaration: Declaration,
+    pub(crate) build: BuildNode<P>,
+}
+
+impl<P: Protocol> From<P> for Extended<P> {
+    fn from(protocol: P) -> Self {
+        Self { declaration: protocol.declaration(), protocol, build: Arc::new(P::node) }
+    }
+}
+
+struct Deployment<P: Protocol> {
     protocol: Arc<P>,
+    build: BuildNode<P>,
     declaration: Declaration,
     replicas: u32,
     model: Option<AnyModel>,
@@ -161,7 +179,8 @@ impl<P: Protocol> Deployable for Deployment<P> {
         builder: &mut Builder,
     ) -> Range<u32> {
         let others = others.iter().filter_map(|other| other.as_any().downcast_ref::<Self>());
-        let protocols: Vec<_> = [self].into_iter().chain(others).map(|one| Arc::clone(&one.protocol)).collect();
+        let versions = [self].into_iter().chain(others);
+        let protocols: Vec<_> = versions.map(|one| (Arc::clone(&one.protocol), Arc::clone(&one.build))).collect();
         let order = if watched.order { self.protocol.order() } else { None };
         let invariants = if watched.invariants { self.protocol.invariants() } else { None };
         let watch = Invariants::together(order.into_iter().chain(invariants).collect());
@@ -169,7 +188,10 @@ impl<P: Protocol> Deployable for Deployment<P> {
             name,
             placement,
             host,
-            move |birth| protocols[birth.settings as usize].node(birth),
+            move |birth| {
+                let (protocol, build) = &protocols[birth.settings as usize];
+                build(protocol, birth)
+            },
             watch,
         )
     }
@@ -281,12 +303,14 @@ impl<P: Protocol> Deployable for Deployment<P> {
 
 /// A service with this number of `replicas`, or the reason why the number is invalid.
 fn deploy<P: Protocol>(protocol: P, replicas: u32, model: Option<AnyModel>) -> Result<Arc<dyn Deployable>, String> {
-    match protocol.refuses(replicas) {
-        Some(reason) => Err(reason),
-        None => {
-            let declaration = protocol.declaration();
-            Ok(Arc::new(Deployment { protocol: Arc::new(protocol), declaration, replicas, model }))
-        }
+    protocol.refuses(replicas).map_or_else(|| Ok(Extended::from(protocol).deployed(replicas, model)), Err)
+}
+
+impl<P: Protocol> Extended<P> {
+    /// A service with a number of replicas that the protocol accepts.
+    pub(crate) fn deployed(self, replicas: u32, model: Option<AnyModel>) -> Arc<dyn Deployable> {
+        let Self { protocol, declaration, build } = self;
+        Arc::new(Deployment { protocol: Arc::new(protocol), build, declaration, replicas, model })
     }
 }
 
@@ -323,25 +347,6 @@ impl Registry {
         read: impl Fn(&mut Fields<'_>) -> Option<P> + Send + Sync + 'static,
     ) -> Self {
         self.add(name, doc, replicas, P::rare_points(), read, |protocol, replicas| deploy(protocol, replicas, None))
-    }
-
-    /// As [`Registry::with`], for a kind that is another protocol with more than one replica.
-    #[must_use]
-    pub(crate) fn with_replicated<P: Protocol, Q: Protocol>(
-        self,
-        name: &str,
-        doc: &str,
-        replicas: RangeInclusive<u32>,
-        read: impl Fn(&mut Fields<'_>) -> Option<P> + Send + Sync + 'static,
-        replicated: fn(P) -> Q,
-    ) -> Self {
-        self.add(name, doc, replicas, P::rare_points(), read, move |protocol, replicas| {
-            match protocol.refuses(replicas) {
-                Some(reason) => Err(reason),
-                None if replicas > 1 => deploy(replicated(protocol), replicas, None),
-                None => deploy(protocol, replicas, None),
-            }
-        })
     }
 
     /// As [`Registry::with`], for a kind that is one of two protocols, as its settings say.
@@ -436,7 +441,7 @@ impl Registry {
         self
     }
 
-    fn add<S: 'static>(
+    pub(crate) fn add<S: 'static>(
         mut self,
         name: &str,
         doc: &str,

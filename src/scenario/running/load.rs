@@ -56,7 +56,7 @@ impl Named {
 
 /// Whether a request counts for the load of a service. Workers wait at a queue for as long as it is empty, which is no fault of the queue.
 const fn is_operation(request: &Request) -> bool {
-    !matches!(request, Request::Take | Request::Acknowledge { .. })
+    !request.is_of_worker()
 }
 
 /// The measures of a finished run, read through a window.

@@ -71,7 +71,13 @@ pub enum HandlerStep {
 
 impl From<&Handler> for HandlerSpec {
     fn from(Handler { guards, deadlines, steps, work }: &Handler) -> Self {
-        Self { guards: Arc::clone(guards), deadlines: *deadlines, steps: converted(steps), work: work.clone() }
+        Self {
+            guards: Arc::clone(guards),
+            deadlines: *deadlines,
+            steps: converted(steps),
+            work: work.clone(),
+            ..Self::default()
+        }
     }
 }
 

@@ -14,6 +14,7 @@ use partita_kernel::{Purpose, Span, Table, Time};
 use super::super::circuits::Circuits;
 use super::super::refreshed;
 use super::calls::site_number;
+use super::heartbeat::Heartbeats;
 use super::program::HandlerProgram;
 use super::strand::{Awaited, Strand};
 use super::worker::QueueCall;
@@ -63,8 +64,9 @@ pub struct HandlerNode {
     pub(super) queue: Option<Balancer>,
     /// How many polls in a row have timed out.
     pub(super) poll_timeouts: u32,
-    /// How often a poll was put off: the number of a timer.
+    /// The number of the last timer of a postponed poll or of heartbeats.
     pub(super) missed: u64,
+    pub(super) heartbeats: Option<Box<Heartbeats>>,
     /// Until when it remembers messages that it has done, and their order.
     pub(super) done: BTreeMap<IdempotencyKey, u64>,
     pub(super) oldest: VecDeque<IdempotencyKey>,
@@ -75,8 +77,9 @@ pub struct HandlerNode {
 pub(super) enum Origin {
     /// A caller, who waits for the answer.
     Caller(RequestId),
-    /// A queue: this node of it gets the receipt when the message is done, unless it was acknowledged before.
-    Queue { node: NodeId, receipt: Option<u64> },
+    /// A queue: this node of it gets the receipt when the message is done, unless it was acknowledged before. Its heartbeats have
+    /// this timer.
+    Queue { node: NodeId, receipt: Option<u64>, heartbeats: Option<u64> },
 }
 
 /// A request.
@@ -114,7 +117,7 @@ pub enum HandlerTimer {
     Entry(u32),
     /// The guards of a call want to be woken.
     Call(u32, Ticket),
-    /// The queue is to be asked again.
+    /// The queue is to be asked again: for a message, or for more time.
     Take(u64),
 }
 
@@ -139,6 +142,7 @@ impl HandlerNode {
             queue: None,
             poll_timeouts: 0,
             missed: 0,
+            heartbeats: settings.heartbeat.map(Heartbeats::new),
             done: BTreeMap::new(),
             oldest: VecDeque::new(),
         }
@@ -168,7 +172,8 @@ impl HandlerNode {
             (Origin::Caller(id), Some(seen)) => cx.reply_seen(id, reply, seen),
             (Origin::Caller(id), None) => cx.reply(id, reply),
             // A message that could not be done comes back.
-            (Origin::Queue { node, receipt }, _) if matches!(reply, Reply::Ok(_) | Reply::No(_)) => {
+            (Origin::Queue { node, receipt, heartbeats }, _) if matches!(reply, Reply::Ok(_) | Reply::No(_)) => {
+                let node = self.end_heartbeats(heartbeats, cx).unwrap_or(node);
                 self.remember(key, cx);
                 receipt.into_iter().for_each(|receipt| self.acknowledge(node, receipt, cx));
             }
@@ -183,7 +188,8 @@ impl HandlerNode {
         cx.resume(job.span);
         cx.end_wait(number);
         self.measure(cx);
-        if let Origin::Queue { .. } = job.origin {
+        if let Origin::Queue { heartbeats, .. } = job.origin {
+            self.end_heartbeats(heartbeats, cx);
             self.take(cx);
         }
         let now = Time::from_nanos(cx.monotonic_now());
@@ -269,6 +275,9 @@ impl Node for HandlerNode {
         if let Some(asked) = self.takes.remove(call) {
             return self.take_message(asked, result, cx);
         }
+        if self.take_heartbeat_result(call, result, cx) {
+            return;
+        }
         if let Some(strand) = self.looks.remove(call) {
             self.take_cached(strand, result, cx);
             return self.admit_waiting(cx);
@@ -306,7 +315,11 @@ impl Node for HandlerNode {
         match timer {
             HandlerTimer::Strand(strand) => self.go_on(strand, cx),
             HandlerTimer::Entry(_) => {}
-            HandlerTimer::Take(_) => self.take(cx),
+            HandlerTimer::Take(timer) => {
+                if !self.beat(timer, cx) {
+                    self.take(cx);
+                }
+            }
             HandlerTimer::Job(job) => self.end_wait(job, cx),
             HandlerTimer::Call(place, ticket) => {
                 let place = place as usize;

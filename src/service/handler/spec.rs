@@ -8,7 +8,7 @@ use partita_call::{Balance, Guard};
 use partita_host::SwitchId;
 use partita_kernel::{Sampler, Span};
 
-use super::{Aside, Deadlines, Work};
+use super::{Aside, Deadlines, HeartbeatSpec, Work};
 
 /// The settings of a handler. The fields that [`Handler`](super::Handler) has too mean the same.
 #[doc(hidden)]
@@ -19,6 +19,7 @@ pub struct HandlerSpec {
     pub deadlines: Deadlines,
     pub steps: Vec<StepSpec>,
     pub work: Option<Work>,
+    pub heartbeat: Option<HeartbeatSpec>,
 }
 
 /// A step. The variants that [`HandlerStep`](super::HandlerStep) has too mean the same.

@@ -133,7 +133,8 @@ impl HandlerNode {
             self.acknowledge(node, delivery.receipt, cx);
         }
         let QueuedRequest { request, terms, version, .. } = delivery.clone();
-        let origin = Origin::Queue { node, receipt };
+        let heartbeats = receipt.and_then(|receipt| self.begin_heartbeats(node, receipt, cx));
+        let origin = Origin::Queue { node, receipt, heartbeats };
         self.accept(
             ActiveRequest {
                 origin,

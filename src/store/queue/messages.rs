@@ -1,7 +1,7 @@
 //! The messages of a queue, from their capture until they are done: the same steps lead to the same messages, whether one disk keeps
 //! them or the replicas of a log.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::log::{LogRecord, RecordReader, put_number};
 use partita_host::{IdempotencyKey, QueuedRequest, ReplyTo};
@@ -19,7 +19,12 @@ pub(crate) struct Messages {
     lines: Lines,
     /// How many workers have one.
     away: usize,
+    /// The dead letters on their way to another queue.
+    dead_letters: BTreeSet<u64>,
 }
+
+/// The number of deliveries that marks a dead letter on its way to another queue. No worker has a receipt for it.
+pub(crate) const MOVING: u32 = u32::MAX;
 
 /// A message that is not done.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -36,23 +41,48 @@ pub(crate) struct PendingMessage {
 pub(crate) enum NextDelivery {
     /// A message for a worker.
     Given(QueuedRequest),
-    /// The message with this number and key was given out as often as it may be. It still has to be [forgotten](Messages::forget).
+    /// The message with this number and key was given out as often as it may be. It still has to be [forgotten](Messages::forget)
+    /// or [moved](Messages::begin_move).
     Dead(u64, Option<IdempotencyKey>),
 }
 
 impl Messages {
     pub(crate) fn new(settings: &Queue) -> Self {
         let lines = Lines::new(settings.order);
-        Self { max_receives: settings.max_receives, all: BTreeMap::new(), lines, away: 0 }
+        Self {
+            max_receives: settings.max_receives,
+            all: BTreeMap::new(),
+            lines,
+            away: 0,
+            dead_letters: BTreeSet::new(),
+        }
     }
 
     pub(crate) fn len(&self) -> usize {
         self.all.len()
     }
 
-    /// Whether a message is not done.
+    /// Whether a worker may still do a message.
     pub(crate) fn has(&self, number: u64) -> bool {
-        self.all.contains_key(&number)
+        self.all.get(&number).is_some_and(|kept| kept.deliveries != MOVING)
+    }
+
+    /// Keeps a dead letter from workers until another queue has it.
+    pub(crate) fn begin_move(&mut self, number: u64) {
+        let Some(kept) = self.all.get_mut(&number) else { return };
+        kept.deliveries = MOVING;
+        self.lines.take_this(number);
+        self.dead_letters.insert(number);
+    }
+
+    /// The numbers of the dead letters on their way to another queue.
+    pub(crate) fn dead_letters(&self) -> impl Iterator<Item = u64> {
+        self.dead_letters.iter().copied()
+    }
+
+    /// The message of this number, if it is one of them.
+    pub(crate) fn dead_letter(&self, number: u64) -> Option<&QueueItem> {
+        self.all.get(&number).filter(|kept| kept.deliveries == MOVING).map(|kept| &kept.message)
     }
 
     /// How many could be given out one after the other: no more, in any case.
@@ -99,6 +129,7 @@ impl Messages {
     pub(crate) fn forget(&mut self, number: u64) {
         if let Some(kept) = self.all.remove(&number) {
             self.away -= usize::from(kept.is_away);
+            self.dead_letters.remove(&number);
             self.lines.remove(number, kept.message.request.key());
         }
     }
@@ -115,6 +146,9 @@ impl Messages {
     /// Notes how often a message was given out.
     pub(super) fn delivered(&mut self, number: u64, times: u32) {
         self.all.get_mut(&number).into_iter().for_each(|kept| kept.deliveries = times);
+        if times == MOVING {
+            self.begin_move(number);
+        }
     }
 
     /// All messages by their numbers.
@@ -130,9 +164,13 @@ impl Messages {
     pub(crate) fn observe(&self, view: &mut partita_host::View) {
         view.hides_objects();
         self.all.values().for_each(|kept| view.captured(kept.message.request.clone()));
-        if !self.all.is_empty() {
-            let (there, away) = (self.all.len() - self.away, self.away);
+        let (away, dead) = (self.away, self.dead_letters.len());
+        if self.all.len() > dead {
+            let there = self.all.len() - away - dead;
             view.waits_for(format!("workers to take {there} messages and to acknowledge {away}"));
+        }
+        if dead > 0 {
+            view.waits_for(format!("another queue to accept {dead} dead letters"));
         }
     }
 

@@ -2,8 +2,9 @@
 //!
 //! Every request that changes something is a message. A worker takes one ([`Request::Take`]), and acknowledges it
 //! ([`Request::Acknowledge`]) when it is done. If it does not in time, the message is there again: so it may be done twice, and a worker
-//! that acknowledges before it works may lose it.
+//! that acknowledges before it works may lose it. A worker that needs longer asks for more time ([`Request::Extend`]).
 
+pub(super) mod dead_letters;
 mod lines;
 pub(super) mod message;
 pub(super) mod messages;
@@ -81,6 +82,12 @@ impl Default for Queue {
 }
 
 impl Queue {
+    /// A node that moves its dead letters to the queue of this name, if there is one.
+    #[doc(hidden)]
+    pub fn node_with_dead_letters(&self, to: Option<String>) -> QueueNode {
+        QueueNode::new(self.clone(), to)
+    }
+
     /// Whether a sender that asks again has to learn that its message is a dead letter.
     pub(crate) const fn reports_dead_letters(&self) -> bool {
         matches!(self.replies, QueueReplies::Done | QueueReplies::Polled) && !self.deduplicate_for.is_zero()
@@ -91,7 +98,7 @@ impl Protocol for Queue {
     type Node = QueueNode;
 
     fn node(&self, _: Birth) -> QueueNode {
-        QueueNode::new(self.clone())
+        QueueNode::new(self.clone(), None)
     }
 
     fn declaration(&self) -> Declaration {
@@ -124,7 +131,7 @@ impl Protocol for Queue {
     }
 
     fn is_about_objects(&self, request: &Request) -> bool {
-        !matches!(request, Request::Take | Request::Acknowledge { .. })
+        !matches!(request, Request::Take | Request::Acknowledge { .. } | Request::Extend { .. })
     }
 
     fn applies_once(&self) -> bool {

@@ -4,12 +4,14 @@ use std::collections::BTreeMap;
 
 use crate::log::{Acceptance, Log, LogEvent, LogFailure};
 use partita_host::{
-    Context, DiskId, DiskResult, MessageEvent, Node, NotDone, Reply, Request, RequestId, Value, View,
+    CallError, CallId, Context, DiskId, DiskResult, MessageEvent, Node, NotDone, Reply, Request, RequestId, Value,
+    View,
 };
 use partita_kernel::Time;
 
+use super::dead_letters::{DeadLetterSender, MoveResult, RETRY_AFTER};
 use super::message::{QueueItem, QueueRecord};
-use super::messages::{Messages, NextDelivery, RECEIVES};
+use super::messages::{MOVING, Messages, NextDelivery, RECEIVES};
 use super::polls::Polls;
 use super::recognised::{Known, RecentKeys};
 use super::{Queue, QueueReplies};
@@ -46,19 +48,21 @@ pub struct QueueNode {
     /// Senders that wait until their message is done.
     senders: BTreeMap<u64, Vec<RequestId>>,
     recognised: RecentKeys,
+    dead_letters: Option<DeadLetterSender>,
 }
 
 /// The timers of a queue.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum QueueTimer {
-    /// The message of this number is there again, if it is still away.
+    /// The message of this number is there again, if it is still away. A dead letter is sent to its queue again.
     Back(u64),
 }
 
 impl QueueNode {
-    pub(super) fn new(settings: Queue) -> Self {
+    pub(super) fn new(settings: Queue, dead_letters_to: Option<String>) -> Self {
         Self {
+            dead_letters: dead_letters_to.map(DeadLetterSender::new),
             log: Log::new("queue", Acceptance::Durable),
             records: 0,
             captured: 0,
@@ -96,7 +100,7 @@ impl QueueNode {
             self.recognised.add(key, Known::new(0, number, now));
             self.keep(number, message, now);
             cx.track_message(number, MessageEvent::Buffered);
-            self.answer(id, number, cx);
+            self.answer_sender(id, number, cx);
             return self.hand_out(cx);
         }
         match self.push(QueueRecord::Captured(number, message), cx) {
@@ -110,7 +114,7 @@ impl QueueNode {
     }
 
     /// Tells the sender of a message that is captured what it is to know now.
-    fn answer(&mut self, id: RequestId, number: u64, cx: &mut Context<'_, Self>) {
+    fn answer_sender(&mut self, id: RequestId, number: u64, cx: &mut Context<'_, Self>) {
         match self.settings.replies {
             QueueReplies::Done if self.messages.has(number) => self.senders.entry(number).or_default().push(id),
             QueueReplies::Polled if self.messages.has(number) => cx.reply(id, Reply::Unknown(NOT_YET.to_owned())),
@@ -126,7 +130,7 @@ impl QueueNode {
     fn answer_written(&mut self, cx: &mut Context<'_, Self>) {
         let accepted = if self.settings.durable { self.log.accepted() } else { u64::MAX };
         while let Some(written) = self.waiting.first_entry().filter(|first| *first.key() <= accepted) {
-            written.remove().into_iter().for_each(|(id, number)| self.answer(id, number, cx));
+            written.remove().into_iter().for_each(|(id, number)| self.answer_sender(id, number, cx));
         }
     }
 
@@ -177,7 +181,13 @@ impl QueueNode {
                     self.recognised.add(message.idempotency, Known::new(record, number, now));
                     self.keep(number, message, now);
                 }
-                QueueRecord::Delivered(number, times) => self.messages.delivered(number, times),
+                QueueRecord::Delivered(number, times) => {
+                    self.messages.delivered(number, times);
+                    let key = self.messages.dead_letter(number).and_then(|message| message.idempotency);
+                    if let Some(key) = key.filter(|_| self.settings.reports_dead_letters()) {
+                        self.recognised.mark_dead(key, Some(number));
+                    }
+                }
                 QueueRecord::Known(key) => self.recognised.add(Some(key), Known::new(record, 0, now)),
                 QueueRecord::Dead(key) => drop(self.recognised.mark_dead(key, None)),
                 QueueRecord::Removed(number) => self.messages.forget(number),
@@ -185,9 +195,12 @@ impl QueueNode {
         }
     }
 
-    /// A message is done, or a dead letter; its senders are told.
-    fn remove(&mut self, number: u64, told: &Reply, cx: &mut Context<'_, Self>) {
+    /// Tells the senders that wait for a message that it is done, or a dead letter.
+    fn tell_senders(&mut self, number: u64, told: &Reply, cx: &mut Context<'_, Self>) {
         self.senders.remove(&number).into_iter().flatten().for_each(|id| cx.reply(id, told.clone()));
+    }
+
+    fn remove(&mut self, number: u64, cx: &mut Context<'_, Self>) {
         self.messages.forget(number);
         cx.track_message(number, MessageEvent::Removed);
         cx.cancel_timer(QueueTimer::Back(number));
@@ -212,7 +225,8 @@ impl QueueNode {
                     {
                         self.push(QueueRecord::Dead(key), cx);
                     }
-                    self.remove(number, &Reply::Unknown(GIVEN_UP.to_owned()), cx);
+                    self.tell_senders(number, &Reply::Unknown(GIVEN_UP.to_owned()), cx);
+                    if self.dead_letters.is_some() { self.begin_move(number, cx) } else { self.remove(number, cx) }
                 }
                 Some(NextDelivery::Given(delivery)) => {
                     let Some(taker) = self.polls.pop() else { return };
@@ -228,11 +242,36 @@ impl QueueNode {
         }
     }
 
+    fn begin_move(&mut self, number: u64, cx: &mut Context<'_, Self>) {
+        self.messages.begin_move(number);
+        cx.track_message(number, MessageEvent::Delivered(MOVING));
+        if self.settings.durable {
+            self.push(QueueRecord::Delivered(number, MOVING), cx);
+        }
+        self.send_dead_letters(cx);
+    }
+
+    fn send_dead_letters(&mut self, cx: &mut Context<'_, Self>) {
+        match &mut self.dead_letters {
+            Some(sender) => sender.send_new(&self.messages, cx),
+            // An upgrade has removed their queue.
+            None => self.messages.dead_letters().collect::<Vec<_>>().into_iter().for_each(|it| self.remove(it, cx)),
+        }
+    }
+
+    /// Starts the visibility timeout of a message again.
+    fn extend(&self, id: RequestId, receipt: u64, cx: &mut Context<'_, Self>) {
+        let Some(number) = self.messages.received(receipt) else { return cx.reply(id, Reply::No(Value::Nil)) };
+        cx.set_timer(QueueTimer::Back(number), self.settings.visibility_timeout);
+        cx.reply(id, Reply::Ok(Value::Nil));
+    }
+
     fn acknowledge(&mut self, id: RequestId, received: u64, cx: &mut Context<'_, Self>) {
         let number = self.messages.received(received);
         if let Some(number) = number {
             self.messages.to_notify(number).into_iter().for_each(|sender| cx.notify(sender));
-            self.remove(number, &Reply::Ok(Value::Nil), cx);
+            self.tell_senders(number, &Reply::Ok(Value::Nil), cx);
+            self.remove(number, cx);
             self.hand_out(cx);
         }
         cx.reply(id, if number.is_some() { Reply::Ok(Value::Nil) } else { Reply::No(Value::Nil) });
@@ -264,7 +303,19 @@ impl Node for QueueNode {
                 self.hand_out(cx);
             }
             Request::Acknowledge { receipt } => self.acknowledge(id, *receipt, cx),
+            Request::Extend { receipt } => self.extend(id, *receipt, cx),
             _ => self.capture(id, request, cx),
+        }
+    }
+
+    fn answer(&mut self, call: CallId, result: Result<&Reply, CallError>, cx: &mut Context<'_, Self>) {
+        match self.dead_letters.as_mut().and_then(|sender| sender.answered((call, result), &self.messages, cx)) {
+            Some(MoveResult::Arrived(number)) => {
+                self.remove(number, cx);
+                self.hand_out(cx);
+            }
+            Some(MoveResult::Failed(number)) => cx.set_timer(QueueTimer::Back(number), RETRY_AFTER),
+            None => {}
         }
     }
 
@@ -275,6 +326,7 @@ impl Node for QueueNode {
             LogEvent::Opened => {
                 cx.recover_messages(self.messages.iter().map(|(number, _)| number));
                 cx.ready();
+                self.send_dead_letters(cx);
             }
             LogEvent::Recovered(entries) => self.recover(entries, now),
             LogEvent::Accepted(entries) => {
@@ -306,6 +358,8 @@ impl Node for QueueNode {
             cx.reached(BACK);
             cx.track_message(number, MessageEvent::Returned);
             self.hand_out(cx);
+        } else if let Some(sender) = &mut self.dead_letters {
+            sender.send(number, &self.messages, cx);
         }
     }
 

@@ -29,7 +29,8 @@ mod transfer;
 use std::collections::BTreeMap;
 
 use partita_host::{
-    Birth, Context, DiskId, DiskResult, Node, NodeId, NodeSet, NotDone, Reply, Request, RequestId, View, Watch,
+    Birth, CallError, CallId, Context, DiskId, DiskResult, Node, NodeId, NodeSet, NotDone, Reply, Request, RequestId,
+    View, Watch,
 };
 
 use super::log::TORN_TAIL;
@@ -243,6 +244,8 @@ pub enum RaftTimer {
     Transfer,
     /// To take the message with this receipt back from its worker.
     Back(u64),
+    /// To send the dead letter with this number to its queue again.
+    DeadLetter(u64),
 }
 
 type Cx<'a> = Context<'a, RaftNode>;
@@ -317,6 +320,10 @@ impl Node for RaftNode {
         }
     }
 
+    fn answer(&mut self, call: CallId, result: Result<&Reply, CallError>, cx: &mut Cx<'_>) {
+        self.take_move_result(call, result, cx);
+    }
+
     fn disk(&mut self, operation: DiskId, result: &DiskResult, cx: &mut Cx<'_>) {
         match self.storage.disk(operation, result, &self.log, cx) {
             StorageEvent::Nothing => {}
@@ -340,6 +347,7 @@ impl Node for RaftNode {
             RaftTimer::Heartbeat => self.heartbeat(cx),
             RaftTimer::Transfer => self.give_up_transfer(cx),
             RaftTimer::Back(receipt) => self.take_back(receipt, cx),
+            RaftTimer::DeadLetter(number) => self.resend_dead_letter(number, cx),
         }
     }
 

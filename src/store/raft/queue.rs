@@ -5,15 +5,17 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use crate::log::{LogRecord, RecordReader, put_number};
+use crate::queue::dead_letters::{DeadLetterSender, MoveResult, RETRY_AFTER};
 use crate::queue::message::{QueueItem, QueueRecord};
-use crate::queue::messages::{Messages, NextDelivery, RECEIVES};
+use crate::queue::messages::{MOVING, Messages, NextDelivery, RECEIVES};
 use crate::queue::node::{BACK, DEAD, DEAD_LETTERS, GIVEN_UP, NOT_YET, TWICE};
 use crate::queue::polls::Polls;
 use crate::queue::recognised::{Known, RecentKeys};
 use crate::queue::{Queue, QueueReplies};
 use crate::{Crashes, Protocol, RarePoint, Tolerance};
 use partita_host::{
-    Birth, IdempotencyKey, MessageEvent, NodeId, NodeSet, NotDone, Reply, Request, RequestId, Value, View, Watch,
+    Birth, CallError, CallId, IdempotencyKey, MessageEvent, NodeId, NodeSet, NotDone, Reply, Request, RequestId,
+    Value, View, Watch,
 };
 use partita_kernel::{Span, Time};
 
@@ -41,12 +43,16 @@ pub enum QueueStep {
     Acknowledge(u64),
     /// The message with this receipt was not acknowledged in time, and is there again.
     Back(u64),
+    /// The dead letter with this number has arrived in another queue.
+    Moved(u64),
 }
 
 /// The state of the queue after an entry.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct QueueState {
     settings: Queue,
+    /// Whether dead letters stay until another queue has them.
+    moves_dead_letters: bool,
     messages: Messages,
     recognised: RecentKeys,
     /// The latest time that an entry has told. Leaders go by clocks of their own.
@@ -54,8 +60,9 @@ pub(super) struct QueueState {
 }
 
 impl QueueState {
-    fn new(settings: &Queue) -> Self {
+    fn new(settings: &Queue, moves_dead_letters: bool) -> Self {
         Self {
+            moves_dead_letters,
             messages: Messages::new(settings),
             recognised: RecentKeys::new(settings.deduplicate_for),
             settings: settings.clone(),
@@ -65,7 +72,7 @@ impl QueueState {
 
     /// An empty queue with the same settings.
     pub(super) fn emptied(&self) -> Self {
-        Self::new(&self.settings)
+        Self::new(&self.settings, self.moves_dead_letters)
     }
 
     pub(super) fn len(&self) -> usize {
@@ -122,6 +129,11 @@ impl QueueState {
                 }
                 Reply::Ok(Value::Nil)
             }
+            QueueStep::Moved(number) => {
+                self.messages.forget(*number);
+                track(leads, *number, MessageEvent::Removed, cx);
+                Reply::Ok(Value::Nil)
+            }
         }
     }
 
@@ -134,10 +146,16 @@ impl QueueState {
                         self.recognised.mark_dead(key, Some(number));
                     }
                     cx.reached(DEAD);
-                    if track(leads, number, MessageEvent::Removed, cx) {
+                    let event = if self.moves_dead_letters {
+                        self.messages.begin_move(number);
+                        MessageEvent::Delivered(MOVING)
+                    } else {
+                        self.messages.forget(number);
+                        MessageEvent::Removed
+                    };
+                    if track(leads, number, event, cx) {
                         cx.count(DEAD_LETTERS);
                     }
-                    self.messages.forget(number);
                 }
                 Some(NextDelivery::Given(delivery)) => {
                     track(leads, delivery.receipt >> RECEIVES, MessageEvent::Delivered(delivery.deliveries), cx);
@@ -192,6 +210,7 @@ const CAPTURE: u64 = 0;
 const TAKE: u64 = 1;
 const ACKNOWLEDGE: u64 = 2;
 const BACK_AGAIN: u64 = 3;
+const MOVED: u64 = 4;
 
 impl QueueStep {
     /// Its size in a message.
@@ -202,7 +221,7 @@ impl QueueStep {
                 _ => 41,
             },
             Self::Take => 9,
-            Self::Acknowledge(_) | Self::Back(_) => 17,
+            Self::Acknowledge(_) | Self::Back(_) | Self::Moved(_) => 17,
         }
     }
 
@@ -216,6 +235,7 @@ impl QueueStep {
             Self::Acknowledge(receipt) => {
                 [ACKNOWLEDGE, *receipt].into_iter().for_each(|field| put_number(field, bytes))
             }
+            Self::Moved(number) => [MOVED, *number].into_iter().for_each(|field| put_number(field, bytes)),
             Self::Back(receipt) => [BACK_AGAIN, *receipt].into_iter().for_each(|field| put_number(field, bytes)),
         }
     }
@@ -229,6 +249,7 @@ impl QueueStep {
             TAKE => Self::Take,
             ACKNOWLEDGE => Self::Acknowledge(fields.number()?),
             BACK_AGAIN => Self::Back(fields.number()?),
+            MOVED => Self::Moved(fields.number()?),
             _ => return None,
         })
     }
@@ -242,6 +263,7 @@ pub(super) struct Takers {
     proposed: usize,
     /// Senders that wait until their message is done, by its number.
     senders: BTreeMap<u64, Vec<RequestId>>,
+    dead_letters: Option<Box<DeadLetterSender>>,
 }
 
 impl RaftNode {
@@ -253,6 +275,7 @@ impl RaftNode {
                 return self.hand_out(cx);
             }
             Request::Acknowledge { receipt } => QueueStep::Acknowledge(*receipt),
+            Request::Extend { receipt } => return self.extend_visibility(id, *receipt, cx),
             _ => {
                 let notifies = |state: &QueueState| state.settings.replies == QueueReplies::Notified;
                 let notify = cx.trail(id).reply_to.filter(|_| self.machine.queue().is_some_and(notifies));
@@ -263,6 +286,43 @@ impl RaftNode {
             }
         };
         self.take_step(Some(id), step, cx);
+    }
+
+    /// Starts the visibility timeout of a message again. The log needs no entry, because a new leader does the same for all messages.
+    fn extend_visibility(&self, id: RequestId, receipt: u64, cx: &mut Cx<'_>) {
+        let state = self.machine.queue().filter(|state| state.messages.received(receipt).is_some());
+        let Some(state) = state else { return cx.reply(id, Reply::No(Value::Nil)) };
+        cx.set_timer(RaftTimer::Back(receipt), state.settings.visibility_timeout);
+        cx.reply(id, Reply::Ok(Value::Nil));
+    }
+
+    /// As the leader, sends the dead letters that it has not sent yet. Call it after a commit: before its first one, a new leader does
+    /// not know which have left.
+    pub(super) fn send_dead_letters(&mut self, cx: &mut Cx<'_>) {
+        if let (Role::Leader(_), Some(state), Some(sender)) =
+            (&self.role, self.machine.queue(), &mut self.takers.dead_letters)
+        {
+            sender.send_new(&state.messages, cx);
+        }
+    }
+
+    /// Sends a dead letter again, if this replica still leads.
+    pub(super) fn resend_dead_letter(&mut self, number: u64, cx: &mut Cx<'_>) {
+        if let (Role::Leader(_), Some(state), Some(sender)) =
+            (&self.role, self.machine.queue(), &mut self.takers.dead_letters)
+        {
+            sender.send(number, &state.messages, cx);
+        }
+    }
+
+    /// Takes the answer of the queue for dead letters.
+    pub(super) fn take_move_result(&mut self, call: CallId, result: Result<&Reply, CallError>, cx: &mut Cx<'_>) {
+        let (Some(state), Some(sender)) = (self.machine.queue(), &mut self.takers.dead_letters) else { return };
+        match sender.answered((call, result), &state.messages, cx) {
+            Some(MoveResult::Arrived(number)) => self.take_step(None, QueueStep::Moved(number), cx),
+            Some(MoveResult::Failed(number)) => cx.set_timer(RaftTimer::DeadLetter(number), RETRY_AFTER),
+            None => {}
+        }
     }
 
     /// Puts a step into the log, perhaps for a request.
@@ -342,7 +402,9 @@ impl RaftNode {
 
     /// Sends the workers that wait to the new leader.
     pub(super) fn refuse_takers(&mut self, cx: &mut Cx<'_>) {
-        let Takers { mut polls, senders, .. } = std::mem::take(&mut self.takers);
+        let Takers { mut polls, senders, mut dead_letters, .. } = std::mem::take(&mut self.takers);
+        dead_letters.iter_mut().for_each(|sender| sender.reset());
+        self.takers.dead_letters = dead_letters;
         while let Some(taker) = polls.pop() {
             cx.reply(taker, Reply::NotDone(NotDone::Redirect(self.leader)));
         }
@@ -352,13 +414,22 @@ impl RaftNode {
     }
 }
 
+impl ReplicatedQueue {
+    /// A replica that moves its dead letters to the queue of this name, if there is one.
+    #[doc(hidden)]
+    pub fn node_with_dead_letters(&self, birth: Birth, to: Option<String>) -> RaftNode {
+        let mut node = self.raft.node(birth);
+        node.machine = node.machine.with_queue(QueueState::new(&self.queue, to.is_some()));
+        node.takers.dead_letters = to.map(|queue| Box::new(DeadLetterSender::new(queue)));
+        node
+    }
+}
+
 impl Protocol for ReplicatedQueue {
     type Node = RaftNode;
 
     fn node(&self, birth: Birth) -> RaftNode {
-        let mut node = self.raft.node(birth);
-        node.machine = node.machine.with_queue(QueueState::new(&self.queue));
-        node
+        self.node_with_dead_letters(birth, None)
     }
 
     fn declaration(&self) -> crate::Declaration {

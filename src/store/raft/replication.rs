@@ -422,6 +422,7 @@ impl RaftNode {
         }
         self.compact(cx);
         if self.machine.queue().is_some() {
+            self.send_dead_letters(cx);
             self.hand_out(cx);
         }
     }

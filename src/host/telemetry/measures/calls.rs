@@ -126,7 +126,7 @@ impl Core {
         (caller, callee): (NodeId, NodeId),
         (request, terms): &(Request, Terms),
     ) {
-        if self.measures.calls.is_none() || matches!(request, Request::Take | Request::Acknowledge { .. }) {
+        if self.measures.calls.is_none() || request.is_of_worker() {
             return;
         }
         let (period, made, key, is_read) = (self.period(), self.now(), terms.idempotency, request.is_read());

@@ -99,7 +99,7 @@ pub enum SpanKind {
     Serve,
     /// A message waits in a queue for a worker.
     Queued,
-    /// A worker has a message.
+    /// A worker has a message, or its queue sends it to another queue.
     Delivery,
     Work,
     Sleep,

@@ -26,6 +26,8 @@ pub(crate) struct SpanRecorder {
     waits: BTreeSet<(u32, u32, NodeId, u32)>,
     /// For each change that a service has got, by [`message_key`]: its serving, and when a queue last gave it to a worker.
     messages: Table<u64, (u32, Option<Time>)>,
+    /// The services that have given a message to a worker.
+    queues: BTreeSet<u32>,
     /// The time in the queue of the message that answers a poll.
     deliveries: Table<CallId, u32>,
     /// For each node that has crashed, the number of spans at that time.
@@ -203,6 +205,22 @@ impl SpanRecorder {
         }
     }
 
+    /// Opens a delivery if a queue sends one of its own messages on, as it does with a dead letter.
+    fn begin_move(
+        &mut self,
+        queue: u32,
+        node: NodeId,
+        (request, terms): (&Request, &Terms),
+        now: Time,
+    ) -> Option<u32> {
+        let key = self.queues.contains(&queue).then(|| message_key(queue, request, terms))?;
+        let (sent, given) = self.messages.get_mut(key)?;
+        let (sent, since) = (*sent, given.replace(now)?);
+        let queued = self.open(SpanKind::Queued, sent, (node, node), since);
+        self.close(queued, SpanOutcome::Done, now);
+        Some(self.open(SpanKind::Delivery, sent, (node, node), now))
+    }
+
     pub(super) fn finish(self, now: Time) -> SpanTrees {
         let mut names = vec![String::new(); self.names.len()];
         self.names.into_iter().for_each(|(name, index)| names[index as usize] = name);
@@ -213,11 +231,16 @@ impl SpanRecorder {
 /// The host's hooks. Each does nothing without a record.
 impl Core {
     /// A call was opened.
-    pub(crate) fn span_call(&mut self, call: CallId, ends: (NodeId, NodeId), request: &Request) {
-        let (now, event) = (self.now(), self.moment.record);
+    pub(crate) fn span_call(&mut self, call: CallId, ends: (NodeId, NodeId), (request, terms): &(Request, Terms)) {
+        let (now, event, service) = (self.now(), self.moment.record, self.nodes[ends.0.0 as usize].service);
         let Some(spans) = &mut self.spans else { return };
-        // A poll is for the next message, not for the last one.
-        let parent = if *request == Request::Take { NONE } else { spans.index(spans.current(event)) };
+        let parent = match request {
+            // A poll is for the next message, not for the last one, and no work waits for a heartbeat.
+            Request::Take | Request::Extend { .. } => NONE,
+            _ => spans
+                .begin_move(service, ends.0, (request, terms), now)
+                .unwrap_or_else(|| spans.index(spans.current(event))),
+        };
         if let (Request::Acknowledge { .. }, Some(delivery)) = (request, spans.get(parent))
             && delivery.kind == SpanKind::Delivery
         {
@@ -268,6 +291,7 @@ impl Core {
             .into_iter()
             .for_each(|serve| serve.name = name);
         let Reply::Message(message) = reply else { return };
+        spans.queues.insert(service);
         let known = spans.messages.get_mut(message_key(service, &message.request, &message.terms));
         let Some((sent, given_before)) = known.map(|(sent, given)| (*sent, given.replace(now))) else { return };
         let RequestSpan { start, end, .. } = spans.spans[sent as usize];
@@ -329,7 +353,12 @@ impl Core {
     pub(crate) fn span_call_end(&mut self, call: CallId, result: &Result<Reply, CallError>) {
         let now = self.now();
         let Some(spans) = &mut self.spans else { return };
-        spans.close(spans.of_call(call)[0], outcome_of(result.as_ref().map_err(|&error| error)), now);
+        let outcome = outcome_of(result.as_ref().map_err(|&error| error));
+        let Some(parent) = spans.close(spans.of_call(call)[0], outcome, now).map(|call| call.parent) else { return };
+        let is_move = |span: &mut RequestSpan| span.kind == SpanKind::Delivery && span.node == span.peer;
+        if outcome == SpanOutcome::Done && spans.get(parent).is_some_and(is_move) {
+            spans.close(parent, SpanOutcome::Done, now);
+        }
     }
 
     /// A process begins to handle the end of a call.

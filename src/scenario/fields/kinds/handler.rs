@@ -1,7 +1,8 @@
 //! The settings of the kind `handler`.
 
 use partita_call::{Bulkhead, Guard};
-use partita_service::{Deadlines, HandlerSpec, Work};
+use partita_kernel::Span;
+use partita_service::{Deadlines, HandlerSpec, HeartbeatSpec, Work};
 
 use super::steps::steps;
 use crate::analysis::guard_remarks::of_line;
@@ -39,17 +40,20 @@ pub(super) fn handler(fields: &mut Fields<'_>) -> Option<HandlerSpec> {
         "from",
         "The queue whose messages it processes, with the same steps.",
         either(
-            service_name().map(|from| Work { from, at_once: 1, acknowledges_before: false, remembers_for: None }),
+            service_name()
+                .map(|from| (Work { from, at_once: 1, acknowledges_before: false, remembers_for: None }, None)),
             object(work),
         ),
     );
+    let heartbeat = work.as_ref().and_then(|work| work.as_ref()?.1);
+    let work = work.map(|work| work.map(|(work, _)| work));
     let (max_concurrent, max_waiting, line) = (max_concurrent?, max_waiting?, line?);
     let Some(max_concurrent) = max_concurrent else {
         if max_waiting.is_some() || line != Bulkhead::default() {
             fields.refuse("max_waiting", "requests wait only if \"max_concurrent\" limits the concurrent requests");
             return None;
         }
-        return Some(HandlerSpec { guards: guards?, deadlines: deadlines?, steps: steps?, work: work? });
+        return Some(HandlerSpec { guards: guards?, deadlines: deadlines?, steps: steps?, work: work?, heartbeat });
     };
     // What a worker has at once is limited already.
     let is_worker = !matches!(work, Some(None));
@@ -64,10 +68,10 @@ pub(super) fn handler(fields: &mut Fields<'_>) -> Option<HandlerSpec> {
         fields.check(|place, problems| problems.remark(Problem::new(place, says).help(help)));
     }
     let guards = guards?.iter().cloned().chain([Guard::Bulkhead(bulkhead)]).collect();
-    Some(HandlerSpec { guards, deadlines: deadlines?, steps: steps?, work: work? })
+    Some(HandlerSpec { guards, deadlines: deadlines?, steps: steps?, work: work?, heartbeat })
 }
 
-fn work(fields: &mut Fields<'_>) -> Option<Work> {
+fn work(fields: &mut Fields<'_>) -> Option<(Work, Option<HeartbeatSpec>)> {
     let from = fields.required("queue", "The queue.", service_name());
     let at_once = fields.optional(
         "at_once",
@@ -88,10 +92,34 @@ fn work(fields: &mut Fields<'_>) -> Option<Work> {
          clears this memory.",
         positive_duration(),
     );
-    Some(Work {
+    let heartbeat = fields.maybe(
+        "heartbeat",
+        "The interval at which a replica restarts the `visibility_timeout` of each message that it holds; by default never.",
+        either(positive_duration().map(|every| HeartbeatSpec { every, for_at_most: LONGEST_JOB }), object(heartbeat)),
+    );
+    if let (Some(true), Some(Some(_))) = (acknowledges_before, heartbeat) {
+        let says = "a `heartbeat` has no effect if messages are acknowledged `before` the work";
+        fields.check(|place, problems| problems.remark(Problem::new(place, says).help("leave one of them out")));
+    }
+    let work = Work {
         from: from?,
         at_once: at_once?,
         acknowledges_before: acknowledges_before?,
         remembers_for: remembers_for?,
-    })
+    };
+    Some((work, heartbeat?))
+}
+
+/// The longest time for which SQS keeps a message invisible.
+const LONGEST_JOB: Span = Span::from_secs(12 * 3_600);
+
+fn heartbeat(fields: &mut Fields<'_>) -> Option<HeartbeatSpec> {
+    let every = fields.required("every", "The interval between heartbeats.", positive_duration());
+    let for_at_most = fields.optional(
+        "for_at_most",
+        "The time from a delivery after which the heartbeats end, so that the message of a job that hangs comes back.",
+        positive_duration(),
+        "12h",
+    );
+    Some(HeartbeatSpec { every: every?, for_at_most: for_at_most? })
 }

@@ -11,7 +11,7 @@ mod steps;
 mod transactional;
 mod without;
 
-use partita_store::{Raft, ReplicatedQueue, Single};
+use partita_store::{Protocol, Queue, Single};
 
 use crate::fields::registry::Registry;
 
@@ -32,12 +32,13 @@ impl Registry {
             1..=1_001,
             cache::cache,
         )
-        .with_replicated(
+        .add(
             "queue",
             "A queue that captures requests for the workers of a `handler`. With several replicas, its messages are in their Raft log.",
             1..=1_001,
+            Queue::rare_points(),
             queue::queue,
-            |queue| ReplicatedQueue { queue, raft: Raft::default() },
+            queue::deployed,
         )
         .with(
             "single",

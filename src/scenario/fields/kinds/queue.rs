@@ -1,10 +1,29 @@
 //! The settings of the kind `queue`.
 
-use partita_store::{Queue, QueueOrder, QueueReplies};
+use std::sync::Arc;
 
-use crate::reader::input::{Fields, boolean, count, duration, one_of, positive_duration};
+use partita_store::{Protocol, Queue, QueueOrder, QueueReplies, Raft, ReplicatedQueue};
 
-pub(super) fn queue(fields: &mut Fields<'_>) -> Option<Queue> {
+use crate::fields::registry::{Deployable, Extended};
+use crate::reader::input::{Fields, boolean, count, duration, one_of, positive_duration, service_name};
+
+/// A queue, and the queue for its dead letters.
+type WrittenQueue = (Queue, Option<String>);
+
+/// The service with this number of replicas, or the reason why the number is invalid.
+pub(super) fn deployed((queue, to): WrittenQueue, replicas: u32) -> Result<Arc<dyn Deployable>, String> {
+    queue.refuses(replicas).map_or(Ok(()), Err)?;
+    let declaration = to.iter().cloned().fold(queue.declaration(), |it, to| it.moving_dead_letters_to(to));
+    if replicas == 1 {
+        let build = Arc::new(move |queue: &Queue, _| queue.node_with_dead_letters(to.clone()));
+        return Ok(Extended { protocol: queue, declaration, build }.deployed(replicas, None));
+    }
+    let protocol = ReplicatedQueue { queue, raft: Raft::default() };
+    let build = Arc::new(move |queue: &ReplicatedQueue, birth| queue.node_with_dead_letters(birth, to.clone()));
+    Ok(Extended { protocol, declaration, build }.deployed(replicas, None))
+}
+
+pub(super) fn queue(fields: &mut Fields<'_>) -> Option<WrittenQueue> {
     let usual = Queue::default();
     let durable = fields.optional(
         "durable",
@@ -22,6 +41,11 @@ pub(super) fn queue(fields: &mut Fields<'_>) -> Option<Queue> {
         "max_receives",
         "The largest number of deliveries of a message, by default unlimited; after that it becomes a dead letter.",
         count(1..=1_000_000),
+    );
+    let dead_letters_to = fields.maybe(
+        "dead_letters_to",
+        "The queue to which dead letters move; by default they are dropped. It needs `max_receives`.",
+        service_name(),
     );
     let capacity = fields.maybe(
         "capacity",
@@ -59,13 +83,19 @@ pub(super) fn queue(fields: &mut Fields<'_>) -> Option<Queue> {
         fields.refuse("replies", "polling needs `deduplicate_for` to recognise a repeated request");
         return None;
     }
-    Some(Queue {
+    let (max_receives, dead_letters_to) = (max_receives?, dead_letters_to?);
+    if dead_letters_to.is_some() && max_receives.is_none() {
+        fields.refuse("dead_letters_to", "no message becomes a dead letter without a limit: add \"max_receives\"");
+        return None;
+    }
+    let queue = Queue {
         durable: durable?,
         visibility_timeout: visibility_timeout?,
-        max_receives: max_receives?,
+        max_receives,
         capacity: capacity?,
         order: order?,
         deduplicate_for,
         replies,
-    })
+    };
+    Some((queue, dead_letters_to))
 }

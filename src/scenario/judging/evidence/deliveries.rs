@@ -56,7 +56,7 @@ impl<'a> Deliveries<'a> {
             let [caller, callee] = [call.caller, call.callee].map(|node| services.get(&node).copied());
             let (request, from, to) = match (&call.asked.0, &call.ended) {
                 (_, Some((_, Ok(Reply::Message(message))))) => (&message.request, callee, caller),
-                (Request::Take | Request::Acknowledge { .. }, _) => continue,
+                (request, _) if request.is_of_worker() => continue,
                 (request, _) => (request, caller, callee),
             };
             if let Some(to) = to.filter(|_| !request.is_read()) {

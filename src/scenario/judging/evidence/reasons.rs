@@ -46,6 +46,25 @@ impl ServiceEvidence<'_> {
         })
     }
 
+    /// The sentence on a write that a queue has last tried to move to its queue for dead letters.
+    fn dead_letter(&self, write: &Request, subject: &str) -> Option<String> {
+        let (scenario, behind) = (self.scenario, self.scenario.routes.behind(self.service));
+        let is_move = |it: &&WriteDelivery<'_>| {
+            let from = it.from.filter(|from| behind.contains(from) && !it.is_from_queue());
+            from.is_some_and(|from| scenario.services[from].what.declaration().dead_letters_to().is_some())
+        };
+        let moves = || self.deliveries().of(write).iter().filter(is_move);
+        let to = moves().next_back()?.to;
+        let name = self.quoted(to);
+        Some(match moves().any(|it| it.to == to && it.is_acknowledged()) {
+            false => format!("{subject} is a dead letter, and {name} has not acknowledged it."),
+            true if scenario.routes.workers(to).is_empty() => {
+                format!("{subject} went to {name} as a dead letter, and no handler consumes that queue.")
+            }
+            true => format!("{subject} went to {name} as a dead letter."),
+        })
+    }
+
     /// The sentences on a lost write. `replicas` are those of its store.
     pub(super) fn why_lost(
         &self,
@@ -90,6 +109,7 @@ impl ServiceEvidence<'_> {
             sentences
                 .extend((dead > 0).then(|| format!("{} has {}.", self.quoted(queue), counted(dead, "dead letter"))));
         }
+        sentences.extend(self.dead_letter(&write.request, "It"));
         sentences.extend(self.rejection(&way));
         Some(sentences.join(" "))
     }
@@ -111,6 +131,10 @@ impl ServiceEvidence<'_> {
         let ways: Vec<_> = writes.iter().map(|write| self.way(&write.request, store)).collect();
         if let Some(rejection) = ways.iter().find_map(|way| self.rejection(way)) {
             return format!(" {rejection}");
+        }
+        let subject = if writes.len() == 1 { "It" } else { "One of them" };
+        if let Some(moved) = writes.iter().find_map(|write| self.dead_letter(&write.request, subject)) {
+            return format!(" {moved}");
         }
         let taken = |way: &Vec<WriteDelivery<'_>>| {
             let worker = way.iter().rfind(|it| it.is_from_queue())?.to;

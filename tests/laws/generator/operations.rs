@@ -1,0 +1,46 @@
+//! Settings with which services are operated: heartbeats and queues for dead letters.
+//!
+//! They are added to a finished scenario, so they shift none of its other draws.
+
+use serde_json::{Value as Json, json};
+
+use super::super::each_with;
+use super::Generator;
+
+impl Generator {
+    pub(super) fn add_operations(&mut self, file: &mut Json) {
+        for queue in self.queues.clone() {
+            self.dead_letters(&queue, &mut file["services"]);
+        }
+        each_with(&mut file["services"], "from", &mut |handler| {
+            if handler["from"].get("queue").is_some() {
+                self.maybe(&mut handler["from"], 40, "heartbeat", Self::heartbeat);
+            }
+        });
+    }
+
+    fn heartbeat(&mut self) -> Json {
+        let every = self.time(10, 300);
+        if self.percent(70) { every } else { json!({ "every": every, "for_at_most": self.time(50, 1_000) }) }
+    }
+
+    /// A second queue for the dead letters of a queue, mostly with workers like those of the first.
+    fn dead_letters(&mut self, queue: &str, services: &mut Json) {
+        if services[queue]["queue"].get("max_receives").is_none() || self.percent(25) {
+            return;
+        }
+        let name = format!("{queue}dead");
+        services[queue]["queue"]["dead_letters_to"] = json!(name);
+        let mut settings = json!({ "replicas": self.pick(&[1, 1, 3]), "visibility_timeout": self.time(200, 2_000) });
+        self.maybe(&mut settings, 40, "deduplicate_for", |_| "1m");
+        self.maybe(&mut settings, 20, "capacity", |it| it.between(1, 5));
+        services[&name] = json!({ "queue": settings });
+        let all = services.as_object().expect("services").values();
+        let workers = all.map(|service| &service["handler"]).find(|handler| handler["from"]["queue"] == queue);
+        let mut workers = workers.expect("workers").clone();
+        workers["from"]["queue"] = json!(name);
+        if self.percent(70) {
+            services[format!("{queue}repair")] = json!({ "handler": workers });
+        }
+    }
+}
