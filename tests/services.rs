@@ -20,6 +20,7 @@ mod scaling;
 mod strategies;
 mod swarm;
 mod waiting;
+mod zones;
 
 use std::ops::Range;
 

@@ -23,6 +23,22 @@ pub struct Balance {
     pub slow_start: Option<Span>,
 }
 
+/// The internal form of [`Balance`], with the settings that only scenario files have.
+#[doc(hidden)]
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
+pub struct BalanceSpec {
+    pub common: Balance,
+    /// Whether the rule applies to the candidates in the caller's zone, as long as there is one.
+    pub prefers_zone: bool,
+}
+
+impl From<Balance> for BalanceSpec {
+    fn from(common: Balance) -> Self {
+        Self { common, prefers_zone: false }
+    }
+}
+
 /// A rule by which one of several replicas is chosen.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]

@@ -309,7 +309,8 @@ impl Builder {
         if let Some(settings) = self.priorities {
             network.faults.prioritize(Priorities::new(settings, self.seed));
         }
-        let directory = crate::Directory::new(self.parts.iter().map(|part| part.name_hash).collect());
+        let homes = self.states.iter().map(|state| state.end.zone).collect();
+        let directory = crate::Directory::new(self.parts.iter().map(|part| part.name_hash).collect(), homes);
         let mut core = Core {
             seed: self.seed,
             agenda: Agenda::default(),

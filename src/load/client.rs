@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-use partita_call::{Attempt, Balance, Directive, Done, Driver, Guard, Next, Policy, Reason, Ticket, with_element};
+use partita_call::{
+    Attempt, BalanceSpec, Directive, Done, Driver, Guard, Next, Policy, Reason, Ticket, with_element,
+};
 use partita_host::{
     Activity, CallError, CallId, CausalContext, Directory, GuardAccount, IdempotencyKey, Key, NodeId, Reply, Request,
     SpanId, Terms, Value,
@@ -203,8 +205,8 @@ impl Client {
     }
 
     /// Lets its calls go through guards.
-    pub(super) fn guard(&mut self, guards: Arc<[Guard]>, balance: Balance, seed: u64) {
-        self.guarded = Some(GuardedCalls::new(guards, &self.targets, balance, (seed, &self.name)));
+    pub(super) fn guard(&mut self, guards: Arc<[Guard]>, balance: BalanceSpec, seed: u64) {
+        self.guarded = Some(GuardedCalls::new(guards, &self.targets, (self.node, balance), (seed, &self.name)));
     }
 
     /// Its process dies, and with it what it knew and what waited. Operations under way end as unknown, nothing waits for them,

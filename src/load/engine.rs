@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use partita_call::{Attempt, Balance, Directive, Guard, Ticket};
+use partita_call::{Attempt, Balance, BalanceSpec, Directive, Guard, Ticket};
 use partita_host::{
     Activity, CallError, CausalContext, GuardAccount, NodeId, Reply, Request, Simulation, SpanOutcome, class,
 };
@@ -84,6 +84,12 @@ impl Load {
 
     /// Lets all calls of a client go through guards, which its sessions share, instead of by its [`Policy`](partita_call::Policy).
     pub fn guard(&mut self, client: NodeId, guards: Arc<[Guard]>, balance: Balance) {
+        self.guard_as_specified(client, guards, balance.into());
+    }
+
+    /// As [`Self::guard`], with the settings of a scenario file.
+    #[doc(hidden)]
+    pub fn guard_as_specified(&mut self, client: NodeId, guards: Arc<[Guard]>, balance: BalanceSpec) {
         let seed = self.seed;
         if let Some(&client) = self.by_node.get(&client) {
             self.client(client).guard(guards, balance, seed);

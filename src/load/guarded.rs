@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use partita_call::{Balance, CallSite, Directive, Guard, Ticket};
+use partita_call::{BalanceSpec, CallSite, Directive, Guard, Ticket};
 use partita_host::{Activity, CallError, GuardAccount, NodeId, Reply, Request};
 use partita_kernel::{FateKey, LinkKey, Purpose, Span, SplitMix64, Table, Time, stable_hash_str};
 
@@ -15,7 +15,8 @@ const GUARDS: Purpose = Purpose::new("client guards");
 #[derive(Clone, Debug)]
 pub(super) struct GuardedCalls {
     guards: Arc<[Guard]>,
-    balance: Balance,
+    balance: BalanceSpec,
+    node: NodeId,
     site: CallSite,
     /// The work of its guards before the last crash.
     past: Vec<GuardAccount>,
@@ -32,11 +33,12 @@ impl GuardedCalls {
     pub(super) fn new(
         guards: Arc<[Guard]>,
         targets: &ClientTargets,
-        balance: Balance,
+        (node, balance): (NodeId, BalanceSpec),
         (seed, name): (u64, &str),
     ) -> Self {
         let mut calls = Self {
-            site: CallSite::new(Arc::clone(&guards), Arc::clone(&targets.all), balance.clone(), 0),
+            site: CallSite::of_caller((node, 0), Arc::clone(&guards), Arc::clone(&targets.all), &balance),
+            node,
             past: Vec::new(),
             guards,
             balance,
@@ -53,7 +55,8 @@ impl GuardedCalls {
     /// Forgets everything, as a crash does. Answers to what was asked before find nothing.
     pub(super) fn reset(&mut self, targets: &ClientTargets, now: Time) {
         self.past.extend(self.site.accounts(now));
-        self.site = CallSite::new(Arc::clone(&self.guards), Arc::clone(&targets.all), self.balance.clone(), 0);
+        self.site =
+            CallSite::of_caller((self.node, 0), Arc::clone(&self.guards), Arc::clone(&targets.all), &self.balance);
         self.follow(targets);
         self.sessions.clear();
         self.asked.clear();

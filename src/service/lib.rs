@@ -8,7 +8,7 @@ mod handler;
 
 use std::sync::Arc;
 
-use partita_call::{Balance, CallSite, Guard};
+use partita_call::{BalanceSpec, CallSite, Guard};
 use partita_host::{Context, Node};
 use partita_kernel::Span;
 
@@ -21,13 +21,13 @@ pub use handler::{CallStep, HandlerSpec, HeartbeatSpec, StepSpec};
 
 /// The place from which a replica calls a service; `None` if there is no such service.
 fn call_site<N: Node>(
-    (service, guards, balance): (&str, &Arc<[Guard]>, &Balance),
+    (service, guards, balance): (&str, &Arc<[Guard]>, &BalanceSpec),
     replica: u32,
     cx: &Context<'_, N>,
 ) -> Option<CallSite> {
     let replicas = cx.service(service)?.collect::<Arc<[_]>>();
     let exists = !replicas.is_empty();
-    exists.then(|| CallSite::new(Arc::clone(guards), replicas, balance.clone(), replica as usize))
+    exists.then(|| CallSite::of_caller((cx.me(), replica as usize), Arc::clone(guards), replicas, balance))
 }
 
 /// The call site, if there is one, with the present directory.

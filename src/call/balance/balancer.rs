@@ -19,6 +19,8 @@ pub struct Balancer {
     by: BalanceBy,
     slow_start: Option<Span>,
     outliers: Option<Outliers>,
+    /// The caller, if it prefers the replicas in its zone.
+    near: Option<NodeId>,
     /// Never empty.
     replicas: Arc<[NodeId]>,
     known: Vec<KnownReplica>,
@@ -71,6 +73,7 @@ impl Balancer {
             by: balance.by,
             slow_start: balance.slow_start.filter(|_| balance.by != BalanceBy::ByKey),
             outliers: balance.outlier_detection.map(|settings| Outliers::new(settings, count)),
+            near: None,
             replicas,
             known: vec![KnownReplica::default(); count],
             directory: Directory::default(),
@@ -81,6 +84,11 @@ impl Balancer {
             has_leaders: false,
             leader: None,
         }
+    }
+
+    /// Prefers the replicas in the zone of this node.
+    pub(crate) const fn prefer_zone_of(&mut self, caller: NodeId) {
+        self.near = Some(caller);
     }
 
     /// The first replica, which stands for the service.
@@ -144,6 +152,7 @@ impl Balancer {
                 .min_by_key(|&index| self.distance(next, index))
                 .map(|index| self.replicas[index]);
         }
+        self.apply_zone(&mut candidates, query);
         let warming = self.apply_slow_start(&mut candidates, now, draws);
         let is_free = |index: &usize| !query.occupied.contains(&self.replicas[*index]);
         if candidates.iter().any(is_free) {
@@ -158,6 +167,17 @@ impl Balancer {
         let chosen = self.apply_rule(&candidates, query.key, after, draws)?;
         let chosen = warming.filter(|&it| self.known[it].in_flight <= self.known[chosen].in_flight).unwrap_or(chosen);
         Some(self.replicas[chosen])
+    }
+
+    /// Keeps the candidates in the caller's zone, if it prefers them and one of them is free. A known leader comes first.
+    fn apply_zone(&self, candidates: &mut Vec<usize>, query: ReplicaQuery<'_>) {
+        let Some(caller) = self.near else { return };
+        let is_near = |replica: NodeId| self.directory.are_in_one_zone(caller, replica);
+        let mut free = candidates.iter().map(|&index| self.replicas[index]).filter(|it| !query.occupied.contains(it));
+        let has_leader = query.needs_leader && free.clone().any(|replica| self.leader == Some(replica));
+        if !has_leader && free.any(is_near) {
+            candidates.retain(|&index| is_near(self.replicas[index]));
+        }
     }
 
     /// The candidate that the rule chooses. For a request that leaves a replica which refused it or was pinned, `after` is the next one.

@@ -18,7 +18,7 @@ use partita_kernel::{Draw, Span, Table, Time};
 
 use super::balance::Balancer;
 use super::guard::{Attempts, Came, FailureKind, Feedback};
-use super::{Balance, Done, Guard, Reason};
+use super::{Balance, BalanceSpec, Done, Guard, Reason};
 use memory::{GuardState, note_budget};
 use parts::{ActiveCall, Conclusion, Layer, LayerState, Transition, end_of_wait, rejection};
 
@@ -78,6 +78,22 @@ impl CallSite {
             last_failure: None,
             activities: Vec::new(),
         }
+    }
+
+    /// As [`Self::new`], with the settings of a scenario file and the node that calls.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn of_caller(
+        (caller, first): (NodeId, usize),
+        guards: Arc<[Guard]>,
+        replicas: Arc<[NodeId]>,
+        balance: &BalanceSpec,
+    ) -> Self {
+        let mut site = Self::new(guards, replicas, balance.common.clone(), first);
+        if balance.prefers_zone {
+            site.balancer.prefer_zone_of(caller);
+        }
+        site
     }
 
     /// Limits calls to the first `count` replicas, for a service whose number of replicas changes.

@@ -21,20 +21,28 @@ type LeaderRule = Arc<dyn Fn(&Request) -> bool + Send + Sync>;
 struct DirectoryEntries {
     /// The hash of each node's name.
     names: Arc<[u64]>,
+    /// The zone of each node.
+    zones: Arc<[u32]>,
     unlisted: NodeSet,
     /// The rule of each service, with the numbers of its replicas.
     leader_rules: Vec<(Range<u32>, LeaderRule)>,
 }
 
 impl Directory {
-    pub(crate) fn new(names: Arc<[u64]>) -> Self {
-        Self(Arc::new(DirectoryEntries { names, ..DirectoryEntries::default() }))
+    pub(crate) fn new(names: Arc<[u64]>, zones: Arc<[u32]>) -> Self {
+        Self(Arc::new(DirectoryEntries { names, zones, ..DirectoryEntries::default() }))
     }
 
     /// Whether callers send requests to a replica. One that is parked, starting or draining is not listed; one that has crashed is.
     #[must_use]
     pub fn is_listed(&self, replica: NodeId) -> bool {
         !self.0.unlisted.contains(replica)
+    }
+
+    /// Whether two nodes are in the same zone.
+    #[must_use]
+    pub fn are_in_one_zone(&self, one: NodeId, other: NodeId) -> bool {
+        self.0.zones.get(one.0 as usize) == self.0.zones.get(other.0 as usize)
     }
 
     /// Whether a request has to reach the leader of the service of `replica`, if that service has one.

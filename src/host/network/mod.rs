@@ -106,7 +106,7 @@ pub(crate) enum MessageFate {
 pub(crate) struct Endpoint {
     /// Stable hash of the node's name.
     name: u64,
-    zone: u32,
+    pub(crate) zone: u32,
     /// Whether some link of this node has settings of its own.
     overridden: bool,
     sent: Ordinals,

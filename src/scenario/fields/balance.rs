@@ -1,16 +1,16 @@
 //! The load balancing settings in scenario files.
 
-use partita_call::{Balance, BalanceBy, OutlierDetection, SuccessRate};
+use partita_call::{Balance, BalanceBy, BalanceSpec, OutlierDetection, SuccessRate};
 
 use crate::analysis::guard_remarks::of_balance;
 use crate::fields::distribution::weight_ppb;
 use crate::fields::network::empty;
 use crate::reader::input::{
-    Fields, Shape, count, either, named, number, object, one_of, positive_duration, ratio, remarking,
+    Fields, Shape, boolean, count, either, named, number, object, one_of, positive_duration, ratio, remarking,
 };
 
 /// The choice of replicas.
-pub(crate) fn balance() -> Shape<Balance> {
+pub(crate) fn balance() -> Shape<BalanceSpec> {
     named("balance", || {
         let rules = || {
             one_of([
@@ -40,9 +40,17 @@ pub(crate) fn balance() -> Shape<Balance> {
                  tenth to its full share of requests; by default it gets its full share at once.",
                 positive_duration(),
             );
-            Some(Balance { by: by?, outlier_detection: outlier_detection?, slow_start: slow_start? })
+            let prefers_zone = fields.maybe(
+                "prefer_zone",
+                "Whether the rule chooses among the replicas in the caller's zone, as long as one of them is a candidate; by default \
+                 zones do not matter.",
+                boolean(),
+            );
+            let common = Balance { by: by?, outlier_detection: outlier_detection?, slow_start: slow_start? };
+            Some(BalanceSpec { common, prefers_zone: prefers_zone?.unwrap_or(false) })
         });
-        remarking(either(rules().map(|by| Balance { by, ..Balance::default() }), in_full), of_balance)
+        let rule_alone = rules().map(|by| Balance { by, ..Balance::default() }.into());
+        remarking(either(rule_alone, in_full), |balance: &BalanceSpec| of_balance(&balance.common))
     })
 }
 

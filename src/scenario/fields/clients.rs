@@ -3,7 +3,7 @@
 use std::num::{NonZeroU32, NonZeroU64};
 use std::sync::Arc;
 
-use partita_call::{Balance, Guard, Policy};
+use partita_call::{BalanceSpec, Guard, Policy};
 use partita_host::{Key, Request};
 use partita_kernel::{Sampler, Span, Time};
 use partita_load::{
@@ -42,7 +42,7 @@ pub(crate) struct WrittenClient {
 }
 
 /// The guards of a client's calls, and the choice of replicas.
-pub(crate) type Guarded = (Arc<[Guard]>, Balance);
+pub(crate) type Guarded = (Arc<[Guard]>, BalanceSpec);
 
 pub(crate) fn client() -> Shape<WrittenClient> {
     object(|fields| {
@@ -155,7 +155,7 @@ pub(crate) fn client() -> Shape<WrittenClient> {
 fn guarded(
     fields: &mut Fields<'_>,
     guards: Option<Arc<[Guard]>>,
-    balance: Option<Balance>,
+    balance: Option<BalanceSpec>,
     policy: Policy,
 ) -> Option<Option<Guarded>> {
     let usual = Policy::default();

@@ -315,8 +315,8 @@ impl<P: Protocol> Extended<P> {
 }
 
 /// One of two protocols.
-pub(crate) enum EitherProtocol<P, Q> {
-    One(P),
+pub(crate) enum EitherProtocol<P: Protocol, Q> {
+    One(Extended<P>),
     Other(Q),
 }
 
@@ -359,7 +359,9 @@ impl Registry {
         read: impl Fn(&mut Fields<'_>) -> Option<EitherProtocol<P, Q>> + Send + Sync + 'static,
     ) -> Self {
         self.add(name, doc, replicas, P::rare_points(), read, |protocol, replicas| match protocol {
-            EitherProtocol::One(protocol) => deploy(protocol, replicas, None),
+            EitherProtocol::One(it) => {
+                it.protocol.refuses(replicas).map_or_else(|| Ok(it.deployed(replicas, None)), Err)
+            }
             EitherProtocol::Other(protocol) => deploy(protocol, replicas, None),
         })
     }

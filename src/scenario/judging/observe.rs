@@ -59,7 +59,8 @@ fn declared_counts(scenario: &Scenario) -> Vec<(Subject, &str)> {
         counts.extend(names.map(|name| (Subject::Service(service.name.clone()), name.as_str())));
     }
     for client in &scenario.clients {
-        let names = client.written.guarded.iter().flat_map(|(guards, balance)| refusal_counts(guards, balance));
+        let names =
+            client.written.guarded.iter().flat_map(|(guards, balance)| refusal_counts(guards, &balance.common));
         counts.extend(names.map(|name| (Subject::Client(client.name.clone()), name)));
     }
     counts

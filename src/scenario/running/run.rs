@@ -160,7 +160,7 @@ impl<'a> ActiveRun<'a> {
         let mut load = Load::new(settings, seed).map_err(RunError::Load)?;
         for client in &scenario.clients {
             if let Some((guards, balance)) = &client.written.guarded {
-                load.guard(client.node, Arc::clone(guards), balance.clone());
+                load.guard_as_specified(client.node, Arc::clone(guards), balance.clone());
             }
         }
         let (mut plan, mut made) = (scenario.plan.clone(), Vec::new());

@@ -64,11 +64,19 @@ pub enum CacheWrites {
     Behind(Span),
 }
 
+impl Cache {
+    /// A replica whose calls may prefer its own zone.
+    #[doc(hidden)]
+    pub fn node_with_zone(&self, birth: Birth, prefers_zone: bool) -> CacheNode {
+        CacheNode::new(self.clone(), prefers_zone, birth)
+    }
+}
+
 impl Protocol for Cache {
     type Node = CacheNode;
 
     fn node(&self, birth: Birth) -> CacheNode {
-        CacheNode::new(self.clone(), birth)
+        self.node_with_zone(birth, false)
     }
 
     fn declaration(&self) -> Declaration {

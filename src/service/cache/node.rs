@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use partita_call::{CallSite, Directive, Done, Ticket};
+use partita_call::{BalanceSpec, CallSite, Directive, Done, Ticket};
 use partita_host::{
     Activity, Birth, CallError, CallId, CausalContext, Context, GuardAccount, Key, Node, NotDone, Reply, Request,
     RequestId, Terms, Trail, Value, View,
@@ -22,6 +22,7 @@ const EARLY: Purpose = Purpose::new("cache refresh");
 #[derive(Clone, Debug)]
 pub struct CacheNode {
     settings: Cache,
+    prefers_zone: bool,
     replica: u32,
     memory: Lru,
     /// The calls to the service behind; known from the first one on.
@@ -99,11 +100,12 @@ pub enum CacheTimer {
 }
 
 impl CacheNode {
-    pub(super) fn new(settings: Cache, birth: Birth) -> Self {
+    pub(super) fn new(settings: Cache, prefers_zone: bool, birth: Birth) -> Self {
         let capacity = settings.capacity.map_or(usize::MAX, |capacity| capacity as usize);
         Self {
             circuits: Circuits::new(has_breaker(&settings.guards)),
             settings,
+            prefers_zone,
             replica: birth.replica,
             memory: Lru::new(capacity),
             site: None,
@@ -169,7 +171,8 @@ impl CacheNode {
             .unwrap_or_else(|| (now + patience_without_deadline(&self.settings.guards, DEFAULT_TIMEOUT)).as_nanos());
         if self.site.is_none() {
             let Cache { of, guards, balance, .. } = &self.settings;
-            self.site = call_site((of, guards, balance), self.replica, cx);
+            let balance = BalanceSpec { common: balance.clone(), prefers_zone: self.prefers_zone };
+            self.site = call_site((of, guards, &balance), self.replica, cx);
         }
         let Some(site) = refreshed(&mut self.site, cx) else {
             return waiting.into_iter().for_each(|(id, _)| cx.reply(id, Reply::NotDone(NotDone::Failed)));

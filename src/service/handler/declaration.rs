@@ -24,7 +24,7 @@ pub(super) fn declaration(handler: &HandlerSpec) -> Declaration {
         if let StepSpec::Call(call) = step {
             let CallStep { guards, balance, cache, .. } = &**call;
             let caches = cache.iter().map(|cache| &cache.service);
-            declaration = declaration.using_caches(caches).counting(refusal_counts(guards, balance));
+            declaration = declaration.using_caches(caches).counting(refusal_counts(guards, &balance.common));
         }
     }
     if !steps.iter().any(|step| matches!(step, StepSpec::Work(_))) {

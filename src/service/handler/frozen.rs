@@ -85,9 +85,13 @@ fn converted(steps: &[HandlerStep]) -> Vec<StepSpec> {
     let convert = |step: &HandlerStep| match step.clone() {
         HandlerStep::Work(span) => StepSpec::Work(span),
         HandlerStep::Wait(span, each) => StepSpec::Wait(span, each),
-        HandlerStep::Call { service, guards, balance, version, cache } => {
-            StepSpec::Call(Box::new(CallStep { guards, balance, version, cache, ..CallStep::to(service) }))
-        }
+        HandlerStep::Call { service, guards, balance, version, cache } => StepSpec::Call(Box::new(CallStep {
+            guards,
+            balance: balance.into(),
+            version,
+            cache,
+            ..CallStep::to(service)
+        })),
         HandlerStep::Understands(version) => StepSpec::Understands(version),
         HandlerStep::All(branches) => StepSpec::All(branches.iter().map(|branch| converted(branch)).collect()),
         HandlerStep::If { switch, usual, then, otherwise } => {

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use partita_call::{Balance, Guard};
+use partita_call::{BalanceSpec, Guard};
 use partita_host::SwitchId;
 use partita_kernel::{Sampler, Span};
 
@@ -43,7 +43,7 @@ pub enum StepSpec {
 pub struct CallStep {
     pub service: String,
     pub guards: Arc<[Guard]>,
-    pub balance: Balance,
+    pub balance: BalanceSpec,
     /// `None` keeps the version of the request.
     pub version: Option<u32>,
     pub cache: Option<Aside>,

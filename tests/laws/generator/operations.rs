@@ -1,10 +1,10 @@
-//! Settings with which services are operated: heartbeats and queues for dead letters.
+//! Settings with which services are operated: heartbeats, queues for dead letters, and zones.
 //!
 //! They are added to a finished scenario, so they shift none of its other draws.
 
-use serde_json::{Value as Json, json};
+use serde_json::{Map, Value as Json, json};
 
-use super::super::each_with;
+use super::super::{each_with, members};
 use super::Generator;
 
 impl Generator {
@@ -17,6 +17,18 @@ impl Generator {
                 self.maybe(&mut handler["from"], 40, "heartbeat", Self::heartbeat);
             }
         });
+        if self.percent(30) {
+            self.zones(file);
+        }
+    }
+
+    /// Two zones, and callers that prefer their own.
+    fn zones(&mut self, file: &mut Json) {
+        let services = members(&mut file["services"]);
+        let placement: Map<_, _> = services.map(|(name, _)| (name.clone(), json!(["a", "b"]))).collect();
+        file["hosts"] = json!({ "zones": { "a": {}, "b": {} }, "placement": placement });
+        members(&mut file["clients"]).for_each(|(_, client)| client["zone"] = json!(self.pick(&["a", "b"])));
+        each_with(file, "balance", &mut |caller| self.maybe(&mut caller["balance"], 80, "prefer_zone", |_| true));
     }
 
     fn heartbeat(&mut self) -> Json {

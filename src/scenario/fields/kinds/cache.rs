@@ -1,11 +1,13 @@
 //! The settings of the kind `cache`.
 
-use partita_call::Balance;
+use std::sync::Arc;
+
+use partita_call::BalanceSpec;
 use partita_service::{Cache, CacheBeside, CacheWrites};
 
 use crate::fields::balance::balance;
 use crate::fields::guards::guards;
-use crate::fields::registry::EitherProtocol;
+use crate::fields::registry::{EitherProtocol, Extended};
 use crate::reader::input::{
     Fields, bare, boolean, count, duration, kind, positive_duration, ratio, service_name, tagged,
 };
@@ -98,7 +100,7 @@ pub(super) fn cache(fields: &mut Fields<'_>) -> Option<EitherProtocol<Cache, Cac
             ("refresh_early", refreshes_early?),
             ("writes", writes? != CacheWrites::Invalidate),
             ("guards", !guards?.is_empty()),
-            ("balance", balance? != Balance::default()),
+            ("balance", balance? != BalanceSpec::default()),
         ];
         if let Some((name, _)) = only_in_front.into_iter().find(|(_, is_set)| *is_set) {
             fields.refuse(name, "this applies only to a cache in front of a service: name the service with \"of\"");
@@ -106,7 +108,8 @@ pub(super) fn cache(fields: &mut Fields<'_>) -> Option<EitherProtocol<Cache, Cac
         }
         return Some(EitherProtocol::Other(CacheBeside { ttl, ttl_jitter, capacity, coalesces, leases }));
     };
-    Some(EitherProtocol::One(Cache {
+    let BalanceSpec { common: balance, prefers_zone } = balance?;
+    let cache = Cache {
         of,
         ttl: ttl?,
         ttl_jitter: ttl_jitter?,
@@ -118,6 +121,8 @@ pub(super) fn cache(fields: &mut Fields<'_>) -> Option<EitherProtocol<Cache, Cac
         refreshes_early: refreshes_early?,
         writes: writes?,
         guards: guards?,
-        balance: balance?,
-    }))
+        balance,
+    };
+    let build = Arc::new(move |cache: &Cache, birth| cache.node_with_zone(birth, prefers_zone));
+    Some(EitherProtocol::One(Extended { build, ..cache.into() }))
 }
