@@ -1,6 +1,7 @@
 //! Services in front of others: queueing against closed forms, calls, guards, and the hop at which a refutation begins.
 
 mod balancing;
+mod batches;
 mod bounded_figures;
 mod caches;
 mod causes;

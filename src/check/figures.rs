@@ -30,7 +30,7 @@ impl Figure {
 }
 
 /// The figures that are times, besides latencies.
-const TIMES: [&str; 7] = [
+const TIMES: [&str; 8] = [
     "stale_by_at_most",
     "t_visibility_p999",
     "converged_after",
@@ -38,6 +38,7 @@ const TIMES: [&str; 7] = [
     "backlog_gone_after",
     "replica_time",
     "total_waiting_time",
+    "completion_time",
 ];
 
 /// What a figure speaks of.

@@ -96,6 +96,14 @@ impl Load {
         }
     }
 
+    /// Lets the closed loop of a client end after this many operations.
+    #[doc(hidden)]
+    pub fn limit_operations(&mut self, client: NodeId, operations: u64) {
+        if let Some(&client) = self.by_node.get(&client) {
+            self.client(client).plan.limit(operations);
+        }
+    }
+
     /// Sets its calls apart from those of other loads of the same simulation, each with a number of its own; that of a
     /// load which was not given one is 0.
     #[must_use]

@@ -31,8 +31,20 @@ pub(super) struct Planned {
 /// of its own: no outcome and no session shifts them.
 #[derive(Clone, Debug)]
 pub(super) enum OperationSource {
-    Open { instants: Instants, draws: Stream, choices: RequestGenerator },
-    ClosedLoop { think: Sampler, sessions: u32, start: Time, draws: Stream, choices: RequestGenerator },
+    Open {
+        instants: Instants,
+        draws: Stream,
+        choices: RequestGenerator,
+    },
+    /// It ends after `limit` operations.
+    ClosedLoop {
+        think: Sampler,
+        sessions: u32,
+        start: Time,
+        limit: u64,
+        draws: Stream,
+        choices: RequestGenerator,
+    },
     Script(std::vec::IntoIter<ScriptedOperation>),
 }
 
@@ -111,7 +123,7 @@ impl OperationSource {
                 Self::Open { instants, draws, choices }
             }
             Arrivals::ClosedLoop { think, sessions } => {
-                Self::ClosedLoop { think, sessions: sessions.get(), start, draws, choices }
+                Self::ClosedLoop { think, sessions: sessions.get(), start, limit: u64::MAX, draws, choices }
             }
         })
     }
@@ -132,6 +144,13 @@ impl OperationSource {
         let choices = RequestGenerator::new(client, surge * SURGE, generated, open).ok()?;
         let instants = Instants::new(rate.added_by(load_ppb)?, *spacing, now, &mut draws);
         Some(Self::Open { instants, draws, choices })
+    }
+
+    /// Lets a closed loop end after this many operations.
+    pub(super) const fn limit(&mut self, operations: u64) {
+        if let Self::ClosedLoop { limit, .. } = self {
+            *limit = operations;
+        }
     }
 
     /// Whether its requests are drawn, so that what a compare-and-set expects has to be filled in.
@@ -173,8 +192,8 @@ impl OperationSource {
     /// The operation that is planned when a session has become free.
     pub(super) fn after_completion(&mut self, now: Time, session: u32) -> Option<Planned> {
         match self {
-            Self::ClosedLoop { think, draws, choices, .. } => {
-                Some(choices.next(now + think.sample(draws), Some(session)))
+            Self::ClosedLoop { think, start, limit, draws, choices, .. } => {
+                (choices.made < *limit).then(|| choices.next(now.max(*start) + think.sample(draws), Some(session)))
             }
             Self::Open { .. } | Self::Script(_) => None,
         }

@@ -37,6 +37,7 @@ fn an_added_expectation_changes_no_digest_and_no_other_check() {
             json!({ "waited": { "at_most": "100ms" } }),
             json!({ "wasted": { "at_most": "5%" } }),
             json!({ "degraded": { "at_most": "5%" } }),
+            json!({ "completion_time": { "at_most": "1s" } }),
             json!("lost_writes"),
             json!("stale_reads"),
             json!("invariants"),

@@ -79,6 +79,8 @@ fn demands(run: &Run) -> (Span, i64, usize) {
 fn guards_whose_limits_a_healthy_run_does_not_reach_refuse_nothing() {
     for_all(|file| {
         let mut file = healthy(file);
+        // A batch job has no script.
+        remove(&mut file["clients"], &["job"]);
         // After the start-up: stores have elected their leaders.
         members(&mut file["clients"]).for_each(|(_, client)| client["timeout"] = json!("20s"));
         let unguarded = traced(&with_guards(&file, |_, _| None));

@@ -20,15 +20,16 @@ export function load({ parts }, { at, settings }, act) {
     const patience = turned({ field: 'timeout', sort: 'duration', usual: '1s' }, { key: 'timeout', value: timeout, set: (value) => put('timeout', value) });
     if (operations?.script || !arrivals) return [element('div', { class: 'settings' }, leads, patience), element('p', { class: 'quiet' }, 'Its operations are written one by one, in the file.')];
     const shape = Object.keys(arrivals).find((key) => key !== 'note') ?? 'poisson';
-    const shapes = { poisson: arrivals.constant ?? '50/s', constant: arrivals.poisson ?? '50/s', closed: { sessions: 10, think: '100ms' } };
+    const shapes = { poisson: arrivals.constant ?? '50/s', constant: arrivals.poisson ?? '50/s', closed: { sessions: 10, think: '100ms' }, batch: { items: 1000, sessions: 4 } };
     const kind = turned({ field: 'arrivals', sort: 'choice', usual: shape, of: Object.keys(shapes) }, { key: 'arrivals', value: shape, set: (next) => put('arrivals', { [next]: shapes[/** @type {keyof typeof shapes} */ (next)] }) });
     const amount =
-        shape === 'closed'
-            ? turned({ field: 'sessions', sort: 'limit', usual: 1 }, { key: 'amount', value: arrivals.closed.sessions, set: (value) => put('arrivals/closed/sessions', value) })
+        shape === 'closed' || shape === 'batch'
+            ? turned({ field: 'sessions', sort: 'limit', usual: 1 }, { key: 'amount', value: arrivals[shape].sessions, set: (value) => put(`arrivals/${shape}/sessions`, value) })
             : turned({ field: 'load', sort: 'rate', usual: '' }, { key: 'amount', value: arrivals[shape], set: (value) => put(`arrivals/${shape}`, value) });
+    const items = shape === 'batch' ? turned({ field: 'items', sort: 'limit', usual: 1 }, { key: 'items', value: arrivals.batch.items, set: (value) => put('arrivals/batch/items', value) }) : null;
     const choice = typeof keys === 'object' ? Object.keys(keys).find((key) => keys[key]?.count) : null;
     const objects = choice ? turned({ field: 'objects', sort: 'limit', usual: 1 }, { key: 'objects', value: keys[choice].count, set: (value) => put(`keys/${choice}/count`, value) }) : null;
-    return [element('div', { class: 'settings' }, leads, kind, amount, objects, patience), ...mixture(operations, put)];
+    return [element('div', { class: 'settings' }, leads, kind, items, amount, objects, patience), ...mixture(operations, put)];
 }
 
 /** The share of each operation, as a bar and as weights to turn. @param {Record<string, any>} operations @param {(place: string, value: any) => void} put */

@@ -43,7 +43,8 @@ function wordsOfPart({ role, kind, replicas, settings }) {
 /** The load of clients in a few letters. @param {any} settings */
 function load({ arrivals, operations }) {
     if (!arrivals) return operations?.script ? `${operations.script.length} operations` : 'clients';
-    const { closed, poisson, constant } = arrivals;
+    const { batch, closed, poisson, constant } = arrivals;
+    if (batch) return `${batch.items} items`;
     return closed ? `${closed.sessions} sessions` : `${poisson ?? constant}`;
 }
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde_json::Value;
 
 use partita_host::{Link, NodeId, ZoneId};
-use partita_kernel::Gather;
+use partita_kernel::{Gather, Time};
 use partita_load::Workload;
 
 use crate::analysis::flow::Flow;
@@ -266,6 +266,10 @@ fn clients(
     let mut clients = Vec::new();
     for ((name, client), zone) in written.iter().zip(zones) {
         let Some(client) = client else { continue };
+        if let Some(job) = client.batch.filter(|job| job.start >= Time::ZERO + layout.duration) {
+            let says = format!("the batch job starts at {}, but the load ends at {}", job.start, layout.duration);
+            problems.add(Problem::new(&name.place, says).help("lower its \"at\", or raise \"duration\""));
+        }
         let Some(targets) = layout.service(&client.calls, problems) else { continue };
         let service = services.iter().position(|(service, _)| service.value == client.calls.value);
         let mut replica = |name: &_| replica(name, client, &targets, layout, problems);

@@ -21,8 +21,10 @@ use crate::reader::input::{
 };
 use crate::reader::units;
 
+mod batch;
 mod transactions;
 
+pub(crate) use batch::{BATCH, BatchJob};
 use transactions::{element, value};
 
 /// A client as written: names are still names.
@@ -32,6 +34,7 @@ pub(crate) struct WrittenClient {
     pub(crate) zone: Option<Spanned<String>>,
     pub(crate) prefer: Option<Spanned<String>>,
     pub(crate) workload: Workload,
+    pub(crate) batch: Option<BatchJob>,
     /// The first target of each operation of its script, if it names one.
     pub(crate) asks: Vec<Option<Spanned<String>>>,
     pub(crate) timeout: Span,
@@ -127,6 +130,7 @@ pub(crate) fn client() -> Shape<WrittenClient> {
         let balance =
             fields.maybe("balance", "The choice of a replica behind `guards`; by default in turn.", balance());
         let (arrivals, operations, sessions) = (arrivals?, operations?, sessions?);
+        let batch = if let Some(ArrivalProcess::Batch(job)) = arrivals { Some(job) } else { None };
         let process = (arrivals, sessions.and_then(NonZeroU32::new));
         let (workload, asks) = workload(fields, process, operations, transactions?, keys?)?;
         let policy = Policy {
@@ -141,6 +145,7 @@ pub(crate) fn client() -> Shape<WrittenClient> {
             zone: zone?,
             prefer: prefer?,
             workload,
+            batch,
             asks,
             timeout: timeout?,
             answers: answers?,
@@ -240,16 +245,24 @@ fn workload(
         fields.refuse("operations", "at least one kind of operation needs a weight above 0");
         return None;
     };
+    let start = if let ArrivalProcess::Batch(job) = process { job.start } else { Time::ZERO };
     let arrivals = match process {
         ArrivalProcess::Open(rate, spacing) => Arrivals::Open { rate, spacing, sessions },
         ArrivalProcess::Closed(..) if sessions.is_some() => {
             fields.refuse("sessions", "a closed loop sets its own number of sessions");
             return None;
         }
+        ArrivalProcess::Batch(_) if sessions.is_some() => {
+            fields.refuse("sessions", "a batch job sets its own number of sessions: move this field into \"batch\"");
+            return None;
+        }
+        ArrivalProcess::Batch(job) => {
+            Arrivals::ClosedLoop { think: Sampler::constant(Span::ZERO), sessions: job.sessions }
+        }
         ArrivalProcess::Closed(think, sessions) => Arrivals::ClosedLoop { think, sessions },
     };
     let transactions = transactions.unwrap_or_default();
-    let generated = Generated { arrivals, operations, transactions, keys, start: Time::ZERO };
+    let generated = Generated { arrivals, operations, transactions, keys, start };
     Some((Workload::Generated(generated), Vec::new()))
 }
 
@@ -258,6 +271,7 @@ fn workload(
 enum ArrivalProcess {
     Open(Rate, Spacing),
     Closed(Sampler, NonZeroU32),
+    Batch(BatchJob),
 }
 
 fn arrivals() -> Vec<Kind<ArrivalProcess>> {
@@ -284,6 +298,11 @@ fn arrivals() -> Vec<Kind<ArrivalProcess>> {
                 let sessions = NonZeroU32::new(sessions?)?;
                 Some(ArrivalProcess::Closed(think?, sessions))
             }),
+        ),
+        kind(
+            BATCH,
+            "A job of a fixed number of operations: each session starts the next one when its last one has ended.",
+            object(batch::batch).map(ArrivalProcess::Batch),
         ),
     ]
 }

@@ -12,7 +12,7 @@ use partita_store::{Crashes, Tolerance};
 use crate::explaining::cause::{Explainer, Symptom};
 use crate::explaining::origin::origin;
 use crate::fields::chaos::{CHAOS, Chaos};
-use crate::fields::expectations::JudgedBy;
+use crate::fields::expectations::{BatchProgress, JudgedBy};
 use crate::fields::model::Scenario;
 use crate::judging::evidence::ServiceEvidence;
 use crate::judging::hops;
@@ -25,6 +25,7 @@ pub(crate) struct Finished<'a> {
     pub(crate) windows: &'a Windows,
     pub(crate) services: &'a [ServiceEvidence<'a>],
     pub(crate) figures: &'a [Figure],
+    pub(crate) batches: &'a [BatchProgress<'a>],
     pub(crate) faults: &'a [FaultReport],
     pub(crate) recovery: Option<&'a Recovery>,
     pub(crate) ended_early: Option<&'a End>,
@@ -36,9 +37,9 @@ pub(crate) struct Finished<'a> {
 /// Judges a run: every expectation, then whether the run came to its end, then whether every fault touched
 /// something.
 pub(crate) fn judge(scenario: &Scenario, finished: &Finished<'_>) -> Vec<Check> {
-    let Finished { recording, windows, figures, faults, ended_early, simulation, .. } = *finished;
+    let Finished { recording, windows, figures, faults, ended_early, simulation, batches, explainer, .. } = *finished;
     let mut checks = Vec::new();
-    let observed = ObservedRun { scenario, history: &recording.history, windows, figures, simulation };
+    let observed = ObservedRun { scenario, recording, windows, figures, simulation, batches, explainer };
     for clause in scenario.hypothesis.clauses() {
         let (phase, subject) = (clause.phase, clause.subject.as_ref().map(|subject| subject.value.as_str()));
         match &clause.what.judged_by {

@@ -5,25 +5,29 @@ use std::cell::OnceCell;
 use partita_call::refusal_counts;
 use partita_check::{Check, Figure, Subject, Windows};
 use partita_host::Simulation;
-use partita_load::History;
+use partita_load::Recording;
 
-use crate::fields::expectations::{Judge, Observations};
+use crate::explaining::cause::Explainer;
+use crate::fields::expectations::{BatchProgress, Judge, Observations};
 use crate::fields::hypothesis::Clause;
 use crate::fields::model::Scenario;
-use crate::running::load::Named;
+use crate::running::load::{LoadJudge, Named};
 
 /// The parts of a finished run that observations come from.
 pub(crate) struct ObservedRun<'a> {
     pub(crate) scenario: &'a Scenario,
-    pub(crate) history: &'a History,
+    pub(crate) recording: &'a Recording,
     pub(crate) windows: &'a Windows,
     pub(crate) figures: &'a [Figure],
     pub(crate) simulation: &'a Simulation,
+    pub(crate) batches: &'a [BatchProgress<'a>],
+    pub(crate) explainer: Option<&'a Explainer<'a>>,
 }
 
 impl ObservedRun<'_> {
     pub(crate) fn check(&self, Clause { phase, subject, what }: &Clause, judge: &dyn Judge) -> Check {
-        let Self { scenario, history: whole, windows, figures, simulation } = *self;
+        let Self { scenario, recording, windows, figures, simulation, batches, explainer } = *self;
+        let whole = &recording.history;
         let name = subject.as_ref().map(|subject| subject.value.as_str());
         let named = name.and_then(|name| Named::find(scenario, name));
         let subject = match (named, name) {
@@ -35,8 +39,21 @@ impl ObservedRun<'_> {
         let own = || named.map(|named| own.get_or_init(|| named.history(scenario, whole, simulation)));
         let history = || own().map_or(whole, |(history, _)| history);
         let counts = declared_counts(scenario);
-        let observations =
-            Observations { subject, phase: *phase, windows, history: &history, figures, counts: &counts };
+        let explain_batch = |job: &BatchProgress<'_>| {
+            let load = LoadJudge { scenario, recording, simulation, intervals: windows.of(*phase) };
+            let check = name.map_or(what.name.clone(), |name| format!("{}:{name}", what.name));
+            explainer?.explain_batch(check, job.client, load)
+        };
+        let observations = Observations {
+            subject,
+            phase: *phase,
+            windows,
+            history: &history,
+            figures,
+            counts: &counts,
+            batches,
+            explain_batch: &explain_batch,
+        };
         let mut check = judge.judge(&observations).into_check(&what.name, *phase, judge.expected());
         if !check.operations.is_empty() {
             check.operations.retain(|&operation| operation < history().operations.len());

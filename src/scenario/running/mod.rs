@@ -1,5 +1,6 @@
 //! One run of a scenario, from its deployment to its results.
 
+mod batches;
 pub(crate) mod choices;
 pub(crate) mod coverage;
 pub(crate) mod deploy;

@@ -6,6 +6,7 @@ use partita_fault::{Effect, Fault, LinkEffect, Plan, Start};
 use partita_host::{MessageDeed, MessageFault, NodeId, Request};
 use partita_load::ScriptedOperation;
 
+use crate::fields::clients::BATCH;
 use crate::fields::faults::explicit;
 use crate::fields::model::Scenario;
 use crate::fields::nemesis::Generator;
@@ -89,7 +90,7 @@ fn message_entry(fault: &Fault, name: &impl Fn(NodeId) -> String) -> Option<Valu
 }
 
 /// The resolved scenario of a run, with clients that follow a script: each of their operations, and the replica that they asked
-/// first.
+/// first. A batch job stays as it is, because the start of each item depends on the answers before it.
 #[must_use]
 pub fn scripted(run: &Run) -> Value {
     let mut scripted = run.resolved.clone();
@@ -97,7 +98,8 @@ pub fn scripted(run: &Run) -> Value {
         let script = run.recording.script(index);
         let script: Vec<_> = script.iter().map(|operation| script_entry(operation, run)).collect();
         let client = scripted["clients"].get_mut(name.as_str()).and_then(Value::as_object_mut);
-        if let Some(client) = client {
+        if let Some(client) = client.filter(|client| client.get("arrivals").is_none_or(|it| it.get(BATCH).is_none()))
+        {
             for replaced in ["arrivals", "keys", "sessions", "transactions"] {
                 client.remove(replaced);
             }

@@ -18,6 +18,7 @@ use crate::judging::evidence::ServiceEvidence;
 use crate::judging::judge::{Finished, incomplete, judge};
 use crate::judging::reach::Reach;
 use crate::judging::recovery::{Probing, freeze};
+use crate::running::batches;
 use crate::running::coverage::Covered;
 use crate::running::deploy::RunOptions;
 use crate::running::gauges::gauges;
@@ -162,6 +163,7 @@ impl<'a> ActiveRun<'a> {
             if let Some((guards, balance)) = &client.written.guarded {
                 load.guard_as_specified(client.node, Arc::clone(guards), balance.clone());
             }
+            client.written.batch.iter().for_each(|job| load.limit_operations(client.node, job.items));
         }
         let (mut plan, mut made) = (scenario.plan.clone(), Vec::new());
         let mut streams = Streams::new(seed);
@@ -434,7 +436,10 @@ impl<'a> ActiveRun<'a> {
             };
             figures.extend(service.figures(converged));
         }
+        let batches = batches::progress(scenario, &recording, simulated);
+        figures.extend(batches::figures(&batches));
         let finished = Finished {
+            batches: &batches,
             explainer: explainer.as_ref(),
             recording: &recording,
             windows: &windows,

@@ -1,4 +1,4 @@
-//! Settings with which services are operated: heartbeats, queues for dead letters, and zones.
+//! Settings with which services are operated: heartbeats, queues for dead letters, zones and batch jobs.
 //!
 //! They are added to a finished scenario, so they shift none of its other draws.
 
@@ -17,6 +17,13 @@ impl Generator {
                 self.maybe(&mut handler["from"], 40, "heartbeat", Self::heartbeat);
             }
         });
+        if self.percent(20) {
+            let mut job = file["clients"]["u0"].clone();
+            let (items, sessions) = (self.between(1, 100), self.between(1, 4));
+            job["arrivals"] =
+                json!({ "batch": { "items": items, "sessions": sessions, "at": self.time(500, 2_500) } });
+            file["clients"]["job"] = job;
+        }
         if self.percent(30) {
             self.zones(file);
         }

@@ -70,6 +70,20 @@ impl<'a> Explainer<'a> {
         Some(sentences.chain(sentences::one_kind(&wrong, all)).collect::<Vec<_>>().join(" "))
     }
 
+    /// The account of a batch job for the check with this name: why its items failed, or else where they spent their time.
+    pub(crate) fn explain_batch(&self, check: String, client: &str, load: LoadJudge<'a>) -> Option<String> {
+        let items = self.operations(|operation| self.history.clients[operation.client as usize] == client);
+        let failed = items.iter().filter(|(operation, _)| !operation.outcome.is_answered());
+        let causes = failed.map(|&(operation, root)| self.cause_of(root, &operation.request)).collect();
+        let account = Account { explainer: self, load, phase: Phase::Always };
+        if let Some((largest, sentences)) = account.of_failures(causes, FailureSubject::Requests("unanswered")) {
+            self.largest.borrow_mut().entry(check).or_insert(largest);
+            return Some(sentences);
+        }
+        let shares = self.time_shares(items.iter().map(|&(_, root)| root), |_| true).in_words(self)?;
+        Some(format!("The time of its items was spent {shares}."))
+    }
+
     /// The note on where the slowest answered requests spent their time; nothing if no service calls another.
     pub(crate) fn slowest(&self) -> Option<String> {
         let load = Time::ZERO + self.scenario.warm_up..Time::ZERO + self.scenario.duration;

@@ -2,13 +2,16 @@
 //!
 //! A new expectation is one file here with a `Kind<Descriptor>`, and a line in [`described`]. `figure.rs` is the example.
 
+mod completion;
 mod convert;
 mod descriptor;
 mod figure;
 mod observations;
 mod standard;
 
+pub(crate) use completion::COMPLETION_TIME;
 pub(crate) use descriptor::{Descriptor, JudgedBy, Needs, Scope};
+pub(crate) use observations::BatchProgress;
 pub use observations::{Assessment, Judge, Observations};
 pub(crate) use standard::{in_role, standard};
 
@@ -16,5 +19,5 @@ use crate::reader::input::Kind;
 
 /// The built-in expectations that have no variant of `partita_check::Expectation`.
 pub(crate) fn described() -> Vec<Kind<Descriptor>> {
-    vec![figure::kind()]
+    vec![figure::kind(), completion::kind()]
 }

@@ -1,6 +1,7 @@
 //! The interface between a run and the judge of an expectation.
 
 use partita_check::{Check, Class, Figure, Phase, Quantity, Subject, Verdict, Windows};
+use partita_kernel::{Span, Time};
 use partita_load::{History, Operation};
 
 /// An expectation of your own, with its settings. Add it with [`Registry::with_expectation`](crate::Registry::with_expectation).
@@ -25,6 +26,33 @@ pub struct Observations<'a> {
     pub(crate) figures: &'a [Figure],
     /// The counts that clients and services declare.
     pub(crate) counts: &'a [(Subject, &'a str)],
+    /// The batch jobs of all clients.
+    pub(crate) batches: &'a [BatchProgress<'a>],
+    /// Returns why the items of a job failed, or else where they spent their time, if the run has a record of its requests.
+    pub(crate) explain_batch: &'a dyn Fn(&BatchProgress<'_>) -> Option<String>,
+}
+
+/// What became of the items of a batch job. The warm-up counts too.
+pub(crate) struct BatchProgress<'a> {
+    pub(crate) client: &'a str,
+    pub(crate) items: u64,
+    pub(crate) start: Time,
+    /// The end of the load, from which no item starts.
+    pub(crate) stop: Time,
+    pub(crate) answered: u64,
+    /// The items that ended without an answer.
+    pub(crate) failed: u64,
+    /// The items that never started, because the client was down.
+    pub(crate) lost: u64,
+    /// The end of the last item that has started.
+    pub(crate) last_end: Time,
+}
+
+impl BatchProgress<'_> {
+    /// The time from the start to the last answer, if every item was answered.
+    pub(crate) fn completion_time(&self) -> Option<Span> {
+        (self.answered == self.items).then(|| self.last_end.since(self.start))
+    }
 }
 
 impl<'a> Observations<'a> {
@@ -98,6 +126,10 @@ impl Assessment {
     #[must_use]
     pub fn with_anomaly(self, anomaly: impl Into<String>) -> Self {
         Self { anomaly: Some(anomaly.into()), ..self }
+    }
+
+    pub(super) const fn verdict(&self) -> Verdict {
+        self.verdict
     }
 
     const fn new(verdict: Verdict, observed: String, explanation: String) -> Self {
