@@ -104,6 +104,7 @@ fn what_the_pages_quote_is_printed() {
         "docs/property-testing.md",
         "docs/sweeps.md",
         "docs/exploring.md",
+        "docs/health-checks.md",
     ] {
         let text = std::fs::read_to_string(root().join(page)).expect("the page");
         let folder = folder(page, &text);

@@ -162,6 +162,8 @@ schedules/late-store     holds         -       -                        cbebe791
 soak/quorum              holds         -       -                        48edaf91eac32331
 soak/raft                holds         -       -                        6bc0aadf0d960a07
 soak/transactional       holds         -       -                        6bb7503de67b0877
+systems/deep-health-checks refuted       availability availability:visitors    4163dbc9307d743f
+systems/shallow-health-checks holds         -       -                        9e3ec62766a60103
 transactions/aborted-read refuted       safety  read_committed           63ff11b5264b040b
 transactions/half-a-transaction refuted       safety  isolation                01e253923c879db2
 transactions/lost-update refuted       safety  isolation                109700f3e13573c3

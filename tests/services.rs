@@ -7,6 +7,7 @@ mod caches;
 mod causes;
 mod dead_letters;
 mod guards;
+mod health;
 mod hops;
 mod load;
 mod measures;

@@ -13,6 +13,7 @@ use partita_host::CallError;
 pub enum Reason {
     Redirected,
     NoReplicaServes,
+    NoReadyReplica,
     Unavailable,
     Unreachable,
     Overloaded,
@@ -34,9 +35,10 @@ pub enum Reason {
     Other(String),
 }
 
-const FIXED: [(Reason, &str); 12] = [
+const FIXED: [(Reason, &str); 13] = [
     (Reason::Redirected, "redirected"),
     (Reason::NoReplicaServes, "no replica serves"),
+    (Reason::NoReadyReplica, "no replica is ready"),
     (Reason::Unavailable, "the service is unavailable"),
     (Reason::Unreachable, "the service is unreachable"),
     (Reason::Overloaded, "the service is overloaded"),

@@ -30,7 +30,7 @@ impl Figure {
 }
 
 /// The figures that are times, besides latencies.
-const TIMES: [&str; 8] = [
+const TIMES: [&str; 9] = [
     "stale_by_at_most",
     "t_visibility_p999",
     "converged_after",
@@ -39,6 +39,7 @@ const TIMES: [&str; 8] = [
     "replica_time",
     "total_waiting_time",
     "completion_time",
+    "unready_time",
 ];
 
 /// What a figure speaks of.

@@ -164,6 +164,8 @@ pub(crate) const SCENARIOS: &[Bundled] = bundled![
     "patterns/scale-too-late",
     "patterns/scale-swings",
     "patterns/scale-steady",
+    "systems/deep-health-checks",
+    "systems/shallow-health-checks",
     "transactions/write-skew",
     "transactions/snapshot",
     "transactions/no-write-skew",

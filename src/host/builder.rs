@@ -319,6 +319,7 @@ impl Builder {
             nodes: self.states,
             parts: self.parts,
             calls: OpenCalls::default(),
+            probes: Default::default(),
             moment: CurrentEvent { node: NodeId(0), record: NO_RECORD, work: Span::ZERO, tag: Tag::Token },
             ended: None,
             census: Census::default(),

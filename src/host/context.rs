@@ -187,6 +187,9 @@ impl<'a, N: Node> Context<'a, N> {
 
     fn answer(&mut self, id: RequestId, reply: Reply, seen: Option<CausalContext>) {
         self.core.span_reply(id.call, self.me, &reply);
+        if id.call.is_probe() {
+            return self.core.answer_probe(id.call, &reply);
+        }
         self.core.measure_reply(id.call, &reply);
         self.core.calls.note_answered(id.call, self.core.agenda.now(), &reply);
         let body = Body::Call(self.core.posts.put(CallPacket::Answer { call: id.call, result: Ok(reply), seen }));

@@ -16,6 +16,7 @@ use crate::network::{Network, next_ordinal};
 use crate::point::Point;
 use crate::pool::Pool;
 use crate::processes::parts::{NodeParts, NodeState};
+use crate::processes::probes::OpenProbes;
 use crate::processes::run_queue::{Job, JobEnd};
 use crate::telemetry::measures::{Accumulators, KeyTable};
 use crate::telemetry::readings::Readings;
@@ -97,6 +98,7 @@ pub(crate) struct Core {
     pub(crate) nodes: Vec<NodeState>,
     pub(crate) parts: Vec<NodeParts>,
     pub(crate) calls: OpenCalls,
+    pub(crate) probes: OpenProbes,
     pub(crate) moment: CurrentEvent,
     pub(crate) ended: Option<End>,
     pub(crate) census: Census,
@@ -518,7 +520,7 @@ impl Core {
                     Task::Answer { cause, .. } => (Tag::Answer, *cause),
                     Task::Computed { cause, .. } => (Tag::WorkDone, *cause),
                     Task::Disk { cause, .. } => (Tag::Disk, *cause),
-                    Task::Timer { .. } => (Tag::Timer, NO_RECORD),
+                    Task::Timer { .. } | Task::Probe { .. } => (Tag::Timer, NO_RECORD),
                     Task::Start => (Tag::Start, NO_RECORD),
                     Task::GiveUp { .. } => (Tag::CallTimeout, NO_RECORD),
                     Task::Leave { .. } => (Tag::Request, NO_RECORD),

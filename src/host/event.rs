@@ -143,6 +143,9 @@ pub(crate) enum Task {
         cause: u64,
     },
     Start,
+    Probe {
+        id: CallId,
+    },
     /// A client gives a call up.
     GiveUp {
         call: CallId,
@@ -161,7 +164,7 @@ impl Task {
             Self::Start => class::START,
             Self::Disk { .. } => class::DISK,
             Self::Computed { .. } => class::WORK,
-            Self::Packet(_) | Self::Answer { .. } => class::DELIVERY,
+            Self::Packet(_) | Self::Answer { .. } | Self::Probe { .. } => class::DELIVERY,
             Self::Timer { .. } | Self::GiveUp { .. } => class::TIMER,
             Self::Leave { .. } => class::CLIENT,
         }

@@ -133,6 +133,7 @@ impl Simulation {
         core.parts.iter_mut().for_each(NodeParts::reset);
         core.nodes.iter_mut().zip(&core.parts).for_each(|(state, part)| state.is_plain = part.works_for_nothing());
         core.calls.clear();
+        core.probes = Default::default();
         core.streams.reset(seed);
         core.draws = CoreDraws::new(seed);
         core.chances.clear();
@@ -527,6 +528,7 @@ impl Simulation {
                 service.disk(core, node, operation, &result);
             }
             Task::Start => service.start(core, node),
+            Task::Probe { id } => self.dispatch_probe(node, id),
             Task::GiveUp { .. } | Task::Leave { .. } => unreachable!("clients are no services"),
         }
     }

@@ -77,6 +77,8 @@ struct Session {
     /// How often it was replaced after an unknown outcome.
     replaced: u32,
     running: Option<RunningOperation>,
+    /// Whether no replica was ready when its last attempt ended.
+    found_none_ready: bool,
     /// Operations that wait for this session.
     waiting: VecDeque<Planned>,
 }
@@ -278,7 +280,15 @@ impl Client {
             let driver = Driver::new(first, Arc::clone(&targets.listed), *policy);
             let id = *next_session;
             *next_session += 1;
-            Session { driver, id, began: 0, replaced: 0, running: None, waiting: VecDeque::new() }
+            Session {
+                driver,
+                id,
+                began: 0,
+                replaced: 0,
+                running: None,
+                found_none_ready: false,
+                waiting: VecDeque::new(),
+            }
         });
         session.driver.retarget(&targets.listed, first);
         session
@@ -384,7 +394,9 @@ impl Client {
         now: Time,
     ) -> Option<Reaction> {
         self.note_seen(place, seen_by_it.as_ref());
+        let found_none_ready = self.has_no_ready_replica();
         let session = self.sessions.get_mut(&place)?;
+        session.found_none_ready = found_none_ready;
         session.driver.retarget(&self.targets.listed, self.targets.first_of(place));
         let running = session.running.as_ref()?;
         let number = running.planned.number;
@@ -469,6 +481,22 @@ impl Client {
             self.targets.directory = directory.clone();
             self.relist();
         }
+    }
+
+    /// Whether health probes have left its service without a replica to call.
+    pub(super) fn has_no_ready_replica(&self) -> bool {
+        self.targets.directory.has_no_ready_replica(self.targets.all[0])
+    }
+
+    /// A retry that is due. If it was planned while no replica was ready, it goes to one that is ready now.
+    pub(super) fn redirect_if_stale(&mut self, place: u32, attempt: Attempt, directory: &Directory) -> Attempt {
+        self.refresh(directory);
+        let to = self.targets.if_listed(Some(attempt.to)).unwrap_or_else(|| self.targets.first_of(place));
+        let Some(session) = self.sessions.get_mut(&place).filter(|session| session.found_none_ready) else {
+            return attempt;
+        };
+        session.driver.turn_to(to);
+        Attempt { to, ..attempt }
     }
 
     fn relist(&mut self) {

@@ -7,7 +7,7 @@ use partita_call::{Attempt, Balance, BalanceSpec, Directive, Guard, Ticket};
 use partita_host::{
     Activity, CallError, CausalContext, GuardAccount, NodeId, Reply, Request, Simulation, SpanOutcome, class,
 };
-use partita_kernel::{Gather, Streams, Time};
+use partita_kernel::{Gather, Span, Streams, Time};
 
 use super::client::{Client, EndedOperation, Reaction};
 use super::operations::MOST_CLIENTS;
@@ -47,6 +47,9 @@ enum Due {
 
 /// Each pending instant has one token; all are the same, for what to do is looked up.
 const TOKEN: u64 = 0;
+
+/// The least time between the attempts of a session while no replica is ready. They fail at once, so a closed loop would stop the clock.
+const WAIT_FOR_REPLICA: Span = Span::from_millis(1);
 
 impl Load {
     /// The load of these clients, each with its place in the network, in the run of `seed`.
@@ -147,7 +150,10 @@ impl Load {
         };
         let ((_, client, _), due) = first.remove_entry();
         match due {
-            Due::Retry { session, attempt } => self.send(simulation, client, session, attempt),
+            Due::Retry { session, attempt } => {
+                let attempt = self.client(client).redirect_if_stale(session, attempt, simulation.client_directory());
+                self.send(simulation, client, session, attempt);
+            }
             Due::Arrival(planned) => {
                 let client_state = self.client(client);
                 client_state.refresh(simulation.client_directory());
@@ -191,12 +197,26 @@ impl Load {
         }
         // The lower half of a tag is the session.
         let session = tag as u32;
-        match self.client(client).react(session, result, seen, now) {
+        let reaction = self.client(client).react(session, result, seen, now);
+        self.react(simulation, (client, session), reaction, Span::ZERO);
+    }
+
+    /// Does what follows from the result of an attempt without guards. A retry waits at least `least_wait`.
+    fn react(
+        &mut self,
+        simulation: &mut Simulation,
+        (client, session): (u32, u32),
+        reaction: Option<Reaction>,
+        least_wait: Span,
+    ) {
+        let now = simulation.now();
+        match reaction {
             None => {}
-            Some(Reaction::Retry { after, attempt, .. }) if after.is_zero() => {
+            Some(Reaction::Retry { after, attempt, .. }) if after.max(least_wait).is_zero() => {
                 self.send(simulation, client, session, attempt);
             }
             Some(Reaction::Retry { number, after, attempt }) => {
+                let after = after.max(least_wait);
                 let state = self.client(client);
                 simulation.record_activity(state.node, state.span(session), Activity::Backoff(after));
                 self.due.insert((now + after, client, number), Due::Retry { session, attempt });
@@ -415,7 +435,13 @@ impl Load {
     }
 
     fn send(&mut self, simulation: &mut Simulation, client: u32, session: u32, attempt: Attempt) {
-        self.send_as(simulation, client, (session, session), attempt);
+        if !simulation.client_directory().has_no_ready_replica(attempt.to) {
+            return self.send_as(simulation, client, (session, session), attempt);
+        }
+        let state = self.client(client);
+        simulation.record_activity(state.node, state.span(session), Activity::NoReadyReplica { callee: attempt.to });
+        let reaction = state.react(session, Err(CallError::Refused), None, simulation.now());
+        self.react(simulation, (client, session), reaction, WAIT_FOR_REPLICA);
     }
 
     /// Sends what a session asks for; `tag` is the lower half of the call's tag.
@@ -433,7 +459,8 @@ impl Load {
     /// A session is idle: it runs what waits, and in a closed loop thinks.
     fn go_on(&mut self, simulation: &mut Simulation, client: u32, session: u32) {
         let now = simulation.now();
-        if let Some(planned) = self.client(client).plan.after_completion(now, session) {
+        let wait = if self.client(client).has_no_ready_replica() { WAIT_FOR_REPLICA } else { Span::ZERO };
+        if let Some(planned) = self.client(client).plan.after_completion(now + wait, session) {
             self.plan(simulation, client, planned);
         }
         if now < self.client(client).stop

@@ -162,6 +162,7 @@ fn deed(request: &Request, found: Option<&Value>) -> (&'static str, String) {
         Request::Take
         | Request::Acknowledge { .. }
         | Request::Extend { .. }
+        | Request::Probe { .. }
         | Request::Fill { .. }
         | Request::Forget { .. }
         | Request::Custom { .. } => ("custom", format!("{:?}", request.to_string())),

@@ -17,7 +17,7 @@ pub use cache::{Cache, CacheBeside, CacheBesideNode, CacheBesideTimer, CacheNode
 pub use circuits::CircuitState;
 pub use handler::{Aside, Deadlines, Handler, HandlerNode, HandlerStep, HandlerTimer, Work};
 #[doc(hidden)]
-pub use handler::{CallStep, HandlerSpec, HeartbeatSpec, StepSpec};
+pub use handler::{CallStep, HandlerSpec, HealthSpec, HeartbeatSpec, StepSpec};
 
 /// The place from which a replica calls a service; `None` if there is no such service.
 fn call_site<N: Node>(

@@ -1,5 +1,6 @@
 //! The description of a configured service, from which warnings, the call graph and explanations are derived.
 
+use crate::health::HealthChecks;
 use crate::protocol::{Dependency, Protocol};
 use crate::queue::QueueReplies;
 
@@ -27,6 +28,7 @@ pub struct Declaration {
     caches: Vec<String>,
     counts: Vec<String>,
     dead_letters_to: Option<String>,
+    health: Option<HealthChecks>,
 }
 
 /// The part that a service plays in a system.
@@ -169,6 +171,26 @@ impl Declaration {
     pub fn moving_dead_letters_to(mut self, queue: String) -> Self {
         self.calls.push(Dependency { service: queue.clone(), attempts: 1, patience: None, attempt: None });
         Self { dead_letters_to: Some(queue), ..self }
+    }
+
+    /// Its replicas answer [`Request::Probe`](partita_host::Request::Probe), and get these probes.
+    #[must_use]
+    pub fn with_health(self, health: Option<HealthChecks>) -> Self {
+        Self { health, ..self }
+    }
+
+    pub const fn health(&self) -> Option<&HealthChecks> {
+        self.health.as_ref()
+    }
+
+    /// The calls of its health probes, which are not among its other [calls](Self::calls).
+    pub fn probe_calls(&self) -> &[Dependency] {
+        self.health.as_ref().map_or(&[], |health| &health.calls)
+    }
+
+    /// Those without which it ends up with no replica to call.
+    pub fn probe_needs(&self) -> &[Dependency] {
+        self.health.as_ref().map_or(&[], |health| &health.needs)
     }
 
     pub fn dead_letters_to(&self) -> Option<&str> {

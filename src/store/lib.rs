@@ -7,6 +7,7 @@ mod declaration;
 mod disk_trials;
 #[cfg(test)]
 mod harness;
+mod health;
 mod log;
 mod majority_register;
 mod protocol;
@@ -17,6 +18,8 @@ mod single;
 mod transactional;
 
 pub use declaration::Declaration;
+#[doc(hidden)]
+pub use health::{HealthChecks, ProbeTiming};
 pub use majority_register::{MajorityRegister, MajorityRegisterNode, MajorityRegisterSafeguard};
 pub use protocol::{Crashes, Dependency, Promise, Protocol, RarePoint, Tolerance};
 pub use queue::{Queue, QueueNode, QueueOrder, QueueReplies, QueueTimer};

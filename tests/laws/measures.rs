@@ -1,7 +1,7 @@
 //! Figures, expectations and charts read the same measures, and these agree with what happened.
 
 use partita::check::{Phase, Quantity, Subject};
-use partita::host::{Exchange, NodeId, Reply, Tag};
+use partita::host::{Exchange, Key, NodeId, Reply, Tag};
 use partita::kernel::{Span, Time};
 use partita::scenario::Run;
 use serde_json::json;
@@ -90,6 +90,12 @@ fn busy_time_equals_the_work_that_was_done() {
         let mut file = healthy(file);
         for (_, service) in members(&mut file["services"]) {
             super::remove(service, &["host"]);
+            // A probe without work would take a core for no time.
+            each_with(service, "period", &mut |probe| {
+                probe["steps"].as_array_mut().expect("steps").insert(0, json!({ "work": 0 }));
+            });
+            // A killed process leaves its work unfinished.
+            each_with(service, "liveness", &mut |health| health["liveness"]["failure_threshold"] = json!(1_000));
             each_with(service, "work", &mut |step| step["work"] = json!(WORK.to_string()));
             // A computation that begins after its deadline is skipped, and has a record too.
             service.get_mut("handler").into_iter().for_each(|handler| handler["deadlines"] = json!("ignore"));
@@ -144,7 +150,9 @@ fn attempts_are_those_of_the_list_of_calls() {
         for (name, check) in names.iter().zip(&run.checks) {
             let is_replica = |node: NodeId| run.homes[node.0 as usize].service.as_ref() == Some(name);
             let is_poll = |call: &Exchange| {
-                call.asked.0.is_of_worker() || matches!(call.ended, Some((_, Ok(Reply::Message(_)))))
+                call.asked.0.is_of_worker()
+                    || call.asked.0.key() == Some(Key::PROBE)
+                    || matches!(call.ended, Some((_, Ok(Reply::Message(_)))))
             };
             let (mut firsts, mut sent, mut operations) = (std::collections::BTreeMap::new(), 0, 0);
             for (number, call) in

@@ -3,7 +3,7 @@
 use partita::host::{CallError, Request};
 use serde_json::json;
 
-use super::{assert_alike, for_all, healthy, members, remove, run, traced};
+use super::{assert_alike, each_with, for_all, healthy, members, remove, run, traced};
 
 #[test]
 fn scale_that_keeps_n_replicas_behaves_like_n_replicas() {
@@ -17,6 +17,11 @@ fn scale_that_keeps_n_replicas_behaves_like_n_replicas() {
         }
         for (_, service) in members(&mut fixed["services"]).filter(|(_, service)| service.get("scale").is_some()) {
             service["handler"]["replicas"] = service["scale"]["min"].clone();
+            let learn_after = service["scale"]["callers_learn_after"].clone();
+            service["handler"]
+                .get_mut("health")
+                .into_iter()
+                .for_each(|it| it["callers_learn_after"] = learn_after.clone());
             remove(service, &["scale"]);
         }
         assert_alike(&run(&scaled), &run(&fixed), &["most_replicas", "replica_time"]);
@@ -27,7 +32,9 @@ fn scale_that_keeps_n_replicas_behaves_like_n_replicas() {
 #[test]
 fn without_faults_scaling_breaks_no_call() {
     for_all(|file| {
-        let run = traced(&healthy(file));
+        let mut file = healthy(file);
+        each_with(&mut file, "liveness", &mut |health| health["liveness"] = json!({ "timeout": "1h" }));
+        let run = traced(&file);
         let scales = |node: partita::host::NodeId| {
             let service = run.homes[node.0 as usize].service.as_ref();
             service.is_some_and(|service| file["services"][service].get("scale").is_some())

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use partita::explore::shrink;
-use partita::host::{Request, SpanKind};
+use partita::host::{Key, Request, SpanKind};
 use partita::kernel::Span;
 use partita::load::Operation;
 use partita::scenario::{Registry, Run};
@@ -48,6 +48,7 @@ fn every_call_is_in_the_tree_of_its_request_or_is_background_work() {
                     let is_of_cache = file["services"][service].get("cache").is_some();
                     assert!(is_of_cache || matches!(request, Request::Take | Request::Extend { .. }), "{exchange:?}");
                 }
+                None if request.key() == Some(Key::PROBE) => {}
                 None => assert!(has_caches || request.key().is_none(), "{exchange:?}"),
             }
         }
@@ -123,6 +124,8 @@ fn a_planted_cause_is_named_and_no_other() {
         each_with(&mut file, "balance", &mut |owner| remove(owner, &["balance"]));
         // A service that scales would replace its crashed replicas.
         each_with(&mut file, "scale", &mut |service| remove(service, &["scale"]));
+        // Probes would notice the crash, and be a second cause.
+        each_with(&mut file, "health", &mut |handler| remove(handler, &["health"]));
         file["clients"] = json!({ "u0": file["clients"]["u0"] });
         remove(&mut file["clients"]["u0"], &["attempts", "attempt_timeout", "resend_writes"]);
         file["clients"]["u0"]["guards"] = json!([]);

@@ -135,7 +135,15 @@ impl Balancer {
         self.usable(now).into_iter().any(|index| self.replicas[index] == replica)
     }
 
+    /// Whether health probes have left the service without a replica to call.
+    pub(crate) fn has_no_ready_replica(&self) -> bool {
+        self.directory.has_no_ready_replica(self.service())
+    }
+
     fn usable(&self, now: Time) -> Vec<usize> {
+        if self.has_no_ready_replica() {
+            return Vec::new();
+        }
         self.outliers.as_ref().map_or_else(|| self.listed.clone(), |outliers| outliers.usable(&self.listed, now))
     }
 

@@ -23,10 +23,15 @@ impl CallSite {
             pinned: call.pinned,
         };
         let Some(chosen) = self.balancer.choose(query, now, draws) else {
-            self.directives.push_back(Directive::Refused { figure: crate::refusals::ALL_EJECTED });
-            let outcome = Conclusion::Failed(FailureKind::Unavailable, Reason::RefusedBy(GUARD.to_owned()));
-            self.activities
-                .push((ticket.call, Activity::Refused { guard: GUARD, callee: Some(self.balancer.service()) }));
+            let callee = self.balancer.service();
+            let (reason, activity) = if self.balancer.has_no_ready_replica() {
+                (Reason::NoReadyReplica, Activity::NoReadyReplica { callee })
+            } else {
+                self.directives.push_back(Directive::Refused { figure: crate::refusals::ALL_EJECTED });
+                (Reason::RefusedBy(GUARD.to_owned()), Activity::Refused { guard: GUARD, callee: Some(callee) })
+            };
+            self.activities.push((ticket.call, activity));
+            let outcome = Conclusion::Failed(FailureKind::Unavailable, reason);
             return self.work.push_back(Transition::Leave(ticket.call, parent, outcome));
         };
         // The balancer chooses even if the caller has, so that a replayed operation shifts no later choice.

@@ -24,6 +24,8 @@ struct DirectoryEntries {
     /// The zone of each node.
     zones: Arc<[u32]>,
     unlisted: NodeSet,
+    /// The replicas of the services whose health probes have left no replica to call.
+    none_ready: NodeSet,
     /// The rule of each service, with the numbers of its replicas.
     leader_rules: Vec<(Range<u32>, LeaderRule)>,
 }
@@ -33,10 +35,16 @@ impl Directory {
         Self(Arc::new(DirectoryEntries { names, zones, ..DirectoryEntries::default() }))
     }
 
-    /// Whether callers send requests to a replica. One that is parked, starting or draining is not listed; one that has crashed is.
+    /// Whether callers send requests to a replica. One that is parked, starting, unready or draining is not listed; one that has crashed is.
     #[must_use]
     pub fn is_listed(&self, replica: NodeId) -> bool {
         !self.0.unlisted.contains(replica)
+    }
+
+    /// Whether health probes have taken all replicas of the service of `replica` off the list, so that calls to it fail at once.
+    #[must_use]
+    pub fn has_no_ready_replica(&self, replica: NodeId) -> bool {
+        self.0.none_ready.contains(replica)
     }
 
     /// Whether two nodes are in the same zone.
@@ -65,7 +73,8 @@ impl Directory {
 
     /// Lists all replicas again.
     pub(crate) fn reset(&mut self) {
-        Arc::make_mut(&mut self.0).unlisted = NodeSet::default();
+        let entries = Arc::make_mut(&mut self.0);
+        (entries.unlisted, entries.none_ready) = Default::default();
     }
 }
 
@@ -112,6 +121,21 @@ impl Simulation {
             }
         }
         self.core.listed.insert(service.to_owned(), prefix);
+    }
+
+    /// As [`Self::list_replicas`], except that calls fail if the list is empty.
+    #[doc(hidden)]
+    pub fn list_ready_replicas(&mut self, service: &str, ready: &NodeSet) {
+        self.list_replicas(service, ready);
+        let replicas = self.replicas(service);
+        let none_ready = &mut Arc::make_mut(&mut self.core.directory.0).none_ready;
+        for replica in replicas {
+            if ready.is_empty() {
+                none_ready.insert(replica);
+            } else {
+                none_ready.remove(replica);
+            }
+        }
     }
 
     /// Lets callers know only the first replicas of a service, up to this number.

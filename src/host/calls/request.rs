@@ -10,6 +10,11 @@ use std::fmt;
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Key(pub u64);
 
+impl Key {
+    /// The object that health probes read. No client of a scenario can name it, and calls for it are in no history.
+    pub const PROBE: Self = Self(u64::MAX - 0x4ea1);
+}
+
 /// What an object holds. `Nil` is a value like any other and every object's first one.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
@@ -137,6 +142,11 @@ pub enum Request {
         /// The receipt of the [`QueuedRequest`].
         receipt: u64,
     },
+    /// A health probe of the node's own host. It passes if it is answered in time.
+    Probe {
+        /// Whether it is a liveness probe, and not a readiness probe.
+        is_liveness: bool,
+    },
 }
 
 /// The answer to a [`Request`]. It says whether the request took effect, certainly did not, or may have.
@@ -212,6 +222,7 @@ impl Request {
             Self::Take => "take",
             Self::Acknowledge { .. } => "acknowledge",
             Self::Extend { .. } => "extend",
+            Self::Probe { .. } => "probe",
             Self::Fill { .. } => "fill",
             Self::Forget { .. } => "forget",
             Self::Custom { name, .. } => name,
@@ -238,6 +249,7 @@ impl Request {
             | Self::Take
             | Self::Acknowledge { .. }
             | Self::Extend { .. }
+            | Self::Probe { .. }
             | Self::Custom { .. } => None,
         }
     }
@@ -329,6 +341,9 @@ impl fmt::Display for Value {
 impl fmt::Display for Request {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            Self::Probe { is_liveness: false } => f.write_str("readiness probe"),
+            Self::Probe { is_liveness: true } => f.write_str("liveness probe"),
+            Self::Read { key: Key::PROBE } => f.write_str("read for a health probe"),
             Self::Read { key } => write!(f, "read {key}"),
             Self::Write { key, value } => write!(f, "write {key} = {value}"),
             Self::CompareAndSet { key, expected, new } => {

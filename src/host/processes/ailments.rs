@@ -4,7 +4,7 @@
 //! handler sent does not leave. Its host lives, so the page cache keeps what was not synced, and a supervisor starts it
 //! again after a while.
 
-use partita_kernel::Span;
+use partita_kernel::{Span, Time};
 
 use crate::core::{CLIENT, Core, scale};
 use crate::event::{Event, class};
@@ -54,8 +54,8 @@ pub struct MemoryLimit {
     pub after: Span,
 }
 
-/// The holder of a process that has ended itself. It is no fault of the plan.
-const ITSELF: FaultId = FaultId(u64::MAX);
+/// The holder of a process that has ended itself, or has failed its liveness probe. It is no fault of the plan.
+pub(super) const ITSELF: FaultId = FaultId(u64::MAX);
 
 /// What faults do to a process now. All lists are in the order in which the faults began.
 #[derive(Clone, Debug, Default)]
@@ -64,6 +64,8 @@ pub(crate) struct Ailments {
     panics: Vec<Planted>,
     memory_limits: Vec<(FaultId, MemoryLimit)>,
     settings: Vec<(FaultId, u32)>,
+    /// When the last process started, and with which settings.
+    pub(super) last_start: (Time, u32),
     /// What the process says that it holds, in bytes.
     held: u64,
     /// How it will die when its handler ends, or at once if that has ended.
@@ -197,7 +199,9 @@ impl Core {
 
     /// With which of its service's settings a node's process starts now; counts it where a fault has chosen them.
     pub(crate) fn settings_at_start(&mut self, node: NodeId) -> u32 {
-        let Some(&(fault, settings)) = self.part(node).ails.settings.last() else { return 0 };
+        let changed = self.part(node).ails.settings.last().copied();
+        self.part(node).ails.last_start = (self.now(), changed.map_or(0, |(_, settings)| settings));
+        let Some((fault, settings)) = changed else { return 0 };
         self.touch(fault, Touch::Processes, 1);
         settings
     }

@@ -243,7 +243,12 @@ impl Simulation {
             }
             Task::GiveUp { call } => self.give_up(call),
             Task::Leave { to, body } => self.leave(client, to, body),
-            Task::Answer { .. } | Task::Timer { .. } | Task::Disk { .. } | Task::Computed { .. } | Task::Start => {}
+            Task::Answer { .. }
+            | Task::Timer { .. }
+            | Task::Disk { .. }
+            | Task::Computed { .. }
+            | Task::Start
+            | Task::Probe { .. } => {}
         }
     }
 

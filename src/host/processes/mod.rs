@@ -5,5 +5,6 @@ pub(crate) mod computations;
 pub(crate) mod life;
 pub(crate) mod parking;
 pub(crate) mod parts;
+pub(crate) mod probes;
 pub(crate) mod run_queue;
 pub(crate) mod uptime;

@@ -76,7 +76,7 @@ impl Touch {
     pub(crate) const fn of_task(task: &Task) -> Self {
         match task {
             Task::Packet(packet) => Self::of(packet.body),
-            Task::Answer { .. } | Task::Leave { .. } => Self::Requests,
+            Task::Answer { .. } | Task::Leave { .. } | Task::Probe { .. } => Self::Requests,
             Task::Timer { .. } | Task::GiveUp { .. } => Self::Timers,
             Task::Disk { .. } => Self::DiskOperations,
             Task::Computed { .. } => Self::Work,

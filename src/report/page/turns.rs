@@ -42,6 +42,12 @@ pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
             );
             format!("The circuit breaker of {node} {does}.")
         }
+        TurnEvent::Unready { of, count: 1 } => format!("One replica of {of} is unready."),
+        TurnEvent::Unready { of, count } => format!("{count} replicas of {of} are unready, the peak of the run."),
+        TurnEvent::Killed { of, times } => {
+            let often = if *times == 1 { String::new() } else { format!(", the first of {} times", count(*times)) };
+            format!("A failed liveness probe kills a process of {of}{often}.")
+        }
         TurnEvent::Burst { caller, callee, calls, usually } => {
             let within = duration(turn.to.since(turn.from));
             format!(

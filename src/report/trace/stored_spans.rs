@@ -115,6 +115,7 @@ fn outcome(span: &RequestSpan, guard: &str) -> String {
         SpanOutcome::Degraded => DEGRADED,
         SpanOutcome::Redirected => REDIRECTED,
         SpanOutcome::Overloaded => "overloaded",
+        SpanOutcome::Unavailable if span.kind == SpanKind::Failure => "no ready replica",
         SpanOutcome::Unavailable => "unavailable",
         SpanOutcome::Unsupported => "unsupported",
         SpanOutcome::NotUnderstood => "not understood",

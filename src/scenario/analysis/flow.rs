@@ -138,6 +138,22 @@ impl<'a> Flow<'a> {
         }
     }
 
+    /// Health probes that can never pass, because a service on their way has no reads.
+    pub(crate) fn find_refused_probes(&self, problems: &mut Problems) {
+        for (service, deployed) in self.written {
+            for call in deployed.iter().flat_map(|(what, ..)| what.declaration().probe_calls()) {
+                let read = Request::Read { key: Key::PROBE };
+                let Some(refuses) = self.refuses(&call.service, &read, &mut BTreeSet::new()) else { continue };
+                let says = format!(
+                    "a probe of {} sends a read, but {} has no such operation",
+                    quoted(&service.value),
+                    quoted(refuses)
+                );
+                problems.add(Problem::new(&service.place, says).help("leave this call out of `health`"));
+            }
+        }
+    }
+
     /// Calls with a cache that is none, or that stands in front of its store.
     pub(crate) fn find_wrong_caches(&self, problems: &mut Problems) {
         for (service, deployed) in self.written {

@@ -142,8 +142,23 @@ impl Scenario {
             indispensable,
             late: self.late_calls(&calls),
             multiplied: self.multiplied(&calls),
-            calls,
+            calls: self.with_probe_calls(calls),
         }
+    }
+
+    /// Adds the calls of health probes to services that their callers do not call otherwise.
+    fn with_probe_calls(&self, mut calls: Vec<Connection>) -> Vec<Connection> {
+        for service in &self.services {
+            for call in service.what.declaration().probe_calls() {
+                let (from, to) = (service.name.clone(), call.service.clone());
+                if !calls.iter().any(|known| known.from == from && known.to == to) {
+                    let is_refused = self.routes.place(&to).is_some_and(|to| refuses(&self.services[to], &from));
+                    let (attempts, longest, attempt) = (call.attempts, call.patience, call.attempt);
+                    calls.push(Connection { from, to, attempts, longest, attempt, is_refused });
+                }
+            }
+        }
+        calls
     }
 
     /// The probability that each client is served, by its name and the kind of request, if each replica is up with the probability
@@ -172,6 +187,7 @@ impl Scenario {
             if needed.insert(next) {
                 let names = self.services[next].what.needs_at_first(request).into_iter().map(|needs| needs.service);
                 open.extend(names.filter_map(|name| self.services.iter().position(|service| service.name == name)));
+                open.extend(self.needed_by_probes(next));
             }
         }
         needed
@@ -278,7 +294,8 @@ impl Scenario {
         }
         let needed_for = |gone: &NodeSet| {
             let live: NodeSet = (0..every_node + clients).map(NodeId).filter(|&node| !gone.contains(node)).collect();
-            let reachable = |node: NodeId| if gone.contains(node) { NodeSet::default() } else { live.clone() };
+            let live = self.left_by_probes(live, &replicas);
+            let reachable = |node: NodeId| if live.contains(node) { live.clone() } else { NodeSet::default() };
             let seen = Connections { scenario: self, replicas: &replicas, reachable: &reachable, at_first: true };
             let mut needed_for = Vec::new();
             for client in &self.clients {

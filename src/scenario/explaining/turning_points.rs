@@ -10,6 +10,7 @@ use partita_service::CircuitState;
 use partita_store::Declaration;
 
 use crate::fields::model::Scenario;
+use crate::running::gauges::{Gauge, RESTARTS, UNREADY_REPLICAS};
 use crate::running::outcome::Run;
 
 /// Into how many slices the load is cut, to compare one with another.
@@ -56,6 +57,10 @@ pub enum TurnEvent {
     Load { before: u64, now: u64 },
     /// The circuit breakers of a replica take on a state.
     Circuit { node: NodeId, state: CircuitState },
+    /// Probes have made the largest number of a service's replicas unready.
+    Unready { of: String, count: u64 },
+    /// A liveness probe kills a process of a service for the first of these times.
+    Killed { of: String, times: u64 },
     /// A cache does not have an object, and asks the service behind it several times before the first answer arrives.
     Herd { cache: String, behind: String, key: Key, calls: u64 },
     /// One service asks another more often in this stretch than usually.
@@ -110,6 +115,7 @@ impl Run {
             turns.extend(load(&slices));
         }
         turns.extend(self.circuits());
+        turns.extend(self.health());
         turns.extend(self.herd(scenario));
         turns.extend(self.burst());
         turns.extend(self.operation(|_, operation| !operation.outcome.is_answered(), TurnEvent::Unanswered));
@@ -185,6 +191,24 @@ impl Run {
             turns.push(Turn { from: at, to: at, change });
         }
         turns
+    }
+
+    /// The most unready replicas of each service, and its first restart.
+    fn health(&self) -> impl Iterator<Item = Turn> {
+        self.gauges.iter().filter_map(|Gauge { name, of, steps }| {
+            // A new replica is unready for no time if its first probe passes at once.
+            let ends = steps.iter().skip(1).map(|&(at, _)| at).chain([Time::MAX]);
+            let lasting = steps.iter().zip(ends).filter(|&(&(at, count), end)| count > 0 && at < end).map(|it| *it.0);
+            let (at, change) = match *name {
+                UNREADY_REPLICAS => {
+                    let (at, count) = lasting.reduce(|most, step| if step.1 > most.1 { step } else { most })?;
+                    (at, TurnEvent::Unready { of: of.clone(), count })
+                }
+                RESTARTS => (steps.get(1)?.0, TurnEvent::Killed { of: of.clone(), times: steps.last()?.1 }),
+                _ => return None,
+            };
+            Some(Turn { from: at, to: at, change })
+        })
     }
 
     /// The calls between services, with the names of both.

@@ -92,6 +92,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
     flow.find_circles(problems, &mut warnings);
     flow.find_wrong_caches(problems);
     flow.find_wrong_dead_letters(problems);
+    flow.find_refused_probes(problems);
     flow.find_idle(&mut warnings);
     for (name, client) in written_clients {
         let Some(client) = client else { continue };

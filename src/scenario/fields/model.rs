@@ -10,7 +10,7 @@ use partita_fault::Plan;
 use partita_host::{Limits, Link, NodeId, PrioritySettings, Simulation, ZoneId};
 use partita_kernel::{Span, Time};
 use partita_load::{ClientSettings, Load};
-use partita_store::Declaration;
+use partita_store::{Declaration, HealthChecks};
 
 use crate::analysis::routes::Routes;
 use crate::fields::chaos::Chaos;
@@ -107,6 +107,11 @@ impl ServiceSpec {
     /// Its settings at the start, then those that faults bring.
     pub(crate) fn versions(&self) -> impl Iterator<Item = &dyn Deployable> {
         std::iter::once(&self.what).chain(&self.others).map(|what| &**what)
+    }
+
+    /// The health checks of the first of its settings that have any.
+    pub(crate) fn health(&self) -> Option<&HealthChecks> {
+        self.versions().find_map(|what| what.declaration().health())
     }
 }
 
@@ -209,7 +214,8 @@ impl Scenario {
 
     /// Whether services call others.
     pub(crate) fn has_calls_between_services(&self) -> bool {
-        self.services.iter().any(|service| !service.what.declaration().calls().is_empty())
+        let calls = |what: &Declaration| !what.calls().is_empty() || !what.probe_calls().is_empty();
+        self.services.iter().any(|service| calls(service.what.declaration()))
     }
 
     /// The service that a client of a history calls: one of the scenario's clients, or behind them, in the order of

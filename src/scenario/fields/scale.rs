@@ -40,6 +40,10 @@ impl ScaleSpec {
             )
         } else if self.min > what.replicas() {
             format!("`min` is {}, but `replicas`, the maximum, is {}", self.min, what.replicas())
+        } else if what.declaration().health().is_some_and(|health| health.callers_learn_after.is_some()) {
+            format!(
+                "the callers of \"{name}\" have one list of its replicas: move `callers_learn_after` from `health` to `scale`"
+            )
         } else if matches!(self.target, Target::Messages(_)) && what.takes_from().is_none() {
             format!("\"{name}\" does not take its work from a queue, so it has no `messages`")
         } else {

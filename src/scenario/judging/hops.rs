@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_host::{CallError, Exchange, NodeId, NodeSet, Reply, Request, Simulation, Value};
+use partita_host::{CallError, Exchange, Key, NodeId, NodeSet, Reply, Request, Simulation, Value};
 use partita_kernel::{Gather, Time, permute, stable_hash};
 use partita_load::{History, Operation, Outcome};
 
@@ -94,11 +94,13 @@ fn attempts<'s>(
     })
 }
 
-/// The calls to the replicas of a service, by any caller.
+/// The calls to the replicas of a service, by any caller, without those of health probes.
 pub(crate) fn received<'s>(simulation: &'s Simulation, service: &str) -> impl Iterator<Item = &'s Exchange> + Clone {
     // The numbers of replicas follow each other.
     let (first, last) = (simulation.replicas(service).next(), simulation.replicas(service).last());
-    simulation.exchanges().iter().filter(move |exchange| (first..=last).contains(&Some(exchange.callee)))
+    simulation.exchanges().iter().filter(move |exchange| {
+        (first..=last).contains(&Some(exchange.callee)) && exchange.asked.0.key() != Some(Key::PROBE)
+    })
 }
 
 /// A history of clients together with the `calls` of services, and where the operations of the former stand in the history of the

@@ -81,9 +81,10 @@ impl Scenario {
         keeps_trace && self.is_about_calls() || self.needs_inner_histories() || self.judges_objects_behind_calls()
     }
 
-    /// Whether it has services that call others or scale, guards, or an expectation of load.
+    /// Whether it has services that call others, scale or have probes, guards, or an expectation of load.
     pub(crate) fn is_about_calls(&self) -> bool {
-        let scales = self.services.iter().any(|service| service.operated.scale.is_some());
+        let scales =
+            self.services.iter().any(|service| service.operated.scale.is_some() || service.health().is_some());
         let has_guards = self.clients.iter().any(|client| client.written.guarded.is_some());
         self.has_calls_between_services() || scales || has_guards || self.hypothesis.needs().load
     }

@@ -5,6 +5,12 @@ use partita_kernel::{Arrange, Time};
 
 use crate::fields::model::Scenario;
 
+/// The gauge of the replicas that are in service and not ready.
+pub(crate) const UNREADY_REPLICAS: &str = "unready_replicas";
+
+/// The gauge and the figure of the processes that liveness probes have killed.
+pub(crate) const RESTARTS: &str = "restarts";
+
 /// A value over time, of all replicas of a service together, or of a client.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]

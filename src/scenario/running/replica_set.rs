@@ -1,22 +1,26 @@
-//! The life cycle of the replicas of a service that scales: parked, starting, ready, draining, and parked again.
+//! The life cycle of the replicas of a service that scales or has health probes: parked, starting, ready or unready, draining, and parked
+//! again.
 //!
-//! A crash is separate from it: a replica that has crashed stays ready, and callers go on asking it. Callers know the replicas that were
-//! ready `callers_learn_after` ago.
+//! A crash is separate from it: a replica that has crashed stays ready until a probe notices, and callers go on asking it. Callers know the
+//! replicas that were ready `callers_learn_after` ago.
 
 use std::collections::VecDeque;
 
 use partita_host::{NodeId, NodeSet, Simulation, class};
 use partita_kernel::{Span, Time};
 
-use crate::fields::scale::ScaleSpec;
+use crate::fields::model::ServiceSpec;
 
-/// The token that wakes the services that scale.
+/// The token that wakes the sets of replicas and their autoscalers.
 pub(crate) const SCALE: u64 = 16;
 
 /// How long a draining replica runs at least after callers have learnt of its removal, and how often it is looked at from then on
 /// until it has finished its work.
 const LEAST_DRAIN: Span = Span::from_secs(30);
 const DRAIN_CHECK: Span = Span::from_secs(1);
+
+/// The default of `callers_learn_after` for a service without `scale`.
+const CALLERS_LEARN_AFTER: Span = Span::from_secs(1);
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum ReplicaStage {
@@ -25,7 +29,13 @@ enum ReplicaStage {
     Starting {
         ready_at: Time,
     },
+    /// It is in service since an instant, and callers took it for unready until another.
     Ready {
+        since: Time,
+        unready_until: Time,
+    },
+    /// It is in service, and has failed a probe or has not passed its first one.
+    Unready {
         since: Time,
     },
     Draining {
@@ -39,30 +49,39 @@ pub(crate) struct ReplicaSet {
     service: String,
     replicas: Vec<(NodeId, ReplicaStage)>,
     ready_after: Span,
-    callers_learn_after: Span,
+    pub(crate) callers_learn_after: Span,
+    /// Whether a new replica is unready until a probe says otherwise.
+    is_probed: bool,
+    lists_all_if_none: bool,
     /// The lists that callers are still to learn, each with its time.
     announcements: VecDeque<(Time, NodeSet)>,
     /// The number of ready replicas after each change.
     ready_counts: Vec<(Time, u32)>,
+    unready_counts: Vec<(Time, u32)>,
 }
 
 impl ReplicaSet {
-    /// The first `min` replicas are ready, and the others are parked.
-    pub(crate) fn new(service: &str, settings: &ScaleSpec, simulation: &mut Simulation) -> Self {
-        let stage = |index| {
-            if index < settings.min { ReplicaStage::Ready { since: Time::ZERO } } else { ReplicaStage::Parked }
-        };
-        let replicas: Vec<_> = simulation.replicas(service).zip((0..).map(stage)).collect();
-        replicas.iter().skip(settings.min as usize).for_each(|&(node, _)| simulation.park(node));
-        simulation.list(service, settings.min);
-        let ScaleSpec { ready_after, callers_learn_after, .. } = *settings;
+    /// The first `min` replicas are ready, and the others are parked. Without `scale` all are ready.
+    pub(crate) fn new(service: &ServiceSpec, simulation: &mut Simulation) -> Self {
+        let (scale, health) = (service.operated.scale.as_ref().map(|scale| &scale.value), service.health());
+        let min = scale.map_or(service.what.replicas(), |scale| scale.min);
+        let ready = ReplicaStage::Ready { since: Time::ZERO, unready_until: Time::ZERO };
+        let stage = |index| if index < min { ready } else { ReplicaStage::Parked };
+        let replicas: Vec<_> = simulation.replicas(&service.name).zip((0..).map(stage)).collect();
+        replicas.iter().skip(min as usize).for_each(|&(node, _)| simulation.park(node));
+        simulation.list(&service.name, min);
+        let callers_learn_after =
+            scale.map(|scale| scale.callers_learn_after).or_else(|| health?.callers_learn_after);
         Self {
-            service: service.to_owned(),
+            service: service.name.clone(),
             replicas,
-            ready_after,
-            callers_learn_after,
+            ready_after: scale.map_or(Span::ZERO, |scale| scale.ready_after),
+            callers_learn_after: callers_learn_after.unwrap_or(CALLERS_LEARN_AFTER),
+            is_probed: health.is_some(),
+            lists_all_if_none: health.is_some_and(|health| health.lists_all_if_none),
             announcements: VecDeque::new(),
-            ready_counts: vec![(Time::ZERO, settings.min)],
+            ready_counts: vec![(Time::ZERO, min)],
+            unready_counts: vec![(Time::ZERO, 0)],
         }
     }
 
@@ -71,27 +90,59 @@ impl ReplicaSet {
         self.replicas.iter().map(|&(node, _)| node)
     }
 
-    /// The ready replicas, each with the time since which it is ready.
-    pub(crate) fn ready(&self) -> impl Iterator<Item = (NodeId, Time)> + '_ {
+    /// The ready and the unready replicas, each with the time since which it is in service and the time until which callers took it
+    /// for unready.
+    pub(crate) fn in_service(&self) -> impl Iterator<Item = (NodeId, Time, Time)> + '_ {
         self.replicas.iter().filter_map(|&(node, stage)| match stage {
-            ReplicaStage::Ready { since } => Some((node, since)),
+            ReplicaStage::Ready { since, unready_until } => Some((node, since, unready_until)),
+            ReplicaStage::Unready { since } => Some((node, since, Time::MAX)),
             _ => None,
         })
+    }
+
+    /// Whether the replica with this index is ready; `None` if it is not in service.
+    pub(crate) fn readiness(&self, index: usize) -> Option<bool> {
+        match self.replicas[index].1 {
+            ReplicaStage::Ready { .. } => Some(true),
+            ReplicaStage::Unready { .. } => Some(false),
+            _ => None,
+        }
+    }
+
+    /// Makes a replica that is in service ready or unready. Returns whether that is a change.
+    pub(crate) fn set_readiness(&mut self, index: usize, is_ready: bool, simulation: &mut Simulation) -> bool {
+        let (now, stage) = (simulation.now(), &mut self.replicas[index].1);
+        *stage = match (*stage, is_ready) {
+            (ReplicaStage::Ready { since, .. }, false) => ReplicaStage::Unready { since },
+            (ReplicaStage::Unready { since }, true) => ReplicaStage::Ready { since, unready_until: now + self.callers_learn_after },
+            _ => return false,
+        };
+        self.announce(now);
+        simulation.schedule_token(now + self.callers_learn_after, class::CHECK, SCALE);
+        true
+    }
+
+    pub(crate) fn unready_counts(&self) -> &[(Time, u32)] {
+        &self.unready_counts
     }
 
     pub(crate) fn ready_counts(&self) -> &[(Time, u32)] {
         &self.ready_counts
     }
 
-    /// Makes the transitions and announcements that are due.
-    pub(crate) fn advance(&mut self, simulation: &mut Simulation) {
-        let (now, mut has_grown) = (simulation.now(), false);
-        for (node, stage) in &mut self.replicas {
+    /// Makes the transitions and announcements that are due. Returns the indices of the replicas that have come into service.
+    pub(crate) fn advance(&mut self, simulation: &mut Simulation) -> Vec<usize> {
+        let (now, mut started) = (simulation.now(), Vec::new());
+        for (index, (node, stage)) in self.replicas.iter_mut().enumerate() {
             match *stage {
                 ReplicaStage::Starting { ready_at } if ready_at <= now => {
                     simulation.unpark(*node);
                     simulation.set_draining(*node, false);
-                    (*stage, has_grown) = (ReplicaStage::Ready { since: now }, true);
+                    *stage = match self.is_probed {
+                        true => ReplicaStage::Unready { since: now },
+                        false => ReplicaStage::Ready { since: now, unready_until: Time::ZERO },
+                    };
+                    started.push(index);
                 }
                 ReplicaStage::Draining { check_at } if check_at <= now && simulation.has_work_in_progress(*node) => {
                     *stage = ReplicaStage::Draining { check_at: now + DRAIN_CHECK };
@@ -104,19 +155,24 @@ impl ReplicaSet {
                 _ => {}
             }
         }
-        if has_grown {
+        if !started.is_empty() {
             self.announce(now);
         }
         while let Some((_, listed)) = self.announcements.front().filter(|(at, _)| *at <= now) {
-            simulation.list_replicas(&self.service, listed);
+            simulation.list_ready_replicas(&self.service, listed);
             self.announcements.pop_front();
         }
+        started
     }
 
     fn announce(&mut self, now: Time) {
-        self.ready_counts.push((now, self.ready().count() as u32));
-        let ready = self.ready().map(|(node, _)| node).collect();
-        self.announcements.push_back((now + self.callers_learn_after, ready));
+        let all: NodeSet = self.in_service().map(|(node, ..)| node).collect();
+        let ready: NodeSet =
+            self.in_service().filter(|&(.., until)| until < Time::MAX).map(|(node, ..)| node).collect();
+        self.ready_counts.push((now, ready.len() as u32));
+        self.unready_counts.push((now, (all.len() - ready.len()) as u32));
+        let listed = if ready.is_empty() && self.lists_all_if_none { all } else { ready };
+        self.announcements.push_back((now + self.callers_learn_after, listed));
     }
 
     /// Starts more replicas, those with the lowest numbers first.
@@ -129,13 +185,14 @@ impl ReplicaSet {
         simulation.schedule_token(ready_at + self.callers_learn_after, class::CHECK, SCALE);
     }
 
-    /// Removes replicas in the order of Kubernetes: those that still start, then those that are down, then the newest.
+    /// Removes replicas in the order of Kubernetes: those that still start, then those that are unready or down, then the newest.
     pub(crate) fn remove(&mut self, count: u32, simulation: &mut Simulation) {
         let now = simulation.now();
         let check_at = now + self.callers_learn_after + LEAST_DRAIN;
         let rank = |(index, &(node, stage)): (usize, &(NodeId, ReplicaStage))| match stage {
             ReplicaStage::Starting { ready_at } => Some((2, ready_at, index)),
-            ReplicaStage::Ready { since } => Some((u8::from(!simulation.is_responsive(node)), since, index)),
+            ReplicaStage::Unready { since } => Some((1, since, index)),
+            ReplicaStage::Ready { since, .. } => Some((u8::from(!simulation.is_responsive(node)), since, index)),
             ReplicaStage::Parked | ReplicaStage::Draining { .. } => None,
         };
         let mut ranked: Vec<_> = self.replicas.iter().enumerate().filter_map(rank).collect();
@@ -150,4 +207,12 @@ impl ReplicaSet {
         simulation.schedule_token(check_at, class::CHECK, SCALE);
         simulation.schedule_token(now + self.callers_learn_after, class::CHECK, SCALE);
     }
+}
+
+/// The first changes of a number of replicas, as a list for a note.
+pub(crate) fn changes_in_words(changes: &[(Time, u32)]) -> String {
+    const LISTED: usize = 8;
+    let mut parts: Vec<_> = changes.iter().take(LISTED).map(|(at, count)| format!("{count} from {at}")).collect();
+    parts.extend((changes.len() > LISTED).then(|| format!("and {} more changes", changes.len() - LISTED)));
+    parts.join(", ")
 }

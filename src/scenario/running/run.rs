@@ -23,13 +23,14 @@ use crate::running::coverage::Covered;
 use crate::running::deploy::RunOptions;
 use crate::running::gauges::gauges;
 use crate::running::guard_uses::guard_uses;
+use crate::running::life_cycles::LifeCycles;
 use crate::running::load::LoadJudge;
 use crate::running::measures;
 use crate::running::memory::{self, Forecast};
 use crate::running::outcome::{Run, RunError};
+use crate::running::prober::PROBES;
 use crate::running::replica_set::SCALE;
 use crate::running::resolve;
-use crate::running::scaling::Scaling;
 use crate::running::settling::Settling;
 
 /// The tokens of this layer, in class [`class::CHECK`].
@@ -119,7 +120,7 @@ pub(crate) struct ActiveRun<'a> {
     recovery: Option<Recovery>,
     /// The replicas that have failed permanently.
     frozen: Vec<NodeId>,
-    scaling: Scaling,
+    life_cycles: LifeCycles,
     /// Why the load cannot fit into the memory limit, if that is known from the start.
     excess: Option<String>,
     /// Whether what only reports of this run read is to be found out, too.
@@ -190,7 +191,7 @@ impl<'a> ActiveRun<'a> {
         simulation.schedule_token(end, class::CHECK, END_OF_LOAD);
         injector.schedule(&mut simulation);
         load.schedule(&mut simulation);
-        let scaling = Scaling::begin(scenario, &mut simulation);
+        let life_cycles = LifeCycles::begin(scenario, &mut simulation);
         let reach = Reach::new(&simulation, scenario);
         Ok(Self {
             scenario,
@@ -206,7 +207,7 @@ impl<'a> ActiveRun<'a> {
             patience: scenario.patience(),
             recovery: None,
             frozen: Vec::new(),
-            scaling,
+            life_cycles,
             excess,
             is_reported: true,
         })
@@ -241,9 +242,10 @@ impl<'a> ActiveRun<'a> {
             }
             Step::Token { class: class::CHECK, token: SCALE } => {
                 let is_loaded = self.may_start(self.simulation.now());
-                self.scaling.wake(self.scenario, &mut self.simulation, is_loaded);
+                self.life_cycles.scale(self.scenario, &mut self.simulation, is_loaded);
                 self.reach.look(&self.simulation);
             }
+            Step::Token { class: class::CHECK, token: PROBES } => self.life_cycles.probe(&mut self.simulation),
             Step::Token { class: class::CHECK, .. } => {}
             Step::Token { class: class::CLIENT, .. } => {
                 let now = self.simulation.now();
@@ -391,7 +393,7 @@ impl<'a> ActiveRun<'a> {
             stage,
             recovery,
             frozen,
-            scaling,
+            life_cycles,
             excess,
             is_reported,
             ..
@@ -417,8 +419,10 @@ impl<'a> ActiveRun<'a> {
         let windows = Windows::new(warm_up, end, &lasted, scenario.hypothesis.within);
         let services = ServiceEvidence::of_all(scenario, history, &simulation);
         let names: Vec<_> = simulation.nodes().map(|node| simulation.name(node).to_owned()).collect();
-        let explainer =
-            spans.as_ref().map(|spans| Explainer::new(scenario, &simulation, (spans, history), &faults, &reach));
+        let explainer = spans.as_ref().map(|spans| {
+            Explainer::new(scenario, &simulation, (spans, history), &faults, &reach)
+                .with_health(life_cycles.health_logs(scenario))
+        });
         let metrics = Metrics::of(history, &windows, Phase::Always);
         let unavailable_by_design = reach.unavailable_by_design(scenario, history, simulated);
         let mut figures =
@@ -427,7 +431,7 @@ impl<'a> ActiveRun<'a> {
         let measured = LoadJudge { scenario, recording: &recording, simulation: &simulation, intervals };
         let replica_loads = measured.loads(&measured.nodes(None));
         figures.extend(measures::figures(&measured, &guards));
-        figures.extend(scaling.figures(scenario, simulated));
+        figures.extend(life_cycles.figures(scenario, simulated));
         let called = services.iter().filter(|service| service.is_called()).enumerate();
         for (place, service) in called.filter(|(_, service)| service.has_data()) {
             let converged = |replicas: &[_], agree| {
@@ -470,7 +474,7 @@ impl<'a> ActiveRun<'a> {
             notes.extend(crate::judging::judge::disk_notes(&simulation));
             notes.extend(crate::analysis::warnings::sentences(&scenario.warnings));
             notes.extend(crate::judging::judge::chaos_note(&faults));
-            notes.extend(scaling.notes(scenario));
+            notes.extend(life_cycles.notes(scenario));
             notes.extend(crate::fields::points::note(&simulation, &scenario.points));
             latency_note = explainer.as_ref().and_then(Explainer::slowest);
             notes.extend(latency_note.clone());
@@ -483,7 +487,7 @@ impl<'a> ActiveRun<'a> {
         let covered = Covered::by(scenario, &simulation, &homes, &faults);
         let keeps_records = !simulation.trace().records().is_empty();
         let gauges = if keeps_records {
-            [gauges(scenario, &simulation), scaling.gauges(scenario)].concat()
+            [gauges(scenario, &simulation), life_cycles.gauges(scenario)].concat()
         } else {
             Vec::new()
         };

@@ -5,7 +5,7 @@ use partita_host::EXPIRED_AT_WORK;
 use partita_store::Declaration;
 
 use super::node::EXPIRED_IN_LINE;
-use super::{CallStep, HandlerSpec, StepSpec};
+use super::{CallStep, HandlerSpec, HealthSpec, StepSpec};
 
 /// What every handler may count.
 const COUNTS: [&str; 6] = [
@@ -19,7 +19,10 @@ const COUNTS: [&str; 6] = [
 
 pub(super) fn declaration(handler: &HandlerSpec) -> Declaration {
     let steps = StepSpec::flattened(&handler.steps);
-    let mut declaration = Declaration::of(handler).router().counting(COUNTS);
+    let mut declaration = Declaration::of(handler)
+        .router()
+        .counting(COUNTS)
+        .with_health(handler.health.as_ref().map(HealthSpec::declared));
     for step in &steps {
         if let StepSpec::Call(call) = step {
             let CallStep { guards, balance, cache, .. } = &**call;

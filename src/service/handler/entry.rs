@@ -73,8 +73,10 @@ impl HandlerNode {
     /// Drops a request whose deadline has passed, and counts it under this name. For the guards at the entry it has timed out.
     pub(super) fn drop_expired(&mut self, number: u64, count: &'static str, cx: &mut Context<'_, Self>) {
         self.jobs.get(number).into_iter().for_each(|job| cx.record(job.span, Activity::Expired));
-        cx.reached(EXPIRED);
-        cx.count(count);
+        if !self.jobs.get(number).is_some_and(ActiveRequest::is_for_probe) {
+            cx.reached(EXPIRED);
+            cx.count(count);
+        }
         self.forget(number, Feedback::Failure(FailureKind::Timeout), cx);
     }
 
@@ -102,7 +104,7 @@ impl HandlerNode {
 
     /// Says how many requests are here, and how many of them wait at the entry.
     pub(super) fn measure(&self, cx: &mut Context<'_, Self>) {
-        cx.gauge(REQUESTS, self.jobs.len() as u64);
+        cx.gauge(REQUESTS, self.requests() as u64);
         cx.gauge(WAITING, self.entry.iter().map(|line| line.waiting() as u64).sum());
     }
 

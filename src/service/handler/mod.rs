@@ -10,6 +10,7 @@ mod declaration;
 mod dependencies;
 mod entry;
 mod frozen;
+mod health;
 mod heartbeat;
 mod node;
 mod program;
@@ -29,6 +30,7 @@ use super::circuits;
 pub use aside::Aside;
 use dependencies::{Wanted, all_answering, answering, gather};
 pub use frozen::{Handler, HandlerStep};
+pub use health::HealthSpec;
 pub use heartbeat::HeartbeatSpec;
 pub use node::{HandlerNode, HandlerTimer};
 use program::HandlerProgram;
@@ -63,7 +65,7 @@ impl Protocol for HandlerSpec {
     type Node = HandlerNode;
 
     fn node(&self, birth: Birth) -> HandlerNode {
-        HandlerNode::new(self, Arc::new(HandlerProgram::new(&self.steps)), birth)
+        HandlerNode::new(self, Arc::new(HandlerProgram::new(&self.steps).with_probes(self.health.as_ref())), birth)
     }
 
     fn declaration(&self) -> Declaration {

@@ -1,7 +1,7 @@
 //! A replica of a handler: its state, its events, and the end of a request. `entry.rs` admits a request, `strand.rs` runs its steps,
 //! `calls.rs` makes its calls.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use partita_call::{Balancer, CallSite, Feedback, GateLine, Permit, Ticket};
@@ -50,6 +50,8 @@ pub struct HandlerNode {
     /// How many requests and strands there were: both are numbered.
     begun: u64,
     pub(super) jobs: Table<u64, ActiveRequest>,
+    /// The jobs that are health probes of this replica.
+    pub(super) probes: BTreeSet<u64>,
     pub(super) strands: Table<u64, Strand>,
     pub(super) computing: Table<ComputationId, u64>,
     /// The strands that call, by place and by the number of the call there.
@@ -133,6 +135,7 @@ impl HandlerNode {
             replica: birth.replica,
             begun: 0,
             jobs: Table::new(),
+            probes: BTreeSet::new(),
             strands: Table::new(),
             computing: Table::new(),
             asked: Table::new(),
@@ -162,7 +165,7 @@ impl HandlerNode {
         cx: &mut Context<'_, Self>,
     ) {
         let Some(job) = self.jobs.get(number) else { return };
-        if job.expires <= cx.monotonic_now() {
+        if job.expires <= cx.monotonic_now() && !job.is_for_probe() {
             cx.reached(TOO_LATE);
             cx.count("answered_too_late");
         }
@@ -186,6 +189,7 @@ impl HandlerNode {
     pub(super) fn forget(&mut self, number: u64, feedback: Feedback, cx: &mut Context<'_, Self>) {
         let Some(job) = self.jobs.remove(number) else { return };
         cx.resume(job.span);
+        self.probes.remove(&number);
         cx.end_wait(number);
         self.measure(cx);
         if let Origin::Queue { heartbeats, .. } = job.origin {
@@ -244,6 +248,7 @@ impl Node for HandlerNode {
     }
 
     fn request(&mut self, id: RequestId, request: &Request, cx: &mut Context<'_, Self>) {
+        let probe = if let Request::Probe { is_liveness } = request { Some(*is_liveness) } else { None };
         let left = cx.time_left().unwrap_or(Span::MAX);
         let expires = cx.monotonic_now().saturating_add(left.as_nanos());
         let (request, terms) = (request.clone(), cx.terms().clone());
@@ -253,22 +258,23 @@ impl Node for HandlerNode {
             return cx.reply(id, Reply::NotDone(NotDone::Failed));
         }
         let trail = Trail { hops: passed.hops + 1, ..passed };
-        self.accept(
-            ActiveRequest {
-                origin,
-                span: id.into(),
-                request,
-                terms,
-                trail,
-                version,
-                expires,
-                wait_ends: Time::MAX,
-                permits: Vec::new(),
-                has_effect: false,
-                strands: Vec::new(),
-            },
-            cx,
-        );
+        let job = ActiveRequest {
+            origin,
+            span: id.into(),
+            request,
+            terms,
+            trail,
+            version,
+            expires,
+            wait_ends: Time::MAX,
+            permits: Vec::new(),
+            has_effect: false,
+            strands: Vec::new(),
+        };
+        match probe {
+            Some(is_liveness) => self.accept_probe(job, is_liveness, cx),
+            None => self.accept(job, cx),
+        }
     }
 
     fn answer(&mut self, call: CallId, result: Result<&Reply, CallError>, cx: &mut Context<'_, Self>) {
@@ -346,9 +352,9 @@ impl Node for HandlerNode {
         let jobs = if self.work.is_some() { self.jobs.sorted() } else { Vec::new() };
         let of_queue = jobs.iter().filter(|(_, job)| matches!(job.origin, Origin::Queue { .. }));
         of_queue.for_each(|(_, job)| view.captured(job.request.clone()));
-        if !self.jobs.is_empty() {
+        if self.requests() > 0 {
             let waiting: usize = self.entry.iter().map(GateLine::waiting).sum();
-            view.waits_for(format!("{} requests in progress and {waiting} in its queue", self.jobs.len() - waiting));
+            view.waits_for(format!("{} requests in progress and {waiting} in its queue", self.requests() - waiting));
         }
     }
 }

@@ -4,7 +4,7 @@ use partita_host::SwitchId;
 use partita_kernel::{Sampler, Span};
 
 use super::super::circuits::has_breaker;
-use super::{CallStep, StepSpec};
+use super::{CallStep, HealthSpec, StepSpec};
 
 /// An instruction. Unless it says otherwise, the next one follows.
 #[derive(Clone, Debug)]
@@ -36,6 +36,8 @@ pub(super) enum Instruction {
 pub(super) struct HandlerProgram {
     pub(super) instructions: Vec<Instruction>,
     pub(super) calls: Vec<CallStep>,
+    /// The first instruction of the readiness probe, and of the liveness probe.
+    pub(super) probe_starts: [usize; 2],
 }
 
 impl HandlerProgram {
@@ -44,6 +46,20 @@ impl HandlerProgram {
         program.add(steps);
         program.instructions.push(Instruction::Answer);
         program
+    }
+
+    /// Adds the instructions of health probes behind those of requests.
+    pub(super) fn with_probes(mut self, health: Option<&HealthSpec>) -> Self {
+        for (probe, steps) in health.iter().flat_map(|health| &health.steps).enumerate() {
+            self.probe_starts[probe] = self.instructions.len();
+            // Even a probe without work of its own needs its turn at a core.
+            if !matches!(steps.first(), Some(StepSpec::Work(_))) {
+                self.instructions.push(Instruction::Work(Sampler::constant(Span::ZERO)));
+            }
+            self.add(steps);
+            self.instructions.push(Instruction::Answer);
+        }
+        self
     }
 
     /// Whether a circuit breaker guards one of its calls.

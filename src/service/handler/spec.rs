@@ -8,7 +8,7 @@ use partita_call::{BalanceSpec, Guard};
 use partita_host::SwitchId;
 use partita_kernel::{Sampler, Span};
 
-use super::{Aside, Deadlines, HeartbeatSpec, Work};
+use super::{Aside, Deadlines, HealthSpec, HeartbeatSpec, Work};
 
 /// The settings of a handler. The fields that [`Handler`](super::Handler) has too mean the same.
 #[doc(hidden)]
@@ -20,6 +20,7 @@ pub struct HandlerSpec {
     pub steps: Vec<StepSpec>,
     pub work: Option<Work>,
     pub heartbeat: Option<HeartbeatSpec>,
+    pub health: Option<HealthSpec>,
 }
 
 /// A step. The variants that [`HandlerStep`](super::HandlerStep) has too mean the same.
@@ -70,7 +71,8 @@ impl StepSpec {
     }
 
     /// Returns these steps and all steps within them, in the order of the file.
-    pub(super) fn flattened(steps: &[Self]) -> Vec<&Self> {
+    #[must_use]
+    pub fn flattened(steps: &[Self]) -> Vec<&Self> {
         let with_inner =
             |step| std::iter::once(step).chain(Self::branches(step).into_iter().flat_map(Self::flattened));
         steps.iter().flat_map(with_inner).collect()

@@ -86,7 +86,7 @@ impl HandlerNode {
                 }
                 Instruction::Wait(span, each) => {
                     let alone = span.sample(&mut cx.chance(WAIT, job.terms.idempotency, place as u64));
-                    let span = alone + each.times(self.jobs.len() as u64);
+                    let span = alone + each.times((self.jobs.len() - self.probes.len()) as u64);
                     cx.record(job.span, Activity::Sleep(span));
                     cx.set_timer(HandlerTimer::Strand(number), span);
                     return;

@@ -1,4 +1,4 @@
-//! Settings with which services are operated: heartbeats, queues for dead letters, zones and batch jobs.
+//! Settings with which services are operated: heartbeats, queues for dead letters, zones, batch jobs and health probes.
 //!
 //! They are added to a finished scenario, so they shift none of its other draws.
 
@@ -24,9 +24,49 @@ impl Generator {
                 json!({ "batch": { "items": items, "sessions": sessions, "at": self.time(500, 2_500) } });
             file["clients"]["job"] = job;
         }
+        // A probe calls an earlier service.
+        let mut earlier = Vec::new();
+        for (name, service) in members(&mut file["services"]) {
+            let scales = service.get("scale").is_some();
+            if let Some(handler) = service.get_mut("handler") {
+                self.maybe(handler, 25, "health", |it| it.health(&earlier, scales));
+            }
+            earlier.extend(self.callable.contains(name).then(|| name.clone()));
+        }
         if self.percent(30) {
             self.zones(file);
         }
+    }
+
+    fn health(&mut self, callable: &[String], scales: bool) -> Json {
+        let (mut health, probes) = (json!({}), self.between(0, 3));
+        if probes > 0 {
+            health["readiness"] = self.probe(callable);
+            self.maybe(&mut health["readiness"], 30, "success_threshold", |_| 2);
+        }
+        if probes < 2 {
+            health["liveness"] = self.probe(callable);
+            self.maybe(&mut health["liveness"], 70, "backoff", |it| it.time(10, 500));
+        }
+        self.maybe(&mut health, 30, "if_none", |_| "all");
+        self.maybe(&mut health, if scales { 0 } else { 70 }, "callers_learn_after", |it| it.pick(&["0s", "100ms"]));
+        health
+    }
+
+    fn probe(&mut self, callable: &[String]) -> Json {
+        let mut steps = Vec::new();
+        if self.percent(30) {
+            steps.push(json!({ "work": self.distribution(1, 10) }));
+        }
+        if self.percent(60) {
+            steps.push(json!({ "call": self.pick(callable), "guards": self.guards() }));
+        }
+        let period = self.time(30 * self.seconds, 200 * self.seconds);
+        let mut probe = json!({
+            "period": period, "timeout": self.time(20, 1_000), "failure_threshold": self.between(1, 3), "steps": steps,
+        });
+        self.maybe(&mut probe, 40, "initial_delay", |it| it.time(100, 1_000));
+        probe
     }
 
     /// Two zones, and callers that prefer their own.

@@ -1,13 +1,14 @@
 //! Counts of calls, by caller and by callee. They replace a list of all calls wherever no inner history is judged.
 //!
 //! A call counts in the period in which it was made, and an operation in that of its first attempt. The polls and acknowledgements of
-//! workers do not count: a worker waits at a queue for as long as that is empty, which is no fault of the queue.
+//! workers do not count: a worker waits at a queue for as long as that is empty, which is no fault of the queue. Nor do the
+//! calls of health probes.
 
 use partita_kernel::{Span, Table, Time, stable_hash};
 
 use super::{Accumulators, KeyTable, TimeWindow};
 use crate::core::{CLIENT, Core};
-use crate::{CallError, CallId, IdempotencyKey, NodeId, NodeSet, Reply, ReplyTo, Request, Simulation, Terms};
+use crate::{CallError, CallId, IdempotencyKey, Key, NodeId, NodeSet, Reply, ReplyTo, Request, Simulation, Terms};
 
 /// What came of the calls that a node has made, or has been sent.
 #[doc(hidden)]
@@ -126,7 +127,7 @@ impl Core {
         (caller, callee): (NodeId, NodeId),
         (request, terms): &(Request, Terms),
     ) {
-        if self.measures.calls.is_none() || request.is_of_worker() {
+        if self.measures.calls.is_none() || request.is_of_worker() || request.key() == Some(Key::PROBE) {
             return;
         }
         let (period, made, key, is_read) = (self.period(), self.now(), terms.idempotency, request.is_read());

@@ -84,6 +84,11 @@ pub enum Activity {
     NotUnderstood,
     /// The deadline of the request has passed, and the node works for it no longer.
     Expired,
+    /// A call was not sent, because its service has no ready replica.
+    NoReadyReplica {
+        /// A replica of that service.
+        callee: NodeId,
+    },
 }
 
 /// The kinds of span.

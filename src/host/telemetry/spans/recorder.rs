@@ -19,6 +19,8 @@ pub(crate) struct SpanRecorder {
     operations: Vec<(u32, u64, u32)>,
     /// By the number of a call: its span, and that of its serving.
     calls: Vec<[u32; 2]>,
+    /// The serving of each health probe, which is the root of a tree.
+    probes: Table<CallId, u32>,
     /// The span that an event works for. It is void at any other event, so that plain messages need not reset it.
     current: Option<(u64, u32)>,
     computations: BTreeMap<(NodeId, ComputationId), u32>,
@@ -116,6 +118,9 @@ impl SpanRecorder {
     }
 
     fn of_call(&self, call: CallId) -> [u32; 2] {
+        if call.is_probe() {
+            return [NONE, self.probes.get(call).copied().unwrap_or(NONE)];
+        }
         self.calls.get(call.0 as usize).copied().unwrap_or([NONE; 2])
     }
 
@@ -179,6 +184,9 @@ impl SpanRecorder {
             Activity::Sleep(length) => (SpanKind::Sleep, (now, now + length), SpanOutcome::Done, None, None),
             Activity::Refused { guard, callee } => {
                 (SpanKind::Failure, instant, SpanOutcome::Refused, Some(guard), callee)
+            }
+            Activity::NoReadyReplica { callee } => {
+                (SpanKind::Failure, instant, SpanOutcome::Unavailable, None, Some(callee))
             }
             Activity::NotUnderstood => (SpanKind::Failure, instant, SpanOutcome::NotUnderstood, None, None),
             Activity::Expired => return self.close(parent, SpanOutcome::TimedOut, now).map_or((), |_| ()),
@@ -258,6 +266,26 @@ impl Core {
         let Some(spans) = &mut self.spans else { return };
         let serve = spans.open(SpanKind::Serve, spans.of_call(call)[0], (to, from), now);
         spans.calls.get_mut(call.0 as usize).into_iter().for_each(|[_, known]| *known = serve);
+    }
+
+    /// A host begins a health probe.
+    pub(crate) fn span_probe(&mut self, id: CallId, node: NodeId) {
+        let now = self.now();
+        let Some(spans) = &mut self.spans else { return };
+        let serve = spans.open(SpanKind::Serve, NONE, (node, node), now);
+        spans.probes.insert(id, serve);
+    }
+
+    /// A host stops waiting for a probe. Returns the index of its span.
+    pub(crate) fn span_probe_end(&mut self, id: CallId, has_reached_process: bool) -> Option<usize> {
+        let (now, spans) = (self.now(), self.spans.as_mut()?);
+        let [_, serve] = spans.of_call(id);
+        if let Some(&mut RequestSpan { node, start, .. }) = spans.close(serve, SpanOutcome::TimedOut, now)
+            && !has_reached_process
+        {
+            spans.add_time(SpanKind::HostWait, serve, node, (start, now));
+        }
+        Some(serve as usize)
     }
 
     /// A process begins to handle a request.

@@ -10,6 +10,7 @@ use partita_load::{History, Operation};
 
 use crate::fields::model::Scenario;
 use crate::judging::reach::Reach;
+use crate::running::health_log::HealthLog;
 
 /// The record of a finished run.
 pub(crate) struct Explainer<'a> {
@@ -19,6 +20,8 @@ pub(crate) struct Explainer<'a> {
     pub(super) history: &'a History,
     pub(super) faults: &'a [FaultReport],
     pub(super) reach: &'a Reach,
+    /// The record of the health probes of each service that has any.
+    health: Vec<Option<HealthLog<'a>>>,
     /// The service of each node.
     services: Vec<Option<usize>>,
     /// For each service, the periods without a leader.
@@ -47,10 +50,20 @@ impl<'a> Explainer<'a> {
             history,
             faults,
             reach,
+            health: Vec::new(),
             services,
             leaderless,
             largest: RefCell::default(),
         }
+    }
+
+    pub(crate) fn with_health(self, health: Vec<Option<HealthLog<'a>>>) -> Self {
+        Self { health, ..self }
+    }
+
+    /// The record of the probes of a node's service.
+    pub(super) fn health_of(&self, node: NodeId) -> Option<HealthLog<'a>> {
+        *self.health.get(self.service(node)?)?
     }
 
     pub(super) fn service(&self, node: NodeId) -> Option<usize> {

@@ -18,6 +18,10 @@ pub(super) enum CauseKind {
     /// The replica could reach only this number of replicas of its service, itself included.
     TooFewReplicas(usize),
     NoLeader,
+    /// Health probes had left the service without a replica to call.
+    NoReadyReplica,
+    /// The process was down or died, because it had failed its liveness probe.
+    Killed,
     RefusedAtEntry,
     /// By a guard of the caller.
     RefusedByGuard,
@@ -57,9 +61,18 @@ impl<'a> Explainer<'a> {
         loop {
             match self.search(next, request) {
                 SearchStep::Descend(span, until) => next = (span, until),
+                SearchStep::Found(cause) if self.was_killed(&cause) => {
+                    return Cause { kind: CauseKind::Killed, ..cause };
+                }
                 SearchStep::Found(cause) => return cause,
             }
         }
+    }
+
+    /// Whether a liveness probe, and no fault, had ended the process that a request needed.
+    fn was_killed(&self, &Cause { kind, node, name, from, to, .. }: &Cause<'a>) -> bool {
+        matches!((kind, name), (CauseKind::Died | CauseKind::Lost(CallLoss::Down), None))
+            && self.health_of(node).is_some_and(|log| log.kill_within(node, (from, to)).is_some())
     }
 
     pub(super) fn cause_at(
@@ -82,6 +95,7 @@ impl<'a> Explainer<'a> {
                 found(CauseKind::RefusedAtEntry, span.node)
             }
             (SpanKind::Failure, SpanOutcome::Refused) => found(CauseKind::RefusedByGuard, span.node),
+            (SpanKind::Failure, SpanOutcome::Unavailable) => found(CauseKind::NoReadyReplica, span.peer),
             (SpanKind::Operation, SpanOutcome::Open | SpanOutcome::Crashed) => {
                 found(CauseKind::Ended(span.outcome), span.node)
             }

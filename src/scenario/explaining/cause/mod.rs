@@ -8,6 +8,7 @@ mod explainer;
 mod failure;
 mod faults;
 mod guards;
+mod health;
 mod overload;
 mod replicas;
 mod sentences;

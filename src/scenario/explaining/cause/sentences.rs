@@ -30,8 +30,8 @@ pub(super) type Explanation = (String, String);
 pub(super) enum FailureSubject {
     /// Operations of clients, with an adjective.
     Requests(&'static str),
-    /// The failed calls that made a guard refuse or a caller wait, with the words that follow "call".
-    Calls(&'static str),
+    /// The failures behind another cause, such as the calls that made a guard refuse: their noun, and the words that follow it.
+    Behind(&'static str, &'static str),
 }
 
 /// The account of one check.
@@ -65,6 +65,15 @@ fn kind_behind(explanation: Option<&Explanation>) -> String {
     explanation.map_or(String::new(), |(kind, _)| format!(" behind: {kind}"))
 }
 
+/// The clause on the periods besides the longest one.
+fn shorter_gaps(count: usize) -> String {
+    match count {
+        0 => String::new(),
+        1 => ", and once more for less".to_owned(),
+        _ => format!(", and {count} more times for less"),
+    }
+}
+
 impl<'a> Account<'_, 'a> {
     /// The largest groups of failures with one cause, and the number of the others.
     pub(super) fn of_failures(&self, causes: Vec<Cause<'a>>, subject: FailureSubject) -> Option<Explanation> {
@@ -90,14 +99,14 @@ impl<'a> Account<'_, 'a> {
                 }
                 FailureSubject::Requests(_) if count == 1 => "Another request".to_owned(),
                 FailureSubject::Requests(_) => format!("Another {count} requests"),
-                FailureSubject::Calls(which) if total == 1 => format!("The one call {which}"),
-                FailureSubject::Calls(which) if count == total => format!("The {total} calls {which}"),
-                FailureSubject::Calls(which) => format!("{count} of the {total} calls {which}"),
+                FailureSubject::Behind(noun, which) if total == 1 => format!("The one {noun} {which}"),
+                FailureSubject::Behind(noun, which) if count == total => format!("The {total} {noun}s {which}"),
+                FailureSubject::Behind(noun, which) => format!("{count} of the {total} {noun}s {which}"),
             };
             sentences.push(format!("{counted} {}", self.predicate(group, subject)));
         }
         match total - told {
-            _ if matches!(subject, FailureSubject::Calls(_)) => {}
+            _ if matches!(subject, FailureSubject::Behind(..)) => {}
             0 => {}
             1 => sentences.push("One request had another cause.".to_owned()),
             others => sentences.push(format!("The other {others} requests had other causes.")),
@@ -109,8 +118,14 @@ impl<'a> Account<'_, 'a> {
     fn groups(&self, causes: &[Cause<'a>], by_service: bool) -> Vec<Vec<Cause<'a>>> {
         let mut groups = BTreeMap::<_, Vec<Cause<'a>>>::new();
         for cause in causes {
-            let is_of_service =
-                by_service || matches!(cause.kind, CauseKind::TooFewReplicas(_) | CauseKind::NoLeader);
+            let is_of_service = by_service
+                || matches!(
+                    cause.kind,
+                    CauseKind::TooFewReplicas(_)
+                        | CauseKind::NoLeader
+                        | CauseKind::NoReadyReplica
+                        | CauseKind::Killed
+                );
             let service = self.explainer.service(cause.node).filter(|_| is_of_service);
             // Losses by several faults are one group, and those without a fault another.
             let name = if let CauseKind::Lost(_) | CauseKind::Died = cause.kind {
@@ -144,6 +159,9 @@ impl<'a> Account<'_, 'a> {
                 self.kind_of_use(used, node, name) + &behind()
             }
             CauseKind::Slow(used) => self.kind_of_use(used, node, name),
+            CauseKind::NoReadyReplica | CauseKind::Killed => {
+                format!("{kind:?}{}", kind_behind(self.failed_probes(group, subject).as_ref()))
+            }
             CauseKind::RefusedAtEntry | CauseKind::RefusedByGuard => {
                 format!("{kind:?} {}{}", name.unwrap_or_default(), behind())
             }
@@ -173,6 +191,11 @@ impl<'a> Account<'_, 'a> {
             }
             CauseKind::TooFewReplicas(reached) => self.too_few_replicas(reached, group),
             CauseKind::NoLeader => self.no_leader(group),
+            CauseKind::NoReadyReplica => self.no_ready_replica(group) + &spaced(self.failed_probes(group, subject)),
+            CauseKind::Killed => {
+                let probes = spaced(self.failed_probes(group, subject));
+                format!("needed {who} when a failed liveness probe had killed the process.{probes}")
+            }
             CauseKind::RefusedAtEntry => match self.saturation(&nodes, &places_of(group)) {
                 Some(saturation) => format!("{were} turned away by {who}{saturation}"),
                 // `max_concurrent` is a bulkhead too.
@@ -291,11 +314,7 @@ impl<'a> Account<'_, 'a> {
         let Some(&&(start, end)) = gaps.iter().max_by_key(|(start, end)| end.since(*start)) else {
             return "found no leader.".to_owned();
         };
-        let others = match gaps.len() - 1 {
-            0 => String::new(),
-            1 => ", and once more for less".to_owned(),
-            others => format!(", and {others} more times for less"),
-        };
+        let others = shorter_gaps(gaps.len() - 1);
         let leader = self.explainer.leader_until(service, start);
         let deposing = self.active_at_any(leader.as_slice(), &[(start, start)], separates);
         let due_to = named(&deposing).map(|fault| format!(", due to {fault}")).unwrap_or_else(|| {
@@ -309,6 +328,21 @@ impl<'a> Account<'_, 'a> {
         });
         let since = if start == Time::ZERO { "the start".to_owned() } else { start.to_string() };
         format!("found no leader: \"{name}\" had none for {} from {since}{due_to}{others}.", end.since(start))
+    }
+
+    fn no_ready_replica(&self, group: &[Cause<'a>]) -> String {
+        let ((_, name, _), outages) = (self.service_of(group), self.explainer.outages(group));
+        let longest = outages.iter().max_by_key(|(start, end)| end.since(*start));
+        let when = longest.map_or(String::new(), |&(start, end)| {
+            format!(" for {} from {start}{}", end.since(start), shorter_gaps(outages.len() - 1))
+        });
+        format!("found no ready replica: \"{name}\" had none{when}.")
+    }
+
+    /// Why the probes failed that are behind a group of clients' requests.
+    fn failed_probes(&self, group: &[Cause<'a>], subject: FailureSubject) -> Option<Explanation> {
+        let causes = matches!(subject, FailureSubject::Requests(_)).then(|| self.explainer.probe_causes(group))?;
+        self.of_failures(causes, FailureSubject::Behind("probe", "that led to this"))
     }
 
     /// What made a use of time long, as far as the run shows it; it ends the sentence.
@@ -350,7 +384,7 @@ impl<'a> Account<'_, 'a> {
         let of_failures = |calls: &[usize], which| {
             let failed = calls.iter().filter(|&&call| explainer.is_failure_to_guard(call));
             let causes = failed.map(|&call| explainer.cause_of(call, group[0].request)).collect();
-            self.of_failures(causes, FailureSubject::Calls(which))
+            self.of_failures(causes, FailureSubject::Behind("call", which))
         };
         match group[0].name {
             Some("rate_limit") => None,
@@ -442,7 +476,10 @@ impl<'a> Account<'_, 'a> {
         }
         self.of_failures(
             causes,
-            FailureSubject::Calls(if used == TimeUse::LostCall { "without a reply" } else { "before a backoff" }),
+            FailureSubject::Behind(
+                "call",
+                if used == TimeUse::LostCall { "without a reply" } else { "before a backoff" },
+            ),
         )
     }
 }

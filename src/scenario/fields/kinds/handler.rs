@@ -4,6 +4,7 @@ use partita_call::{Bulkhead, Guard};
 use partita_kernel::Span;
 use partita_service::{Deadlines, HandlerSpec, HeartbeatSpec, Work};
 
+use super::health::health;
 use super::steps::steps;
 use crate::analysis::guard_remarks::of_line;
 use crate::fields::guards::{entry_guards, line};
@@ -45,6 +46,8 @@ pub(super) fn handler(fields: &mut Fields<'_>) -> Option<HandlerSpec> {
             object(work),
         ),
     );
+    let health =
+        fields.maybe("health", "The readiness and liveness probes of each replica; by default none.", object(health));
     let heartbeat = work.as_ref().and_then(|work| work.as_ref()?.1);
     let work = work.map(|work| work.map(|(work, _)| work));
     let (max_concurrent, max_waiting, line) = (max_concurrent?, max_waiting?, line?);
@@ -53,7 +56,14 @@ pub(super) fn handler(fields: &mut Fields<'_>) -> Option<HandlerSpec> {
             fields.refuse("max_waiting", "requests wait only if \"max_concurrent\" limits the concurrent requests");
             return None;
         }
-        return Some(HandlerSpec { guards: guards?, deadlines: deadlines?, steps: steps?, work: work?, heartbeat });
+        return Some(HandlerSpec {
+            guards: guards?,
+            deadlines: deadlines?,
+            steps: steps?,
+            work: work?,
+            health: health?,
+            heartbeat,
+        });
     };
     // What a worker has at once is limited already.
     let is_worker = !matches!(work, Some(None));
@@ -68,7 +78,7 @@ pub(super) fn handler(fields: &mut Fields<'_>) -> Option<HandlerSpec> {
         fields.check(|place, problems| problems.remark(Problem::new(place, says).help(help)));
     }
     let guards = guards?.iter().cloned().chain([Guard::Bulkhead(bulkhead)]).collect();
-    Some(HandlerSpec { guards, deadlines: deadlines?, steps: steps?, work: work?, heartbeat })
+    Some(HandlerSpec { guards, deadlines: deadlines?, steps: steps?, work: work?, health: health?, heartbeat })
 }
 
 fn work(fields: &mut Fields<'_>) -> Option<(Work, Option<HeartbeatSpec>)> {

@@ -2,6 +2,7 @@
 
 mod cache;
 mod handler;
+mod health;
 mod majority_register;
 mod queue;
 mod quorum;

@@ -1,0 +1,34 @@
+//! What follows from the calls of health probes before a run: a service depends on all that its probes need.
+
+use std::collections::BTreeMap;
+
+use partita_host::{Key, NodeId, NodeSet, Request};
+
+use crate::fields::model::Scenario;
+use crate::judging::reach::Connections;
+
+impl Scenario {
+    /// The services without which the probes of a service take all its replicas out.
+    pub(super) fn needed_by_probes(&self, service: usize) -> impl Iterator<Item = usize> {
+        let needs = self.services[service].what.declaration().probe_needs().iter();
+        needs.filter_map(|needed| self.routes.place(&needed.service))
+    }
+
+    /// The nodes that are left of the `live` ones, once probes have taken out the replicas that miss a dependency.
+    pub(super) fn left_by_probes(&self, mut live: NodeSet, replicas: &[Vec<NodeId>]) -> NodeSet {
+        loop {
+            let reachable = |node: NodeId| if live.contains(node) { live.clone() } else { NodeSet::default() };
+            let seen = Connections { scenario: self, replicas, reachable: &reachable, at_first: true };
+            let fails = |service: &usize| {
+                let Some(&replica) = replicas[*service].iter().find(|&&node| live.contains(node)) else {
+                    return false;
+                };
+                let read = Request::Read { key: Key::PROBE };
+                self.needed_by_probes(*service)
+                    .any(|needed| !seen.serves((replica, needed), &read, &mut BTreeMap::new()))
+            };
+            let Some(service) = (0..replicas.len()).find(fails) else { return live };
+            replicas[service].iter().for_each(|&node| _ = live.remove(node));
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! The `health` of a handler. Names and defaults are those of Kubernetes.
+
+use partita_service::{HealthSpec, StepSpec};
+use partita_store::{HealthChecks, ProbeTiming};
+
+use super::steps::steps;
+use crate::reader::input::{Fields, count, duration, object, one_of, positive_duration};
+
+/// The largest threshold.
+const MOST_IN_A_ROW: u32 = 1_000;
+
+pub(super) fn health(fields: &mut Fields<'_>) -> Option<HealthSpec> {
+    let readiness = fields.maybe(
+        "readiness",
+        "A probe whose failure takes a replica off its callers' list until it passes again.",
+        object(|fields| {
+            let probe = probe(fields);
+            let success_threshold = fields.optional(
+                "success_threshold",
+                "The number of successes in a row that make a replica ready.",
+                count(1..=MOST_IN_A_ROW),
+                1,
+            );
+            let (timing, steps) = probe?;
+            Some((ProbeTiming { success_threshold: success_threshold?, ..timing }, steps))
+        }),
+    );
+    let liveness = fields.maybe(
+        "liveness",
+        "A probe whose failure kills the process. It starts again after the host's `restart_after`.",
+        object(|fields| {
+            let probe = probe(fields);
+            let backoff = fields.optional(
+                "backoff",
+                "An additional wait before the second restart. It doubles with each further one, up to 5 minutes, until a \
+                 process has run for 10 minutes.",
+                duration(),
+                "10s",
+            );
+            Some((probe?, backoff?))
+        }),
+    );
+    let lists_all_if_none = fields.optional(
+        "if_none",
+        "What happens to a call if no replica is ready: it fails at once (`fail`), or it may go to any replica (`all`).",
+        one_of([("fail", false), ("all", true)]),
+        "fail",
+    );
+    let callers_learn_after = fields.maybe(
+        "callers_learn_after",
+        "The time until callers learn that a replica is ready or unready; by default 1s. A service with `scale` sets it there.",
+        duration(),
+    );
+    let ((readiness, ready_steps), (liveness, backoff)) = (readiness?.unzip(), liveness?.unzip());
+    let (liveness, live_steps) = liveness.unzip();
+    if readiness.is_none() && liveness.is_none() {
+        fields.refuse("readiness", "health checks need a probe: add \"readiness\": {} or \"liveness\": {}");
+        return None;
+    }
+    let checks = HealthChecks {
+        readiness,
+        liveness,
+        backoff: backoff.unwrap_or_default(),
+        callers_learn_after: callers_learn_after?,
+        lists_all_if_none: lists_all_if_none?,
+        calls: Vec::new(),
+        needs: Vec::new(),
+    };
+    Some(HealthSpec { checks, steps: [ready_steps, live_steps].map(Option::unwrap_or_default) })
+}
+
+/// The settings that both probes have.
+fn probe(fields: &mut Fields<'_>) -> Option<(ProbeTiming, Vec<StepSpec>)> {
+    let initial_delay = fields.optional(
+        "initial_delay",
+        "The time from the start of a process to its first probe.",
+        duration(),
+        "0s",
+    );
+    let period = fields.optional("period", "The interval between probes.", positive_duration(), "10s");
+    let timeout = fields.optional("timeout", "The time after which a probe has failed.", positive_duration(), "1s");
+    let failure_threshold = fields.optional(
+        "failure_threshold",
+        "The number of failures in a row after which the host acts.",
+        count(1..=MOST_IN_A_ROW),
+        3,
+    );
+    let steps = fields.optional(
+        "steps",
+        "The work of a probe; a `call` sends a read that is in no history. Without steps it only waits for a core.",
+        steps(),
+        serde_json::json!([]),
+    )?;
+    if let Some(setting) = StepSpec::flattened(&steps).into_iter().find_map(unfit_for_probe) {
+        fields.refuse("steps", format!("a probe only works, waits and reads, so its steps cannot have `{setting}`"));
+        return None;
+    }
+    let timing = ProbeTiming {
+        initial_delay: initial_delay?,
+        period: period?,
+        timeout: timeout?,
+        failure_threshold: failure_threshold?,
+        success_threshold: 1,
+    };
+    Some((timing, steps))
+}
+
+/// The name of the step or of its setting that makes sense only for a request.
+fn unfit_for_probe(step: &StepSpec) -> Option<&'static str> {
+    match step {
+        StepSpec::Call(call) if call.cache.is_some() => Some("cache"),
+        StepSpec::ByKind { .. } => Some("by_request"),
+        StepSpec::Understands(_) => Some("understands"),
+        _ => None,
+    }
+}

@@ -1,0 +1,58 @@
+//! Health probes at a handler. A probe passes no guard at the entry, waits for a core, and runs its own steps for a read of
+//! [`Key::PROBE`].
+
+#![allow(missing_docs, reason = "hidden from users")]
+
+use partita_host::{Context, Key, Request};
+use partita_store::{HealthChecks, Protocol};
+
+use super::node::{ActiveRequest, HandlerNode};
+use super::{HandlerSpec, StepSpec};
+
+/// The request for which the steps of a probe run.
+const PROBE_READ: Request = Request::Read { key: Key::PROBE };
+
+/// The health checks of a handler.
+#[doc(hidden)]
+#[derive(Clone, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
+pub struct HealthSpec {
+    /// Its `calls` and `needs` follow from the steps, and are empty here.
+    pub checks: HealthChecks,
+    /// The steps of the readiness probe, and of the liveness probe.
+    pub steps: [Vec<StepSpec>; 2],
+}
+
+impl HealthSpec {
+    /// The checks with the calls of their steps.
+    pub(super) fn declared(&self) -> HealthChecks {
+        let [readiness, liveness] = self.steps.clone().map(|steps| HandlerSpec { steps, ..HandlerSpec::default() });
+        let mut needs = liveness.needs_at_first(&PROBE_READ);
+        if !self.checks.lists_all_if_none {
+            needs.extend(readiness.needs_at_first(&PROBE_READ));
+        }
+        HealthChecks { calls: [readiness.calls(), liveness.calls()].concat(), needs, ..self.checks.clone() }
+    }
+}
+
+impl ActiveRequest {
+    /// Whether it is a probe of this replica, or a call of another service's probe.
+    pub(super) fn is_for_probe(&self) -> bool {
+        self.request == PROBE_READ
+    }
+}
+
+impl HandlerNode {
+    pub(super) fn accept_probe(&mut self, job: ActiveRequest, is_liveness: bool, cx: &mut Context<'_, Self>) {
+        let number = self.number();
+        self.probes.insert(number);
+        self.jobs.insert(number, ActiveRequest { request: PROBE_READ, ..job });
+        let strand = self.begin(number, None, self.program.probe_starts[usize::from(is_liveness)]);
+        self.go_on(strand, cx);
+    }
+
+    /// The number of requests and messages here, without the probes of this replica.
+    pub(super) fn requests(&self) -> usize {
+        self.jobs.len() - self.probes.len()
+    }
+}

@@ -1,0 +1,37 @@
+//! The health checks that a service declares. The scenario's driver carries them out.
+
+#![allow(missing_docs, reason = "hidden from users")]
+
+use partita_kernel::Span;
+
+use crate::protocol::Dependency;
+
+/// The health checks of a service.
+#[doc(hidden)]
+#[derive(Clone, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
+pub struct HealthChecks {
+    pub readiness: Option<ProbeTiming>,
+    pub liveness: Option<ProbeTiming>,
+    /// The wait before the second restart in a row. It doubles with each further one.
+    pub backoff: Span,
+    pub callers_learn_after: Option<Span>,
+    /// Whether callers use all replicas if none is ready.
+    pub lists_all_if_none: bool,
+    /// The calls of all probes.
+    pub calls: Vec<Dependency>,
+    /// Those without which the service ends up with no replica to call.
+    pub needs: Vec<Dependency>,
+}
+
+/// When a probe is made, and how many results in a row count.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
+pub struct ProbeTiming {
+    pub initial_delay: Span,
+    pub period: Span,
+    pub timeout: Span,
+    pub failure_threshold: u32,
+    pub success_threshold: u32,
+}
