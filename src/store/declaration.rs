@@ -1,5 +1,7 @@
 //! The description of a configured service, from which warnings, the call graph and explanations are derived.
 
+use partita_kernel::Span;
+
 use crate::health::HealthChecks;
 use crate::protocol::{Dependency, Protocol};
 use crate::queue::QueueReplies;
@@ -29,6 +31,9 @@ pub struct Declaration {
     counts: Vec<String>,
     dead_letters_to: Option<String>,
     health: Option<HealthChecks>,
+    visibility_timeout: Option<Span>,
+    heartbeat: Option<Span>,
+    prefers_zone: bool,
 }
 
 /// The part that a service plays in a system.
@@ -177,6 +182,36 @@ impl Declaration {
     #[must_use]
     pub fn with_health(self, health: Option<HealthChecks>) -> Self {
         Self { health, ..self }
+    }
+
+    /// As a queue, it gives a message out again after this time.
+    #[must_use]
+    pub fn with_visibility_timeout(self, timeout: Span) -> Self {
+        Self { visibility_timeout: Some(timeout), ..self }
+    }
+
+    pub const fn visibility_timeout(&self) -> Option<Span> {
+        self.visibility_timeout
+    }
+
+    /// As a worker, it restarts that timeout at this interval.
+    #[must_use]
+    pub fn with_heartbeat(self, heartbeat: Option<Span>) -> Self {
+        Self { heartbeat, ..self }
+    }
+
+    pub const fn heartbeat(&self) -> Option<Span> {
+        self.heartbeat
+    }
+
+    /// Adds a call that may prefer the caller's zone.
+    #[must_use]
+    pub fn preferring_zone(self, prefers_zone: bool) -> Self {
+        Self { prefers_zone: self.prefers_zone || prefers_zone, ..self }
+    }
+
+    pub const fn prefers_zone(&self) -> bool {
+        self.prefers_zone
     }
 
     pub const fn health(&self) -> Option<&HealthChecks> {

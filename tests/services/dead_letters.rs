@@ -58,6 +58,17 @@ fn heartbeats_and_the_acknowledgement_find_the_next_leader() {
     }
 }
 
+#[test]
+fn a_heartbeat_that_can_have_no_effect_gets_a_warning() {
+    let said = |from: Json| {
+        let services = json!({ "api": { "queue": {} }, "w": { "handler": { "from": from, "steps": [] } } });
+        warnings(&services, &json!({ "clients": { "operations": { "write": 1 } } })).concat()
+    };
+    assert_eq!(said(json!({ "queue": "api", "heartbeat": "10s" })), "");
+    assert!(said(json!({ "queue": "api", "heartbeat": "30s" })).ends_with("its message is back after 30s"));
+    assert!(said(json!({ "queue": "api", "heartbeat": "10s", "acknowledge": "before" })).contains("has no effect"));
+}
+
 /// A queue whose workers fail every message, and a queue for its dead letters, whose workers write to `db`.
 fn poisoned(replicas: u32, replies: &str) -> Json {
     let broken = json!({ "call": "old", "version": 1 });

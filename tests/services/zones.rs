@@ -3,7 +3,7 @@
 use partita::scenario::Run;
 use serde_json::{Value as Json, json};
 
-use super::{asked, traced, unanswered};
+use super::{asked, traced, unanswered, warnings};
 
 /// 100 reads a second from zone `b`. Replicas 1 and 3 of `api` are there, and so is `front`.
 fn in_two_zones(services: Json, client: Json, faults: Json) -> Run {
@@ -61,4 +61,15 @@ fn a_known_leader_comes_before_the_zone() {
     let faults = json!([{ "crash": { "where": ["api-1"], "at": "0s", "for": "1s" } }]);
     let asked = asked(&in_two_zones(services, json!({ "balance": near() }), faults), "api", 2..4);
     assert_eq!((asked[1], asked[0] + asked[2]), (0, 200));
+}
+
+#[test]
+fn a_preference_without_zones_gets_a_warning() {
+    let front = json!({ "handler": { "steps": [{ "call": "api", "balance": near() }] } });
+    let clients = json!({ "clients": { "guards": [], "balance": near() } });
+    let expected = ["front", "c"]
+        .map(|name| format!("`prefer_zone` of \"{name}\" has no effect, because there is only one zone"));
+    let mut said = warnings(&json!({ "api": api(), "front": front }), &clients);
+    said.sort_unstable_by(|one, other| other.cmp(one));
+    assert_eq!(said, expected);
 }

@@ -15,7 +15,7 @@ const EXPECTED = [
     [/\/(zones|placement\/[^/]+)\/\d+ |\/zone /, ['zone']],
     [/\/callers\/\d+ /, ['client', 'service']],
     [/\/switch\/name |\/if\/switch /, ['switch']],
-    [/\/from\/queue |\/handler\/from /, ['queue']],
+    [/\/from\/queue |\/handler\/from |\/dead_letters_to /, ['queue']],
     [/\/cache(\/service)? /, ['cache']],
     [/^\/clients\/.* The replica|\/taken_by /, ['replica']],
     [/\/surge\/where\/\d+ /, ['client']],

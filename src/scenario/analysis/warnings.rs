@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 
 use partita_store::Tolerance;
 
+use crate::fields::clients::WrittenClient;
 use crate::fields::model::Scenario;
 use crate::fields::written::Deployed;
 use crate::reader::input::Spanned;
@@ -36,6 +37,40 @@ pub(crate) fn without_zones<'a>(
         resolved["clients"][name]["zone"] = json!(first);
         let says = format!("no zone is given for the client {}: it is in {lives}", quoted(name));
         warnings.add(Problem::new(&client.place, says).help(format!("add \"zone\": {}", quoted(first))));
+    }
+}
+
+/// Callers that prefer their zone in a scenario with only one.
+pub(crate) fn preferring_the_only_zone(
+    services: &[(Spanned<String>, Option<Deployed>)],
+    clients: &[(Spanned<String>, Option<WrittenClient>)],
+    warnings: &mut Problems,
+) {
+    let services =
+        services.iter().filter_map(|(name, it)| it.as_ref()?.0.declaration().prefers_zone().then_some(name));
+    let clients =
+        clients.iter().filter_map(|(name, it)| it.as_ref()?.guarded.as_ref()?.1.prefers_zone.then_some(name));
+    for caller in services.chain(clients) {
+        let says =
+            format!("`prefer_zone` of {} has no effect, because there is only one zone", quoted(&caller.value));
+        warnings.add(Problem::new(&caller.place, says).help("add \"zones\" and a \"placement\" to \"hosts\""));
+    }
+}
+
+/// Workers whose first heartbeat comes when their message is visible again.
+pub(crate) fn late_heartbeats(services: &[(Spanned<String>, Option<Deployed>)], warnings: &mut Problems) {
+    let declarations = || services.iter().filter_map(|(name, it)| Some((name, it.as_ref()?.0.declaration())));
+    for (worker, declaration) in declarations() {
+        let queue = declarations().find(|(name, _)| declaration.takes_from() == Some(&name.value));
+        let timeout = queue.and_then(|(_, queue)| queue.visibility_timeout());
+        if let Some((every, timeout)) =
+            declaration.heartbeat().zip(timeout).filter(|(every, timeout)| every >= timeout)
+        {
+            let name = quoted(&worker.value);
+            let says =
+                format!("the `heartbeat` of {name} comes after {every}, but its message is back after {timeout}");
+            warnings.add(Problem::new(&worker.place, says).help("send about three in each `visibility_timeout`"));
+        }
     }
 }
 

@@ -85,6 +85,10 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         &mut resolved,
         &mut warnings,
     );
+    if layout.zone_names().len() == 1 {
+        warnings::preferring_the_only_zone(written_services, written_clients, &mut warnings);
+    }
+    warnings::late_heartbeats(written_services, &mut warnings);
     if written.breaks.chaos.chaos.is_some() {
         warnings::spared_by_chaos(written_services, &mut warnings);
     }

@@ -114,7 +114,9 @@ impl ReplicaSet {
         let (now, stage) = (simulation.now(), &mut self.replicas[index].1);
         *stage = match (*stage, is_ready) {
             (ReplicaStage::Ready { since, .. }, false) => ReplicaStage::Unready { since },
-            (ReplicaStage::Unready { since }, true) => ReplicaStage::Ready { since, unready_until: now + self.callers_learn_after },
+            (ReplicaStage::Unready { since }, true) => {
+                ReplicaStage::Ready { since, unready_until: now + self.callers_learn_after }
+            }
             _ => return false,
         };
         self.announce(now);

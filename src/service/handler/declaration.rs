@@ -33,6 +33,8 @@ pub(super) fn declaration(handler: &HandlerSpec) -> Declaration {
     if !steps.iter().any(|step| matches!(step, StepSpec::Work(_))) {
         declaration = declaration.without_computation();
     }
+    let prefers_zone = steps.iter().any(|step| matches!(step, StepSpec::Call(call) if call.balance.prefers_zone));
+    declaration = declaration.preferring_zone(prefers_zone).with_heartbeat(handler.heartbeat.map(|it| it.every));
     let Some(work) = &handler.work else { return declaration };
     let declaration = declaration.counting(work.remembers_for.map(|_| "recognised"));
     if work.acknowledges_before { declaration.acknowledging_before_work() } else { declaration }

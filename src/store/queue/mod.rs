@@ -102,7 +102,10 @@ impl Protocol for Queue {
     }
 
     fn declaration(&self) -> Declaration {
-        Declaration::of(self).queue(self.replies, self.max_receives).counting([node::DEAD_LETTERS])
+        Declaration::of(self)
+            .queue(self.replies, self.max_receives)
+            .with_visibility_timeout(self.visibility_timeout)
+            .counting([node::DEAD_LETTERS])
     }
 
     fn understands(&self, request: &Request) -> bool {

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use partita_call::BalanceSpec;
 use partita_service::{Cache, CacheBeside, CacheWrites};
+use partita_store::Protocol;
 
 use crate::fields::balance::balance;
 use crate::fields::guards::guards;
@@ -124,5 +125,6 @@ pub(super) fn cache(fields: &mut Fields<'_>) -> Option<EitherProtocol<Cache, Cac
         balance,
     };
     let build = Arc::new(move |cache: &Cache, birth| cache.node_with_zone(birth, prefers_zone));
-    Some(EitherProtocol::One(Extended { build, ..cache.into() }))
+    let declaration = cache.declaration().preferring_zone(prefers_zone);
+    Some(EitherProtocol::One(Extended { protocol: cache, declaration, build }))
 }
