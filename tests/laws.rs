@@ -3,6 +3,7 @@
 //! A case is a seed. `PARTITA_LAW_CASES=5000` sets their number, and `PARTITA_LAW_CASE=17` runs a single one. A failure prints its
 //! scenario, which `partita run` accepts.
 
+mod applications;
 mod bounds;
 mod completion;
 mod expectations;

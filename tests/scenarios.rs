@@ -163,6 +163,9 @@ soak/quorum              holds         -       -                        48edaf91
 soak/raft                holds         -       -                        6bc0aadf0d960a07
 soak/transactional       holds         -       -                        6bb7503de67b0877
 systems/deep-health-checks refuted       availability availability:visitors    4163dbc9307d743f
+systems/jackson-network  holds         -       -                        f7865f1046d31851
+systems/n-plus-one       refuted       latency latency                  3d673b57914433b8
+systems/n-plus-one-batched holds         -       -                        9e1331d832c21624
 systems/shallow-health-checks holds         -       -                        9e3ec62766a60103
 transactions/aborted-read refuted       safety  read_committed           63ff11b5264b040b
 transactions/half-a-transaction refuted       safety  isolation                01e253923c879db2

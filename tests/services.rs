@@ -6,6 +6,7 @@ mod bounded_figures;
 mod caches;
 mod causes;
 mod dead_letters;
+mod endpoints;
 mod guards;
 mod health;
 mod hops;
@@ -19,6 +20,7 @@ mod queueing;
 mod queues;
 mod request_trees;
 mod scaling;
+mod side_calls;
 mod strategies;
 mod swarm;
 mod waiting;
@@ -59,7 +61,9 @@ fn document(services: &Json, parts: &Json) -> Document {
                 if part.contains_key("guards") {
                     client.remove("attempts");
                 }
-                if client["operations"].get("script").is_some() {
+                if part.contains_key("endpoints") {
+                    client.remove("operations");
+                } else if client["operations"].get("script").is_some() {
                     client.remove("arrivals");
                 }
             }
@@ -83,6 +87,16 @@ fn traced(services: &Json, parts: &Json) -> Run {
 /// The warnings about a scenario.
 fn warnings(services: &Json, parts: &Json) -> Vec<String> {
     scenario(&Registry::standard(), services, parts).warnings.iter().map(|warning| warning.says.clone()).collect()
+}
+
+/// The errors in a file with these services and other parts, each with its pointer. The client `c` calls `api`.
+fn located_errors(services: &Json, client: &Json, parts: &Json) -> Vec<String> {
+    let mut file = json!({ "version": 1, "title": "A test", "duration": "1s", "services": services, "clients": { "c": client } });
+    (file["clients"]["c"]["calls"], file["clients"]["c"]["arrivals"]) = (json!("api"), json!({ "constant": "1/s" }));
+    file.as_object_mut().expect("an object").extend(parts.as_object().expect("an object").clone());
+    let document = Document::parse("test", file.to_string().as_bytes()).expect("JSON");
+    let problems = Scenario::read(&document, &Registry::standard()).err();
+    problems.iter().flat_map(|all| all.iter()).map(|it| format!("{}: {}", it.place.pointer, it.says)).collect()
 }
 
 /// The operations of a client that makes this request at each of these milliseconds.

@@ -21,6 +21,8 @@ pub enum Reason {
     FailedBehind,
     NoTimeLeft,
     NotUnderstood,
+    FailStep,
+    UnknownEndpoint,
     DegradedWrite,
     ClientCrashed,
     OpenAtEnd,
@@ -35,7 +37,7 @@ pub enum Reason {
     Other(String),
 }
 
-const FIXED: [(Reason, &str); 13] = [
+const FIXED: [(Reason, &str); 15] = [
     (Reason::Redirected, "redirected"),
     (Reason::NoReplicaServes, "no replica serves"),
     (Reason::NoReadyReplica, "no replica is ready"),
@@ -46,6 +48,8 @@ const FIXED: [(Reason, &str); 13] = [
     (Reason::FailedBehind, "a service behind it has failed"),
     (Reason::NoTimeLeft, "no time was left"),
     (Reason::NotUnderstood, "its version is not understood"),
+    (Reason::FailStep, "a step has failed"),
+    (Reason::UnknownEndpoint, "its endpoint is unknown"),
     (Reason::DegradedWrite, "a degraded answer does not tell its effect"),
     (Reason::ClientCrashed, "its client crashed"),
     (Reason::OpenAtEnd, "open when the run ended"),

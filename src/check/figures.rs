@@ -7,7 +7,7 @@ use super::metrics::{BILLION, Metrics, Quantiles};
 use super::staleness::{Freshness, freshness};
 use super::window::{Phase, Windows};
 use partita_kernel::Span;
-use partita_load::History;
+use partita_load::{History, Operation};
 
 /// One thing that was measured.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -165,6 +165,26 @@ pub fn served_by_phase(history: &History, windows: &Windows, clients: usize) -> 
         ServedByPhase { name: name.clone(), phases }
     };
     (0..).zip(history.clients.iter().take(clients)).map(served).collect()
+}
+
+/// Returns the figures of one client's operations that pass a test, under a name of their own.
+#[doc(hidden)]
+#[must_use]
+pub fn figures_of_part(
+    name: &str,
+    history: &History,
+    windows: &Windows,
+    is_meant: &dyn Fn(&Operation) -> bool,
+) -> Vec<Figure> {
+    let of = |phase| Metrics::of_some(history, windows, phase, is_meant);
+    let (subject, always) = (Subject::Client(name.to_owned()), of(Phase::Always));
+    let mut figures =
+        vec![Figure { name: "operations", subject: subject.clone(), quantity: Quantity::Count(always.invoked) }];
+    figures.extend(served(&subject, &always));
+    if !windows.of(Phase::During).is_empty() {
+        figures.extend(served(&Subject::ClientDuringFaults(name.to_owned()), &of(Phase::During)));
+    }
+    figures
 }
 
 /// Availability and latency.

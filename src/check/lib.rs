@@ -52,9 +52,9 @@ pub use convergence::diverged_as_asked;
 pub use convergence::{Divergence, Replica, diverged};
 pub use durability::{FinalState, LostWrite, LostWrites, Resurrected, Resurrection, lost_writes, resurrected};
 pub use expectation::{Evidence, Expectation, JudgedIsolation, Strain};
-#[doc(hidden)]
-pub use figures::load_figures_from;
 pub use figures::{Figure, Quantity, ServedByPhase, Subject, load_figures, served_by_phase, service_figures};
+#[doc(hidden)]
+pub use figures::{figures_of_part, load_figures_from};
 pub use growing::{AppendLog, GrowOnlySet};
 pub use linearizable::{
     Budget, Linearizability, Refutation, Sequential, linearizable, linearizable_as_asked, linearizes, linearizes_as,

@@ -54,7 +54,12 @@ impl Metrics {
         Self::of_some(history, windows, phase, |operation| operation.client == client)
     }
 
-    fn of_some(history: &History, windows: &Windows, phase: Phase, is_one: impl Fn(&Operation) -> bool) -> Self {
+    pub(super) fn of_some(
+        history: &History,
+        windows: &Windows,
+        phase: Phase,
+        is_one: impl Fn(&Operation) -> bool,
+    ) -> Self {
         let in_window = |operation: &&Operation| windows.contains(phase, operation.intended) && is_one(operation);
         Self::of_operations(history.operations.iter().filter(in_window))
     }

@@ -6,7 +6,7 @@ use clap::{Args, ValueEnum};
 use serde_json::{Value as Json, json};
 
 use crate::check::{Figure, Quantity, Subject};
-use crate::scenario::{Registry, RunOptions, Scenario, SinglePoint, Topology};
+use crate::scenario::{Connection, Registry, RunOptions, Scenario, SinglePoint, Topology};
 
 use super::files;
 use super::output::{CommandError, Output};
@@ -20,6 +20,9 @@ pub(super) struct TopologyArguments {
     /// A scenario file, or the name of a bundled scenario.
     #[arg(value_name = "FILE|NAME")]
     file: String,
+    /// Changes a value of the file, as in `partita run`; may be repeated.
+    #[arg(long = "set", value_name = "POINTER=JSON")]
+    changes: Vec<String>,
     /// Also computes the availability for clients, if each replica is up for this share of the time, independently of the others.
     #[arg(long, value_name = "SHARE", value_parser = share)]
     replica: Option<f64>,
@@ -61,7 +64,7 @@ pub(super) fn topology(
     arguments: &TopologyArguments,
     output: &mut Output<'_>,
 ) -> Result<u8, CommandError> {
-    let scenario = files::scenario(registry, &arguments.file, &[])?;
+    let scenario = files::scenario(registry, &arguments.file, &arguments.changes)?;
     let topology = scenario.topology();
     for (service, _) in &arguments.replicas_of {
         if !topology.members.iter().any(|place| place.replicas.is_some() && place.name == *service) {
@@ -112,16 +115,34 @@ fn percent(share: f64) -> String {
     format!("{}%", text.trim_end_matches('0').trim_end_matches('.'))
 }
 
+/// Returns one call for each caller and service, with the largest limits of the calls between them, and their number.
+fn merged<'t>(calls: impl Iterator<Item = &'t Connection>) -> Vec<(Connection, usize)> {
+    let mut edges: Vec<(Connection, usize)> = Vec::new();
+    for call in calls {
+        match edges.iter_mut().find(|(edge, _)| (&edge.from, &edge.to) == (&call.from, &call.to)) {
+            Some((edge, count)) => {
+                edge.attempts = edge.attempts.max(call.attempts);
+                edge.longest = edge.longest.zip(call.longest).map(|(one, other)| one.max(other));
+                *count += 1;
+            }
+            None => edges.push((call.clone(), 1)),
+        }
+    }
+    edges
+}
+
 fn human(topology: &Topology, expected: &Shares, measured: &Shares) -> String {
     let mut text = "calls:\n".to_owned();
     let width = topology.members.iter().map(|place| place.name.chars().count()).max().unwrap_or_default();
-    for call in &topology.calls {
+    for (call, count) in merged(topology.calls.iter()) {
+        let places = if count == 1 { String::new() } else { format!("{count} calls, each ") };
         let attempts =
             if call.attempts == 1 { "1 attempt".to_owned() } else { format!("up to {} attempts", call.attempts) };
         let longest =
             call.longest.map_or_else(|| "as long as its caller waits".to_owned(), |span| format!("up to {span}"));
         let refused = if call.is_refused { ", refused: it is not among the \"callers\"" } else { "" };
-        let _ = writeln!(text, "  {:<width$} -> {:<width$}  {attempts}, {longest}{refused}", call.from, call.to);
+        let _ =
+            writeln!(text, "  {:<width$} -> {:<width$}  {places}{attempts}, {longest}{refused}", call.from, call.to);
     }
     let mut section = |title: &str, lines: Vec<String>| {
         if !lines.is_empty() {
@@ -147,7 +168,7 @@ fn human(topology: &Topology, expected: &Shares, measured: &Shares) -> String {
     section("retries that multiply", multiplied.collect());
     section(
         "calls between teams",
-        topology.between_teams().map(|call| format!("{} -> {}", call.from, call.to)).collect(),
+        merged(topology.between_teams()).iter().map(|(call, _)| format!("{} -> {}", call.from, call.to)).collect(),
     );
     let has_callers = topology.members.iter().any(|place| place.callers.is_some());
     let services = topology.members.iter().filter(|place| has_callers && place.replicas.is_some());
@@ -218,7 +239,7 @@ fn dot(topology: &Topology) -> String {
             .map_or(String::new(), |replicas| format!(" x {replicas}"));
         let _ = writeln!(text, "  \"{0}\" [shape={shape}, label=\"{0}{replicas}\"];", place.name);
     }
-    for call in &topology.calls {
+    for (call, _) in merged(topology.calls.iter()) {
         let _ = writeln!(text, "  \"{}\" -> \"{}\";", call.from, call.to);
     }
     text + "}\n"

@@ -1,12 +1,12 @@
 //! Crash points: the effect of a process crash at every step of one request.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use serde_json::{Value as Json, json};
 
 use partita_check::{Check, Verdict};
-use partita_host::{Exchange, IdempotencyKey, NodeId, Tag, Terms};
-use partita_kernel::{Gather, Span, Time};
+use partita_host::{CallId, NodeId, Request, Tag};
+use partita_kernel::{Span, Time};
 use partita_load::{History, Operation, Outcome};
 use partita_scenario::{Document, Problems, Registry, Run, RunError, RunOptions, Scenario, duration};
 
@@ -114,7 +114,7 @@ pub fn crash_points_and_rest(
     let is_refuted = |check: &&Check| matches!(check.verdict, Verdict::Refuted(_));
     let refuted_already: Vec<String> = run.checks.iter().filter(is_refuted).map(|check| check.name.clone()).collect();
     let mut crashes = Vec::new();
-    let steps = steps(scenario, &run, place);
+    let steps = steps(&run, place);
     let count = steps.len();
     // The seed may have drawn another duration than that of the file.
     let length = run.resolved["duration"].as_str().and_then(|text| duration(text).ok()).unwrap_or(scenario.duration);
@@ -180,33 +180,28 @@ fn chosen(history: &History, request: Option<&str>, settled: Time) -> Result<usi
 
 /// The calls that serve a request, by their numbers: its own, and those that services make for it, also when workers take it from a
 /// queue.
-fn calls_for(scenario: &Scenario, run: &Run, place: usize) -> BTreeSet<u64> {
-    let mut calls: BTreeSet<u64> =
-        run.recording.calls.get(place).into_iter().flatten().map(|call| call.number()).gather();
-    let key = |exchange: &Exchange| exchange.asked.1.idempotency;
-    let mut by_key: BTreeMap<IdempotencyKey, Vec<u64>> = BTreeMap::new();
-    for (number, exchange) in (0..).zip(&run.exchanges) {
-        key(exchange).into_iter().for_each(|key| by_key.entry(key).or_default().push(number));
-    }
-    let own = calls.iter().filter_map(|&number| run.exchanges.get(usize::try_from(number).ok()?));
-    let mut keys: Vec<IdempotencyKey> = own.filter_map(key).take(1).collect();
-    let places = scenario.services().map(|(_, service)| service.calls().len() as u64).max().unwrap_or_default();
-    while let Some(key) = keys.pop() {
-        let terms = Terms { idempotency: Some(key), ..Terms::NONE };
-        for derived in (0..places).filter_map(|place| terms.for_call(place).idempotency) {
-            if let Some(made) = by_key.remove(&derived) {
-                calls.extend(made);
-                keys.push(derived);
-            }
-        }
+fn calls_for(run: &Run, place: usize) -> BTreeSet<u64> {
+    let (history, mut calls) = (run.history(), BTreeSet::new());
+    let Some(trees) = run.recording.spans() else { return calls };
+    let operation = &history.operations[place];
+    let mut open = Vec::from_iter(trees.roots_of(&history.clients[operation.client as usize])(operation.number));
+    while let Some(span) = open.pop() {
+        calls.extend(trees.all()[span].call().map(CallId::number).filter(|&call| is_for_request(run, call)));
+        open.extend(trees.children(span));
     }
     calls
 }
 
+/// Whether a call passes a request on, and is not the acknowledgement of a message or the upkeep of a cache.
+fn is_for_request(run: &Run, call: u64) -> bool {
+    let request = usize::try_from(call).ok().and_then(|call| run.exchanges.get(call)).map(|call| &call.asked.0);
+    !matches!(request, Some(Request::Acknowledge { .. } | Request::Fill { .. } | Request::Forget { .. }))
+}
+
 /// What processes do because of a request until it is done: each a nanosecond after that, with the process and what it did.
-fn steps(scenario: &Scenario, run: &Run, place: usize) -> Vec<(Time, NodeId, String)> {
+fn steps(run: &Run, place: usize) -> Vec<(Time, NodeId, String)> {
     let operation = &run.history().operations[place];
-    let calls = calls_for(scenario, run, place);
+    let calls = calls_for(run, place);
     let ends = calls.iter().filter_map(|&number| {
         let (end, _) = run.exchanges.get(usize::try_from(number).ok()?)?.ended.as_ref()?;
         Some(*end)

@@ -142,12 +142,14 @@ impl<'a, N: Node> Context<'a, N> {
         self.answer(id, reply, Some(seen));
     }
 
-    /// Forwards the current request to a node of another service, with the same terms and within its caller's
+    /// Forwards the current request to a node of another service, with the same terms and headers, and within its caller's
     /// deadline. When [`Node::answer`] receives the result, [`Self::pass_back`] gives it to the caller.
     pub fn forward(&mut self, to: NodeId, request: &Request, timeout: Span) -> CallId {
         let timeout = self.time_left().map_or(timeout, |left| left.min(timeout));
         let terms = self.terms().for_call(0);
-        self.call_on_terms(to, request.clone(), terms, timeout)
+        let call = self.call_on_terms(to, request.clone(), terms, timeout);
+        self.attach_headers(call, self.headers());
+        call
     }
 
     /// Answers a request with the result of [`Self::forward`], including its causal context; call it in [`Node::answer`].

@@ -451,7 +451,9 @@ impl Core {
         self.measure_call(call, (caller, callee), &asked);
         let request = Arc::new(asked);
         self.calls.note_asked((caller, callee), &request, now);
-        (call, Body::Call(self.posts.put(CallPacket::Request { call, request, expires: Expiry::In(timeout) })))
+        let packet =
+            CallPacket::Request { call, request, expires: Expiry::In(timeout), headers: crate::Headers::default() };
+        (call, Body::Call(self.posts.put(packet)))
     }
 
     /// Translates the time that a request has left, which has arrived, to its host's clock: waiting there counts.

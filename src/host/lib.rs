@@ -58,6 +58,7 @@ extern crate self as partita_host;
 pub use builder::{BuildError, Builder, HostSettings, MOST_ZONES, ZoneId};
 pub use calls::call::{CallError, CallId, Exchange, Notice, ReplyTo, RequestId, Trail};
 pub use calls::directory::Directory;
+pub use calls::headers::{EndpointId, Headers};
 pub use calls::request::{Key, NotDone, QueuedRequest, Reply, Request, Value};
 pub use calls::terms::{CausalContext, IdempotencyKey, Terms};
 pub use choice::Delivery;

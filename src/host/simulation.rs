@@ -497,9 +497,11 @@ impl Simulation {
                 match packet.body {
                     Body::Message(slot) => service.receive(core, &packet, slot),
                     Body::Call(slot) => {
-                        if let CallPacket::Request { call, request: asked, expires } = core.posts.take(slot) {
+                        if let CallPacket::Request { call, request: asked, expires, headers } = core.posts.take(slot)
+                        {
                             let (request, terms) = &*asked;
-                            let about = (node, packet.from, call.0, stable_hash(&*asked));
+                            let about = (node, packet.from, call.0, stable_hash(&(&*asked, headers)));
+                            core.calls.incoming = headers;
                             core.record(Tag::Request, about, packet.cause, || {
                                 format!("{}\t{request}", request.kind())
                             });
@@ -566,7 +568,23 @@ impl Simulation {
         timeout: Span,
         tag: u64,
     ) -> CallId {
-        let (call, body) = self.core.open_call(client, to, (request, terms), timeout, tag);
+        self.call_with_headers((client, to), (request, terms), crate::Headers::default(), timeout, tag)
+    }
+
+    /// As [`Self::call_on_terms`], with headers.
+    #[doc(hidden)]
+    pub fn call_with_headers(
+        &mut self,
+        (client, to): (NodeId, NodeId),
+        asked: (Request, Terms),
+        headers: crate::Headers,
+        timeout: Span,
+        tag: u64,
+    ) -> CallId {
+        let (call, body) = self.core.open_call(client, to, asked, timeout, tag);
+        if !headers.is_empty() {
+            self.core.put_headers(body, call, headers);
+        }
         if self.core.state(client).is_held {
             self.wait(client, Task::Leave { to, body });
         } else {

@@ -7,8 +7,8 @@ use partita_call::{
     Attempt, BalanceSpec, Directive, Done, Driver, Guard, Next, Policy, Reason, Ticket, with_element,
 };
 use partita_host::{
-    Activity, CallError, CallId, CausalContext, Directory, GuardAccount, IdempotencyKey, Key, NodeId, Reply, Request,
-    SpanId, Terms, Value,
+    Activity, CallError, CallId, CausalContext, Directory, EndpointId, GuardAccount, Headers, IdempotencyKey, Key,
+    NodeId, Reply, Request, SpanId, Terms, Value,
 };
 use partita_kernel::{Span, StreamClash, Streams, Time};
 
@@ -55,6 +55,8 @@ pub(super) struct Client {
     is_down: bool,
     /// Operations that never started because it crashed, or was down.
     lost: Vec<Planned>,
+    /// The endpoints of the operations of its script, by their numbers.
+    pub(super) endpoints: BTreeMap<u64, EndpointId>,
 }
 
 /// The load without a surge.
@@ -187,6 +189,7 @@ impl Client {
             next_session: u64::from(index) << SESSION_BITS,
             is_down: false,
             lost: Vec::new(),
+            endpoints: BTreeMap::new(),
         })
     }
 
@@ -297,7 +300,7 @@ impl Client {
     /// An operation that never started, for a script. One that may run on any session is given to the first, which is as
     /// busy as all others are if the operation has to wait; it asks the first target of its session.
     pub(super) fn listed(&self, planned: Planned) -> ScriptedOperation {
-        let Planned { number, at, session, request, answers, asks } = planned;
+        let Planned { number, at, session, request, answers, asks, .. } = planned;
         let session = session.unwrap_or(0);
         let asks = asks.or_else(|| Some(self.targets.first_of(session)));
         ScriptedOperation { number, session: Some(session), at, request, answers, asks }
@@ -349,6 +352,18 @@ impl Client {
             seen: seen.clone().or_else(|| request.key().and_then(|key| self.contexts.get(&key).cloned())),
         };
         Some((request.clone(), terms))
+    }
+
+    /// Returns the headers of a session's request. They name the operation if `load`, the number of the load, is given.
+    pub(super) fn headers(&self, place: u32, load: Option<u32>) -> Headers {
+        let Some(running) = self.sessions.get(&place).and_then(|session| session.running.as_ref()) else {
+            return Headers::default();
+        };
+        let named = |load| {
+            let variant = u64::from(load) << 1 | u64::from(running.is_preparing());
+            Headers::of_operation(Headers::operation_id(&self.name, running.planned.number), variant)
+        };
+        load.map_or_else(Headers::default, named).with_endpoint(running.planned.endpoint)
     }
 
     /// The span of the operation that a session runs.

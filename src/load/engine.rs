@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use partita_call::{Attempt, Balance, BalanceSpec, Directive, Guard, Ticket};
 use partita_host::{
-    Activity, CallError, CausalContext, GuardAccount, NodeId, Reply, Request, Simulation, SpanOutcome, class,
+    Activity, CallError, CausalContext, EndpointId, GuardAccount, NodeId, Reply, Request, Simulation, SpanOutcome,
+    class,
 };
 use partita_kernel::{Gather, Span, Streams, Time};
 
@@ -36,6 +37,8 @@ pub struct Load {
     open: usize,
     /// The upper half of the tags of its calls.
     number: u32,
+    /// Whether the headers of requests name their operation.
+    names_operations: bool,
 }
 
 /// What a client does at an instant.
@@ -82,6 +85,7 @@ impl Load {
             recording: Recording::default(),
             open: 0,
             number: 0,
+            names_operations: false,
         })
     }
 
@@ -118,6 +122,20 @@ impl Load {
     #[doc(hidden)]
     pub fn separate_keys(&mut self) {
         self.clients.iter_mut().for_each(|client| client.separate_sessions(self.number));
+    }
+
+    /// Lets the headers of requests name their operation, from which side calls derive their own requests.
+    #[doc(hidden)]
+    pub const fn name_operations(&mut self) {
+        self.names_operations = true;
+    }
+
+    /// Gives the operations of a client's script their endpoints, by their numbers.
+    #[doc(hidden)]
+    pub fn set_endpoints(&mut self, client: NodeId, endpoints: BTreeMap<u64, EndpointId>) {
+        if let Some(&client) = self.by_node.get(&client) {
+            self.client(client).endpoints = endpoints;
+        }
     }
 
     /// Whether it has made the call with this tag.
@@ -331,9 +349,11 @@ impl Load {
     }
 
     /// Plans an operation, unless none may start any more by then.
-    fn plan(&mut self, simulation: &mut Simulation, client: u32, planned: Planned) {
+    fn plan(&mut self, simulation: &mut Simulation, client: u32, mut planned: Planned) {
         let at = planned.at;
         if at < self.client(client).stop {
+            planned.endpoint = planned.endpoint.or(self.client(client).endpoints.get(&planned.number).copied());
+            self.recording.note_endpoint(client, &planned);
             self.due.insert((at, client, planned.number), Due::Arrival(planned));
             simulation.schedule_token(at, class::CLIENT, TOKEN);
         }
@@ -446,12 +466,19 @@ impl Load {
 
     /// Sends what a session asks for; `tag` is the lower half of the call's tag.
     fn send_as(&mut self, simulation: &mut Simulation, client: u32, (session, tag): (u32, u32), attempt: Attempt) {
-        let number = self.number;
+        let (number, names_operations) = (self.number, self.names_operations);
         let client = self.client(client);
         if let Some((request, terms)) = client.contact(session, attempt.to) {
             let tag = u64::from(number) << u32::BITS | u64::from(tag);
             simulation.resume_operation(client.span(session));
-            let call = simulation.call_on_terms(client.node, attempt.to, request, terms, attempt.timeout, tag);
+            let headers = client.headers(session, names_operations.then_some(number));
+            let call = simulation.call_with_headers(
+                (client.node, attempt.to),
+                (request, terms),
+                headers,
+                attempt.timeout,
+                tag,
+            );
             client.asked(session, call);
         }
     }

@@ -1,6 +1,6 @@
 //! The operations that clients request.
 
-use partita_host::{Key, Request, Value};
+use partita_host::{EndpointId, Key, Request, Value};
 use partita_kernel::Draw;
 
 /// A kind of operation that a load can be made of.
@@ -97,6 +97,8 @@ pub struct Mix {
     /// Each kind with the sum of the weights up to and with its own.
     kinds: Vec<(u64, OperationKind)>,
     total: u64,
+    /// The endpoint of each kind, or none at all.
+    endpoints: Vec<EndpointId>,
 }
 
 impl Mix {
@@ -109,14 +111,33 @@ impl Mix {
             total = total.checked_add(weight)?;
             kinds.push((total, kind));
         }
-        (total > 0).then_some(Self { kinds, total })
+        (total > 0).then_some(Self { kinds, total, endpoints: Vec::new() })
     }
 
-    /// The kind of the next operation.
-    pub(super) fn choose(&self, draws: &mut impl Draw) -> OperationKind {
+    /// Gives each of its kinds an endpoint, in the order of the weights.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_endpoints(self, endpoints: Vec<EndpointId>) -> Self {
+        Self { endpoints, ..self }
+    }
+
+    /// Returns the kinds that have a weight, each with its endpoint.
+    #[doc(hidden)]
+    pub fn entries(&self) -> impl Iterator<Item = (OperationKind, Option<EndpointId>)> {
+        let has_weight =
+            |&place: &usize| self.kinds[place].0 > place.checked_sub(1).map_or(0, |last| self.kinds[last].0);
+        (0..self.kinds.len()).filter(has_weight).map(|place| self.entry(place))
+    }
+
+    fn entry(&self, place: usize) -> (OperationKind, Option<EndpointId>) {
+        (self.kinds[place].1, self.endpoints.get(place).copied())
+    }
+
+    /// Returns the kind and the endpoint of the next operation.
+    pub(super) fn choose(&self, draws: &mut impl Draw) -> (OperationKind, Option<EndpointId>) {
         let chosen = draws.below(self.total);
         let place = self.kinds.partition_point(|&(weight_so_far, _)| weight_so_far <= chosen);
-        self.kinds[place].1
+        self.entry(place)
     }
 }
 
@@ -165,7 +186,7 @@ mod tests {
         let mix = Mix::new(&[(Read, 60), (Write, 0), (CompareAndSet, 20)]).unwrap();
         let mut draws = SplitMix64::new(1);
         let mut counts = [0u32; 3];
-        (0..10_000).for_each(|_| counts[mix.choose(&mut draws) as usize] += 1);
+        (0..10_000).for_each(|_| counts[mix.choose(&mut draws).0 as usize] += 1);
         // The deviation is the root of 10,000 * 3/4 * 1/4, about 43.
         assert!(counts[0].abs_diff(7_500) < 220 && counts[1] == 0, "{counts:?}");
     }

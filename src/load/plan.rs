@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use partita_host::{NodeId, Request};
+use partita_host::{EndpointId, NodeId, Request};
 use partita_kernel::{Arrange, Purpose, Sampler, Stream, StreamClash, Streams, Time};
 
 use super::arrivals::Instants;
@@ -19,6 +19,7 @@ pub(super) struct Planned {
     /// The session that has to run it; `None`: any.
     pub(super) session: Option<u32>,
     pub(super) request: Request,
+    pub(super) endpoint: Option<EndpointId>,
     /// How many replicas are to answer, if this operation says so itself.
     pub(super) answers: Option<u32>,
     /// Its first target, if it names one.
@@ -94,11 +95,11 @@ impl RequestGenerator {
         let number = self.made;
         self.made += 1;
         let key = self.keys.choose(number, &mut self.key_draws);
-        let kind = self.operations.choose(&mut self.operation_draws);
+        let (kind, endpoint) = self.operations.choose(&mut self.operation_draws);
         let Self { client, keys, transactions, transaction_draws, .. } = self;
         let parts = || transactions.parts((*client, number), key, keys, transaction_draws);
         let request = kind.request(key, unique_value(*client, number), parts);
-        Planned { number, at, session, request, answers: None, asks: None }
+        Planned { number, at, session, request, endpoint, answers: None, asks: None }
     }
 }
 
@@ -184,7 +185,7 @@ impl OperationSource {
             Self::ClosedLoop { .. } => None,
             Self::Script(operations) => operations.next().map(|listed| {
                 let ScriptedOperation { number, session, at, request, answers, asks } = listed;
-                Planned { number, at, session, request, answers, asks }
+                Planned { number, at, session, request, endpoint: None, answers, asks }
             }),
         }
     }

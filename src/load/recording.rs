@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use partita_host::{CallId, NodeId, ReplicaLoad, SpanTrees};
+use partita_host::{CallId, EndpointId, NodeId, ReplicaLoad, SpanTrees};
 use partita_kernel::{Arrange, Time, permute};
 
 use super::client::EndedOperation;
@@ -24,6 +24,8 @@ pub struct Recording {
     scripted: Vec<(u32, Option<u32>)>,
     /// Operations that were meant to start and never did, with their clients: no session was free in time.
     unstarted: Vec<(u32, ScriptedOperation)>,
+    /// The endpoints of the operations that have one, by client and number.
+    endpoints: BTreeMap<(u32, u64), EndpointId>,
     details: RunDetails,
     /// The load that the replicas had.
     replica_loads: Vec<ReplicaLoad>,
@@ -79,6 +81,18 @@ impl Recording {
             let _ = self.calls.try_reserve_exact(more);
             let _ = self.scripted.try_reserve_exact(more);
         }
+    }
+
+    /// Notes the endpoint of an operation that is planned, if it has one.
+    pub(super) fn note_endpoint(&mut self, client: u32, planned: &Planned) {
+        self.endpoints.extend(planned.endpoint.map(|endpoint| ((client, planned.number), endpoint)));
+    }
+
+    /// Returns the endpoint of the operation of a client with this number.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn endpoint(&self, client: u32, number: u64) -> Option<EndpointId> {
+        self.endpoints.get(&(client, number)).copied()
     }
 
     /// Adds an operation that has ended, in whatever order.

@@ -124,7 +124,7 @@ fn served(run: &Run, subject: &Subject) -> String {
 fn measured(text: &mut String, scenario: &Scenario, run: &Run) {
     for figure in run.figures.iter().filter(|figure| figure.name == "availability") {
         match &figure.subject {
-            Subject::Client(client) if run.history().clients.len() > 1 => {
+            Subject::Client(client) if run.history().clients != std::slice::from_ref(client) => {
                 let _ = writeln!(text, "          {client}: {}", served(run, &figure.subject));
             }
             Subject::ClientDuringFaults(client) => {

@@ -17,7 +17,9 @@ pub use cache::{Cache, CacheBeside, CacheBesideNode, CacheBesideTimer, CacheNode
 pub use circuits::CircuitState;
 pub use handler::{Aside, Deadlines, Handler, HandlerNode, HandlerStep, HandlerTimer, Work};
 #[doc(hidden)]
-pub use handler::{CallStep, HandlerSpec, HealthSpec, HeartbeatSpec, StepSpec};
+pub use handler::{
+    CallStep, EndpointName, GeneratedKind, HandlerSpec, HealthSpec, HeartbeatSpec, KeyChoice, SideCall, StepSpec,
+};
 
 /// The place from which a replica calls a service; `None` if there is no such service.
 fn call_site<N: Node>(

@@ -34,6 +34,23 @@ pub struct Declaration {
     visibility_timeout: Option<Span>,
     heartbeat: Option<Span>,
     prefers_zone: bool,
+    endpoints: Vec<String>,
+    side_calls: SideCalls,
+}
+
+/// The most that the side calls of a service do.
+#[doc(hidden)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
+#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
+pub enum SideCalls {
+    #[default]
+    None,
+    /// They pass the request on unchanged.
+    Unchanged,
+    /// They generate requests, and writes only for a write.
+    Generated,
+    /// They generate writes for any request.
+    Writes,
 }
 
 /// The part that a service plays in a system.
@@ -116,6 +133,26 @@ impl Declaration {
 /// What the upper layers read.
 #[doc(hidden)]
 impl Declaration {
+    /// Its steps name these endpoints.
+    #[must_use]
+    pub fn with_endpoints(mut self, names: impl IntoIterator<Item = String>) -> Self {
+        self.endpoints.extend(names);
+        self
+    }
+
+    #[must_use]
+    pub fn with_side_calls(self, side_calls: SideCalls) -> Self {
+        Self { side_calls: self.side_calls.max(side_calls), ..self }
+    }
+
+    pub fn endpoints(&self) -> &[String] {
+        &self.endpoints
+    }
+
+    pub const fn side_calls(&self) -> SideCalls {
+        self.side_calls
+    }
+
     pub fn calls(&self) -> &[Dependency] {
         &self.calls
     }

@@ -10,6 +10,7 @@ mod harness;
 mod health;
 mod log;
 mod majority_register;
+mod onward;
 mod protocol;
 mod queue;
 mod quorum;
@@ -19,8 +20,12 @@ mod transactional;
 
 pub use declaration::Declaration;
 #[doc(hidden)]
+pub use declaration::SideCalls;
+#[doc(hidden)]
 pub use health::{HealthChecks, ProbeTiming};
 pub use majority_register::{MajorityRegister, MajorityRegisterNode, MajorityRegisterSafeguard};
+#[doc(hidden)]
+pub use onward::{CallSelection, OnwardCall, OnwardCalls, Provenance, RoutedRequest};
 pub use protocol::{Crashes, Dependency, Promise, Protocol, RarePoint, Tolerance};
 pub use queue::{Queue, QueueNode, QueueOrder, QueueReplies, QueueTimer};
 pub use quorum::{Quorum, QuorumNode, QuorumSafeguard, TooFew, Versioning};

@@ -5,6 +5,7 @@ use partita_host::{Birth, Key, Node, NodeId, NodeSet, Request, Watch};
 use partita_kernel::Span;
 
 use crate::declaration::Declaration;
+use crate::onward::{CallSelection, OnwardCalls, RoutedRequest};
 
 /// A kind of service with its settings: builds replicas, and declares what may be expected of them.
 ///
@@ -149,6 +150,19 @@ pub trait Protocol: Send + Sync + 'static {
     /// requests pass.
     fn answers_from(&self) -> Vec<String> {
         self.passes_on_to().into_iter().collect()
+    }
+
+    /// Returns some of its calls for a request. By default they pass the request on unchanged.
+    #[doc(hidden)]
+    fn onward(&self, asked: &RoutedRequest, selection: CallSelection) -> OnwardCalls {
+        let names = |calls: Vec<Dependency>| calls.into_iter().map(|call| call.service).collect::<Vec<_>>();
+        let services = match selection {
+            CallSelection::Possible => [names(self.needs_at_first(&asked.request)), self.answers_from()].concat(),
+            CallSelection::Needed => names(self.needs(&asked.request)),
+            CallSelection::NeededAtFirst => names(self.needs_at_first(&asked.request)),
+            CallSelection::Answering => self.answers_from(),
+        };
+        OnwardCalls::unchanged(asked, services)
     }
 
     /// The queue whose messages its replicas work on, if they do.

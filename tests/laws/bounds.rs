@@ -19,7 +19,12 @@ fn bound(figure: &Figure, excess: u64) -> Option<Json> {
     }
     match &figure.subject {
         Subject::Run => {}
-        Subject::Client(name) | Subject::Service(name) => expectation["of"] = json!(name),
+        Subject::Client(name) | Subject::Service(name) => match name.split_once('/') {
+            Some((client, endpoint)) => {
+                (expectation["of"], expectation["endpoint"]) = (json!(client), json!(endpoint))
+            }
+            None => expectation["of"] = json!(name),
+        },
         Subject::ClientDuringFaults(_) => return None,
     }
     Some(expectation)

@@ -24,7 +24,9 @@ pub fn scenario(case: u64) -> Json {
         queues: Vec::new(),
         caches: Vec::new(),
     };
-    generator.file(case)
+    let mut file = generator.file(case);
+    super::applications::add_to(&mut file, case);
+    file
 }
 
 struct Generator {

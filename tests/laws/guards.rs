@@ -96,7 +96,7 @@ fn guards_whose_limits_a_healthy_run_does_not_reach_refuse_nothing() {
                 .expect("a script")
                 .retain(|it| it["number"].as_u64() >= first.or(Some(u64::MAX)));
             each_with(&mut operations, "number", &mut |operation| remove(operation, &["asks"]));
-            remove(client, &["arrivals", "keys"]);
+            remove(client, &["arrivals", "endpoints", "keys"]);
             client["operations"] = json!({ "script": operations });
         }
         let unguarded = traced(&with_guards(&file, |_, _| None));

@@ -15,10 +15,14 @@ fn expecting(file: &Json, always: Json) -> Json {
     file
 }
 
-/// An export judges all clients of a store together, so the law is about stores that clients reach through one service.
+/// An export judges all clients of a store together, so the law is about stores that clients reach through one service. It has
+/// neither endpoints nor side writes, so the law is not about files with these.
 #[test]
 fn an_export_never_contradicts_its_run() {
     for_all(|file| {
+        if super::applications::is_application(file) {
+            return false;
+        }
         let file = expecting(file, json!(["linearizable"]));
         let (scenario, run) = (read(&file), run(&file));
         let mut services: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();

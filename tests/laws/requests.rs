@@ -38,6 +38,7 @@ fn every_call_is_in_the_tree_of_its_request_or_is_background_work() {
             assert!(span.parent().is_none_or(|parent| spans[parent].node == span.node), "{exchange:?}");
             // Every generated service passes on the request that it got, so a call in the wrong tree has the wrong request.
             match operations[index].filter(|_| request.key().is_some()) {
+                Some(_) if super::applications::generates_requests(file) => {}
                 Some(operation) if matches!(request, Request::Forget { .. } | Request::Fill { .. }) => {
                     assert_eq!(operation.request.key(), request.key())
                 }

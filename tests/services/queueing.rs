@@ -187,3 +187,19 @@ fn two_choices_shorten_queues_to_the_fixed_point() {
     assert!((two / fixed_point - 1.0).abs() < 0.1, "{two} and not {fixed_point}");
     assert!(one > 1.7 * two, "one random queue: {one}, the better of two: {two}");
 }
+
+/// Jackson's theorem: each station is an M/M/1 queue with the flow that reaches it. A visit takes 1 / (mu - lambda), and 2 ms on the network.
+#[test]
+fn a_network_routed_by_chance_is_a_jackson_network() {
+    let text = include_bytes!("../../scenarios/systems/jackson-network.json");
+    let scenario = partita::scenario::Scenario::parse("jackson", text, &Registry::standard()).expect("a scenario");
+    let run = scenario.run(RunOptions { seed: scenario.seed, keep_trace: false }).expect("a run");
+    // The share of the requests that visit each station, and its mean work in milliseconds, at 0.2 requests a millisecond.
+    let stations = [("web", 1.0, 2.0), ("search", 0.4, 5.0), ("disk", 0.4 * 0.5 + 0.6 * 0.5, 5.0)];
+    let mut expected = -2.0;
+    for (name, visits, work) in stations {
+        expected += visits * (2.0 + 1.0 / (1.0 / work - 0.2 * visits));
+        assert!((share(&run, "busy", &of_service(name)) - 0.2 * visits * work).abs() < 0.04, "{name}");
+    }
+    expect_mean("Jackson", &waits(&run), expected);
+}

@@ -130,6 +130,11 @@ impl Balancer {
         self.directory.needs_leader(self.service(), request)
     }
 
+    /// Whether the service may change something for any request.
+    pub(crate) fn has_side_writes(&self) -> bool {
+        self.directory.has_side_writes(self.service())
+    }
+
     /// Whether a replica is among those to choose from.
     pub(crate) fn is_usable(&self, replica: NodeId, now: Time) -> bool {
         self.usable(now).into_iter().any(|index| self.replicas[index] == replica)

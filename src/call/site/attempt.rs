@@ -74,7 +74,7 @@ impl CallSite {
             }
         }
         call.may_have_changed |=
-            !call.is_read && matches!(outcome, Conclusion::Failed(FailureKind::Lost | FailureKind::Timeout, _));
+            call.may_change && matches!(outcome, Conclusion::Failed(FailureKind::Lost | FailureKind::Timeout, _));
         if let Conclusion::Failed(FailureKind::Timeout, _) = outcome {
             call.layers[place].state = LayerState::Within;
             // A clock fault may make the timeout a little early.

@@ -122,6 +122,7 @@ impl CallSite {
         self.begun += 1;
         let call = ActiveCall {
             is_read: request.is_read(),
+            may_change: !request.is_read() || self.has_side_writes(),
             key: request.key(),
             needs_leader: self.balancer.needs_leader(request),
             first,
@@ -191,6 +192,12 @@ impl CallSite {
     #[doc(hidden)]
     pub fn take_activities(&mut self) -> impl Iterator<Item = (u64, Activity)> {
         self.activities.drain(..)
+    }
+
+    /// Whether the service may change something for any request, even for a read.
+    #[doc(hidden)]
+    pub fn has_side_writes(&self) -> bool {
+        self.balancer.has_side_writes()
     }
 
     /// The next thing to do.
@@ -474,7 +481,7 @@ impl CallSite {
                     self.directives.push_back(Directive::Forget { ticket })
                 }
                 (LayerState::Asks(asked), _) => {
-                    call.may_have_changed |= !call.is_read;
+                    call.may_have_changed |= call.may_change;
                     if let Some(&replica) = asked.last() {
                         self.balancer.end(replica, None, since, now);
                     }

@@ -68,6 +68,8 @@ pub struct Ticket {
 #[derive(Clone, Debug)]
 pub(super) struct ActiveCall {
     pub(super) is_read: bool,
+    /// Whether the request may change something, as even a read does at a service with side writes.
+    pub(super) may_change: bool,
     pub(super) key: Option<Key>,
     pub(super) needs_leader: bool,
     /// The replica to ask first, if the caller has said so.

@@ -77,7 +77,7 @@ pub(super) fn settings(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     let hosts = below("/services".to_owned(), &[]).into_iter().map(|service| format!("{service}/host"));
     let of_kinds = kinds(best).into_iter().flat_map(|kind| below(kind, &["replicas", "without"]));
     let clients = below("/clients".to_owned(), &[]);
-    let of_clients = clients.into_iter().flat_map(|client| below(client, &["calls", "operations"]));
+    let of_clients = clients.into_iter().flat_map(|client| below(client, &["calls", "endpoints", "operations"]));
     let top = TOP.map(|name| format!("/{name}")).into_iter().chain(below("/maybe".to_owned(), &[]));
     let pointers: Vec<_> = top.chain(hosts).chain(of_kinds).chain(of_clients).collect();
     for pointer in pointers {

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use partita_kernel::{EventId, Table, Time};
 
-use crate::{Clock, IdempotencyKey, NodeId, Reply, Request, Terms};
+use crate::{Clock, Headers, IdempotencyKey, NodeId, Reply, Request, Terms};
 
 /// A call that a node or a client has open.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -175,6 +175,12 @@ pub(crate) struct OpenCalls {
     trails: Table<CallId, Trail>,
     /// Every call by its number, if they are kept.
     exchanges: Option<Vec<Exchange>>,
+    /// The headers of those calls, up to the last one that has any.
+    pub(crate) kept_headers: Vec<Headers>,
+    /// The headers of the request that is being handled.
+    pub(crate) incoming: Headers,
+    /// The headers of replies, until their callers take them.
+    pub(crate) reply_headers: Table<CallId, Headers>,
     notices: Vec<Notice>,
 }
 
@@ -208,6 +214,15 @@ impl OpenCalls {
                 answered: None,
                 reply_to: None,
             });
+        }
+    }
+
+    /// Notes the headers of a call, if calls are kept.
+    pub(crate) fn note_headers(&mut self, id: CallId, headers: Headers) {
+        if self.exchange(id).is_some() {
+            let place = id.0 as usize;
+            self.kept_headers.resize(self.kept_headers.len().max(place + 1), Headers::default());
+            self.kept_headers[place] = headers;
         }
     }
 
@@ -320,6 +335,8 @@ impl OpenCalls {
         self.open.clear();
         self.versions.clear();
         self.trails.clear();
+        self.kept_headers.clear();
+        self.reply_headers.clear();
         self.made = 0;
         self.exchanges.iter_mut().for_each(Vec::clear);
         self.notices.clear();

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use partita_kernel::Span;
 
-use crate::{CallError, CallId, CausalContext, IdempotencyKey, Reply, Request, Terms, Value};
+use crate::{CallError, CallId, CausalContext, Headers, IdempotencyKey, Reply, Request, Terms, Value};
 
 /// A part of a call between services.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -14,6 +14,7 @@ pub(crate) enum CallPacket {
         call: CallId,
         request: Arc<(Request, Terms)>,
         expires: Expiry,
+        headers: Headers,
     },
     Answer {
         call: CallId,
@@ -137,7 +138,12 @@ mod tests {
     use crate::Key;
 
     fn request(request: Request) -> CallPacket {
-        CallPacket::Request { call: CallId(1), request: Arc::new((request, Terms::NONE)), expires: Expiry::At(0) }
+        CallPacket::Request {
+            call: CallId(1),
+            request: Arc::new((request, Terms::NONE)),
+            expires: Expiry::At(0),
+            headers: Headers::default(),
+        }
     }
 
     fn reply(value: Value) -> CallPacket {

@@ -28,6 +28,8 @@ struct DirectoryEntries {
     none_ready: NodeSet,
     /// The rule of each service, with the numbers of its replicas.
     leader_rules: Vec<(Range<u32>, LeaderRule)>,
+    /// The replicas of the services that may write for any request.
+    side_writers: NodeSet,
 }
 
 impl Directory {
@@ -58,6 +60,12 @@ impl Directory {
     pub fn needs_leader(&self, replica: NodeId, request: &Request) -> bool {
         let rule = self.0.leader_rules.iter().find(|(replicas, _)| replicas.contains(&replica.0));
         rule.is_none_or(|(_, rule)| rule(request))
+    }
+
+    /// Whether the service of `replica` may change something for any request, even for a read.
+    #[must_use]
+    pub fn has_side_writes(&self, replica: NodeId) -> bool {
+        self.0.side_writers.contains(replica)
     }
 
     /// The score of a replica for an object in rendezvous hashing: the object belongs to the replica with the highest one. It depends
@@ -104,6 +112,14 @@ impl Simulation {
     pub fn declare_leader_rule(&mut self, service: &str, rule: impl Fn(&Request) -> bool + Send + Sync + 'static) {
         if let Some(&(first, count)) = self.core.services.get(service) {
             Arc::make_mut(&mut self.core.directory.0).leader_rules.push((first..first + count, Arc::new(rule)));
+        }
+    }
+
+    /// Declares that a service may change something for any request, even for a read.
+    #[doc(hidden)]
+    pub fn declare_side_writes(&mut self, service: &str) {
+        for replica in self.replicas(service) {
+            Arc::make_mut(&mut self.core.directory.0).side_writers.insert(replica);
         }
     }
 

@@ -3,5 +3,6 @@
 pub(crate) mod call;
 pub(crate) mod call_packet;
 pub(crate) mod directory;
+pub(crate) mod headers;
 pub(crate) mod request;
 pub(crate) mod terms;

@@ -81,7 +81,8 @@ function addClients(system) {
     const first = system.parts.find(({ role }) => role !== 'client');
     if (!first) return { why: 'There is no service that clients could call.' };
     const { calls = first.name, operations = { read: 0.8, write: 0.2 }, keys = { uniform: { count: 10 } }, transactions } = like ?? {};
-    const value = { calls, arrivals: { poisson: '50/s' }, operations, keys, ...(transactions ? { transactions } : {}) };
+    const mix = like?.endpoints ? { endpoints: like.endpoints } : { operations };
+    const value = { calls, arrivals: { poisson: '50/s' }, ...mix, keys, ...(transactions ? { transactions } : {}) };
     const all = system.file.clients ? [{ at: `/clients/${name}`, value }] : [{ at: '/clients', value: { [name]: value } }];
     return { changes: all, chosen: `/clients/${name}` };
 }
@@ -122,7 +123,8 @@ export function putQueueBefore(system, part) {
             changes.push(isWrite ? redirected(call, inbox) : { at: call.at, value: split(valueAt(system.file, call.at)) });
             continue;
         }
-        const isCaptured = caller?.role === 'client' && Object.keys(caller.settings.operations ?? {}).every((kind) => CAPTURED.includes(kind));
+        const mixes = Object.values(caller?.settings.endpoints ?? [caller?.settings.operations ?? {}]);
+        const isCaptured = caller?.role === 'client' && mixes.flatMap((mix) => Object.keys(mix)).every((kind) => CAPTURED.includes(kind));
         changes.push(redirected(call, isCaptured ? inbox : front));
         isSplit ||= !isCaptured;
     }

@@ -29,7 +29,8 @@ export function load({ parts }, { at, settings }, act) {
     const items = shape === 'batch' ? turned({ field: 'items', sort: 'limit', usual: 1 }, { key: 'items', value: arrivals.batch.items, set: (value) => put('arrivals/batch/items', value) }) : null;
     const choice = typeof keys === 'object' ? Object.keys(keys).find((key) => keys[key]?.count) : null;
     const objects = choice ? turned({ field: 'objects', sort: 'limit', usual: 1 }, { key: 'objects', value: keys[choice].count, set: (value) => put(`keys/${choice}/count`, value) }) : null;
-    return [element('div', { class: 'settings' }, leads, kind, items, amount, objects, patience), ...mixture(operations, put)];
+    const mix = settings.endpoints ? [element('p', { class: 'quiet' }, 'The operations of its endpoints are set in the file.')] : mixture(operations, put);
+    return [element('div', { class: 'settings' }, leads, kind, items, amount, objects, patience), ...mix];
 }
 
 /** The share of each operation, as a bar and as weights to turn. @param {Record<string, any>} operations @param {(place: string, value: any) => void} put */

@@ -123,6 +123,11 @@ export function* stepsOf(steps, at, when = '') {
             yield* stepsOf(step.if.then, `${here}/if/then`, step.if.switch);
             yield* stepsOf(step.if.else, `${here}/if/else`, `no ${step.if.switch}`);
         }
+        if (step.chance) {
+            yield* stepsOf(step.chance.then, `${here}/chance/then`, 'by chance');
+            yield* stepsOf(step.chance.else, `${here}/chance/else`, 'by chance');
+        }
+        for (const [name, list] of Object.entries(step.by_endpoint ?? {})) yield* stepsOf(list, `${here}/by_endpoint/${name}`, name);
         if (step.by_request) {
             yield* stepsOf(step.by_request.reads, `${here}/by_request/reads`, 'reads');
             yield* stepsOf(step.by_request.writes, `${here}/by_request/writes`, 'writes');

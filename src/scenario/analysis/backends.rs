@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use partita_check::Expectation;
 use partita_host::Request;
 use partita_kernel::Gather;
+use partita_store::SideCalls;
 
 use crate::analysis::routes::{any_write, keeps_messages};
 use crate::fields::expectations::JudgedBy;
@@ -44,10 +45,12 @@ impl Scenario {
     pub(crate) fn without_store(&self, service: usize) -> Option<String> {
         let ServiceSpec { name, what, .. } = &self.services[self.holder(service)];
         let who = if keeps_messages(&**what) { "workers" } else { "steps" };
-        self.routes
-            .stores(service)
-            .is_empty()
-            .then(|| format!("No store is behind \"{name}\": let its {who} call one."))
+        if self.routes.stores(service).is_empty() {
+            return Some(format!("No store is behind \"{name}\": let its {who} call one."));
+        }
+        let advice = "side calls never provide the answer. Name the store with \"of\"";
+        (self.side_calls() != SideCalls::None && self.object_scopes[service].whole.stores.is_empty())
+            .then(|| format!("No store answers for \"{name}\": {advice}."))
     }
 
     /// Returns a test for the requests to a service that may read or change objects.
@@ -64,10 +67,12 @@ impl Scenario {
         }
     }
 
-    /// Whether requests that do not pass through a service may reach a store from which it has its answers.
+    /// Whether requests that do not pass through a service may reach a store from which it has its answers. Side calls and
+    /// other endpoints count as such requests.
     pub(crate) fn shares_stores(&self, service: usize) -> bool {
         let reached = self.routes.bypassing(service, &self.called());
-        !self.routes.is_store(service) && self.routes.answering_stores(service).iter().any(|it| reached.contains(it))
+        let is_shared = |store: &usize| reached.contains(store) || self.routes_by_request();
+        !self.routes.is_store(service) && self.routes.answering_stores(service).iter().any(is_shared)
     }
 
     /// Whether verdicts or the figures of objects depend on the calls between services. If not, a run needs those calls only to

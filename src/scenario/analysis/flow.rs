@@ -1,16 +1,12 @@
-//! Checks of the request flow in a file: cycles, queues that no handler consumes, and operations that a service does not have.
+//! Checks of the request flow in a file: cycles, queues that no handler consumes, and caches in the wrong place.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use serde_json::Value;
-
 use partita_host::{Key, Request, Value as Held};
 use partita_kernel::Gather;
-use partita_load::{Inserts, OperationKind};
 use partita_store::Declaration;
 
 use crate::analysis::topology::circles;
-use crate::fields::clients::WrittenClient;
 use crate::fields::written::Deployed;
 use crate::reader::input::Spanned;
 use crate::reader::problem::{Problem, Problems, quoted};
@@ -36,6 +32,15 @@ impl<'a> Flow<'a> {
     fn workers(&self, queue: &str) -> impl Iterator<Item = &'a str> {
         let is_worker = |(_, (what, ..)): &(&&str, &&Deployed)| what.takes_from().as_deref() == Some(queue);
         self.known.iter().filter(is_worker).map(|(name, _)| *name).collect::<Vec<_>>().into_iter()
+    }
+
+    /// Returns the service on the way of a probe's request that does not have this operation.
+    fn refuses(&self, service: &str, request: &Request, visited: &mut BTreeSet<String>) -> Option<&'a str> {
+        let (&name, (what, ..)) = self.known.get_key_value(service).filter(|_| visited.insert(service.to_owned()))?;
+        if !what.understands(request) {
+            return Some(name);
+        }
+        what.needs_at_first(request).iter().find_map(|next| self.refuses(&next.service, request, visited))
     }
 
     /// Requests that go round for ever are a problem, those that may do so a warning.
@@ -169,64 +174,6 @@ impl<'a> Flow<'a> {
                     .add(Problem::new(&service.place, says).help("a `cache` without \"of\" stands beside services"));
             }
         }
-    }
-
-    /// Warns if a client asks for what some service on the way does not have. `operations` is that field of the resolved client.
-    pub(crate) fn find_refused(
-        &self,
-        (name, client): (&Spanned<String>, &WrittenClient),
-        operations: &Value,
-        warnings: &mut Problems,
-    ) {
-        let (who, service) = (quoted(&name.value), client.calls.value.as_str());
-        if self.is(service, Declaration::is_cache_beside) {
-            let says = format!("{who} calls {}, a cache without a service behind it", quoted(service));
-            let help = format!(
-                "name its service with \"of\", or let a handler call the service with \"cache\": {}",
-                quoted(service)
-            );
-            return warnings.add(Problem::new(&name.place, says).help(help));
-        }
-        let script = operations["script"].as_array().map_or(&[][..], Vec::as_slice);
-        let is_asked = |kind: &OperationKind| {
-            let weight = operations[kind.name()].as_f64();
-            weight.is_some_and(|weight| weight > 0.0) || script.iter().any(|it| it.get(kind.name()).is_some())
-        };
-        for asked in OperationKind::ALL.into_iter().filter(is_asked) {
-            let is_by_client = asked == OperationKind::Insert && client.inserts == Inserts::ByClient;
-            let sent: &[_] = if is_by_client { &[OperationKind::Read, OperationKind::Write] } else { &[asked] };
-            for kind in sent {
-                let Some(refuses) = self.refuses(service, &kind.example(), &mut BTreeSet::new()) else { continue };
-                let purpose = if is_by_client { " for each `insert`" } else { "" };
-                let says = format!(
-                    "{who} requests `{}`{purpose}, but {} has no such operation",
-                    kind.name(),
-                    quoted(refuses)
-                );
-                let has = OperationKind::ALL.into_iter().filter(|kind| self.has(refuses, *kind));
-                let has: Vec<_> = has.map(|kind| format!("`{}`", kind.name())).collect();
-                warnings.add(Problem::new(&name.place, says).help(format!("it has {}", has.join(", "))));
-            }
-        }
-    }
-
-    fn has(&self, service: &str, kind: OperationKind) -> bool {
-        self.known.get(service).is_some_and(|(what, ..)| what.understands(&kind.example()))
-    }
-
-    /// The service on the way of a request that does not have this operation.
-    fn refuses(&self, service: &str, request: &Request, visited: &mut BTreeSet<String>) -> Option<&'a str> {
-        let (&name, (what, ..)) = self.known.get_key_value(service)?;
-        if !visited.insert(service.to_owned()) {
-            return None;
-        }
-        if !what.understands(request) {
-            return Some(name);
-        }
-        let needed = what.needs_at_first(request).into_iter().map(|needed| needed.service);
-        let later = self.workers(service).chain(self.dead_letters_to(service));
-        let next: Vec<String> = needed.chain(later.map(str::to_owned)).collect();
-        next.iter().find_map(|next| self.refuses(next, request, visited))
     }
 }
 

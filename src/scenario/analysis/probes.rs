@@ -23,7 +23,8 @@ impl Scenario {
                 let Some(&replica) = replicas[*service].iter().find(|&&node| live.contains(node)) else {
                     return false;
                 };
-                let read = Request::Read { key: Key::PROBE };
+                let read =
+                    partita_store::RoutedRequest { request: Request::Read { key: Key::PROBE }, endpoint: None };
                 self.needed_by_probes(*service)
                     .any(|needed| !seen.serves((replica, needed), &read, &mut BTreeMap::new()))
             };

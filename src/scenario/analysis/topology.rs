@@ -9,8 +9,10 @@ use partita_call::Guard;
 use partita_host::{Key, NodeId, NodeSet, Request, Value};
 use partita_kernel::{Arrange, Span};
 use partita_load::{Inserts, OperationKind};
+use partita_store::{CallSelection, RoutedRequest};
 
-use crate::fields::model::{Scenario, ServiceSpec};
+use crate::analysis::paths::{FollowedSettings, Visit};
+use crate::fields::model::{ClientSpec, Scenario, ServiceSpec};
 use crate::judging::reach::Connections;
 
 /// The calls in a scenario.
@@ -102,8 +104,23 @@ pub struct Multiplied {
 }
 
 impl Scenario {
-    /// A request of each kind that a client makes, and its name in findings.
-    pub(crate) fn requests_of(&self, client: &str) -> Vec<(&'static str, Request)> {
+    /// Returns a read and a write for each endpoint at which a client makes them. Each comes with the names of its sender and of its
+    /// kind in findings.
+    pub(crate) fn requests_of(&self, client: &ClientSpec) -> Vec<(String, &'static str, RoutedRequest)> {
+        if client.written.endpoints.names.is_empty() {
+            let routed = |(kind, request)| (client.name.clone(), kind, RoutedRequest { request, endpoint: None });
+            return self.plain_requests_of(&client.name).into_iter().map(routed).collect();
+        }
+        let mut seen = BTreeSet::new();
+        let sent = client.examples().into_iter().flat_map(|operation| client.sent_for(&operation));
+        let named = |asked: RoutedRequest| {
+            let endpoint = asked.endpoint.map_or(String::new(), |it| format!("/{}", self.endpoint_name(it)));
+            (format!("{}{endpoint}", client.name), if asked.request.is_read() { "reads" } else { "writes" }, asked)
+        };
+        sent.filter(|asked| seen.insert((asked.endpoint, asked.request.is_read()))).map(named).collect()
+    }
+
+    fn plain_requests_of(&self, client: &str) -> Vec<(&'static str, Request)> {
         let key = Key(0);
         let operations = &self.resolved["clients"][client]["operations"];
         let has_weight =
@@ -168,29 +185,21 @@ impl Scenario {
     pub fn expected_availability(&self, replica: impl Fn(&str) -> f64) -> Vec<(String, &'static str, f64)> {
         let mut expected = Vec::new();
         for client in &self.clients {
-            for (kind, request) in self.requests_of(&client.name) {
-                let needed = self.needed(client.service, &request);
-                let of_service =
-                    |&service: &usize| self.availability_of(service, &request, replica(&self.services[service].name));
+            for (sender, kind, asked) in self.requests_of(client) {
+                // A service that gets several requests counts once, with the least likely one.
+                let mut needed = BTreeMap::new();
+                for Visit { service, asked, .. } in
+                    self.visits(client.service, &asked, CallSelection::NeededAtFirst, FollowedSettings::AtStart)
+                {
+                    let up = self.availability_of(service, &asked.request, replica(&self.services[service].name));
+                    needed.entry(service).and_modify(|least: &mut f64| *least = least.min(up)).or_insert(up);
+                }
                 let is_refused = refuses(&self.services[client.service], &client.name);
-                let served = if is_refused { 0.0 } else { needed.iter().map(of_service).product() };
-                expected.push((client.name.clone(), kind, served));
+                let served = if is_refused { 0.0 } else { needed.values().product() };
+                expected.push((sender, kind, served));
             }
         }
         expected
-    }
-
-    /// The services that have to answer a request to a service, itself included.
-    fn needed(&self, service: usize, request: &Request) -> BTreeSet<usize> {
-        let (mut needed, mut open) = (BTreeSet::new(), vec![service]);
-        while let Some(next) = open.pop() {
-            if needed.insert(next) {
-                let names = self.services[next].what.needs_at_first(request).into_iter().map(|needs| needs.service);
-                open.extend(names.filter_map(|name| self.services.iter().position(|service| service.name == name)));
-                open.extend(self.needed_by_probes(next));
-            }
-        }
-        needed
     }
 
     /// The probability that the replicas of a service that are up can serve, if each is up with the probability `up`.
@@ -299,9 +308,9 @@ impl Scenario {
             let seen = Connections { scenario: self, replicas: &replicas, reachable: &reachable, at_first: true };
             let mut needed_for = Vec::new();
             for client in &self.clients {
-                for (kind, request) in self.requests_of(&client.name) {
-                    if !seen.serves((client.node, client.service), &request, &mut BTreeMap::new()) {
-                        needed_for.push(format!("{kind} of {}", client.name));
+                for (sender, kind, asked) in self.requests_of(client) {
+                    if !seen.serves((client.node, client.service), &asked, &mut BTreeMap::new()) {
+                        needed_for.push(format!("{kind} of {sender}"));
                     }
                 }
             }

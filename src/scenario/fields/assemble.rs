@@ -11,6 +11,7 @@ use partita_load::Workload;
 
 use crate::analysis::flow::Flow;
 use crate::analysis::holders::holders;
+use crate::analysis::operations::check_requests;
 use crate::analysis::routes::Routes;
 use crate::analysis::warnings;
 use crate::fields::clients::WrittenClient;
@@ -98,10 +99,6 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
     flow.find_wrong_dead_letters(problems);
     flow.find_refused_probes(problems);
     flow.find_idle(&mut warnings);
-    for (name, client) in written_clients {
-        let Some(client) = client else { continue };
-        flow.find_refused((name, client), &resolved["clients"][&name.value]["operations"], &mut warnings);
-    }
     let mut services = services(written_services, &placement, &mut layout, problems);
     for ServiceSpec { name, what, machine, operated, .. } in &services {
         if let Some(scale) = &operated.scale {
@@ -160,6 +157,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         limits: written.limits,
         memory_limit: written.memory_limit,
         holders: holders(&services, &routes),
+        object_scopes: Vec::new(),
         routes,
         is_changed: false,
         zones: layout.zone_names(),
@@ -177,6 +175,10 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         cancelled: None,
     };
     if problems.is_empty() {
+        let places: Vec<_> = written_clients.iter().map(|(name, _)| &name.place).collect();
+        check_requests(&scenario, &places, problems).into_iter().for_each(|warning| scenario.warnings.add(warning));
+        scenario.hypothesis.check_endpoints(&scenario.endpoint_names().collect::<Vec<_>>(), problems);
+        scenario.object_scopes = scenario.find_object_scopes();
         warnings::large_load(&mut scenario, written_clients.iter().map(|(name, _)| name));
     }
     scenario

@@ -12,7 +12,7 @@ use partita_load::{
 };
 
 use crate::fields::balance::balance;
-use crate::fields::distribution::{distribution, weight_ppb};
+use crate::fields::distribution::distribution;
 use crate::fields::guards::{guards, resend_writes};
 use crate::fields::network::empty;
 use crate::reader::input::{
@@ -22,10 +22,14 @@ use crate::reader::input::{
 use crate::reader::units;
 
 mod batch;
+mod endpoints;
 mod transactions;
+mod weights;
 
 pub(crate) use batch::{BATCH, BatchJob};
+pub(crate) use endpoints::{ClientEndpoints, MOST_ENDPOINTS};
 use transactions::{element, value};
+use weights::{Listed, Operations, weights};
 
 /// A client as written: names are still names.
 #[derive(Clone, Debug)]
@@ -37,6 +41,7 @@ pub(crate) struct WrittenClient {
     pub(crate) batch: Option<BatchJob>,
     /// The first target of each operation of its script, if it names one.
     pub(crate) asks: Vec<Option<Spanned<String>>>,
+    pub(crate) endpoints: ClientEndpoints,
     pub(crate) timeout: Span,
     pub(crate) answers: Answers,
     pub(crate) inserts: Inserts,
@@ -61,11 +66,17 @@ pub(crate) fn client() -> Shape<WrittenClient> {
             "When operations start; required unless `operations` is a script.",
             tagged("arrival process", arrivals()),
         );
-        let operations = fields.required(
+        let operations = fields.maybe(
             "operations",
-            "The weight of each kind of operation, at least one above 0; or a script.",
+            "The weight of each kind of operation, at least one above 0; or a script. Required unless there are `endpoints`.",
             object(operations),
         );
+        let by_endpoint = fields.maybe(
+            "endpoints",
+            "Instead of `operations`: the weights of the operations of each endpoint, relative across all endpoints.",
+            endpoints::weights_by_endpoint(),
+        );
+        fields.describe_as_alternatives(["operations", "endpoints"]);
         let transactions = fields.maybe(
             "transactions",
             "The contents of transactions; only where `operations` has some.",
@@ -129,10 +140,12 @@ pub(crate) fn client() -> Shape<WrittenClient> {
         );
         let balance =
             fields.maybe("balance", "The choice of a replica behind `guards`; by default in turn.", balance());
-        let (arrivals, operations, sessions) = (arrivals?, operations?, sessions?);
+        let (operations, endpoints) = ClientEndpoints::read(fields, operations?, by_endpoint?)?;
+        let (arrivals, sessions) = (arrivals?, sessions?);
         let batch = if let Some(ArrivalProcess::Batch(job)) = arrivals { Some(job) } else { None };
         let process = (arrivals, sessions.and_then(NonZeroU32::new));
         let (workload, asks) = workload(fields, process, operations, transactions?, keys?)?;
+        let workload = endpoints.applied_to(workload);
         let policy = Policy {
             attempts: attempts?,
             attempt_timeout: attempt_timeout?,
@@ -147,6 +160,7 @@ pub(crate) fn client() -> Shape<WrittenClient> {
             workload,
             batch,
             asks,
+            endpoints,
             timeout: timeout?,
             answers: answers?,
             inserts: inserts?,
@@ -189,24 +203,10 @@ fn guarded(
     }
 }
 
-/// An operation of a script, and the name of its first target.
-type Listed = (ScriptedOperation, Option<Spanned<String>>);
-
-/// Weights, or a script.
-type Operations = (Vec<(OperationKind, u64)>, Option<Vec<Listed>>);
-
 fn operations(fields: &mut Fields<'_>) -> Option<Operations> {
-    let weights: Vec<_> = OperationKind::ALL
-        .into_iter()
-        .map(|kind| {
-            let doc = format!("The relative weight of `{}`.", kind.name());
-            Some((kind, fields.maybe(kind.name(), &doc, number(0.0..=1e6))?))
-        })
-        .collect();
+    let weights = weights(fields);
     let script = fields.maybe("script", "Instead of weights: the list of all operations.", list(object(scripted)));
-    let weights: Option<Vec<_>> = weights.into_iter().collect();
-    let given = weights?.into_iter().filter_map(|(kind, weight)| Some((kind, weight_ppb(weight?)))).collect();
-    Some((given, script?))
+    Some((weights?, script?))
 }
 
 fn workload(
@@ -226,7 +226,7 @@ fn workload(
     }
     let process = match (arrivals, script) {
         (None, Some(script)) if weights.is_empty() && sessions.is_none() => {
-            let (script, asks) = script.into_iter().unzip();
+            let (script, asks) = script.into_iter().map(|(operation, asks, _)| (operation, asks)).unzip();
             return Some((Workload::Scripted(script), asks));
         }
         (_, Some(_)) => {
@@ -307,7 +307,7 @@ fn arrivals() -> Vec<Kind<ArrivalProcess>> {
     ]
 }
 
-fn keys() -> Vec<Kind<Keys>> {
+pub(crate) fn keys() -> Vec<Kind<Keys>> {
     let most = 1..=1_000_000_000_000;
     let how_many =
         move |fields: &mut Fields<'_>| fields.required("count", "The number of objects.", count(most.clone()));
@@ -372,9 +372,10 @@ fn scripted(fields: &mut Fields<'_>) -> Option<Listed> {
         "The replica that it asks first; by default the one that answered its session last.",
         name().spanned(),
     );
+    let endpoint = fields.maybe("endpoint", "The endpoint that it asks for; by default none.", name().spanned());
     let (number, session, request, answers) = (number?, session?, request?, answers?);
     let operation = ScriptedOperation { number, session, at: Time::ZERO + at?, request, answers, asks: None };
-    Some((operation, asks?))
+    Some((operation, asks?, endpoint?))
 }
 
 fn requests() -> Vec<Kind<Request>> {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use partita_check::{Expectation, Phase};
 use partita_kernel::Span;
 
-use crate::fields::expectations::{Descriptor, Needs, Scope, described, in_role, standard};
+use crate::fields::expectations::{Descriptor, Needs, PerEndpoint, Scope, described, in_role, standard};
 use crate::reader::input::{
     Fields, Kind, Shape, Spanned, duration, either, kind, list, name, named, object, untagged,
 };
@@ -21,8 +21,8 @@ pub struct Hypothesis {
     pub within: Span,
     /// The roles that expectations name.
     pub(crate) roles: Vec<Spanned<String>>,
-    /// For each of `expectations`: the client or service that it is about, if it names one.
-    subjects: Vec<Option<Spanned<String>>>,
+    /// For each of `expectations`: the client or service and the endpoint that it names.
+    subjects: Vec<Narrowing>,
     /// The other expectations, each with its place among all.
     others: Vec<(usize, Clause)>,
 }
@@ -33,7 +33,19 @@ pub(crate) struct Clause {
     pub(crate) phase: Phase,
     /// The client or service that it is about, if it names one.
     pub(crate) subject: Option<Spanned<String>>,
+    pub(crate) endpoint: Option<Spanned<String>>,
     pub(crate) what: Descriptor,
+}
+
+/// The values of `of` and `endpoint`.
+type Narrowing = (Option<Spanned<String>>, Option<Spanned<String>>);
+
+impl Clause {
+    /// Returns what follows the name of the expectation in the name of its check, such as `:users/checkout`.
+    pub(crate) fn suffix(&self) -> String {
+        let names: Vec<_> = self.subject.iter().chain(&self.endpoint).map(|name| name.value.as_str()).collect();
+        if names.is_empty() { String::new() } else { format!(":{}", names.join("/")) }
+    }
 }
 
 impl Hypothesis {
@@ -41,7 +53,8 @@ impl Hypothesis {
     pub(crate) fn clauses(&self) -> Vec<Clause> {
         let clause = |(place, (phase, expectation)): (usize, &(Phase, Expectation))| Clause {
             phase: *phase,
-            subject: self.subjects.get(place).cloned().flatten(),
+            subject: self.subjects.get(place).and_then(|(subject, _)| subject.clone()),
+            endpoint: self.subjects.get(place).and_then(|(_, endpoint)| endpoint.clone()),
             what: expectation.into(),
         };
         let mut clauses: Vec<_> = self.expectations.iter().enumerate().map(clause).collect();
@@ -58,7 +71,20 @@ impl Hypothesis {
 
     /// Finds expectations of clients and services that do not exist, or that they cannot be about.
     pub(crate) fn check_subjects(&self, services: &[&str], clients: &[&str], problems: &mut Problems) {
-        for Clause { subject, what, .. } in self.clauses() {
+        for Clause { subject, endpoint, what, .. } in self.clauses() {
+            let is_of_client = subject.as_ref().is_some_and(|name| clients.contains(&name.value.as_str()));
+            match (endpoint, what.per_endpoint) {
+                (Some(endpoint), PerEndpoint::Never) => {
+                    let says = format!("\"{}\" cannot be judged for one endpoint", what.name);
+                    let help = "`availability`, `latency`, `degraded` and `figure` can";
+                    problems.add(Problem::new(&endpoint.place, says).help(help));
+                }
+                (Some(endpoint), PerEndpoint::OfClient) if !is_of_client => {
+                    let says = "the figures of an endpoint belong to a client: name it with \"of\"";
+                    problems.add(Problem::new(&endpoint.place, says));
+                }
+                _ => {}
+            }
             let Some(Spanned { value: name, place }) = &subject else { continue };
             let (is_service, is_client) = (services.contains(&name.as_str()), clients.contains(&name.as_str()));
             if what.scope == Scope::AllClients {
@@ -74,16 +100,26 @@ impl Hypothesis {
         }
     }
 
-    fn add(&mut self, phase: Phase, (expectation, subject): WrittenClause) {
+    /// Finds expectations of endpoints that are not among these.
+    pub(crate) fn check_endpoints(&self, known: &[&str], problems: &mut Problems) {
+        for Spanned { value, place } in self.clauses().iter().filter_map(|clause| clause.endpoint.as_ref()) {
+            if !known.contains(&value.as_str()) {
+                let known: std::collections::BTreeSet<_> = known.iter().copied().collect();
+                problems.add(Problem::unknown_name(place, "endpoint", value, known));
+            }
+        }
+    }
+
+    fn add(&mut self, phase: Phase, (expectation, (subject, endpoint)): WrittenClause) {
         match expectation {
             WrittenExpectation::Variant(expectation, role) => {
                 self.expectations.push((phase, expectation));
                 self.roles.extend(role);
-                self.subjects.push(subject);
+                self.subjects.push((subject, endpoint));
             }
             WrittenExpectation::Described(what) => {
                 let place = self.expectations.len() + self.others.len();
-                self.others.push((place, Clause { phase, subject, what }));
+                self.others.push((place, Clause { phase, subject, endpoint, what }));
             }
         }
     }
@@ -96,8 +132,8 @@ enum WrittenExpectation {
     Described(Descriptor),
 }
 
-/// An expectation, and the client or service that it names.
-type WrittenClause = (WrittenExpectation, Option<Spanned<String>>);
+/// An expectation, and what it is about.
+type WrittenClause = (WrittenExpectation, Narrowing);
 
 /// The expectations that were added to a registry.
 pub(crate) type AddedExpectations = Arc<[Kind<Descriptor>]>;
@@ -148,7 +184,7 @@ fn after<T: 'static>(expectations: Shape<T>) -> Shape<(Span, T)> {
 
 fn expectation(added: &[Kind<Descriptor>]) -> Shape<WrittenClause> {
     let kinds = kinds(added);
-    let name_alone = untagged("expectation", kinds.clone()).map(|expectation| (expectation, None));
+    let name_alone = untagged("expectation", kinds.clone()).map(|expectation| (expectation, (None, None)));
     let in_full = object(move |fields| {
         let subject = fields.maybe(
             "of",
@@ -156,8 +192,17 @@ fn expectation(added: &[Kind<Descriptor>]) -> Shape<WrittenClause> {
              latency and load, a client. By default all clients, and the services that they call.",
             name().spanned(),
         );
+        // A program may have added an expectation of this name.
+        let endpoint = match kinds.iter().any(|kind| kind.name == "endpoint") {
+            true => Some(None),
+            false => fields.maybe(
+                "endpoint",
+                "The endpoint whose operations it applies to; by default all.",
+                name().spanned(),
+            ),
+        };
         let expectation = fields.kind_among("expectation", &kinds);
-        Some((expectation?, subject?))
+        Some((expectation?, (subject?, endpoint?)))
     });
     either(name_alone, in_full)
 }

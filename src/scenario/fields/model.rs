@@ -1,5 +1,6 @@
 //! A parsed and checked scenario, and the properties derived from it without a run.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -7,11 +8,12 @@ use serde_json::Value;
 
 use partita_check::Budget;
 use partita_fault::Plan;
-use partita_host::{Limits, Link, NodeId, PrioritySettings, Simulation, ZoneId};
+use partita_host::{EndpointId, Limits, Link, NodeId, PrioritySettings, Simulation, ZoneId};
 use partita_kernel::{Span, Time};
 use partita_load::{ClientSettings, Load};
-use partita_store::{Declaration, HealthChecks};
+use partita_store::{Declaration, HealthChecks, SideCalls};
 
+use crate::analysis::object_scopes::ObjectScopes;
 use crate::analysis::routes::Routes;
 use crate::fields::chaos::Chaos;
 use crate::fields::clients::WrittenClient;
@@ -70,6 +72,8 @@ pub struct Scenario {
     /// The result of [`Self::holder`] for each service.
     pub(crate) holders: Vec<usize>,
     pub(crate) routes: Routes,
+    /// For each service, its requests by the objects that they are about.
+    pub(crate) object_scopes: Vec<ObjectScopes>,
     /// Whether a value of the file was changed from outside.
     pub(crate) is_changed: bool,
     /// The names of the zones; of the only one, which need not have any, perhaps the empty name.
@@ -195,6 +199,16 @@ impl Scenario {
         (0..self.services.len()).filter(is_called).collect()
     }
 
+    /// Returns the services to which final reads go. An endpoint may do anything for a read, so with endpoints they go to the stores.
+    pub(crate) fn read_at_end(&self) -> Vec<usize> {
+        let called = self.called();
+        if !self.has_endpoints() {
+            return called;
+        }
+        let is_behind = |store: &usize| called.iter().any(|&service| self.routes.stores(service).contains(store));
+        (0..self.services.len()).filter(is_behind).collect()
+    }
+
     /// The service that has the objects for which clients ask a service: itself, unless all requests lead to another one.
     pub(crate) fn holder(&self, service: usize) -> usize {
         self.holders[service]
@@ -219,12 +233,12 @@ impl Scenario {
     }
 
     /// The service that a client of a history calls: one of the scenario's clients, or behind them, in the order of
-    /// [`Self::called`], those of the final reads.
+    /// [`Self::read_at_end`], those of the final reads.
     pub(crate) fn service_of(&self, client: u32) -> Option<usize> {
         let client = client as usize;
         match self.clients.get(client) {
             Some(client) => Some(client.service),
-            None => self.called().get(client - self.clients.len()).copied(),
+            None => self.read_at_end().get(client - self.clients.len()).copied(),
         }
     }
 
@@ -251,7 +265,7 @@ impl Scenario {
 pub(crate) fn later_load(
     scenario: &Scenario,
     number: u32,
-    clients: Vec<(NodeId, ClientSettings)>,
+    (clients, endpoints): (Vec<(NodeId, ClientSettings)>, Vec<(NodeId, BTreeMap<u64, EndpointId>)>),
     seed: u64,
     simulation: &mut Simulation,
 ) -> Option<Load> {
@@ -259,6 +273,10 @@ pub(crate) fn later_load(
     if scenario.has_calls_between_services() || scenario.services.iter().any(|it| it.what.recognises_reads()) {
         load.separate_keys();
     }
+    if scenario.side_calls() >= SideCalls::Generated {
+        load.name_operations();
+    }
+    endpoints.into_iter().for_each(|(client, endpoints)| load.set_endpoints(client, endpoints));
     load.schedule(simulation);
     Some(load)
 }

@@ -10,7 +10,9 @@ use std::sync::{Arc, LazyLock};
 
 use partita_check::{AnyModel, Model};
 use partita_host::{Birth, Builder, HostSettings, Invariants, Key, NodeId, NodeSet, Request, ZoneId};
-use partita_store::{Declaration, Dependency, Promise, Protocol, RarePoint, Tolerance};
+use partita_store::{
+    CallSelection, Declaration, Dependency, OnwardCalls, Promise, Protocol, RarePoint, RoutedRequest, Tolerance,
+};
 
 use crate::fields::expectations::{Descriptor, Judge};
 use crate::fields::hypothesis::AddedExpectations;
@@ -104,6 +106,11 @@ pub trait Deployable: Send + Sync {
     /// The services that may have the answer. See [`Protocol::answers_from`].
     fn answers_from(&self) -> Vec<String> {
         self.passes_on_to().into_iter().collect()
+    }
+    /// Returns some of its calls for a request.
+    #[doc(hidden)]
+    fn onward(&self, asked: &RoutedRequest, _: CallSelection) -> OnwardCalls {
+        OnwardCalls::unchanged(asked, self.answers_from())
     }
     /// The queue that it works on. See [`Protocol::takes_from`].
     fn takes_from(&self) -> Option<String> {
@@ -274,6 +281,10 @@ impl<P: Protocol> Deployable for Deployment<P> {
 
     fn answers_from(&self) -> Vec<String> {
         self.declaration.answers_from().to_vec()
+    }
+
+    fn onward(&self, asked: &RoutedRequest, selection: CallSelection) -> OnwardCalls {
+        self.protocol.onward(asked, selection)
     }
 
     fn takes_from(&self) -> Option<String> {

@@ -2,6 +2,7 @@
 //! final state of the stores behind it.
 
 mod deliveries;
+mod parts;
 mod reasons;
 mod stores;
 
@@ -15,8 +16,9 @@ use partita_check::{
 };
 use partita_host::{Key, Request, RoleTaken, Simulation, Violation};
 use partita_kernel::{Gather, Span};
-use partita_load::{History, Operation};
+use partita_load::{History, Operation, Recording};
 
+use crate::analysis::object_scopes::{ObjectScope, ObjectScopes};
 use crate::explaining::clock_order;
 use crate::fields::model::Scenario;
 use crate::judging::hops;
@@ -33,8 +35,11 @@ pub(crate) struct ServiceEvidence<'a> {
     is_named: bool,
     /// Its place in the scenario.
     service: usize,
-    /// The history of the run.
-    whole: &'a History,
+    /// The requests that it is about, and their stores.
+    scope: &'a ObjectScope,
+    /// The evidence for each group of endpoints with the same stores, if there are several groups.
+    parts: Vec<Self>,
+    recording: &'a Recording,
     /// Made on first use: most checks and figures ask only for the services that clients call.
     own: OnceCell<OwnHistory<'a>>,
     /// What its live replicas hold; none if they do not show their objects.
@@ -61,12 +66,15 @@ struct OwnHistory<'a> {
 
 impl<'a> ServiceEvidence<'a> {
     fn own(&self) -> &OwnHistory<'a> {
-        let Self { scenario, simulation, service, whole, .. } = *self;
+        let Self { scenario, simulation, service, scope, recording, .. } = *self;
         self.own.get_or_init(|| {
-            let mut calls = hops::history(scenario, service, simulation, scenario.about_objects(service));
+            let (whole, is_about_objects) = (&recording.history, scenario.about_objects(service));
+            let mut calls = hops::history(scenario, service, simulation, |request, headers| {
+                is_about_objects(request) && scope.contains(headers.endpoint(), request)
+            });
             calls.operations.retain(|operation| !operation.is_degraded());
-            calls.append(hops::bypassing_writes(scenario, service, simulation));
-            let places = places(scenario, whole, service);
+            calls.append(hops::bypassing_writes(scenario, (service, scope), simulation));
+            let places = places(scenario, recording, (service, scope));
             if places.len() == whole.operations.len() && calls.operations.is_empty() {
                 return OwnHistory { history: Cow::Borrowed(whole), places: None };
             }
@@ -82,7 +90,7 @@ impl<'a> ServiceEvidence<'a> {
 
     /// The operations at these places in the history of the run.
     pub(crate) fn operations_of_run(&self, places: &[usize]) -> Vec<&'a Operation> {
-        places.iter().map(|&place| &self.whole.operations[place]).collect()
+        places.iter().map(|&place| &self.recording.history.operations[place]).collect()
     }
 
     /// Whether its history is not linearizable on one of these objects.
@@ -97,22 +105,22 @@ impl<'a> ServiceEvidence<'a> {
     }
 
     /// The evidence on every service: first those that clients call, in the order of [`Scenario::called`].
-    pub(crate) fn of_all(scenario: &'a Scenario, history: &'a History, simulation: &'a Simulation) -> Vec<Self> {
+    pub(crate) fn of_all(scenario: &'a Scenario, recording: &'a Recording, simulation: &'a Simulation) -> Vec<Self> {
         let called = scenario.called();
         let others = (0..scenario.services.len()).filter(|service| !called.contains(service));
-        let evidence = |service: usize| {
+        let of_scope = |service: usize, scope: &'a ObjectScope| {
             let name = scenario.services[service].name.as_str();
             let what = &scenario.services[service].what;
             let has_invariants = what.has_invariants();
             let violations = has_invariants.then(|| violations(simulation, name));
             let is_called = called.contains(&service);
             let is_named = if is_called { called.len() > 1 } else { scenario.services.len() > 1 };
-            let replicas = live_replicas(scenario, service, simulation);
+            let replicas = live_replicas(scenario, scope.holder, simulation);
             let (hides_objects, replicas) = (replicas.is_none(), replicas.unwrap_or_default());
-            let holder = &scenario.services[scenario.holder(service)];
+            let holder = &scenario.services[scope.holder];
             let (roles, declares) = (roles(simulation, name), what.roles());
             let (applied, model) = (simulation.applied(&holder.name), holder.what.model());
-            let of_stores = || scenario.routes.answering_stores(service).into_iter();
+            let of_stores = || scope.answering.iter().copied();
             let model = model.or_else(|| of_stores().find_map(|store| scenario.services[store].what.model()));
             let isolation = JudgedIsolation::new();
             Self {
@@ -122,7 +130,9 @@ impl<'a> ServiceEvidence<'a> {
                 is_called,
                 is_named,
                 service,
-                whole: history,
+                scope,
+                parts: Vec::new(),
+                recording,
                 own: OnceCell::new(),
                 replicas,
                 hides_objects,
@@ -134,6 +144,10 @@ impl<'a> ServiceEvidence<'a> {
                 isolation,
                 deliveries: OnceCell::new(),
             }
+        };
+        let evidence = |service: usize| {
+            let ObjectScopes { whole, parts } = &scenario.object_scopes[service];
+            Self { parts: parts.iter().map(|part| of_scope(service, part)).collect(), ..of_scope(service, whole) }
         };
         called.iter().copied().chain(others).map(evidence).collect()
     }
@@ -172,6 +186,10 @@ impl<'a> ServiceEvidence<'a> {
 
     /// What is measured of this service's data; `converged` says how long the replicas took to agree, if they do.
     pub(crate) fn figures(&self, converged: impl FnOnce(&[Replica], bool) -> Quantity) -> Vec<Figure> {
+        if self.parts.is_empty() { self.own_figures(converged) } else { self.figures_of_parts() }
+    }
+
+    fn own_figures(&self, converged: impl FnOnce(&[Replica], bool) -> Quantity) -> Vec<Figure> {
         let agree = diverged_as_asked(self.history(), &self.replicas).is_empty();
         let mut figures =
             service_figures(self.name, self.history(), &self.replicas, converged(&self.replicas, agree));
@@ -185,8 +203,7 @@ impl<'a> ServiceEvidence<'a> {
 
     /// Whether no store is behind it but the one from which it has all its answers.
     fn has_one_store(&self) -> bool {
-        let holder = self.scenario.holder(self.service);
-        self.scenario.routes.stores(self.service).iter().all(|&store| store == holder)
+        self.scope.stores.iter().all(|&store| store == self.scope.holder)
     }
 
     /// Whether it shows what an expectation speaks of that is about replicas.
@@ -203,6 +220,9 @@ impl<'a> ServiceEvidence<'a> {
 
     /// Judges an expectation of this service alone. Where others are called too, the check names the service.
     pub(crate) fn judge(&self, phase: Phase, expectation: &Expectation, windows: &Windows, budget: Budget) -> Check {
+        if !self.parts.is_empty() && (!expectation.is_of_replicas() || *expectation == Expectation::Convergence) {
+            return self.judge_parts(phase, expectation, windows, budget);
+        }
         let violations = self.violations.as_deref();
         let evidence = Evidence {
             history: self.history(),
@@ -252,13 +272,21 @@ impl<'a> ServiceEvidence<'a> {
 }
 
 /// Where the operations stand in the history that are about the objects of one service.
-fn places(scenario: &Scenario, history: &History, service: usize) -> Vec<usize> {
-    let is_about_objects = scenario.about_objects(service);
+fn places(scenario: &Scenario, recording: &Recording, (service, scope): (usize, &ObjectScope)) -> Vec<usize> {
+    let (history, is_about_objects) = (&recording.history, scenario.about_objects(service));
+    let called: Vec<_> = (0..).map_while(|client| scenario.service_of(client)).collect();
     let is_meant = |&index: &usize| {
         let operation = &history.operations[index];
-        scenario.service_of(operation.client) == Some(service)
-            && !operation.is_degraded()
-            && is_about_objects(&operation.request)
+        let Some(&called) = called.get(operation.client as usize) else { return false };
+        let is_final_read = operation.client as usize >= scenario.clients.len();
+        let is_own = match is_final_read && called != service {
+            true => scenario.has_endpoints() && called == scope.holder,
+            false => {
+                called == service
+                    && scope.contains(recording.endpoint(operation.client, operation.number), &operation.request)
+            }
+        };
+        is_own && !operation.is_degraded() && is_about_objects(&operation.request)
     };
     (0..history.operations.len()).filter(is_meant).collect()
 }

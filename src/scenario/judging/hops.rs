@@ -2,10 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_host::{CallError, Exchange, Key, NodeId, NodeSet, Reply, Request, Simulation, Value};
+use partita_host::{CallError, Exchange, Headers, Key, NodeId, NodeSet, Reply, Request, Simulation, Value};
 use partita_kernel::{Gather, Time, permute, stable_hash};
 use partita_load::{History, Operation, Outcome};
 
+use crate::analysis::object_scopes::ObjectScope;
 use crate::fields::model::Scenario;
 
 /// What other services asked of a service, as far as it `is_meant`. Calls with one idempotency key are one operation if the service recognises keys,
@@ -15,34 +16,42 @@ pub(crate) fn history(
     scenario: &Scenario,
     service: usize,
     simulation: &Simulation,
-    is_meant: impl Fn(&Request) -> bool,
+    is_meant: impl Fn(&Request, Headers) -> bool,
 ) -> History {
     operations(simulation, attempts(scenario, service, simulation, of_services(scenario, is_meant)))
 }
 
-/// The writes that reached the stores of a service without passing through it. Its callers may read them. If it answers from
+/// The writes that reached the stores of a scope in another way than as its requests. Its callers may read them. If it answers from
 /// several stores, it may read another one than they went to, so their outcome is unknown.
-pub(crate) fn bypassing_writes(scenario: &Scenario, service: usize, simulation: &Simulation) -> History {
+pub(crate) fn bypassing_writes(
+    scenario: &Scenario,
+    (service, scope): (usize, &ObjectScope),
+    simulation: &Simulation,
+) -> History {
     let mut history = History::default();
     if !scenario.shares_stores(service) {
         return history;
     }
     let clients: NodeSet = scenario.clients.iter().map(|client| client.node).collect();
     let key = |call: &Exchange| call.asked.1.idempotency;
-    let own = received(simulation, &scenario.services[service].name).filter(|call| !call.asked.0.is_read());
-    let requests: BTreeSet<_> = own.clone().map(|call| stable_hash(&call.asked.0)).gather();
-    let own: BTreeSet<_> = own.filter_map(key).gather();
+    let identity = |call: &Exchange, headers: Headers| stable_hash(&(&call.asked.0, headers.generating_call()));
+    let own = received_with_headers(simulation, &scenario.services[service].name)
+        .filter(|(call, headers)| !call.asked.0.is_read() && scope.contains(headers.endpoint(), &call.asked.0));
+    let requests: BTreeSet<_> = own.clone().map(|(call, headers)| identity(call, headers)).gather();
+    let own: BTreeSet<_> = own.filter_map(|(call, _)| key(call)).gather();
     let of_clients: BTreeSet<_> =
         simulation.exchanges().iter().filter(|call| clients.contains(call.caller)).filter_map(key).gather();
     // A service may pass a write on under a key of its own.
-    let is_own = |call: &Exchange| match key(call).filter(|key| of_clients.contains(key)) {
+    let is_own = |call: &Exchange, headers| match key(call).filter(|key| of_clients.contains(key)) {
         Some(key) => own.contains(&key),
-        None => requests.contains(&stable_hash(&call.asked.0)),
+        None => requests.contains(&identity(call, headers)),
     };
-    let stores = scenario.routes.answering_stores(service);
-    for &store in &stores {
+    let stores = &scope.answering;
+    for &store in stores {
         let is_about_objects = scenario.about_objects(store);
-        let is_meant = |call: &Exchange| !call.asked.0.is_read() && is_about_objects(&call.asked.0) && !is_own(call);
+        let is_meant = |call: &Exchange, headers| {
+            !call.asked.0.is_read() && is_about_objects(&call.asked.0) && !is_own(call, headers)
+        };
         history.append(operations(simulation, attempts(scenario, store, simulation, is_meant)));
     }
     for write in history.operations.iter_mut().filter(|write| stores.len() > 1 && write.outcome.is_answered()) {
@@ -52,9 +61,12 @@ pub(crate) fn bypassing_writes(scenario: &Scenario, service: usize, simulation: 
 }
 
 /// Returns a test for the calls that services made with such requests.
-fn of_services(scenario: &Scenario, is_meant: impl Fn(&Request) -> bool) -> impl Fn(&Exchange) -> bool {
+fn of_services(
+    scenario: &Scenario,
+    is_meant: impl Fn(&Request, Headers) -> bool,
+) -> impl Fn(&Exchange, Headers) -> bool {
     let clients: NodeSet = scenario.clients.iter().map(|client| client.node).collect();
-    move |exchange| !clients.contains(exchange.caller) && is_meant(&exchange.asked.0)
+    move |exchange, headers| !clients.contains(exchange.caller) && is_meant(&exchange.asked.0, headers)
 }
 
 /// The history of some calls, each with the index of its operation.
@@ -81,12 +93,14 @@ fn attempts<'s>(
     scenario: &'s Scenario,
     service: usize,
     simulation: &'s Simulation,
-    is_meant: impl Fn(&Exchange) -> bool,
+    is_meant: impl Fn(&Exchange, Headers) -> bool,
 ) -> impl Iterator<Item = (usize, &'s Exchange)> {
     let service = &scenario.services[service];
     let applies_once = service.what.applies_once();
     let (mut known, mut operations) = (BTreeMap::new(), 0);
-    received(simulation, &service.name).filter(move |exchange| is_meant(exchange)).map(move |exchange| {
+    let meant =
+        received_with_headers(simulation, &service.name).filter(move |(call, headers)| is_meant(call, *headers));
+    meant.map(move |(exchange, _)| {
         let key = exchange.asked.1.idempotency.filter(|_| applies_once);
         let index = key.map_or(operations, |key| *known.entry(key).or_insert(operations));
         operations = operations.max(index + 1);
@@ -96,9 +110,17 @@ fn attempts<'s>(
 
 /// The calls to the replicas of a service, by any caller, without those of health probes.
 pub(crate) fn received<'s>(simulation: &'s Simulation, service: &str) -> impl Iterator<Item = &'s Exchange> + Clone {
+    received_with_headers(simulation, service).map(|(exchange, _)| exchange)
+}
+
+/// Returns the same calls, each with its headers.
+pub(crate) fn received_with_headers<'s>(
+    simulation: &'s Simulation,
+    service: &str,
+) -> impl Iterator<Item = (&'s Exchange, Headers)> + Clone + use<'s> {
     // The numbers of replicas follow each other.
     let (first, last) = (simulation.replicas(service).next(), simulation.replicas(service).last());
-    simulation.exchanges().iter().filter(move |exchange| {
+    simulation.exchanges_with_headers().filter(move |(exchange, _)| {
         (first..=last).contains(&Some(exchange.callee)) && exchange.asked.0.key() != Some(Key::PROBE)
     })
 }

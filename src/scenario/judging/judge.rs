@@ -13,10 +13,12 @@ use crate::explaining::cause::{Explainer, Symptom};
 use crate::explaining::origin::origin;
 use crate::fields::chaos::{CHAOS, Chaos};
 use crate::fields::expectations::{BatchProgress, JudgedBy};
+use crate::fields::hypothesis::Clause;
 use crate::fields::model::Scenario;
 use crate::judging::evidence::ServiceEvidence;
 use crate::judging::hops;
 use crate::judging::observe::ObservedRun;
+use crate::running::endpoints::CallerFilter;
 use crate::running::load::{LoadJudge, Named};
 
 /// What a run is judged by.
@@ -47,7 +49,7 @@ pub(crate) fn judge(scenario: &Scenario, finished: &Finished<'_>) -> Vec<Check> 
             JudgedBy::AgainstStore(it, store) => {
                 checks.push(of_two(scenario, finished, (phase, it), subject, store.as_deref()));
             }
-            JudgedBy::Callers(it) => checks.push(of_callers(scenario, finished, (phase, it), subject)),
+            JudgedBy::Callers(it) => checks.push(of_callers(scenario, finished, it, &clause)),
             JudgedBy::Observations(judge) => checks.push(observed.check(&clause, &**judge)),
         }
     }
@@ -137,7 +139,8 @@ fn of_two(
     let Finished { recording, windows, services, simulation, .. } = *finished;
     let named = subject.and_then(|name| Named::find(scenario, name));
     let all = || (recording.history.clone(), (0..recording.history.operations.len()).map(Some).collect());
-    let (history, places) = named.map_or_else(all, |named| named.history(scenario, &recording.history, simulation));
+    let (history, places) =
+        CallerFilter { named, endpoint: None }.history(scenario, recording, simulation).unwrap_or_else(all);
     let asked = match named {
         Some(Named::Service(service)) => Some(service),
         Some(Named::Client(client)) => scenario.service_of(client),
@@ -164,38 +167,30 @@ fn of_two(
 }
 
 /// Judges an expectation of how callers were served: all clients, or one client, or the callers of one service.
-fn of_callers(
-    scenario: &Scenario,
-    finished: &Finished<'_>,
-    (phase, expectation): (Phase, &Expectation),
-    subject: Option<&str>,
-) -> Check {
+fn of_callers(scenario: &Scenario, finished: &Finished<'_>, expectation: &Expectation, clause: &Clause) -> Check {
     let Finished { recording, windows, recovery, simulation, .. } = *finished;
-    let named = subject.and_then(|name| Named::find(scenario, name));
+    let (phase, callers) = (clause.phase, CallerFilter::of(scenario, clause));
     let mut check = if expectation.is_of_strain() {
         let load = LoadJudge { scenario, recording, simulation, intervals: windows.of(phase) };
-        expectation.judge_strain(phase, load.strain(expectation, named).as_ref())
+        expectation.judge_strain(phase, load.strain(expectation, callers.named).as_ref())
     } else {
         let judge = |history: &History| expectation.judge(phase, &answers(scenario, history, windows, recovery));
-        match named {
+        match callers.history(scenario, recording, simulation) {
             None => judge(&recording.history),
-            Some(named) => {
-                let (history, places) = named.history(scenario, &recording.history, simulation);
+            Some((history, places)) => {
                 let mut check = judge(&history);
                 check.moved_to(&places);
                 check
             }
         }
     };
-    if let Some(cause) = cause(scenario, finished, (phase, expectation), named, check.verdict) {
+    if let Some(cause) = cause(scenario, finished, expectation, clause, check.verdict) {
         // A paragraph of its own: short reports have no more.
         check.explanation = format!("{cause}\n{}", check.explanation);
     }
-    if let Some(subject) = subject {
-        check.name = format!("{}:{subject}", check.name);
-    }
-    if let (Some(Named::Service(_)), Some(subject)) = (named, subject) {
-        check.service = Some(subject.to_owned());
+    check.name += &clause.suffix();
+    if let (Some(Named::Service(_)), Some(subject)) = (callers.named, &clause.subject) {
+        check.service = Some(subject.value.clone());
     }
     check
 }
@@ -204,8 +199,8 @@ fn of_callers(
 fn cause(
     scenario: &Scenario,
     finished: &Finished<'_>,
-    (phase, expectation): (Phase, &Expectation),
-    named: Option<Named>,
+    expectation: &Expectation,
+    clause: &Clause,
     verdict: Verdict,
 ) -> Option<String> {
     let symptom = match (verdict, expectation) {
@@ -215,25 +210,17 @@ fn cause(
         _ => return None,
     };
     let Finished { recording, windows, simulation, explainer, .. } = *finished;
-    let subject = match named {
-        None => String::new(),
-        Some(Named::Client(client)) => format!(":{}", scenario.clients[client as usize].name),
-        Some(Named::Service(service)) => {
-            let name = &scenario.services[service].name;
-            // The account is of the clients' operations, so it would not add up to a check that counts other calls too.
-            if scenario.services().any(|(_, caller)| caller.calls().iter().any(|call| call.service == *name)) {
-                return None;
-            }
-            format!(":{name}")
+    let (phase, callers) = (clause.phase, CallerFilter::of(scenario, clause));
+    if let Some(Named::Service(service)) = callers.named {
+        let name = &scenario.services[service].name;
+        // The account is of the clients' operations, so it would not add up to a check that counts other calls too.
+        if scenario.services().any(|(_, caller)| caller.calls().iter().any(|call| call.service == *name)) {
+            return None;
         }
-    };
-    let is_meant = |operation: &Operation| match named {
-        None => true,
-        Some(Named::Client(client)) => operation.client == client,
-        Some(Named::Service(service)) => scenario.service_of(operation.client) == Some(service),
-    };
+    }
+    let is_meant = |operation: &Operation| callers.contains(scenario, recording, operation);
     let load = LoadJudge { scenario, recording, simulation, intervals: windows.of(phase) };
-    explainer?.explain((format!("{}{subject}", expectation.name()), phase), symptom, load, is_meant)
+    explainer?.explain((format!("{}{}", expectation.name(), clause.suffix()), phase), symptom, load, is_meant)
 }
 
 /// The services that an expectation is about: those that clients call, or all if they call none. What speaks of replicas and not

@@ -11,6 +11,7 @@ use crate::explaining::cause::Explainer;
 use crate::fields::expectations::{BatchProgress, Judge, Observations};
 use crate::fields::hypothesis::Clause;
 use crate::fields::model::Scenario;
+use crate::running::endpoints::CallerFilter;
 use crate::running::load::{LoadJudge, Named};
 
 /// The parts of a finished run that observations come from.
@@ -25,23 +26,26 @@ pub(crate) struct ObservedRun<'a> {
 }
 
 impl ObservedRun<'_> {
-    pub(crate) fn check(&self, Clause { phase, subject, what }: &Clause, judge: &dyn Judge) -> Check {
+    pub(crate) fn check(&self, clause: &Clause, judge: &dyn Judge) -> Check {
         let Self { scenario, recording, windows, figures, simulation, batches, explainer } = *self;
-        let whole = &recording.history;
-        let name = subject.as_ref().map(|subject| subject.value.as_str());
-        let named = name.and_then(|name| Named::find(scenario, name));
-        let subject = match (named, name) {
-            (Some(Named::Service(_)), Some(name)) => Subject::Service(name.to_owned()),
-            (Some(Named::Client(_)), Some(name)) => Subject::Client(name.to_owned()),
-            _ => Subject::Run,
+        let (Clause { phase, subject, what, .. }, whole) = (clause, &recording.history);
+        let (callers, suffix) = (CallerFilter::of(scenario, clause), clause.suffix());
+        let name = subject.as_ref().map(|subject| subject.value.clone());
+        let full_name = suffix.trim_start_matches(':').to_owned();
+        let subject = match callers.named {
+            Some(Named::Service(_)) => Subject::Service(full_name),
+            None if callers.endpoint.is_none() => Subject::Run,
+            // An endpoint of all clients has no figures.
+            None => Subject::Client(format!("/{full_name}")),
+            Some(Named::Client(_)) => Subject::Client(full_name),
         };
         let own = OnceCell::new();
-        let own = || named.map(|named| own.get_or_init(|| named.history(scenario, whole, simulation)));
+        let own = || own.get_or_init(|| callers.history(scenario, recording, simulation)).as_ref();
         let history = || own().map_or(whole, |(history, _)| history);
         let counts = declared_counts(scenario);
         let explain_batch = |job: &BatchProgress<'_>| {
             let load = LoadJudge { scenario, recording, simulation, intervals: windows.of(*phase) };
-            let check = name.map_or(what.name.clone(), |name| format!("{}:{name}", what.name));
+            let check = format!("{}{suffix}", what.name);
             explainer?.explain_batch(check, job.client, load)
         };
         let observations = Observations {
@@ -59,10 +63,8 @@ impl ObservedRun<'_> {
             check.operations.retain(|&operation| operation < history().operations.len());
             own().into_iter().for_each(|(_, places)| check.moved_to(places));
         }
-        if let Some(name) = name {
-            check.name = format!("{}:{name}", check.name);
-            check.service = matches!(named, Some(Named::Service(_))).then(|| name.to_owned());
-        }
+        check.name += &suffix;
+        check.service = name.filter(|_| matches!(callers.named, Some(Named::Service(_))));
         check
     }
 }

@@ -4,9 +4,10 @@
 
 use std::collections::BTreeMap;
 
-use partita_host::{NodeId, NodeSet, Request, Simulation};
+use partita_host::{EndpointId, NodeId, NodeSet, Simulation};
 use partita_kernel::Time;
-use partita_load::History;
+use partita_load::Recording;
+use partita_store::{CallSelection, RoutedRequest};
 
 use crate::fields::model::Scenario;
 
@@ -38,23 +39,25 @@ impl Connections<'_> {
     pub(crate) fn serves(
         &self,
         (caller, service): (NodeId, usize),
-        request: &Request,
-        known: &mut BTreeMap<NodeId, bool>,
+        asked: &RoutedRequest,
+        known: &mut BTreeMap<(NodeId, bool, Option<EndpointId>), bool>,
     ) -> bool {
         let what = &self.scenario.services[service].what;
-        let needs = if self.at_first { what.needs_at_first(request) } else { what.needs(request) };
+        let selection = if self.at_first { CallSelection::NeededAtFirst } else { CallSelection::Needed };
+        let (needs, request) = (what.onward(asked, selection).calls, &asked.request);
         let in_reach = (self.reachable)(caller);
         self.replicas[service].iter().copied().filter(|&replica| in_reach.contains(replica)).any(|replica| {
-            if let Some(&serves) = known.get(&replica) {
+            let id = (replica, request.is_read(), asked.endpoint);
+            if let Some(&serves) = known.get(&id) {
                 return serves;
             }
-            known.insert(replica, false);
+            known.insert(id, false);
             let serves = what.can_serve(request, replica, &(self.reachable)(replica), &self.replicas[service])
                 && needs.iter().all(|needed| {
-                    let needed = self.scenario.services.iter().position(|service| service.name == needed.service);
-                    needed.is_some_and(|needed| self.serves((replica, needed), request, known))
+                    let service = self.scenario.routes.place(&needed.service);
+                    service.is_some_and(|service| self.serves((replica, service), &needed.asked, known))
                 });
-            known.insert(replica, serves);
+            known.insert(id, serves);
             serves
         })
     }
@@ -103,12 +106,14 @@ impl Reach {
 
     /// By operation: whether it was not answered, and at some instant while it was open no replica that its client
     /// could reach could have served it.
-    pub(crate) fn unavailable_by_design(&self, scenario: &Scenario, history: &History, end: Time) -> Vec<bool> {
+    pub(crate) fn unavailable_by_design(&self, scenario: &Scenario, recording: &Recording, end: Time) -> Vec<bool> {
         let servable = |operation: &partita_load::Operation, epoch: &[NodeSet]| {
             let Some(client) = scenario.clients.get(operation.client as usize) else { return true };
             let reachable = |node| self.reachable(epoch, node);
             let seen = Connections { scenario, replicas: &self.replicas, reachable: &reachable, at_first: false };
-            seen.serves((client.node, client.service), &operation.request, &mut BTreeMap::new())
+            let endpoint = recording.endpoint(operation.client, operation.number);
+            let asked = RoutedRequest { request: operation.request.clone(), endpoint };
+            seen.serves((client.node, client.service), &asked, &mut BTreeMap::new())
         };
         let until = |index: usize| self.epochs.get(index + 1).map_or(end, |&(at, _)| at);
         let judge = |operation: &partita_load::Operation| {
@@ -118,6 +123,6 @@ impl Reach {
             !operation.outcome.is_answered()
                 && self.epochs.iter().enumerate().filter(overlaps).any(|(_, (_, epoch))| !servable(operation, epoch))
         };
-        history.operations.iter().map(judge).collect()
+        recording.history.operations.iter().map(judge).collect()
     }
 }

@@ -1,10 +1,12 @@
 //! Recovery after the load: healing, and the check that clients then make progress.
 
+use std::collections::BTreeMap;
+
 use partita_call::Policy;
 use partita_check::{Recovery, probes};
-use partita_host::{CrashKeeps, CrashSettings, FaultId, NodeId, Simulation};
-use partita_kernel::{Draw, Purpose, Span, Streams, Time, stable_hash_str};
-use partita_load::{ClientSettings, Load, ScriptedOperation, Workload};
+use partita_host::{CrashKeeps, CrashSettings, EndpointId, FaultId, NodeId, Request, Simulation};
+use partita_kernel::{Draw, Gather, Purpose, Span, Streams, Time, stable_hash_str};
+use partita_load::{ClientSettings, Load, Recording, ScriptedOperation, Workload};
 
 use crate::fields::model::{Scenario, client_settings, later_load};
 use crate::judging::reach::Reach;
@@ -55,11 +57,16 @@ impl Probing {
         let within = scenario.hypothesis.needs().probes?;
         let healed = simulation.now();
         let deadline = healed + within;
-        let history = load.clone().finish(healed).history;
+        let recording = load.clone().finish(healed);
         let mut total = 0;
-        let mut clients = Vec::new();
+        let (mut clients, mut endpoints) = (Vec::new(), Vec::new());
         for (index, client) in (0..).zip(&scenario.clients) {
-            let requests = probes(&history, index);
+            let (requests, of_requests): (Vec<_>, Vec<_>) = match client.written.endpoints.names.is_empty() {
+                true => probes(&recording.history, index).into_iter().map(|request| (request, None)).unzip(),
+                false => reads_by_endpoint(&recording, index).unzip(),
+            };
+            let numbered = (0..).zip(of_requests).filter_map(|(number, endpoint)| Some((number, endpoint?)));
+            endpoints.push((client.node, numbered.gather()));
             total += requests.len();
             let apart = Span::from_nanos(within.as_nanos() / STARTS_WITHIN / (requests.len() as u64).max(1));
             let planned = (0..).zip(requests).map(|(number, request)| {
@@ -73,7 +80,7 @@ impl Probing {
             let workload = Workload::Scripted(planned.collect());
             clients.push((node, ClientSettings { policy, timeout: within, stop: deadline, workload, ..settings }));
         }
-        let load = later_load(scenario, 1, clients, seed, simulation)?;
+        let load = later_load(scenario, 1, (clients, endpoints), seed, simulation)?;
         Some(Self { load, healed, total, deadline })
     }
 
@@ -86,11 +93,19 @@ impl Probing {
     pub(crate) fn finish(self, scenario: &Scenario, simulation: &Simulation, reach: &Reach) -> Recovery {
         let now = simulation.now();
         let is_over = self.is_over();
-        let probes = self.load.finish(now).history;
-        let excused = reach.unavailable_by_design(scenario, &probes, now);
+        let recording = self.load.finish(now);
+        let excused = reach.unavailable_by_design(scenario, &recording, now);
         let pending = if is_over { Vec::new() } else { pending(simulation) };
-        Recovery { healed: self.healed, probes, excused, pending }
+        Recovery { healed: self.healed, probes: recording.history, excused, pending }
     }
+}
+
+/// Returns a read of each object at each endpoint at which a client has read it. Other endpoints may have no steps for a read.
+fn reads_by_endpoint(recording: &Recording, client: u32) -> impl Iterator<Item = (Request, Option<EndpointId>)> {
+    let reads = recording.history.operations.iter().filter(|it| it.client == client && it.request.is_read());
+    let last: BTreeMap<_, _> =
+        reads.map(|it| ((recording.endpoint(client, it.number), it.request.key()), &it.request)).gather();
+    last.into_iter().map(|((endpoint, _), request)| (request.clone(), endpoint))
 }
 
 /// What nodes wait for.

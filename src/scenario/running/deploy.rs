@@ -70,6 +70,7 @@ impl Scenario {
             let what = Arc::clone(what);
             simulation.declare_leader_rule(name, move |request| what.needs_leader(request));
         }
+        self.declare_side_writes(&mut simulation);
         if let Some(flag) = self.cancelled {
             simulation.cancelled_by(flag);
         }
@@ -93,6 +94,17 @@ impl Scenario {
     fn judges_objects_behind_calls(&self) -> bool {
         let is_of_objects = |clause: &Clause| matches!(clause.what.judged_by, JudgedBy::EachService(_));
         self.has_calls_between_services() && self.hypothesis.clauses().iter().any(is_of_objects)
+    }
+
+    /// Tells callers which services may write for any request, themselves or by way of others.
+    fn declare_side_writes(&self, simulation: &mut Simulation) {
+        let writes = |service: &usize| self.side_calls_of(*service) == partita_store::SideCalls::Writes;
+        let writers: Vec<usize> = (0..self.services.len()).filter(writes).collect();
+        for (place, service) in self.services.iter().enumerate().filter(|_| !writers.is_empty()) {
+            if self.routes.behind(place).iter().any(|behind| writers.contains(behind)) {
+                simulation.declare_side_writes(&service.name);
+            }
+        }
     }
 
     /// Lets only those call a service that may.

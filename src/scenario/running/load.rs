@@ -7,10 +7,9 @@ use std::ops::Range;
 use partita_check::{Expectation, Interval, Strain};
 use partita_host::{CallCounts, EXPIRED_AT_WORK, NodeId, REQUESTS, ReplicaLoad, ReplyTo, Request, Simulation};
 use partita_kernel::{Span, Time};
-use partita_load::{History, Recording};
+use partita_load::Recording;
 
 use crate::fields::model::Scenario;
-use crate::judging::hops;
 
 /// The counts of a cache: reads that it answered from memory, and the others.
 pub(crate) const CACHE_HITS: &str = "cache_hits";
@@ -29,33 +28,10 @@ impl Named {
         let mut clients = (0..).zip(&scenario.clients);
         service.or_else(|| clients.find(|(_, client)| client.name == name).map(|(place, _)| Self::Client(place)))
     }
-
-    /// What a client asked for; or what all callers asked of a service, with the places of the operations in the history of the run.
-    pub(crate) fn history(
-        self,
-        scenario: &Scenario,
-        history: &History,
-        simulation: &Simulation,
-    ) -> (History, Vec<Option<usize>>) {
-        let is_meant = |client: u32| match self {
-            Self::Client(meant) => client == meant,
-            Self::Service(service) => scenario.service_of(client) == Some(service),
-        };
-        let places: Vec<usize> =
-            (0..history.operations.len()).filter(|&index| is_meant(history.operations[index].client)).collect();
-        let operations = places.iter().map(|&index| history.operations[index].clone()).collect();
-        let own = History { clients: history.clients.clone(), operations };
-        match self {
-            Self::Client(_) => (own, places.into_iter().map(Some).collect()),
-            Self::Service(service) => {
-                hops::with_calls(own, &places, hops::history(scenario, service, simulation, is_operation))
-            }
-        }
-    }
 }
 
 /// Whether a request counts for the load of a service. Workers wait at a queue for as long as it is empty, which is no fault of the queue.
-const fn is_operation(request: &Request) -> bool {
+pub(crate) const fn is_operation(request: &Request) -> bool {
     !request.is_of_worker()
 }
 

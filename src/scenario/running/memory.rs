@@ -42,9 +42,10 @@ impl<'a> Forecast<'a> {
     fn bytes(&self) -> u64 {
         let Self { scenario, operations } = self;
         let of_client = |(client, &operations): (&ClientSpec, &u64)| {
-            let requests = if scenario.is_about_calls() { scenario.requests_of(&client.name) } else { Vec::new() };
-            let calls =
-                requests.iter().map(|(_, request)| calls(scenario, client.service, request, &mut BTreeMap::new()));
+            let requests = if scenario.is_about_calls() { scenario.requests_of(client) } else { Vec::new() };
+            let calls = requests
+                .iter()
+                .map(|(.., asked)| calls(scenario, client.service, &asked.request, &mut BTreeMap::new()));
             let footprint = if scenario.keeps_calls(false) { Footprint::of_load } else { Footprint::of_counted_load };
             footprint(operations, operations.saturating_mul(calls.min().unwrap_or(0))).total()
         };

@@ -1,9 +1,12 @@
 //! The resolved scenario: the inputs of a run in the format of the file, with no randomness left except what the seed decides.
 
+use std::collections::BTreeMap;
+
 use serde_json::{Value, json};
 
 use partita_fault::{Effect, Fault, LinkEffect, Plan, Start};
-use partita_host::{MessageDeed, MessageFault, NodeId, Request};
+use partita_host::{EndpointId, MessageDeed, MessageFault, NodeId, Request};
+use partita_kernel::Gather;
 use partita_load::ScriptedOperation;
 
 use crate::fields::clients::BATCH;
@@ -95,18 +98,33 @@ fn message_entry(fault: &Fault, name: &impl Fn(NodeId) -> String) -> Option<Valu
 pub fn scripted(run: &Run) -> Value {
     let mut scripted = run.resolved.clone();
     for (index, name) in (0u32..).zip(&run.history().clients) {
-        let script = run.recording.script(index);
-        let script: Vec<_> = script.iter().map(|operation| script_entry(operation, run)).collect();
+        let endpoints = endpoint_names(&run.resolved["clients"][name]);
+        let entry = |operation: &ScriptedOperation| {
+            let mut entry = script_entry(operation, run);
+            if let Some(endpoint) = run.recording.endpoint(index, operation.number) {
+                entry["endpoint"] = json!(endpoints.get(&endpoint));
+            }
+            entry
+        };
+        let script: Vec<_> = run.recording.script(index).iter().map(entry).collect();
         let client = scripted["clients"].get_mut(name.as_str()).and_then(Value::as_object_mut);
         if let Some(client) = client.filter(|client| client.get("arrivals").is_none_or(|it| it.get(BATCH).is_none()))
         {
-            for replaced in ["arrivals", "keys", "sessions", "transactions"] {
+            for replaced in ["arrivals", "endpoints", "keys", "sessions", "transactions"] {
                 client.remove(replaced);
             }
             client.insert("operations".to_owned(), json!({ "script": script }));
         }
     }
     scripted
+}
+
+/// Returns the names of the endpoints of a resolved client.
+fn endpoint_names(client: &Value) -> BTreeMap<EndpointId, &str> {
+    let weighted = client["endpoints"].as_object().into_iter().flat_map(|all| all.keys()).map(String::as_str);
+    let script = client["operations"]["script"].as_array().into_iter().flatten();
+    let listed = script.filter_map(|operation| operation["endpoint"].as_str());
+    weighted.chain(listed).map(|name| (EndpointId::new(name), name)).gather()
 }
 
 fn script_entry(operation: &ScriptedOperation, run: &Run) -> Value {

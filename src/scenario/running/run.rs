@@ -165,6 +165,10 @@ impl<'a> ActiveRun<'a> {
                 load.guard_as_specified(client.node, Arc::clone(guards), balance.clone());
             }
             client.written.batch.iter().for_each(|job| load.limit_operations(client.node, job.items));
+            load.set_endpoints(client.node, client.written.endpoints.of_script.clone());
+        }
+        if scenario.side_calls() >= partita_store::SideCalls::Generated {
+            load.name_operations();
         }
         let (mut plan, mut made) = (scenario.plan.clone(), Vec::new());
         let mut streams = Streams::new(seed);
@@ -271,7 +275,7 @@ impl<'a> ActiveRun<'a> {
         match &self.stage {
             RunStage::Load if self.is_drained() => self.begin_recovery(),
             RunStage::Recovery(probing) if now >= probing.deadline || probing.is_over() => self.settle(),
-            RunStage::Settling(_) if is_read => self.rest(),
+            RunStage::Settling(_) if is_read => self.read_on(),
             _ => {}
         }
         None
@@ -379,6 +383,14 @@ impl<'a> ActiveRun<'a> {
         settling.begin_reads(scenario, *seed, load, simulation)
     }
 
+    /// Goes on with the final reads of the next store, or settles again.
+    fn read_on(&mut self) {
+        let Self { scenario, seed, simulation, load, stage: RunStage::Settling(settling), .. } = self else { return };
+        if !settling.read_next_store(scenario, *seed, load, simulation) {
+            self.rest();
+        }
+    }
+
     pub(crate) fn finish(self, ended_early: Option<End>) -> Run {
         let Self {
             scenario,
@@ -408,7 +420,7 @@ impl<'a> ActiveRun<'a> {
         let guards = guard_uses(&homes, &simulation, load.guards(simulated));
         let mut recording = load.finish(simulated);
         let loaded = recording.history.operations.len();
-        if let Some(reads) = settled.as_mut().and_then(|settling| settling.finish(simulated)) {
+        for reads in settled.iter_mut().flat_map(|settling| settling.finish(simulated)) {
             recording.append(reads);
         }
         let history = &recording.history;
@@ -417,14 +429,14 @@ impl<'a> ActiveRun<'a> {
         let lasted: Vec<_> = faults.iter().filter_map(last).collect();
         let (warm_up, end) = (Time::ZERO + scenario.warm_up, Time::ZERO + scenario.duration);
         let windows = Windows::new(warm_up, end, &lasted, scenario.hypothesis.within);
-        let services = ServiceEvidence::of_all(scenario, history, &simulation);
+        let services = ServiceEvidence::of_all(scenario, &recording, &simulation);
         let names: Vec<_> = simulation.nodes().map(|node| simulation.name(node).to_owned()).collect();
         let explainer = spans.as_ref().map(|spans| {
             Explainer::new(scenario, &simulation, (spans, history), &faults, &reach)
                 .with_health(life_cycles.health_logs(scenario))
         });
         let metrics = Metrics::of(history, &windows, Phase::Always);
-        let unavailable_by_design = reach.unavailable_by_design(scenario, history, simulated);
+        let unavailable_by_design = reach.unavailable_by_design(scenario, &recording, simulated);
         let mut figures =
             load_figures_from(&metrics, history, &windows, scenario.clients.len(), &unavailable_by_design);
         let intervals = windows.of(Phase::Always);
@@ -432,6 +444,7 @@ impl<'a> ActiveRun<'a> {
         let replica_loads = measured.loads(&measured.nodes(None));
         figures.extend(measures::figures(&measured, &guards));
         figures.extend(life_cycles.figures(scenario, simulated));
+        figures.extend(crate::running::endpoints::figures(scenario, &recording, &windows));
         let called = services.iter().filter(|service| service.is_called()).enumerate();
         for (place, service) in called.filter(|(_, service)| service.has_data()) {
             let converged = |replicas: &[_], agree| {

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use partita_check::{Quantity, Replica, diverged};
-use partita_host::{Key, Request, Simulation, Value};
+use partita_host::{Key, NodeId, Request, Simulation, Value};
 use partita_kernel::{Span, Time};
 use partita_load::{ClientSettings, Load, Recording, ScriptedOperation, Workload};
 
-use crate::fields::model::{Scenario, client_settings, later_load};
+use crate::fields::model::{ClientSpec, Scenario, client_settings, later_load};
 use crate::judging::evidence::live_replicas;
 
 /// How often the replicas are compared while the run settles.
@@ -18,6 +18,10 @@ const LOOKS_APART: Span = Span::from_millis(1);
 
 /// How many reads each replica answers at a time at the end.
 const READS_AT_ONCE: u64 = 16;
+
+/// The numbers of the loads that make final reads: this many from the first.
+const FIRST_LOAD: u32 = 2;
+const LOADS: u32 = 6;
 
 /// A run that settles. Replicas are compared from time to time, by looking: it is no event and leaves no trace.
 #[derive(Clone)]
@@ -33,6 +37,8 @@ pub(crate) struct Settling {
     /// By service that is called: since when its live replicas hold the same.
     agreed: Vec<Option<Time>>,
     reads: Option<FinalReads>,
+    /// The reads of the stores that were read before, if they are read one after the other.
+    earlier_reads: Vec<Recording>,
 }
 
 /// Reads of every key through every replica.
@@ -53,7 +59,7 @@ impl Settling {
         let called: Vec<_> =
             scenario.called().into_iter().map(|service| (service, scenario.holder(service))).collect();
         let agreed = vec![None; called.len()];
-        Self { healed, apart, next_look: now, seen: None, called, agreed, reads: None }
+        Self { healed, apart, next_look: now, seen: None, called, agreed, reads: None, earlier_reads: Vec::new() }
     }
 
     /// When the replicas are to be compared next.
@@ -96,17 +102,57 @@ impl Settling {
         load: &Load,
         simulation: &mut Simulation,
     ) -> bool {
-        // Operations that begin with the last of the load would be measured with it.
-        let at = simulation.now().max(Time::ZERO + scenario.duration + Span::from_nanos(1));
-        let clients: Vec<_> = scenario
-            .called()
-            .iter()
-            .filter_map(|&service| reader(scenario, service, load, (simulation, at)))
-            .collect();
+        if scenario.has_endpoints() {
+            return self.read_next_store(scenario, seed, load, simulation);
+        }
+        let at = start_of_reads(scenario, simulation);
+        let of_service = |&service: &usize| {
+            let client = scenario.clients.iter().find(|it| it.service == service && simulation.is_up(it.node))?;
+            let keys = requested_keys(load, |client| scenario.service_of(client) == Some(service));
+            reader(scenario, (client, service), keys, (simulation, at))
+        };
+        let clients = scenario.called().iter().filter_map(of_service).collect();
+        self.start_reads(scenario, (seed, FIRST_LOAD), clients, simulation)
+    }
+
+    /// Begins to read the next store that has objects, where final reads go to the stores. Returns whether there is one. A client
+    /// calls one service at a time, so the stores are read one after the other.
+    pub(crate) fn read_next_store(
+        &mut self,
+        scenario: &Scenario,
+        seed: u64,
+        load: &Load,
+        simulation: &mut Simulation,
+    ) -> bool {
+        let stores = if scenario.has_endpoints() { scenario.read_at_end() } else { Vec::new() };
+        let Some(client) = scenario.clients.iter().find(|client| simulation.is_up(client.node)) else { return false };
+        for &store in stores.iter().skip(self.earlier_reads.len() + usize::from(self.reads.is_some())) {
+            self.earlier_reads.extend(self.reads.take().map(|reads| reads.load.finish(simulation.now())));
+            let mut keys = requested_keys(load, |_| true);
+            let replicas = live_replicas(scenario, store, simulation).unwrap_or_default();
+            keys.extend(replicas.iter().flat_map(|replica| &replica.entries).map(|entry| entry.0));
+            let at = start_of_reads(scenario, simulation);
+            let clients = reader(scenario, (client, store), keys, (simulation, at)).into_iter().collect();
+            // Late answers to the last store's reads must not be taken for those of this one.
+            let number = FIRST_LOAD + self.earlier_reads.len() as u32 % LOADS;
+            if self.start_reads(scenario, (seed, number), clients, simulation) {
+                return true;
+            }
+        }
+        false
+    }
+
+    fn start_reads(
+        &mut self,
+        scenario: &Scenario,
+        (seed, number): (u64, u32),
+        clients: Vec<(NodeId, ClientSettings)>,
+        simulation: &mut Simulation,
+    ) -> bool {
         let total = clients.iter().map(|(_, settings)| scripted(&settings.workload)).sum();
-        let Some(load) = later_load(scenario, 2, clients, seed, simulation) else { return false };
-        let patience = scenario.longest_timeout().times(2 * total as u64);
-        self.reads = Some(FinalReads { load, total, is_over: false, deadline: at + patience });
+        let Some(load) = later_load(scenario, number, (clients, Vec::new()), seed, simulation) else { return false };
+        let deadline = start_of_reads(scenario, simulation) + scenario.longest_timeout().times(2 * total as u64);
+        self.reads = Some(FinalReads { load, total, is_over: false, deadline });
         total > 0
     }
 
@@ -126,8 +172,8 @@ impl Settling {
     }
 
     /// What was read.
-    pub(crate) fn finish(&mut self, now: Time) -> Option<Recording> {
-        self.reads.take().map(|reads| reads.load.finish(now))
+    pub(crate) fn finish(&mut self, now: Time) -> Vec<Recording> {
+        self.earlier_reads.drain(..).chain(self.reads.take().map(|reads| reads.load.finish(now))).collect()
     }
 }
 
@@ -149,21 +195,28 @@ fn scripted(workload: &Workload) -> usize {
     if let Workload::Scripted(operations) = workload { operations.len() } else { 0 }
 }
 
-/// A client that reads every key of a service through every listed replica, where the first client of that service lives and
-/// as patiently. All replicas that hold the object are to answer, where the service can be asked for that.
+/// Returns when final reads begin. Operations that begin with the last of the load would be measured with it.
+fn start_of_reads(scenario: &Scenario, simulation: &Simulation) -> Time {
+    simulation.now().max(Time::ZERO + scenario.duration + Span::from_nanos(1))
+}
+
+/// Returns the keys that some clients have asked for.
+fn requested_keys(load: &Load, is_meant: impl Fn(u32) -> bool) -> BTreeSet<Key> {
+    let mut keys = BTreeSet::new();
+    load.requests().filter(|&(client, _)| is_meant(client)).for_each(|(_, request)| add_keys(request, &mut keys));
+    keys
+}
+
+/// Returns a reader of these keys through every listed replica of a service, with the place and the patience of a client. All replicas
+/// that hold the object are to answer, where the service can be asked for that.
 fn reader(
     scenario: &Scenario,
-    service: usize,
-    load: &Load,
+    (client, service): (&ClientSpec, usize),
+    keys: BTreeSet<Key>,
     (simulation, at): (&Simulation, Time),
-) -> Option<(partita_host::NodeId, ClientSettings)> {
-    let client = scenario.clients.iter().find(|client| client.service == service && simulation.is_up(client.node))?;
-    let calls_it = |client: u32| scenario.service_of(client) == Some(service);
-    let mut keys = BTreeSet::new();
-    for (_, request) in load.requests().filter(|&(client, _)| calls_it(client)) {
-        add_keys(request, &mut keys);
-    }
-    let listed = client.targets.iter().filter(|&&replica| simulation.client_directory().is_listed(replica));
+) -> Option<(NodeId, ClientSettings)> {
+    let targets: Vec<_> = simulation.replicas(&scenario.services[service].name).collect();
+    let listed = targets.iter().filter(|&&replica| simulation.client_directory().is_listed(replica));
     let replicas = u32::try_from(listed.count()).ok()?;
     let mut operations = Vec::new();
     let holder = &scenario.services[scenario.holder(service)];
@@ -181,7 +234,7 @@ fn reader(
     let (node, settings) = client_settings(scenario, client);
     let name = format!("final-reads:{}", scenario.services[service].name);
     let workload = Workload::Scripted(operations);
-    Some((node, ClientSettings { name, prefer: None, stop: Time::MAX, workload, ..settings }))
+    Some((node, ClientSettings { name, targets, prefer: None, stop: Time::MAX, workload, ..settings }))
 }
 
 /// The keys that a request concerns.

@@ -50,6 +50,7 @@ struct Forwarded {
     terms: Terms,
     version: u32,
     trail: Trail,
+    headers: partita_host::Headers,
     /// The request that a call is recorded for. Others that wait for the call link to it.
     owner: RequestId,
 }
@@ -63,6 +64,7 @@ impl Forwarded {
             terms: cx.terms().clone(),
             version: cx.version(id),
             owner: id,
+            headers: cx.headers(),
             trail: Trail { hops: trail.hops + 1, ..trail },
         }
     }
@@ -197,10 +199,11 @@ impl CacheNode {
             match directive {
                 Directive::Send { call, ticket, to, timeout } => {
                     let Some(fetch) = self.calls.get(&call) else { continue };
-                    let Forwarded { request, terms, version, trail, owner } = &fetch.forwarded;
+                    let Forwarded { request, terms, version, trail, headers, owner } = &fetch.forwarded;
                     cx.resume(*owner);
                     let id = cx.call_in_version(to, (request.clone(), *version), terms.for_call(0), timeout);
                     cx.leave_trail(id, *trail);
+                    cx.attach_headers(id, *headers);
                     self.asked.insert(id, ticket);
                 }
                 Directive::Wake { ticket, after } => cx.set_timer(CacheTimer::Call(ticket), after),

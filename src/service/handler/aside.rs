@@ -31,9 +31,11 @@ const TOLD: u64 = 1 << 21;
 impl HandlerNode {
     /// Asks the cache beside a call for what a strand reads. Answers whether it is to be waited for.
     pub(super) fn look(&mut self, number: u64, place: usize, cx: &mut Context<'_, Self>) -> bool {
-        let Some(job) = self.strands.get(number).and_then(|strand| self.jobs.get(strand.job)) else { return false };
-        let Some(key) = job.request.key().filter(|_| job.request.is_read()) else { return false };
-        let (terms, expires) = (job.terms.for_call(LOOK + place as u64), job.expires);
+        let Some(strand) = self.strands.get(number) else { return false };
+        let Some(job) = self.jobs.get(strand.job) else { return false };
+        let (request, terms) = strand.asks(job);
+        let Some(key) = request.key().filter(|_| request.is_read()) else { return false };
+        let (terms, expires) = (terms.for_call(LOOK + place as u64), job.expires);
         let left = Span::from_nanos(expires.saturating_sub(cx.monotonic_now()));
         let call = self.ask_cache(place, Request::Read { key }, (terms, left), cx);
         self.await_cache(number, call)
@@ -43,7 +45,7 @@ impl HandlerNode {
     pub(super) fn update_cache(&mut self, number: u64, place: usize, cx: &mut Context<'_, Self>) -> bool {
         let Some(strand) = self.strands.get_mut(number) else { return false };
         let Some(job) = self.jobs.get(strand.job) else { return false };
-        if !job.request.is_read() {
+        if !strand.asks(job).0.is_read() {
             let call = self.let_forget(number, place, cx);
             return self.await_cache(number, call);
         }
@@ -52,7 +54,7 @@ impl HandlerNode {
             && !is_degraded
             && let Some(Lease { key, number: lease, .. }) = strand.lease.take()
         {
-            let terms = Terms { seen: seen.clone(), ..job.terms.for_call(TOLD + place as u64) };
+            let terms = Terms { seen: seen.clone(), ..strand.asks(job).1.for_call(TOLD + place as u64) };
             let fill = Request::Fill { key, value: Some(value.clone()), lease };
             self.ask_cache(place, fill, (terms, Span::MAX), cx);
         }
@@ -62,9 +64,10 @@ impl HandlerNode {
 
     /// Lets the cache beside a call forget the object that a strand has changed, or may have changed.
     pub(super) fn let_forget(&self, number: u64, place: usize, cx: &mut Context<'_, Self>) -> Option<CallId> {
-        let job = self.jobs.get(self.strands.get(number)?.job)?;
-        let terms = job.terms.for_call(TOLD + place as u64);
-        self.ask_cache(place, Request::Forget { key: job.request.key()? }, (terms, Span::MAX), cx)
+        let strand = self.strands.get(number)?;
+        let (request, terms) = strand.asks(self.jobs.get(strand.job)?);
+        let terms = terms.for_call(TOLD + place as u64);
+        self.ask_cache(place, Request::Forget { key: request.key()? }, (terms, Span::MAX), cx)
     }
 
     /// A strand has no value for the cache that has given it a lease.
@@ -79,7 +82,7 @@ impl HandlerNode {
     pub(super) fn take_cached(&mut self, number: u64, result: Result<&Reply, CallError>, cx: &mut Context<'_, Self>) {
         let Some(strand) = self.strands.get_mut(number) else { return };
         strand.awaits = None;
-        let request = self.jobs.get(strand.job).map(|job| &job.request);
+        let request = self.jobs.get(strand.job).map(|job| strand.asks(job).0);
         let key = request.filter(|request| request.is_read()).and_then(Request::key);
         match (result, key) {
             (Ok(Reply::Ok(value)), Some(_)) => {

@@ -1,11 +1,12 @@
 //! The calls of a handler to other services, through their guards.
 
 use partita_call::{CallSite, Directive, Done, FailureKind, Reason};
-use partita_host::{CausalContext, Context};
+use partita_host::{CausalContext, Context, SpanId};
 use partita_kernel::{Span, Time};
 
 use super::super::{call_site, patience_without_deadline, refreshed};
-use super::node::{GUARDS, HandlerNode, HandlerTimer};
+use super::node::{ActiveRequest, GUARDS, HandlerNode, HandlerTimer};
+use super::side_call::{OutgoingRequest, outgoing};
 use super::strand::{Awaited, PartialAnswer};
 use super::{CallStep, Deadlines};
 
@@ -17,7 +18,17 @@ pub(super) const fn site_number(place: usize) -> u64 {
     (1 << 16) + place as u64
 }
 
+/// Returns the span for which a call is recorded.
+fn span_of(call: &CallStep, job: &ActiveRequest) -> SpanId {
+    if call.is_optional() { job.span.incidental() } else { job.span }
+}
+
 impl HandlerNode {
+    /// Whether the service of the call at a place may change something for any request.
+    pub(super) fn has_side_writes(&self, place: usize) -> bool {
+        self.sites[place].as_ref().is_some_and(CallSite::has_side_writes)
+    }
+
     pub(super) fn call(&mut self, number: u64, place: usize, cx: &mut Context<'_, Self>) {
         let now = cx.monotonic_now();
         let Some(strand) = self.strands.get_mut(number) else { return };
@@ -33,8 +44,9 @@ impl HandlerNode {
         let Some(site) = refreshed(&mut self.sites[place], cx).filter(|_| !patience.is_zero()) else {
             return self.fail(number, (&Reason::NoTimeLeft.to_string(), Some(FailureKind::Timeout)), cx);
         };
-        let mut draws = cx.chance(GUARDS, job.terms.idempotency, site_number(place));
-        let call = site.begin(&job.request, patience, None, Time::from_nanos(now), &mut draws);
+        let (request, terms) = strand.asks(job);
+        let mut draws = cx.chance(GUARDS, terms.idempotency, site_number(place));
+        let call = site.begin(request, patience, None, Time::from_nanos(now), &mut draws);
         strand.awaits = Some(Awaited::Call(place, call));
         self.calling[place].insert(call, number);
         self.follow(place, None, cx);
@@ -45,18 +57,22 @@ impl HandlerNode {
         let timer = |ticket| HandlerTimer::Call(u32::try_from(place).unwrap_or(u32::MAX), ticket);
         if let Some(site) = &mut self.sites[place] {
             let strand = |call| self.strands.get(*self.calling[place].get(call)?);
-            site.record(cx, |call| Some(self.jobs.get(strand(call)?.job)?.span));
+            site.record(cx, |call| Some(span_of(&self.program.calls[place], self.jobs.get(strand(call)?.job)?)));
         }
         while let Some(directive) = self.sites[place].as_mut().and_then(CallSite::next_directive) {
             match directive {
                 Directive::Send { call, ticket, to, timeout } => {
                     let strand = self.calling[place].get(call).and_then(|&strand| self.strands.get(strand));
-                    let Some(job) = strand.and_then(|strand| self.jobs.get(strand.job)) else { continue };
-                    cx.resume(job.span);
-                    let terms = job.terms.for_call(place as u64);
-                    let version = self.program.calls[place].version.unwrap_or(job.version);
-                    let id = cx.call_in_version(to, (job.request.clone(), version), terms, timeout);
+                    let Some((strand, job)) = strand.and_then(|it| Some((it, self.jobs.get(it.job)?))) else {
+                        continue;
+                    };
+                    let step = &self.program.calls[place];
+                    cx.resume(span_of(step, job));
+                    let OutgoingRequest { request, terms, headers } =
+                        strand.outgoing.as_deref().map_or_else(|| outgoing(step, (place, 0), job, cx), Clone::clone);
+                    let id = cx.call_in_version(to, (request, step.version.unwrap_or(job.version)), terms, timeout);
                     cx.leave_trail(id, job.trail);
+                    cx.attach_headers(id, headers);
                     self.asked.insert(id, (place, ticket));
                 }
                 Directive::Wake { ticket, after } => cx.set_timer(timer(ticket), after),
@@ -66,7 +82,7 @@ impl HandlerNode {
                 Directive::Finish { call, done, is_degraded } => {
                     if let Some(strand) = self.calling[place].remove(call) {
                         let failure = self.sites[place].as_ref().and_then(CallSite::last_failure);
-                        self.take_answer(strand, (done, failure), is_degraded, seen, cx);
+                        self.take_answer((strand, place), (done, failure), is_degraded, seen, cx);
                     }
                 }
                 #[cfg(not(clippy))]
@@ -81,23 +97,24 @@ impl HandlerNode {
 
     fn take_answer(
         &mut self,
-        number: u64,
+        (number, place): (u64, usize),
         (done, failure): (Done, Option<FailureKind>),
         is_degraded: bool,
         seen: Option<&CausalContext>,
         cx: &mut Context<'_, Self>,
     ) {
+        let has_side_writes = self.has_side_writes(place);
         let Some(strand) = self.strands.get_mut(number) else { return };
-        let called = strand.awaits.take();
+        strand.awaits = None;
         let Some(job) = self.jobs.get_mut(strand.job) else { return };
         cx.resume(job.span);
-        let has_effect = !job.request.is_read() && matches!(done, Done::Ok(_) | Done::Unknown(_));
-        job.has_effect |= has_effect;
+        let has_effect = !strand.asks(job).0.is_read() && matches!(done, Done::Ok(_) | Done::Unknown(_));
+        job.has_effect |= has_effect || has_side_writes && !matches!(done, Done::NotDone(_));
         let (is_no, value) = match done {
             Done::Ok(value) => (false, value),
             Done::No(value) => (true, value),
             Done::NotDone(reason) | Done::Unknown(reason) => {
-                if let Some(Awaited::Call(place, _)) = called.filter(|_| has_effect) {
+                if has_effect {
                     self.let_forget(number, place, cx);
                 }
                 return self.fail(number, (&reason, failure), cx);

@@ -2,10 +2,12 @@
 
 use partita_call::refusal_counts;
 use partita_host::EXPIRED_AT_WORK;
-use partita_store::Declaration;
+use partita_store::{Declaration, SideCalls};
 
 use super::node::EXPIRED_IN_LINE;
-use super::{CallStep, HandlerSpec, HealthSpec, StepSpec};
+use super::side_call::OPTIONAL_FAILURES;
+use super::strand::FAIL_STEPS;
+use super::{CallStep, GeneratedKind, HandlerSpec, HealthSpec, StepSpec};
 
 /// What every handler may count.
 const COUNTS: [&str; 6] = [
@@ -24,11 +26,14 @@ pub(super) fn declaration(handler: &HandlerSpec) -> Declaration {
         .counting(COUNTS)
         .with_health(handler.health.as_ref().map(HealthSpec::declared));
     for step in &steps {
-        if let StepSpec::Call(call) = step {
-            let CallStep { guards, balance, cache, .. } = &**call;
-            let caches = cache.iter().map(|cache| &cache.service);
-            declaration = declaration.using_caches(caches).counting(refusal_counts(guards, &balance.common));
-        }
+        declaration = match step {
+            StepSpec::Call(call) => with_call(declaration, call),
+            StepSpec::ByEndpoint(branches, _) => {
+                declaration.with_endpoints(branches.iter().map(|(endpoint, _)| endpoint.name.clone()))
+            }
+            StepSpec::Fail => declaration.counting([FAIL_STEPS]),
+            _ => declaration,
+        };
     }
     if !steps.iter().any(|step| matches!(step, StepSpec::Work(_))) {
         declaration = declaration.without_computation();
@@ -38,4 +43,19 @@ pub(super) fn declaration(handler: &HandlerSpec) -> Declaration {
     let Some(work) = &handler.work else { return declaration };
     let declaration = declaration.counting(work.remembers_for.map(|_| "recognised"));
     if work.acknowledges_before { declaration.acknowledging_before_work() } else { declaration }
+}
+
+fn with_call(declaration: Declaration, call: &CallStep) -> Declaration {
+    let side_calls = match &call.side {
+        None => SideCalls::None,
+        Some(side) if side.kind.is_some_and(|kind| kind != GeneratedKind::Read) => SideCalls::Writes,
+        Some(side) if side.generates() => SideCalls::Generated,
+        Some(_) => SideCalls::Unchanged,
+    };
+    declaration
+        .using_caches(call.cache.iter().map(|cache| &cache.service))
+        .counting(refusal_counts(&call.guards, &call.balance.common))
+        .counting(call.is_optional().then_some(OPTIONAL_FAILURES))
+        .with_endpoints(call.endpoint.iter().map(|endpoint| endpoint.name.clone()))
+        .with_side_calls(side_calls)
 }

@@ -3,110 +3,176 @@
 use std::collections::BTreeSet;
 
 use partita_call::{FailureKind, Fallback, Guard};
-use partita_host::Request;
-use partita_store::Dependency;
+use partita_store::{CallSelection, Dependency, OnwardCall, OnwardCalls, Provenance, RoutedRequest};
 
 use super::{Aside, CallStep, StepSpec};
 
-/// The service whose answer is the answer of these steps; `None` if that depends on the request, or none is called.
+/// Returns the service whose answer is the answer of these steps; `None` if that depends on the request, or none is called.
 pub(super) fn answering(steps: &[StepSpec]) -> Option<String> {
     steps.iter().rev().find_map(|step| match step {
-        StepSpec::Work(_) | StepSpec::Wait(..) | StepSpec::Understands(_) => None,
-        StepSpec::Call(call) => Some(Some(call.service.clone())),
+        StepSpec::Call(call) => call.side.is_none().then(|| Some(call.service.clone())),
         StepSpec::All(branches) => branches.first().and_then(|first| answering(first)).map(Some),
-        StepSpec::ByKind { reads: one, writes: other } | StepSpec::If { then: one, otherwise: other, .. } => {
-            let both: BTreeSet<_> = [one, other].into_iter().map(|steps| answering(steps)).collect();
-            (both != BTreeSet::from([None])).then(|| both.into_iter().reduce(|_, _| None).flatten())
+        choice => {
+            let branches = choice.branches().into_iter().filter(|steps| !always_fail(steps));
+            let services: BTreeSet<_> = branches.map(answering).collect();
+            services.iter().any(Option::is_some).then(|| services.into_iter().reduce(|_, _| None).flatten())
         }
     })?
 }
 
-/// Adds the services whose answer may be the answer of these steps; answers whether one is certain to answer.
-pub(super) fn all_answering(steps: &[StepSpec], services: &mut BTreeSet<String>) -> bool {
-    steps.iter().rev().any(|step| match step {
-        StepSpec::Work(_) | StepSpec::Wait(..) | StepSpec::Understands(_) => false,
-        StepSpec::Call(call) => {
-            services.insert(call.service.clone());
-            true
-        }
-        StepSpec::All(branches) => branches.first().is_some_and(|first| all_answering(first, services)),
-        StepSpec::ByKind { reads: one, writes: other } | StepSpec::If { then: one, otherwise: other, .. } => {
-            let [one, other] = [one, other].map(|steps| all_answering(steps, services));
-            one && other
-        }
-    })
+fn always_fail(steps: &[StepSpec]) -> bool {
+    steps.iter().any(|step| matches!(step, StepSpec::Fail))
 }
 
-/// Which calls of some steps are wanted.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Wanted {
-    All,
-    /// Those without which a read has no full answer, perhaps although caches are full.
-    Reads {
-        caches_are_full: bool,
-    },
-    /// The same for other requests.
-    Changes,
+/// Returns the services whose answer may be the answer of these steps, for any request.
+pub(super) fn all_answering(steps: &[StepSpec]) -> Vec<String> {
+    let mut search = CallSearch::new(None, CallSelection::Answering);
+    search.add_answering(steps);
+    search.calls.iter().map(|call| call.service.clone()).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
-impl Wanted {
-    pub(super) fn for_request(request: &Request, caches_are_full: bool) -> Self {
-        if request.is_read() { Self::Reads { caches_are_full } } else { Self::Changes }
+/// Returns all calls of these steps, with those to the caches beside them.
+pub(super) fn all_calls(steps: &[StepSpec]) -> Vec<Dependency> {
+    let mut dependencies = Vec::new();
+    for step in StepSpec::flattened(steps) {
+        let StepSpec::Call(call) = step else { continue };
+        dependencies.push(dependency(call));
+        dependencies.extend(call.cache.iter().map(|Aside { service, timeout }| Dependency {
+            service: service.clone(),
+            attempts: most_repetitions(call),
+            patience: Some(*timeout),
+            attempt: Some(*timeout),
+        }));
+    }
+    dependencies
+}
+
+fn most_repetitions(call: &CallStep) -> u64 {
+    call.side.as_ref().map_or(1, |side| (*side.repetitions().end()).into())
+}
+
+fn dependency(call: &CallStep) -> Dependency {
+    Dependency {
+        service: call.service.clone(),
+        attempts: Guard::most_attempts(&call.guards).saturating_mul(most_repetitions(call)),
+        patience: Guard::longest(&call.guards),
+        attempt: Guard::longest_attempt(&call.guards),
+    }
+}
+
+/// Returns the selected calls that pass a request on unchanged.
+pub(super) fn passing_on(steps: &[StepSpec], asked: &RoutedRequest, selection: CallSelection) -> Vec<Dependency> {
+    let calls = CallSearch::through(steps, asked, selection).calls;
+    calls.into_iter().filter(|call| !call.generates()).map(dependency).collect()
+}
+
+/// Returns the selected calls for a request.
+pub(super) fn onward(steps: &[StepSpec], asked: &RoutedRequest, selection: CallSelection) -> OnwardCalls {
+    let CallSearch { calls, missing_branches, .. } = CallSearch::through(steps, asked, selection);
+    let onward_call = |call: &CallStep| OnwardCall {
+        service: call.service.clone(),
+        asked: sent_for(call, asked),
+        is_generated: call.generates(),
+        written_at: call.written_at.clone(),
+    };
+    OnwardCalls { calls: calls.into_iter().map(onward_call).collect(), missing_branches }
+}
+
+/// Returns an example of what a call sends for a request.
+fn sent_for(call: &CallStep, RoutedRequest { request, endpoint }: &RoutedRequest) -> RoutedRequest {
+    let side = call.side.as_ref().filter(|side| side.generates());
+    let request = side.map_or_else(|| request.clone(), |side| side.request(request, None, 1));
+    RoutedRequest { request, endpoint: call.endpoint_id().or(*endpoint) }
+}
+
+/// A search for some of the calls in a list of steps.
+pub(super) struct CallSearch<'s> {
+    /// `None` stands for any request.
+    asked: Option<&'s RoutedRequest>,
+    selection: CallSelection,
+    pub(super) calls: Vec<&'s CallStep>,
+    missing_branches: Vec<(Vec<String>, Provenance)>,
+}
+
+impl<'s> CallSearch<'s> {
+    const fn new(asked: Option<&'s RoutedRequest>, selection: CallSelection) -> Self {
+        Self { asked, selection, calls: Vec::new(), missing_branches: Vec::new() }
     }
 
-    /// Whether something takes the place of a call with these guards and this cache.
-    fn does_without(self, guards: &[Guard], cache: Option<&Aside>) -> bool {
-        let falls_back = |is_enough: fn(&Fallback) -> bool| {
-            guards.iter().any(|guard| matches!(guard, Guard::Fallback(it) if is_enough(it) && covers_outage(it)))
-        };
-        match self {
-            Self::All => false,
-            Self::Reads { caches_are_full } => caches_are_full && cache.is_some() || falls_back(|_| true),
-            Self::Changes => falls_back(|fallback| fallback.writes),
+    pub(super) fn through(steps: &'s [StepSpec], asked: &'s RoutedRequest, selection: CallSelection) -> Self {
+        let mut search = Self::new(Some(asked), selection);
+        if selection == CallSelection::Answering {
+            search.add_answering(steps);
+        } else {
+            search.add(steps, asked);
         }
+        search
+    }
+
+    /// Returns the branches of a step that matter to the selection.
+    fn branches(&mut self, step: &'s StepSpec) -> Vec<&'s [StepSpec]> {
+        let is_possible = self.selection == CallSelection::Possible;
+        match (step, self.asked) {
+            // Without another branch the answer is only degraded.
+            (StepSpec::All(branches), _) if !is_possible => branches.iter().take(1).map(Vec::as_slice).collect(),
+            (StepSpec::ByKind { reads, writes }, Some(asked)) => {
+                vec![if asked.request.is_read() { reads } else { writes }]
+            }
+            (StepSpec::ByEndpoint(branches, written_at), Some(asked)) => {
+                let own = branches.iter().find(|(endpoint, _)| Some(endpoint.id) == asked.endpoint);
+                if own.is_none() {
+                    let names = branches.iter().map(|(endpoint, _)| endpoint.name.clone()).collect();
+                    self.missing_branches.push((names, written_at.clone()));
+                }
+                own.map(|(_, steps)| steps.as_slice()).into_iter().collect()
+            }
+            _ => step.branches().into_iter().filter(|steps| is_possible || !always_fail(steps)).collect(),
+        }
+    }
+
+    /// Adds the calls whose answer may be the answer of these steps. Returns whether one is certain to answer.
+    fn add_answering(&mut self, steps: &'s [StepSpec]) -> bool {
+        steps.iter().rev().any(|step| {
+            if let StepSpec::Call(call) = step {
+                self.calls.extend(call.side.is_none().then_some(&**call));
+                return call.side.is_none();
+            }
+            let branches = self.branches(step);
+            let certain = branches.iter().filter(|steps| self.add_answering(steps)).count();
+            certain > 0 && certain == branches.len()
+        })
+    }
+
+    fn add(&mut self, steps: &'s [StepSpec], asked: &RoutedRequest) {
+        let is_possible = self.selection == CallSelection::Possible;
+        for step in steps {
+            match step {
+                StepSpec::Call(call) if is_possible || self.is_needed(call, asked) => self.calls.push(call),
+                _ => {
+                    // A request does not need what a switch or chance may leave out.
+                    let branches = self.branches(step);
+                    if is_possible || branches.len() == 1 {
+                        branches.into_iter().for_each(|branch| self.add(branch, asked));
+                    }
+                }
+            }
+        }
+    }
+
+    /// Whether a request has no full answer if the service of a call is down.
+    fn is_needed(&self, call: &CallStep, asked: &RoutedRequest) -> bool {
+        let is_read =
+            if call.generates() { sent_for(call, asked).request.is_read() } else { asked.request.is_read() };
+        let covers =
+            |guard: &Guard| matches!(guard, Guard::Fallback(it) if (is_read || it.writes) && covers_outage(it));
+        let is_cached = is_read && call.cache.is_some() && self.selection == CallSelection::Needed;
+        let may_be_left_out =
+            call.side.as_ref().is_some_and(|side| side.is_optional || *side.repetitions().start() == 0);
+        !(is_cached || may_be_left_out || call.guards.iter().any(covers))
     }
 }
 
 /// Whether a fallback answers for a service that is down or out of reach.
 fn covers_outage(fallback: &Fallback) -> bool {
     fallback.on.contains(FailureKind::Timeout) || fallback.on.contains(FailureKind::Unavailable)
-}
-
-/// Adds the wanted calls of these steps.
-pub(super) fn gather(steps: &[StepSpec], wanted: Wanted, calls: &mut Vec<Dependency>) {
-    for step in steps {
-        match step {
-            StepSpec::Work(_) | StepSpec::Wait(..) | StepSpec::Understands(_) => {}
-            StepSpec::Call(call) if wanted.does_without(&call.guards, call.cache.as_ref()) => {}
-            StepSpec::Call(call) => {
-                let CallStep { service, guards, cache, .. } = &**call;
-                let (attempts, patience) = (Guard::most_attempts(guards), Guard::longest(guards));
-                let attempt = Guard::longest_attempt(guards);
-                calls.push(Dependency { service: service.clone(), attempts, patience, attempt });
-                let cache = cache.iter().filter(|_| wanted == Wanted::All).map(|Aside { service, timeout }| {
-                    let timeout = Some(*timeout);
-                    Dependency { service: service.clone(), attempts: 1, patience: timeout, attempt: timeout }
-                });
-                calls.extend(cache);
-            }
-            StepSpec::All(branches) => {
-                let needed = if wanted == Wanted::All { branches.len() } else { 1 };
-                branches.iter().take(needed).for_each(|branch| gather(branch, wanted, calls));
-            }
-            // What an operator may switch off is nothing that an answer needs.
-            StepSpec::If { .. } if wanted != Wanted::All => {}
-            StepSpec::If { then, otherwise, .. } => {
-                gather(then, wanted, calls);
-                gather(otherwise, wanted, calls);
-            }
-            StepSpec::ByKind { reads, writes } => {
-                if wanted != Wanted::Changes {
-                    gather(reads, wanted, calls);
-                }
-                if !matches!(wanted, Wanted::Reads { .. }) {
-                    gather(writes, wanted, calls);
-                }
-            }
-        }
-    }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use partita_call::{Balance, Guard};
 use partita_host::{Birth, NodeId, NodeSet, Request, SwitchId};
 use partita_kernel::{Sampler, Span};
-use partita_store::{Declaration, Dependency, Protocol, Tolerance};
+use partita_store::{CallSelection, Declaration, Dependency, OnwardCalls, Protocol, RoutedRequest, Tolerance};
 
 use super::{Aside, CallStep, Deadlines, HandlerNode, HandlerSpec, StepSpec, Work};
 
@@ -127,6 +127,7 @@ impl Protocol for Handler {
         fn is_about_objects(request: &Request) -> bool;
         fn passes_on_to() -> Option<String>;
         fn answers_from() -> Vec<String>;
+        fn onward(asked: &RoutedRequest, selection: CallSelection) -> OnwardCalls;
         fn takes_from() -> Option<String>;
         fn needs(request: &Request) -> Vec<Dependency>;
         fn needs_at_first(request: &Request) -> Vec<Dependency>;

@@ -1,6 +1,6 @@
 //! `handler`: a service without data of its own, which does steps for each request and calls other services.
 //!
-//! A request passes unchanged to the services behind, so their answer is the handler's, and clients can ask an api as they ask
+//! A plain call passes the request unchanged to the service behind, so their answer is the handler's, and clients can ask an api as they ask
 //! the store behind it. If something fails on the way, the answer says what is certain: a request is "not done" only if no call
 //! for it may have had an effect.
 
@@ -14,27 +14,30 @@ mod health;
 mod heartbeat;
 mod node;
 mod program;
+mod side_call;
 mod spec;
 mod strand;
 mod worker;
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use partita_host::{Birth, NodeId, NodeSet, Request};
 use partita_kernel::Span;
-use partita_store::{Crashes, Declaration, Dependency, Protocol, Tolerance};
+use partita_store::{
+    CallSelection, Crashes, Declaration, Dependency, OnwardCalls, Protocol, RoutedRequest, Tolerance,
+};
 
 use super::circuits;
 
 pub use aside::Aside;
-use dependencies::{Wanted, all_answering, answering, gather};
+use dependencies::{all_answering, all_calls, answering, onward, passing_on};
 pub use frozen::{Handler, HandlerStep};
 pub use health::HealthSpec;
 pub use heartbeat::HeartbeatSpec;
 pub use node::{HandlerNode, HandlerTimer};
 use program::HandlerProgram;
-pub use spec::{CallStep, HandlerSpec, StepSpec};
+pub use side_call::{GeneratedKind, KeyChoice, SideCall};
+pub use spec::{CallStep, EndpointName, HandlerSpec, StepSpec};
 
 /// How a handler works on the messages of a queue.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -102,9 +105,11 @@ impl Protocol for HandlerSpec {
     }
 
     fn answers_from(&self) -> Vec<String> {
-        let mut services = BTreeSet::new();
-        all_answering(&self.steps, &mut services);
-        services.into_iter().collect()
+        all_answering(&self.steps)
+    }
+
+    fn onward(&self, asked: &RoutedRequest, selection: CallSelection) -> OnwardCalls {
+        onward(&self.steps, asked, selection)
     }
 
     fn takes_from(&self) -> Option<String> {
@@ -112,15 +117,15 @@ impl Protocol for HandlerSpec {
     }
 
     fn needs(&self, request: &Request) -> Vec<Dependency> {
-        let mut needs = Vec::new();
-        gather(&self.steps, Wanted::for_request(request, true), &mut needs);
-        needs
+        passing_on(&self.steps, &RoutedRequest { request: request.clone(), endpoint: None }, CallSelection::Needed)
     }
 
     fn needs_at_first(&self, request: &Request) -> Vec<Dependency> {
-        let mut needs = Vec::new();
-        gather(&self.steps, Wanted::for_request(request, false), &mut needs);
-        needs
+        passing_on(
+            &self.steps,
+            &RoutedRequest { request: request.clone(), endpoint: None },
+            CallSelection::NeededAtFirst,
+        )
     }
 
     fn calls(&self) -> Vec<Dependency> {
@@ -130,8 +135,7 @@ impl Protocol for HandlerSpec {
             patience: None,
             attempt: None,
         });
-        let mut calls = Vec::new();
-        gather(&self.steps, Wanted::All, &mut calls);
+        let mut calls = all_calls(&self.steps);
         calls.extend(queue);
         calls
     }

@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use partita_call::{Balancer, CallSite, Feedback, GateLine, Permit, Ticket};
 use partita_host::{
-    Birth, CallError, CallId, CausalContext, ComputationId, Context, EXPIRED_AT_WORK, GuardAccount, IdempotencyKey,
-    Node, NodeId, NotDone, Reply, Request, RequestId, SpanId, Terms, Trail, View,
+    Birth, CallError, CallId, CausalContext, ComputationId, Context, EXPIRED_AT_WORK, GuardAccount, Headers,
+    IdempotencyKey, Node, NodeId, NotDone, Reply, Request, RequestId, SpanId, Terms, Trail, View,
 };
 use partita_kernel::{Purpose, Span, Table, Time};
 
@@ -91,6 +91,7 @@ pub(super) struct ActiveRequest {
     pub(super) span: SpanId,
     pub(super) request: Request,
     pub(super) terms: Terms,
+    pub(super) headers: Headers,
     /// What it has passed, this service included.
     pub(super) trail: Trail,
     /// The version in which it was asked.
@@ -263,6 +264,7 @@ impl Node for HandlerNode {
             span: id.into(),
             request,
             terms,
+            headers: cx.headers(),
             trail,
             version,
             expires,
@@ -279,7 +281,8 @@ impl Node for HandlerNode {
 
     fn answer(&mut self, call: CallId, result: Result<&Reply, CallError>, cx: &mut Context<'_, Self>) {
         if let Some(asked) = self.takes.remove(call) {
-            return self.take_message(asked, result, cx);
+            let headers = cx.take_reply_headers(call);
+            return self.take_message(asked, (result, headers), cx);
         }
         if self.take_heartbeat_result(call, result, cx) {
             return;

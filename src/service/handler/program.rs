@@ -1,10 +1,10 @@
 //! A handler's steps, compiled to a program with jumps, which needs no stack where steps run in parallel.
 
-use partita_host::SwitchId;
+use partita_host::{EndpointId, SwitchId};
 use partita_kernel::{Sampler, Span};
 
 use super::super::circuits::has_breaker;
-use super::{CallStep, HealthSpec, StepSpec};
+use super::{CallStep, EndpointName, HealthSpec, StepSpec};
 
 /// An instruction. Unless it says otherwise, the next one follows.
 #[derive(Clone, Debug)]
@@ -21,12 +21,19 @@ pub(super) enum Instruction {
     Understands(u32),
     /// Begins strands here, the first of which has the answer. When all have joined, the next instruction follows.
     Fork(Vec<usize>, usize),
+    /// Makes the side call of this number, each repetition in a strand that begins at the next instruction. Then goes there.
+    Side(usize, usize),
     /// Ends a strand.
     Join,
     /// Goes there if the request changes something.
     IfWrite(usize),
     /// Goes there if a switch is off; its usual position.
     IfOff(SwitchId, bool, usize),
+    /// Goes there unless an event with this probability occurs.
+    UnlessChance(u64, usize),
+    /// Goes to the place of the request's endpoint, or fails. The read of a probe that has no endpoint goes to the last place.
+    ByEndpoint(Vec<(EndpointId, usize)>, usize),
+    Fail,
     Jump(usize),
     Answer,
 }
@@ -78,13 +85,12 @@ impl HandlerProgram {
                 StepSpec::Work(span) => self.instructions.push(Instruction::Work(span.clone())),
                 StepSpec::Wait(span, each) => self.instructions.push(Instruction::Wait(span.clone(), *each)),
                 StepSpec::Understands(version) => self.instructions.push(Instruction::Understands(*version)),
-                StepSpec::Call(call) => {
-                    let (place, cache) = (self.calls.len(), &call.cache);
-                    self.instructions.extend(cache.iter().map(|_| Instruction::Look(place)));
-                    self.instructions.push(Instruction::Call(place));
-                    self.instructions.extend(cache.iter().map(|_| Instruction::Tell(place)));
-                    self.calls.push(CallStep::clone(call));
+                StepSpec::Call(call) => self.add_call(call),
+                StepSpec::Fail => self.instructions.push(Instruction::Fail),
+                StepSpec::Chance { share, then, otherwise } => {
+                    self.add_choice(|there| Instruction::UnlessChance(*share, there), then, otherwise);
                 }
+                StepSpec::ByEndpoint(branches, _) => self.add_endpoints(branches),
                 StepSpec::All(branches) => self.add_fork(branches),
                 StepSpec::ByKind { reads, writes } => self.add_choice(Instruction::IfWrite, reads, writes),
                 StepSpec::If { switch, usual, then, otherwise } => {
@@ -92,6 +98,30 @@ impl HandlerProgram {
                 }
             }
         }
+    }
+
+    fn add_call(&mut self, call: &CallStep) {
+        let (place, side) = (self.calls.len(), call.side.as_ref().map(|_| self.reserve()));
+        self.instructions.extend(call.cache.iter().map(|_| Instruction::Look(place)));
+        self.instructions.push(Instruction::Call(place));
+        self.instructions.extend(call.cache.iter().map(|_| Instruction::Tell(place)));
+        self.calls.push(call.clone());
+        if let Some(side) = side {
+            self.instructions.push(Instruction::Join);
+            self.instructions[side] = Instruction::Side(place, self.instructions.len());
+        }
+    }
+
+    fn add_endpoints(&mut self, branches: &[(EndpointName, Vec<StepSpec>)]) {
+        let (choice, mut starts, mut ends) = (self.reserve(), Vec::new(), Vec::new());
+        for (endpoint, steps) in branches {
+            starts.push((endpoint.id, self.instructions.len()));
+            self.add(steps);
+            ends.push(self.reserve());
+        }
+        let after = self.instructions.len();
+        self.instructions[choice] = Instruction::ByEndpoint(starts, after);
+        ends.into_iter().for_each(|end| self.instructions[end] = Instruction::Jump(after));
     }
 
     fn add_fork(&mut self, branches: &[Vec<StepSpec>]) {

@@ -5,10 +5,11 @@
 use std::sync::Arc;
 
 use partita_call::{BalanceSpec, Guard};
-use partita_host::SwitchId;
+use partita_host::{EndpointId, SwitchId};
 use partita_kernel::{Sampler, Span};
+use partita_store::Provenance;
 
-use super::{Aside, Deadlines, HealthSpec, HeartbeatSpec, Work};
+use super::{Aside, Deadlines, HealthSpec, HeartbeatSpec, SideCall, Work};
 
 /// The settings of a handler. The fields that [`Handler`](super::Handler) has too mean the same.
 #[doc(hidden)]
@@ -33,8 +34,40 @@ pub enum StepSpec {
     Call(Box<CallStep>),
     Understands(u32),
     All(Vec<Vec<Self>>),
-    If { switch: SwitchId, usual: bool, then: Vec<Self>, otherwise: Vec<Self> },
-    ByKind { reads: Vec<Self>, writes: Vec<Self> },
+    If {
+        switch: SwitchId,
+        usual: bool,
+        then: Vec<Self>,
+        otherwise: Vec<Self>,
+    },
+    ByKind {
+        reads: Vec<Self>,
+        writes: Vec<Self>,
+    },
+    /// The steps of the request's endpoint. A request of another endpoint fails.
+    ByEndpoint(Vec<(EndpointName, Vec<Self>)>, Provenance),
+    /// Some steps with a probability in parts per billion, and otherwise others.
+    Chance {
+        share: u64,
+        then: Vec<Self>,
+        otherwise: Vec<Self>,
+    },
+    Fail,
+}
+
+/// An endpoint with its name.
+#[doc(hidden)]
+#[derive(Clone, Debug)]
+pub struct EndpointName {
+    pub(super) name: String,
+    pub(super) id: EndpointId,
+}
+
+impl EndpointName {
+    #[must_use]
+    pub fn new(name: String) -> Self {
+        Self { id: EndpointId::new(&name), name }
+    }
 }
 
 /// A call to another service.
@@ -48,6 +81,11 @@ pub struct CallStep {
     /// `None` keeps the version of the request.
     pub version: Option<u32>,
     pub cache: Option<Aside>,
+    /// `None` keeps the endpoint of the request.
+    pub endpoint: Option<EndpointName>,
+    /// The settings of a side call, which never provides the answer.
+    pub side: Option<SideCall>,
+    pub written_at: Provenance,
 }
 
 impl CallStep {
@@ -56,15 +94,38 @@ impl CallStep {
     pub fn to(service: String) -> Self {
         Self { service, ..Self::default() }
     }
+
+    pub(super) fn endpoint_id(&self) -> Option<EndpointId> {
+        self.endpoint.as_ref().map(|endpoint| endpoint.id)
+    }
+
+    /// Whether the request goes on if this call fails.
+    pub(super) fn is_optional(&self) -> bool {
+        self.side.as_ref().is_some_and(|side| side.is_optional)
+    }
+
+    /// Whether it sends requests of its own.
+    pub(super) fn generates(&self) -> bool {
+        self.side.as_ref().is_some_and(SideCall::generates)
+    }
+
+    /// Whether its idempotency key derives from the whole path. The keys of plain calls derive from their place alone, because they
+    /// are part of the digests of earlier releases.
+    pub(super) const fn has_key_of_path(&self) -> bool {
+        self.side.is_some() || self.endpoint.is_some()
+    }
 }
 
 impl StepSpec {
     /// Returns the lists of steps within this step.
     pub(super) fn branches(&self) -> Vec<&[Self]> {
         match self {
-            Self::Work(_) | Self::Wait(..) | Self::Call(_) | Self::Understands(_) => Vec::new(),
+            Self::Work(_) | Self::Wait(..) | Self::Call(_) | Self::Understands(_) | Self::Fail => Vec::new(),
+            Self::ByEndpoint(branches, _) => branches.iter().map(|(_, steps)| steps.as_slice()).collect(),
             Self::All(branches) => branches.iter().map(Vec::as_slice).collect(),
-            Self::If { then: one, otherwise: other, .. } | Self::ByKind { reads: one, writes: other } => {
+            Self::If { then: one, otherwise: other, .. }
+            | Self::Chance { then: one, otherwise: other, .. }
+            | Self::ByKind { reads: one, writes: other } => {
                 vec![one, other]
             }
         }

@@ -3,17 +3,22 @@
 use std::sync::Arc;
 
 use partita_call::{FailureKind, Feedback, Reason};
-use partita_host::{Activity, CallId, CausalContext, ComputationId, Context, NotDone, Reply, Value};
-use partita_kernel::Purpose;
+use partita_host::{Activity, CallId, CausalContext, ComputationId, Context, NotDone, Reply, Request, Terms, Value};
+use partita_kernel::{Draw, Purpose};
 
 use super::Deadlines;
 use super::aside::Lease;
 use super::node::{ActiveRequest, HandlerNode, HandlerTimer};
 use super::program::Instruction;
+use super::side_call::{CallSeries, OutgoingRequest};
 
-/// The random durations of computations and of waits.
+/// The random durations of computations and of waits, and the choices of `chance` steps.
 const WORK: Purpose = Purpose::new("handler work");
 const WAIT: Purpose = Purpose::new("handler wait");
+const CHANCE: Purpose = Purpose::new("handler chance");
+
+/// The name of the count of requests that have reached a `fail` step.
+pub(super) const FAIL_STEPS: &str = "failed_by_step";
 
 /// Why a step failed, and the kind of failure if it was a call.
 pub(super) type StepFailure<'a> = (&'a str, Option<FailureKind>);
@@ -22,16 +27,35 @@ pub(super) type StepFailure<'a> = (&'a str, Option<FailureKind>);
 #[derive(Clone, Debug)]
 pub(super) struct Strand {
     pub(super) job: u64,
-    /// The strand that goes on when this and its siblings have ended, and whether it takes this one's answer.
-    parent: Option<(u64, bool)>,
+    parent: Option<Parent>,
     /// The next instruction.
     pub(super) next: usize,
     /// How many strands it waits for.
-    forked: usize,
+    pub(super) forked: usize,
+    /// The last side call that it has begun.
+    pub(super) series: Option<CallSeries>,
+    /// What it sends, if it is a repetition of a side call.
+    pub(super) outgoing: Option<Box<OutgoingRequest>>,
     pub(super) awaits: Option<Awaited>,
     pub(super) answer: PartialAnswer,
     /// The leave to fill a cache.
     pub(super) lease: Option<Lease>,
+}
+
+impl Strand {
+    /// Returns the request that its calls are about, and the terms from which theirs derive.
+    pub(super) fn asks<'s>(&'s self, job: &'s ActiveRequest) -> (&'s Request, &'s Terms) {
+        self.outgoing.as_deref().map_or((&job.request, &job.terms), |own| (&own.request, &own.terms))
+    }
+}
+
+/// The strand that goes on when a strand and its siblings have ended.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Parent {
+    /// It has forked parallel branches; whether it takes the answer of this one.
+    Fork(u64, bool),
+    /// It makes a side call.
+    Series(u64),
 }
 
 /// What a strand waits for, besides timers and other strands.
@@ -56,9 +80,18 @@ pub(super) struct PartialAnswer {
 }
 
 impl HandlerNode {
-    pub(super) fn begin(&mut self, job: u64, parent: Option<(u64, bool)>, next: usize) -> u64 {
-        let strand =
-            Strand { job, parent, next, forked: 0, awaits: None, answer: PartialAnswer::default(), lease: None };
+    pub(super) fn begin(&mut self, job: u64, parent: Option<Parent>, next: usize) -> u64 {
+        let strand = Strand {
+            job,
+            parent,
+            next,
+            forked: 0,
+            series: None,
+            outgoing: None,
+            awaits: None,
+            answer: PartialAnswer::default(),
+            lease: None,
+        };
         let number = self.number();
         self.jobs.get_mut(job).into_iter().for_each(|job| job.strands.push(number));
         self.strands.insert(number, strand);
@@ -111,13 +144,44 @@ impl HandlerNode {
                 }
                 Instruction::Fork(starts, after) => {
                     (strand.next, strand.forked) = (*after, starts.len());
-                    let job = strand.job;
+                    let (job, answer) = (strand.job, strand.answer.clone());
                     let forked = starts.iter().enumerate();
-                    let forked: Vec<_> =
-                        forked.map(|(place, &start)| self.begin(job, Some((number, place == 0)), start)).collect();
+                    let forked: Vec<_> = forked
+                        .map(|(place, &start)| self.begin(job, Some(Parent::Fork(number, place == 0)), start))
+                        .collect();
+                    // The answer so far stands unless the first branch replaces it.
+                    if let Some(first) = forked.first().and_then(|&first| self.strands.get_mut(first)) {
+                        first.answer = answer;
+                    }
                     forked.into_iter().for_each(|strand| self.go_on(strand, cx));
                     // The last of them has gone on with this one.
                     return;
+                }
+                Instruction::Side(site, after) => {
+                    strand.next = *after;
+                    if self.begin_series(number, (*site, place + 1), cx) {
+                        return;
+                    }
+                }
+                Instruction::UnlessChance(share, there) => {
+                    if !cx.chance(CHANCE, job.terms.idempotency, place as u64).chance(*share) {
+                        strand.next = *there;
+                    }
+                }
+                Instruction::ByEndpoint(_, after) if job.is_for_probe() && job.headers.endpoint().is_none() => {
+                    strand.next = *after
+                }
+                Instruction::ByEndpoint(starts, _) => {
+                    let Some(&(_, start)) = starts.iter().find(|(id, _)| Some(*id) == job.headers.endpoint()) else {
+                        cx.record(job.span, Activity::UnknownEndpoint);
+                        return self.fail(number, (&Reason::UnknownEndpoint.to_string(), None), cx);
+                    };
+                    strand.next = start;
+                }
+                Instruction::Fail => {
+                    cx.count(FAIL_STEPS);
+                    cx.record(job.span, Activity::FailedOnPurpose);
+                    return self.fail(number, (&Reason::FailStep.to_string(), None), cx);
                 }
                 Instruction::Join => return self.join(number, None, cx),
                 Instruction::IfWrite(there) => {
@@ -148,8 +212,10 @@ impl HandlerNode {
     /// Ends a strand beside others, perhaps because it has `failed`; the last one lets their parent go on. Without the strand that has
     /// the answer the parent fails, too; without another the answer is degraded.
     fn join(&mut self, number: u64, failed: Option<StepFailure<'_>>, cx: &mut Context<'_, Self>) {
-        let Some(Strand { parent: Some((parent, has_answer)), answer, .. }) = self.strands.remove(number) else {
-            return;
+        let Some(Strand { parent: Some(parent), answer, .. }) = self.strands.remove(number) else { return };
+        let (parent, has_answer) = match parent {
+            Parent::Fork(parent, has_answer) => (parent, has_answer),
+            Parent::Series(parent) => return self.end_repetition(parent, (failed, answer.is_degraded), cx),
         };
         let Some(waiting) = self.strands.get_mut(parent) else { return };
         match failed {
@@ -175,11 +241,13 @@ impl HandlerNode {
             return self.join(number, Some(failure), cx);
         }
         let job = strand.job;
-        let Some(ActiveRequest { request, has_effect, strands, .. }) = self.jobs.get(job) else { return };
+        let Some(active @ ActiveRequest { has_effect, strands, .. }) = self.jobs.get(job) else { return };
         // Calls beside this one may still change something.
-        let calls =
-            |&strand: &u64| matches!(self.strands.get(strand), Some(Strand { awaits: Some(Awaited::Call(..)), .. }));
-        let may_change = !request.is_read() && strands.iter().any(calls);
+        let is_changing = |strand: &Strand| match strand.awaits {
+            Some(Awaited::Call(place, _)) => !strand.asks(active).0.is_read() || self.has_side_writes(place),
+            _ => false,
+        };
+        let may_change = strands.iter().filter_map(|&strand| self.strands.get(strand)).any(is_changing);
         let (reason, kind) = failure;
         let (reply, usual) = match *has_effect || may_change {
             true => (Reply::Unknown(reason.to_owned()), FailureKind::Lost),

@@ -1,7 +1,9 @@
 //! A handler as the worker of a queue, which takes and acknowledges messages.
 
 use partita_call::{Balance, Balancer, OutlierDetection, ReplicaQuery};
-use partita_host::{CallError, Context, IdempotencyKey, NodeId, NotDone, QueuedRequest, Reply, Request, Trail};
+use partita_host::{
+    CallError, Context, Headers, IdempotencyKey, NodeId, NotDone, QueuedRequest, Reply, Request, Trail,
+};
 use partita_kernel::{Span, SplitMix64, Time};
 
 use super::Work;
@@ -90,7 +92,7 @@ impl HandlerNode {
     pub(super) fn take_message(
         &mut self,
         QueueCall { replica, receipt, sent }: QueueCall,
-        result: Result<&Reply, CallError>,
+        (result, headers): (Result<&Reply, CallError>, Headers),
         cx: &mut Context<'_, Self>,
     ) {
         let Some(queue) = &mut self.queue else { return };
@@ -111,7 +113,7 @@ impl HandlerNode {
         match (result, receipt) {
             // If an acknowledgement fails, the message comes back.
             (_, Some(_)) => {}
-            (Ok(Reply::Message(delivery)), None) => self.work_on(replica, delivery, cx),
+            (Ok(Reply::Message(delivery)), None) => self.work_on(replica, (delivery, headers), cx),
             (Ok(Reply::No(_)) | Err(CallError::Timeout), None) => self.take(cx),
             (_, None) => {
                 queue.forget_leader(replica);
@@ -120,7 +122,7 @@ impl HandlerNode {
         }
     }
 
-    fn work_on(&mut self, node: NodeId, delivery: &QueuedRequest, cx: &mut Context<'_, Self>) {
+    fn work_on(&mut self, node: NodeId, (delivery, headers): (&QueuedRequest, Headers), cx: &mut Context<'_, Self>) {
         let until = delivery.terms.idempotency.and_then(|key| self.done.get(&key));
         if until.is_some_and(|&until| until > cx.monotonic_now()) {
             cx.count("recognised");
@@ -141,6 +143,7 @@ impl HandlerNode {
                 span: cx.span(),
                 request,
                 terms,
+                headers,
                 trail: Trail::default(),
                 version,
                 expires: u64::MAX,

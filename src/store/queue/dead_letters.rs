@@ -68,6 +68,7 @@ impl DeadLetterSender {
         // It keeps its idempotency key, so that a store recognises what the first workers have done already.
         let call = cx.call_in_version(to, (message.request.clone(), message.version), message.terms(), TIMEOUT);
         cx.leave_trail(call, Trail { reply_to: message.notify, hops: 0 });
+        cx.attach_headers(call, message.headers);
         self.calls.insert(call, (number, to, is_redirected));
     }
 

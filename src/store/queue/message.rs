@@ -4,7 +4,7 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 
 use crate::log::{LogRecord, RecordReader, put_number, put_value};
-use partita_host::{IdempotencyKey, Key, NodeId, ReplyTo, Request, Terms};
+use partita_host::{Headers, IdempotencyKey, Key, NodeId, ReplyTo, Request, Terms};
 
 /// A request that waits to be done.
 #[derive(Clone, PartialEq, Eq)]
@@ -15,12 +15,13 @@ pub struct QueueItem {
     pub(crate) version: u32,
     /// Who is to be told when it is done.
     pub(crate) notify: Option<ReplyTo>,
+    pub(crate) headers: Headers,
 }
 
 impl fmt::Debug for QueueItem {
     /// Stored traces have this text.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { request, idempotency, version, notify } = self;
+        let Self { request, idempotency, version, notify, .. } = self;
         f.debug_struct("Message")
             .field("request", request)
             .field("idempotency", idempotency)
@@ -33,9 +34,10 @@ impl fmt::Debug for QueueItem {
 impl Hash for QueueItem {
     /// What is not there does not count: the digests of earlier releases stay.
     fn hash<H: Hasher>(&self, state: &mut H) {
-        let Self { request, idempotency, version, notify } = self;
+        let Self { request, idempotency, version, notify, headers } = self;
         (request, idempotency, version).hash(state);
         notify.iter().for_each(|reply_to| reply_to.hash(state));
+        headers.hash(state);
     }
 }
 
@@ -55,9 +57,14 @@ pub(crate) enum QueueRecord {
 
 impl QueueItem {
     /// The request with its terms, if it can wait. `notify` is who is to be told when it is done.
-    pub(crate) fn of(request: &Request, terms: &Terms, version: u32, notify: Option<ReplyTo>) -> Option<Self> {
+    pub(crate) fn of(
+        request: &Request,
+        (terms, headers): (&Terms, Headers),
+        version: u32,
+        notify: Option<ReplyTo>,
+    ) -> Option<Self> {
         let idempotency = terms.idempotency;
-        can_wait(request).then(|| Self { request: request.clone(), idempotency, version, notify })
+        can_wait(request).then(|| Self { request: request.clone(), idempotency, version, notify, headers })
     }
 
     pub(super) fn terms(&self) -> Terms {
@@ -85,9 +92,12 @@ const NOTIFIED: u64 = 8;
 /// What a version adds to the kind of a message.
 const VERSIONS: u64 = 16;
 
+/// What headers add to the kind of a message: more than any version.
+const HEADERS: u64 = VERSIONS << u32::BITS;
+
 impl LogRecord for QueueRecord {
     fn encode(&self, bytes: &mut Vec<u8>) {
-        let (number, QueueItem { request, idempotency, version, notify }) = match self {
+        let (number, QueueItem { request, idempotency, version, notify, headers }) = match self {
             Self::Captured(number, message) => (number, message),
             Self::Removed(number) => {
                 return [REMOVED, *number].into_iter().for_each(|field| put_number(field, bytes));
@@ -112,11 +122,15 @@ impl LogRecord for QueueRecord {
         let IdempotencyKey { session, number: operation } = idempotency.unwrap_or(NO_KEY);
         // A version is there only where there is one.
         let kind = kind + u64::from(*version) * VERSIONS + if notify.is_some() { NOTIFIED } else { 0 };
+        let kind = kind + if headers.is_empty() { 0 } else { HEADERS };
         for field in [kind, *number, key.0, argument.cast_unsigned(), session, operation] {
             put_number(field, bytes);
         }
         if let Some(ReplyTo { client, key }) = notify {
             [client.0.into(), key.session, key.number].into_iter().for_each(|field| put_number(field, bytes));
+        }
+        if !headers.is_empty() {
+            headers.to_numbers().for_each(|field| put_number(field, bytes));
         }
         if let Request::Write { value, .. } = request {
             put_value(value, bytes);
@@ -125,6 +139,7 @@ impl LogRecord for QueueRecord {
 
     fn decode(fields: &mut RecordReader<'_>) -> Option<Self> {
         let (kind, number) = (fields.number()?, fields.number()?);
+        let (has_headers, kind) = (kind & HEADERS != 0, kind & !HEADERS);
         let (version, kind) = (u32::try_from(kind / VERSIONS).ok()?, kind % VERSIONS);
         let (is_notified, kind) = (kind >= NOTIFIED, kind % NOTIFIED);
         match kind {
@@ -142,6 +157,7 @@ impl LogRecord for QueueRecord {
         } else {
             None
         };
+        let headers = if has_headers { Headers::from_numbers(|| fields.number())? } else { Headers::default() };
         let request = match kind {
             WRITE => Request::Write { key, value: fields.value()? },
             APPEND => Request::Append { key, element: argument },
@@ -150,7 +166,7 @@ impl LogRecord for QueueRecord {
             _ => return None,
         };
         let idempotency = (idempotency != NO_KEY).then_some(idempotency);
-        Some(Self::Captured(number, QueueItem { request, idempotency, version, notify }))
+        Some(Self::Captured(number, QueueItem { request, idempotency, version, notify, headers }))
     }
 }
 
@@ -175,7 +191,14 @@ mod tests {
         let client = named.map(|key| ReplyTo { client: NodeId(4), key });
         let others = [(None, 0, client), (named, 1, None), (None, 7, None), (named, 2, client)];
         let messages = requests.into_iter().zip(others);
-        let message = |(request, (idempotency, version, notify))| QueueItem { request, idempotency, version, notify };
+        let message = |(request, (idempotency, version, notify))| {
+            let headers = if version % 2 == 0 {
+                Headers::default()
+            } else {
+                Headers::default().with_endpoint(Some(partita_host::EndpointId::new("pay")))
+            };
+            QueueItem { request, idempotency, version, notify, headers }
+        };
         let captured = messages.map(|it| QueueRecord::Captured(3, message(it)));
         let others = [
             QueueRecord::Removed(u64::MAX),

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::log::{LogRecord, RecordReader, put_number};
-use partita_host::{IdempotencyKey, QueuedRequest, ReplyTo};
+use partita_host::{Headers, IdempotencyKey, QueuedRequest, ReplyTo};
 use partita_kernel::Time;
 
 use super::Queue;
@@ -111,6 +111,11 @@ impl Messages {
         let (version, deliveries) = (kept.message.version, kept.deliveries);
         let delivery = QueuedRequest { receipt, request, terms, version, deliveries };
         Some(NextDelivery::Given(delivery))
+    }
+
+    /// Returns the headers of the message that a delivery has.
+    pub(crate) fn headers(&self, delivery: &QueuedRequest) -> Headers {
+        self.all.get(&(delivery.receipt >> RECEIVES)).map(|kept| kept.message.headers).unwrap_or_default()
     }
 
     /// Who is to be told that a message is done.

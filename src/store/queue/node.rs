@@ -78,7 +78,7 @@ impl QueueNode {
 
     fn capture(&mut self, id: RequestId, request: &Request, cx: &mut Context<'_, Self>) {
         let notify = cx.trail(id).reply_to.filter(|_| self.settings.replies == QueueReplies::Notified);
-        let Some(message) = QueueItem::of(request, cx.terms(), cx.version(id), notify) else {
+        let Some(message) = QueueItem::of(request, (cx.terms(), cx.headers()), cx.version(id), notify) else {
             return cx.reply(id, Reply::NotDone(NotDone::Unsupported));
         };
         let now = Time::from_nanos(cx.monotonic_now());
@@ -232,7 +232,8 @@ impl QueueNode {
                     let Some(taker) = self.polls.pop() else { return };
                     let (number, deliveries) = (delivery.receipt >> RECEIVES, delivery.deliveries);
                     cx.track_message(number, MessageEvent::Delivered(deliveries));
-                    cx.reply(taker, Reply::Message(Box::new(delivery)));
+                    let headers = self.messages.headers(&delivery);
+                    cx.reply_with_headers(taker, Reply::Message(Box::new(delivery)), headers);
                     cx.set_timer(QueueTimer::Back(number), self.settings.visibility_timeout);
                     if self.settings.durable && self.settings.max_receives.is_some() {
                         self.push(QueueRecord::Delivered(number, deliveries), cx);

@@ -472,7 +472,9 @@ impl RaftNode {
             if answer.is_none() {
                 cx.reached("an entry lost its place to another");
             }
-            cx.reply(id, answer.unwrap_or(Reply::NotDone(NotDone::Redirect(self.leader))));
+            let reply = answer.unwrap_or(Reply::NotDone(NotDone::Redirect(self.leader)));
+            let headers = self.machine.queue().map(|queue| queue.headers(&reply)).unwrap_or_default();
+            cx.reply_with_headers(id, reply, headers);
         }
     }
 

@@ -165,6 +165,11 @@ impl QueueState {
         }
     }
 
+    /// Returns the headers of the message in a reply.
+    pub(super) fn headers(&self, reply: &Reply) -> partita_host::Headers {
+        if let Reply::Message(delivery) = reply { self.messages.headers(delivery) } else { Default::default() }
+    }
+
     pub(super) fn observe(&self, view: &mut View) {
         self.messages.observe(view);
     }
@@ -279,7 +284,7 @@ impl RaftNode {
             _ => {
                 let notifies = |state: &QueueState| state.settings.replies == QueueReplies::Notified;
                 let notify = cx.trail(id).reply_to.filter(|_| self.machine.queue().is_some_and(notifies));
-                match QueueItem::of(request, cx.terms(), cx.version(id), notify) {
+                match QueueItem::of(request, (cx.terms(), cx.headers()), cx.version(id), notify) {
                     Some(message) => QueueStep::Capture(message),
                     None => return cx.reply(id, Reply::NotDone(NotDone::Unsupported)),
                 }

@@ -20,7 +20,22 @@ pub use trees::SpanTrees;
 ///
 /// It cannot be compared or printed, because it may differ between runs with and without a record.
 #[derive(Clone, Copy, Default)]
-pub struct SpanId(SpanOwner);
+pub struct SpanId {
+    owner: SpanOwner,
+    is_incidental: bool,
+}
+
+impl SpanId {
+    const fn of(owner: SpanOwner) -> Self {
+        Self { owner, is_incidental: false }
+    }
+
+    /// Returns the same request, for work whose failure is not the cause of the request's failure, such as an optional call.
+    #[must_use]
+    pub const fn incidental(self) -> Self {
+        Self { is_incidental: true, ..self }
+    }
+}
 
 #[derive(Clone, Copy, Default)]
 enum SpanOwner {
@@ -33,7 +48,7 @@ enum SpanOwner {
 
 impl From<RequestId> for SpanId {
     fn from(id: RequestId) -> Self {
-        Self(SpanOwner::Served(id.call))
+        Self::of(SpanOwner::Served(id.call))
     }
 }
 
@@ -89,6 +104,10 @@ pub enum Activity {
         /// A replica of that service.
         callee: NodeId,
     },
+    /// The node's own code has decided that the request fails.
+    FailedOnPurpose,
+    /// The node has no code for the endpoint of the request.
+    UnknownEndpoint,
 }
 
 /// The kinds of span.
@@ -136,6 +155,8 @@ pub enum SpanOutcome {
     Redirected,
     Unsupported,
     NotUnderstood,
+    FailedOnPurpose,
+    UnknownEndpoint,
     /// Because of something within it.
     Failed,
     /// The reply said so, in the words that the span names.
@@ -175,6 +196,8 @@ pub struct RequestSpan {
     pub kind: SpanKind,
     pub outcome: SpanOutcome,
     pub loss: Option<CallLoss>,
+    /// Whether its failure does not make its parent fail.
+    pub is_incidental: bool,
     pub node: NodeId,
     /// The callee of a call or a guard, the caller of a serving, the queue of a delivery; otherwise the node itself.
     pub peer: NodeId,

@@ -23,6 +23,8 @@ pub(crate) struct SpanRecorder {
     probes: Table<CallId, u32>,
     /// The span that an event works for. It is void at any other event, so that plain messages need not reset it.
     current: Option<(u64, u32)>,
+    /// The last event whose further calls are incidental.
+    incidental_event: Option<u64>,
     computations: BTreeMap<(NodeId, ComputationId), u32>,
     /// The open waits at entries and guards: the parent, the name of the guard, the node behind it, and the span.
     waits: BTreeSet<(u32, u32, NodeId, u32)>,
@@ -68,6 +70,7 @@ impl SpanRecorder {
             kind,
             outcome,
             loss: None,
+            is_incidental: false,
             node,
             peer,
             start,
@@ -125,7 +128,7 @@ impl SpanRecorder {
     }
 
     fn index(&self, id: SpanId) -> u32 {
-        match id.0 {
+        match id.owner {
             SpanOwner::Background => NONE,
             SpanOwner::Served(call) => self.of_call(call)[1],
             SpanOwner::Recorded(index) => index,
@@ -134,11 +137,12 @@ impl SpanRecorder {
 
     pub(super) fn current(&self, event: u64) -> SpanId {
         let current = self.current.filter(|&(of, _)| of == event);
-        SpanId(current.map_or(SpanOwner::Background, |(_, index)| SpanOwner::Recorded(index)))
+        SpanId::of(current.map_or(SpanOwner::Background, |(_, index)| SpanOwner::Recorded(index)))
     }
 
     pub(super) fn resume(&mut self, id: SpanId, event: u64) {
         self.current = Some((event, self.index(id)));
+        self.incidental_event = id.is_incidental.then_some(event);
     }
 
     pub(super) fn begin_operation(
@@ -151,7 +155,7 @@ impl SpanRecorder {
         let (root, name) = (self.open(SpanKind::Operation, NONE, (client, client), intended), self.name(name));
         self.operations.push((name, number, root));
         self.add_time(SpanKind::SessionWait, root, client, (intended, now));
-        SpanId(SpanOwner::Recorded(root))
+        SpanId::of(SpanOwner::Recorded(root))
     }
 
     pub(super) fn end_operation(&mut self, operation: SpanId, outcome: SpanOutcome, now: Time) {
@@ -159,7 +163,12 @@ impl SpanRecorder {
     }
 
     pub(super) fn add_activity(&mut self, id: SpanId, node: NodeId, activity: Activity, now: Time) {
-        let parent = self.index(id);
+        let first = self.spans.len();
+        self.add_spans_of(activity, self.index(id), node, now);
+        self.spans[first..].iter_mut().for_each(|span| span.is_incidental = id.is_incidental);
+    }
+
+    fn add_spans_of(&mut self, activity: Activity, parent: u32, node: NodeId, now: Time) {
         let Some(since) = self.get(parent).map(|owner| owner.start) else { return };
         let instant = (now, now);
         let (kind, times, outcome, guard, peer) = match activity {
@@ -189,6 +198,8 @@ impl SpanRecorder {
                 (SpanKind::Failure, instant, SpanOutcome::Unavailable, None, Some(callee))
             }
             Activity::NotUnderstood => (SpanKind::Failure, instant, SpanOutcome::NotUnderstood, None, None),
+            Activity::FailedOnPurpose => (SpanKind::Failure, instant, SpanOutcome::FailedOnPurpose, None, None),
+            Activity::UnknownEndpoint => (SpanKind::Failure, instant, SpanOutcome::UnknownEndpoint, None, None),
             Activity::Expired => return self.close(parent, SpanOutcome::TimedOut, now).map_or((), |_| ()),
         };
         if times.0 < times.1 || outcome != SpanOutcome::Done {
@@ -256,6 +267,7 @@ impl Core {
         }
         let span = spans.open(SpanKind::Call, parent, ends, now);
         spans.spans[span as usize].link = u32::try_from(call.0).unwrap_or(NONE);
+        spans.spans[span as usize].is_incidental = spans.incidental_event == Some(event);
         spans.calls.resize(call.0 as usize, [NONE; 2]);
         spans.calls.push([span, NONE]);
     }

@@ -118,12 +118,17 @@ impl<'a> Explainer<'a> {
 
     /// The child of a span that failed last by a time, with the time of that. Shared work counts as a child.
     fn last_failure(&self, span: usize, until: Time) -> Option<(usize, Time)> {
+        self.last_failure_among(span, until, false)
+    }
+
+    /// The same among the incidental children, or among the others.
+    fn last_failure_among(&self, span: usize, until: Time, is_incidental: bool) -> Option<(usize, Time)> {
         let spans = self.trees.all();
         let failure = |child: usize| match spans[child].shared() {
             Some(owner) => {
                 self.trees.children(owner).rfind(|&it| spans[it].has_failed() && spans[it].end == spans[child].end)
             }
-            None => Some(child).filter(|_| spans[child].has_failed()),
+            None => Some(child).filter(|_| spans[child].has_failed() && spans[child].is_incidental == is_incidental),
         };
         let failed = self.trees.children(span).filter(|&child| spans[child].end <= until).filter_map(failure);
         failed.max_by_key(|&child| (spans[child].end, child)).map(|child| (child, spans[child].end))
@@ -186,7 +191,7 @@ impl<'a> Explainer<'a> {
         match segment.used {
             TimeUse::LostCall => Some(segment.span),
             TimeUse::Within(SpanKind::Backoff) => {
-                self.last_failure(span.parent()?, span.start).map(|(failed, _)| failed)
+                self.last_failure_among(span.parent()?, span.start, span.is_incidental).map(|(failed, _)| failed)
             }
             _ => None,
         }

@@ -230,6 +230,8 @@ impl<'a> Account<'_, 'a> {
                 (SpanOutcome::NotUnderstood, _) => {
                     format!("had a newer version than {who} can understand (`understands`).")
                 }
+                (SpanOutcome::FailedOnPurpose, _) => format!("reached a `fail` step of {who}."),
+                (SpanOutcome::UnknownEndpoint, _) => format!("had an endpoint for which {who} has no branch."),
                 (SpanOutcome::Unknown, Some(words)) => {
                     format!("got an unknown outcome from {who}: \"{words}\"{}", meanwhile(SpanKind::Serve))
                 }

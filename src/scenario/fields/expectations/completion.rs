@@ -3,7 +3,7 @@
 use partita_check::{Class, Subject, Verdict, counted};
 use partita_kernel::{Span, Time};
 
-use super::descriptor::Descriptor;
+use super::descriptor::{Descriptor, PerEndpoint};
 use super::observations::{Assessment, BatchProgress, Judge, Observations};
 use crate::reader::input::{self, Kind, object, positive_duration};
 use crate::reader::problem::quoted;
@@ -24,6 +24,7 @@ pub(super) fn kind() -> Kind<Descriptor> {
         "Every item of a `batch` job is answered in time: of the client in `of`, or else of each such job. Only for `always`.",
         read.map(|limit| Descriptor {
             has_phases: false,
+            per_endpoint: PerEndpoint::Never,
             ..Descriptor::new(COMPLETION_TIME, CompletionLimit(limit))
         }),
     )

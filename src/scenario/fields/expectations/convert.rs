@@ -2,7 +2,7 @@
 
 use partita_check::Expectation;
 
-use super::descriptor::{Descriptor, JudgedBy, Needs, Scope};
+use super::descriptor::{Descriptor, JudgedBy, Needs, PerEndpoint, Scope};
 
 impl From<&Expectation> for Descriptor {
     fn from(expectation: &Expectation) -> Self {
@@ -24,6 +24,8 @@ impl From<&Expectation> for Descriptor {
             healing: expectation.needs_healing(),
             probes: if let Expectation::Liveness { within } = expectation { Some(*within) } else { None },
         };
-        Self { name: expectation.name().to_owned(), scope, has_phases: true, needs, judged_by }
+        let is_of_operations = expectation.is_of_load() && !expectation.is_of_strain();
+        let per_endpoint = if is_of_operations { PerEndpoint::Always } else { PerEndpoint::Never };
+        Self { name: expectation.name().to_owned(), scope, has_phases: true, per_endpoint, needs, judged_by }
     }
 }

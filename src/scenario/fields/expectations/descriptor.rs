@@ -16,6 +16,7 @@ pub(crate) struct Descriptor {
     pub(crate) scope: Scope,
     /// Whether it can be judged for a phase, and not only for the whole run.
     pub(crate) has_phases: bool,
+    pub(crate) per_endpoint: PerEndpoint,
     pub(crate) needs: Needs,
     pub(crate) judged_by: JudgedBy,
 }
@@ -27,6 +28,15 @@ pub(crate) enum Scope {
     AllClients,
     Service,
     ServiceOrClient,
+}
+
+/// Whether an expectation may name an `endpoint`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum PerEndpoint {
+    Never,
+    /// Only if `of` names a client.
+    OfClient,
+    Always,
 }
 
 /// The evidence that a run gathers only if an expectation asks for it.
@@ -64,6 +74,7 @@ impl Descriptor {
             name: name.to_owned(),
             scope: Scope::ServiceOrClient,
             has_phases: true,
+            per_endpoint: PerEndpoint::Always,
             needs: Needs { load: true, ..Needs::default() },
             judged_by: JudgedBy::Observations(Arc::new(judge)),
         }

@@ -7,7 +7,7 @@ use std::fmt;
 use partita_check::{BILLION, Class, Quantity, Subject};
 use partita_kernel::{Gather, Span};
 
-use super::descriptor::Descriptor;
+use super::descriptor::{Descriptor, PerEndpoint};
 use super::observations::{Assessment, Judge, Observations};
 use crate::reader::input::{self, Amount, Fields, Kind, amount, object, text};
 use crate::reader::problem::{closest, quoted};
@@ -22,7 +22,11 @@ pub(super) fn kind() -> Kind<Descriptor> {
         NAME,
         "Bounds on a figure of the whole run, so only for `always`: one of the client or service in `of`, or else of all \
          clients. Inconclusive if the run has no such figure.",
-        object(read).map(|bounds| Descriptor { has_phases: false, ..Descriptor::new(NAME, bounds) }),
+        object(read).map(|bounds| Descriptor {
+            has_phases: false,
+            per_endpoint: PerEndpoint::OfClient,
+            ..Descriptor::new(NAME, bounds)
+        }),
     )
 }
 

@@ -10,7 +10,7 @@ mod observations;
 mod standard;
 
 pub(crate) use completion::COMPLETION_TIME;
-pub(crate) use descriptor::{Descriptor, JudgedBy, Needs, Scope};
+pub(crate) use descriptor::{Descriptor, JudgedBy, Needs, PerEndpoint, Scope};
 pub(crate) use observations::BatchProgress;
 pub use observations::{Assessment, Judge, Observations};
 pub(crate) use standard::{in_role, standard};

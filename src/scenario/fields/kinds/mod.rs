@@ -7,6 +7,7 @@ mod majority_register;
 mod queue;
 mod quorum;
 mod raft;
+mod side_call;
 mod single;
 mod steps;
 mod transactional;

@@ -1,15 +1,19 @@
 //! The steps of a handler.
 
+use std::sync::Arc;
+
 use partita_host::SwitchId;
 use partita_kernel::Span;
-use partita_service::{Aside, CallStep, StepSpec};
+use partita_service::{Aside, CallStep, EndpointName, StepSpec};
 
+use super::side_call::side_call;
 use crate::fields::balance::balance;
+use crate::fields::clients::MOST_ENDPOINTS;
 use crate::fields::distribution::distribution;
 use crate::fields::guards::guards;
 use crate::reader::input::{
-    Fields, Kind, Shape, boolean, count, either, kind, list, name, named, non_empty_list, object, positive_duration,
-    service_name,
+    Fields, Kind, Shape, Spanned, bare, boolean, count, either, kind, list, map, name, named, non_empty_list, object,
+    positive_duration, ratio, service_name, untagged,
 };
 
 /// How long a cache beside a service is waited for: the default of mcrouter.
@@ -27,58 +31,76 @@ fn aside(fields: &mut Fields<'_>) -> Option<Aside> {
 }
 
 pub(super) fn steps() -> Shape<Vec<StepSpec>> {
-    list(named("step", || {
-        object(|fields| {
-            let step = fields.kind("step", kinds());
-            let guards = fields.maybe("guards", "The guards of a `call`, the outermost first.", guards());
-            let balance =
-                fields.maybe("balance", "The choice of a replica for a `call`; by default in turn.", balance());
-            let each = fields.maybe(
-                "per_request",
-                "An additional `wait` for each request that the replica serves at that time, such as for a shared \
-                 lock.",
-                positive_duration(),
-            );
-            let version = fields.maybe(
-                "version",
-                "The request format version that a `call` uses; by default that of the incoming request, initially \
-                 0. See `understands`.",
-                count(0..=1_000),
-            );
-            let cache = fields.maybe(
-                "cache",
-                "A `cache` beside the service of a `call`: it is asked first, then the service, whose answer is \
-                 put into it; writes invalidate the object.",
-                either(service_name().map(|service| Aside { service, timeout: ASIDE }), object(aside)),
-            );
-            let (step, guards, balance, version, cache) = (step?, guards?, balance?, version?, cache?);
-            let step = match (step, each?) {
-                (StepSpec::Wait(span, _), Some(each)) => StepSpec::Wait(span, each),
-                (step, None) => step,
-                (_, Some(_)) => {
-                    fields.refuse("per_request", "this applies only to a \"wait\"");
-                    return None;
-                }
-            };
-            let given = [
-                ("guards", guards.is_some()),
-                ("balance", balance.is_some()),
-                ("version", version.is_some()),
-                ("cache", cache.is_some()),
-            ];
-            match (step, given.into_iter().find(|(_, is_given)| *is_given)) {
-                (StepSpec::Call(call), _) => {
-                    let (guards, balance) = (guards.unwrap_or_default(), balance.unwrap_or_default());
-                    Some(StepSpec::Call(Box::new(CallStep { guards, balance, version, cache, ..*call })))
-                }
-                (_, Some((name, _))) => {
-                    fields.refuse(name, "this applies only to a \"call\"");
-                    None
-                }
-                (step, None) => Some(step),
-            }
-        })
-    }))
+    list(named("step", || either(untagged("step", kinds()), object(step))))
+}
+
+fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {
+    let step = fields.kind("step", kinds());
+    let guards = fields.maybe("guards", "The guards of a `call`, the outermost first.", guards());
+    let balance = fields.maybe("balance", "The choice of a replica for a `call`; by default in turn.", balance());
+    let each = fields.maybe(
+        "per_request",
+        "An additional `wait` for each request that the replica serves at that time, such as for a shared lock.",
+        positive_duration(),
+    );
+    let version = fields.maybe(
+        "version",
+        "The request format version that a `call` uses; by default that of the incoming request, initially 0. See \
+         `understands`.",
+        count(0..=1_000),
+    );
+    let cache = fields.maybe(
+        "cache",
+        "A `cache` beside the service of a `call`: it is asked first, then the service, whose answer is put into it; \
+         writes invalidate the object.",
+        either(service_name().map(|service| Aside { service, timeout: ASIDE }), object(aside)),
+    );
+    let endpoint = fields.maybe(
+        "endpoint",
+        "The endpoint that a `call` asks for; by default that of the incoming request.",
+        name().map(EndpointName::new),
+    );
+    let side = side_call(fields);
+    let (step, guards, balance, version, cache) = (step?, guards?, balance?, version?, cache?);
+    let (endpoint, side) = (endpoint?, side?);
+    let step = match (step, each?) {
+        (StepSpec::Wait(span, _), Some(each)) => StepSpec::Wait(span, each),
+        (step, None) => step,
+        (_, Some(_)) => {
+            fields.refuse("per_request", "this applies only to a \"wait\"");
+            return None;
+        }
+    };
+    let given = [
+        ("guards", guards.is_some()),
+        ("balance", balance.is_some()),
+        ("version", version.is_some()),
+        ("cache", cache.is_some()),
+        ("endpoint", endpoint.is_some()),
+        (side.field, side.call.is_some()),
+    ];
+    match (step, given.into_iter().find(|(_, is_given)| *is_given)) {
+        (StepSpec::Call(mut call), _) => {
+            (call.guards, call.balance) = (guards.unwrap_or_default(), balance.unwrap_or_default());
+            (call.version, call.cache) = (version, cache);
+            (call.endpoint, call.side) = (endpoint, side.call);
+            fields.check(|place, _| call.written_at = Some(Arc::new(place.clone())));
+            Some(StepSpec::Call(call))
+        }
+        (_, Some((name, _))) => {
+            fields.refuse(name, "this applies only to a \"call\"");
+            None
+        }
+        (step, None) => Some(step),
+    }
+}
+
+fn by_endpoint(Spanned { value, place }: Spanned<Vec<(Spanned<String>, Vec<StepSpec>)>>) -> Result<StepSpec, String> {
+    if !(1..=MOST_ENDPOINTS).contains(&value.len()) {
+        return Err(format!("list from 1 to {MOST_ENDPOINTS} endpoints, each with its steps"));
+    }
+    let branches = value.into_iter().map(|(name, steps)| (EndpointName::new(name.value), steps));
+    Ok(StepSpec::ByEndpoint(branches.collect(), Some(Arc::new(place))))
 }
 
 fn kinds() -> Vec<Kind<StepSpec>> {
@@ -91,7 +113,7 @@ fn kinds() -> Vec<Kind<StepSpec>> {
         ),
         kind(
             "call",
-            "Another service gets the request. Its answer becomes the answer to the request, unless a later call replaces it.",
+            "Another service gets the request. Its answer becomes the answer to the request, unless a later call replaces it. With `as`, `key`, `times` or `optional` it is a side call, which never provides the answer.",
             service_name().map(|service| StepSpec::Call(Box::new(CallStep::to(service)))),
         ),
         kind(
@@ -127,5 +149,22 @@ fn kinds() -> Vec<Kind<StepSpec>> {
                 Some(StepSpec::ByKind { reads: reads?, writes: writes? })
             }),
         ),
+        kind(
+            "by_endpoint",
+            "The steps for each endpoint, by its name. Every endpoint that gets here needs a branch.",
+            map(steps()).spanned().try_map(by_endpoint),
+        ),
+        kind(
+            "chance",
+            "Steps for a share of the requests, drawn anew for each attempt.",
+            object(|fields| {
+                let share = fields.required("share", "The probability of `then`.", ratio());
+                let then =
+                    fields.optional("then", "The steps with that probability.", steps(), serde_json::json!([]));
+                let otherwise = fields.optional("else", "The steps otherwise.", steps(), serde_json::json!([]));
+                Some(StepSpec::Chance { share: share?, then: then?, otherwise: otherwise? })
+            }),
+        ),
+        bare("fail", "The request fails here.", StepSpec::Fail),
     ]
 }

@@ -68,8 +68,8 @@ impl<'a> ServiceEvidence<'a> {
     /// The evidence for each store that had to get a write, or for the only store.
     pub(super) fn stores(&self) -> Vec<StoreEvidence<'_>> {
         let Self { scenario, simulation, service, .. } = *self;
-        let (stores, history) = (scenario.routes.stores(service), self.history());
-        let holder = scenario.holder(service);
+        let (stores, history) = (self.scope.stores.iter().copied().collect::<Vec<_>>(), self.history());
+        let holder = self.scope.holder;
         let as_one = || StoreEvidence {
             store: Some(holder),
             history: Cow::Borrowed(history),
@@ -170,7 +170,7 @@ impl<'a> ServiceEvidence<'a> {
         if check.verdict == Verdict::Inconclusive {
             if let Some(advice) = advice().filter(|_| is_of_writes) {
                 check.explanation = advice;
-            } else if evidence.replicas.is_empty() && store.store != Some(self.scenario.holder(self.service)) {
+            } else if evidence.replicas.is_empty() && store.store != Some(self.scope.holder) {
                 check.explanation = format!(
                     "No live replica shows its objects, and the reads of \"{}\" may come from another store.",
                     self.name
@@ -248,7 +248,7 @@ impl<'a> ServiceEvidence<'a> {
 
     /// The first of the gravest checks of stores, or all of them in one if they hold. It names each store that is not the only one.
     fn gravest(&self, mut checks: Vec<(Option<usize>, Check)>) -> Check {
-        if self.scenario.routes.stores(self.service).len() > 1 {
+        if self.scope.stores.len() > 1 {
             for (store, check) in &mut checks {
                 let place = store
                     .map_or("Writes that reached no store".to_owned(), |it| format!("Store {}", self.quoted(it)));

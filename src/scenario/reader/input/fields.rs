@@ -173,6 +173,13 @@ impl Fields<'_> {
         }
     }
 
+    /// Tells the schema that exactly one of these fields has to be there. The reader checks that itself.
+    pub(crate) fn describe_as_alternatives(&mut self, names: [&str; 2]) {
+        if let Mode::Describing(describing) = &mut self.0 {
+            describing.kinds.extend(names.map(str::to_owned));
+        }
+    }
+
     /// Reports that the value of a field does not fit (the object itself, if the field was left out).
     pub fn refuse(&mut self, name: &str, says: impl Into<String>) {
         if let Mode::Reading(members) = &mut self.0 {

@@ -1,0 +1,106 @@
+//! Checks that each request finds its operation and its endpoint at every service that it may reach.
+
+use std::collections::BTreeSet;
+
+use partita_load::OperationKind;
+use partita_store::{CallSelection, Provenance, RoutedRequest};
+
+use crate::analysis::paths::{FollowedSettings, Visit};
+use crate::fields::model::{ClientSpec, Scenario};
+use crate::reader::problem::{Place, Problem, Problems, listed, quoted};
+
+/// Follows the requests of each client, which `places` locates in the file. Returns the warnings.
+pub(crate) fn check_requests(scenario: &Scenario, places: &[&Place], problems: &mut Problems) -> Vec<Problem> {
+    let mut check = RequestCheck { scenario, problems, warnings: Vec::new(), said: BTreeSet::new() };
+    for (client, place) in scenario.clients.iter().zip(places) {
+        if scenario.services[client.service].what.declaration().is_cache_beside() {
+            check.warnings.push(cache_without_service(scenario, client, place));
+            continue;
+        }
+        for operation in client.examples() {
+            for sent in client.sent_for(&operation) {
+                for visit in
+                    scenario.visits(client.service, &sent, CallSelection::Possible, FollowedSettings::AtStart)
+                {
+                    check.branches(client, place, &visit);
+                    check.operation(client, place, &operation, &visit);
+                }
+            }
+        }
+    }
+    check.warnings
+}
+
+fn cache_without_service(scenario: &Scenario, client: &ClientSpec, place: &Place) -> Problem {
+    let cache = quoted(&scenario.services[client.service].name);
+    let says = format!("{} calls {cache}, a cache without a service behind it", quoted(&client.name));
+    let help = format!("name its service with \"of\", or let a handler call the service with \"cache\": {cache}");
+    Problem::new(place, says).help(help)
+}
+
+fn place_of<'p>(written_at: &'p Provenance, otherwise: &'p Place) -> &'p Place {
+    written_at.as_deref().and_then(|place| place.downcast_ref()).unwrap_or(otherwise)
+}
+
+struct RequestCheck<'a> {
+    scenario: &'a Scenario,
+    problems: &'a mut Problems,
+    warnings: Vec<Problem>,
+    said: BTreeSet<String>,
+}
+
+impl RequestCheck<'_> {
+    fn name(&self, service: usize) -> String {
+        quoted(&self.scenario.services[service].name)
+    }
+
+    fn error(&mut self, problem: Problem) {
+        if self.said.insert(problem.says.clone()) {
+            self.problems.add(problem);
+        }
+    }
+
+    /// Finds the `by_endpoint` steps that lack a branch for a request.
+    fn branches(&mut self, client: &ClientSpec, place: &Place, Visit { service, asked, .. }: &Visit) {
+        let onward = self.scenario.services[*service].what.onward(asked, CallSelection::Possible);
+        for (names, written_at) in &onward.missing_branches {
+            let (who, service, known) =
+                (quoted(&client.name), self.name(*service), listed(names.iter().map(String::as_str)));
+            let (says, help) = match asked.endpoint.map(|endpoint| quoted(self.scenario.endpoint_name(endpoint))) {
+                Some(name) => (
+                    format!("{service} has no branch for the endpoint {name}, which requests of {who} bring here"),
+                    format!("add {name}: [], or set another \"endpoint\" on the way; there are {known}"),
+                ),
+                None => (
+                    format!("{service} chooses its steps by endpoint, but requests of {who} come here without one"),
+                    format!("give the client \"endpoints\", or a call on the way an \"endpoint\"; there are {known}"),
+                ),
+            };
+            self.error(Problem::new(place_of(written_at, place), says).help(help));
+        }
+    }
+
+    /// Finds a service that lacks the operation of a request. That is an error only for generated requests, because files in which
+    /// a client asks for it have always been valid.
+    fn operation(&mut self, client: &ClientSpec, place: &Place, operation: &RoutedRequest, visit: &Visit) {
+        let (what, request) = (&self.scenario.services[visit.service].what, &visit.asked.request);
+        if what.understands(request) || OperationKind::ALL.iter().all(|kind| kind.name() != request.kind()) {
+            return;
+        }
+        let has = OperationKind::ALL.into_iter().filter(|kind| what.understands(&kind.example()));
+        let help = format!("it has {}", has.map(|kind| format!("`{}`", kind.name())).collect::<Vec<_>>().join(", "));
+        let (kind, service) = (request.kind(), self.name(visit.service));
+        if let Some((caller, written_at)) = &visit.generated_by {
+            let says =
+                format!("{} generates `{kind}` requests, but {service} has no such operation", self.name(*caller));
+            return self.error(Problem::new(place_of(written_at, place), says).help(help));
+        }
+        let own = operation.request.kind();
+        let purpose = if own == kind { String::new() } else { format!(" for each `{own}`") };
+        let says =
+            format!("{} requests `{kind}`{purpose}, but {service} has no such operation", quoted(&client.name));
+        if self.said.insert(says.clone()) {
+            self.warnings.push(Problem::new(place, says).help(help));
+        }
+    }
+}

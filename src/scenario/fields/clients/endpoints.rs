@@ -1,0 +1,88 @@
+//! The endpoints that a client asks for.
+
+use std::collections::BTreeMap;
+
+use partita_host::EndpointId;
+use partita_load::{Generated, OperationKind, Workload};
+
+use super::weights::{Operations, weights};
+use crate::reader::input::{Fields, Shape, Spanned, map, object};
+
+/// The largest number of endpoints of a client, or of a `by_endpoint` step.
+pub(crate) const MOST_ENDPOINTS: usize = 1_000;
+
+type WeightsByEndpoint = Vec<(Spanned<String>, Vec<(OperationKind, u64)>)>;
+
+/// The endpoints of a client; empty if its requests have none.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ClientEndpoints {
+    /// Each endpoint once, at its first mention.
+    pub(crate) names: Vec<Spanned<String>>,
+    /// The endpoint of each weight.
+    of_weights: Vec<EndpointId>,
+    /// The endpoints of a script, by the numbers of its operations.
+    pub(crate) of_script: BTreeMap<u64, EndpointId>,
+}
+
+pub(super) fn weights_by_endpoint() -> Shape<WeightsByEndpoint> {
+    map(object(weights)).try_map(|endpoints| {
+        if endpoints.len() > MOST_ENDPOINTS {
+            return Err(format!("a client has at most {MOST_ENDPOINTS} endpoints"));
+        }
+        match endpoints.iter().flat_map(|(_, weights)| weights).any(|&(_, weight)| weight > 0) {
+            true => Ok(endpoints),
+            false => Err("at least one operation of an endpoint needs a weight above 0".to_owned()),
+        }
+    })
+}
+
+impl ClientEndpoints {
+    /// Returns the operations of a client, from whichever of the two fields it has, and their endpoints.
+    pub(super) fn read(
+        fields: &mut Fields<'_>,
+        operations: Option<Operations>,
+        by_endpoint: Option<WeightsByEndpoint>,
+    ) -> Option<(Operations, Self)> {
+        let mut endpoints = Self::default();
+        match (operations, by_endpoint) {
+            (Some(operations), None) => {
+                for (operation, _, name) in operations.1.iter().flatten() {
+                    let Some(name) = name else { continue };
+                    endpoints.of_script.insert(operation.number, EndpointId::new(&name.value));
+                    if endpoints.names.iter().all(|known| known.value != name.value) {
+                        endpoints.names.push(name.clone());
+                    }
+                }
+                return Some((operations, endpoints));
+            }
+            (None, Some(by_endpoint)) => {
+                let mut all = Vec::new();
+                for (name, weights) in by_endpoint {
+                    endpoints.of_weights.extend(weights.iter().map(|_| EndpointId::new(&name.value)));
+                    endpoints.names.push(name);
+                    all.extend(weights);
+                }
+                return Some(((all, None), endpoints));
+            }
+            (None, None) => fields.refuse(
+                "operations",
+                "the field \"operations\" is missing: the weight of each kind of operation, such as { \"read\": 1 }",
+            ),
+            (Some(_), Some(_)) => {
+                fields.refuse("endpoints", "\"endpoints\" stand in place of \"operations\": leave out one of them");
+            }
+        }
+        None
+    }
+
+    /// Gives generated operations their endpoints.
+    pub(super) fn applied_to(&self, workload: Workload) -> Workload {
+        match workload {
+            Workload::Generated(generated) => {
+                let operations = generated.operations.with_endpoints(self.of_weights.clone());
+                Workload::Generated(Generated { operations, ..generated })
+            }
+            script @ Workload::Scripted(_) => script,
+        }
+    }
+}

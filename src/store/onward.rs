@@ -1,0 +1,66 @@
+//! The calls that a service makes for one request. They may carry another request or another endpoint.
+
+#![allow(missing_docs, reason = "hidden from users")]
+
+use std::any::Any;
+use std::sync::Arc;
+
+use partita_host::{EndpointId, Request};
+
+/// The place of a setting in its file. Only the reader of the file knows the type.
+#[doc(hidden)]
+pub type Provenance = Option<Arc<dyn Any + Send + Sync>>;
+
+/// A request with its endpoint.
+#[doc(hidden)]
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
+pub struct RoutedRequest {
+    pub request: Request,
+    pub endpoint: Option<EndpointId>,
+}
+
+/// A subset of the calls for a request.
+#[doc(hidden)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
+pub enum CallSelection {
+    /// All that may be made.
+    Possible,
+    /// Those without which there is no full answer, when caches are full.
+    Needed,
+    /// The same when caches are empty.
+    NeededAtFirst,
+    /// Those whose answer may be the answer.
+    Answering,
+}
+
+/// One call for a request.
+#[doc(hidden)]
+#[derive(Clone, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
+pub struct OnwardCall {
+    pub service: String,
+    pub asked: RoutedRequest,
+    /// Whether the caller generates the request, and does not pass on its own.
+    pub is_generated: bool,
+    pub written_at: Provenance,
+}
+
+/// The selected calls for a request.
+#[doc(hidden)]
+#[derive(Clone, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
+pub struct OnwardCalls {
+    pub calls: Vec<OnwardCall>,
+    /// The choices by endpoint that have no branch for the request, each with the endpoints that it has.
+    pub missing_branches: Vec<(Vec<String>, Provenance)>,
+}
+
+impl OnwardCalls {
+    /// Returns the calls that pass a request unchanged to these services.
+    pub fn unchanged(asked: &RoutedRequest, services: impl IntoIterator<Item = String>) -> Self {
+        let call = |service| OnwardCall { service, asked: asked.clone(), is_generated: false, written_at: None };
+        Self { calls: services.into_iter().map(call).collect(), missing_branches: Vec::new() }
+    }
+}
