@@ -320,6 +320,7 @@ const NOT_ABOUT_KINDS: &[(&str, &str)] = &[
     ("check/expectation", "queue"),
     ("fault/links", "queue"),
     ("report/trace/stored_spans", "queue"),
+    ("scenario/fields/machine", "queue"),
 ];
 
 #[test]

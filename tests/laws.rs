@@ -5,6 +5,7 @@
 
 mod applications;
 mod bounds;
+mod capacity;
 mod completion;
 mod expectations;
 mod generator;

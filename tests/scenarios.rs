@@ -162,11 +162,16 @@ schedules/late-store     holds         -       -                        cbebe791
 soak/quorum              holds         -       -                        48edaf91eac32331
 soak/raft                holds         -       -                        6bc0aadf0d960a07
 soak/transactional       holds         -       -                        6bb7503de67b0877
+systems/connections-budgeted holds         -       -                        01cd674798ccf520
+systems/connections-exhausted refuted       availability availability             821229d2ef4e50c4
 systems/deep-health-checks refuted       availability availability:visitors    4163dbc9307d743f
 systems/jackson-network  holds         -       -                        f7865f1046d31851
 systems/n-plus-one       refuted       latency latency                  3d673b57914433b8
 systems/n-plus-one-batched holds         -       -                        9e1331d832c21624
+systems/scale-out        refuted       availability availability             ea803754e241f731
+systems/scale-up         holds         -       -                        4e04c18c8c8a8095
 systems/shallow-health-checks holds         -       -                        9e3ec62766a60103
+systems/store-utilisation holds         -       -                        ce9c70617cf7c154
 transactions/aborted-read refuted       safety  read_committed           63ff11b5264b040b
 transactions/half-a-transaction refuted       safety  isolation                01e253923c879db2
 transactions/lost-update refuted       safety  isolation                109700f3e13573c3

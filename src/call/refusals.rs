@@ -15,7 +15,12 @@ pub fn refusal_counts<'g>(guards: &'g [Guard], balance: &Balance) -> impl Iterat
         | Guard::RateLimit(_)
         | Guard::Throttle(_)
         | Guard::Gate(_) => true,
-        Guard::Timeout(_) | Guard::Retry(_) | Guard::Hedge(_) | Guard::Fallback(_) | Guard::Repeater(_) => false,
+        Guard::Timeout(_)
+        | Guard::Retry(_)
+        | Guard::Hedge(_)
+        | Guard::Fallback(_)
+        | Guard::Repeater(_)
+        | Guard::Pool(_) => false,
     };
     let ejected = balance.outlier_detection.is_some().then_some(ALL_EJECTED);
     guards.iter().filter(can_refuse).map(Guard::refusals).chain(ejected)

@@ -50,5 +50,6 @@ pub(super) const DISK_KEEPS: Parameter = parameter(
 pub(super) const TO: Parameter = parameter(
     "to",
     "service",
-    "The replacement settings: the same kind of service with the same number of replicas.",
+    "The replacement settings: the same kind of service with the same number of replicas, or a `host` with the settings of its \
+     machines that change, or both.",
 );

@@ -10,6 +10,7 @@ use petgraph::visit::EdgeRef;
 use partita_kernel::{Agenda, Span, Streams, Time, Trace, stable_hash_str};
 
 use crate::calls::call::OpenCalls;
+use crate::calls::connections::OpenConnections;
 use crate::core::{CLIENT, Core, CoreDraws, CurrentEvent, NO_RECORD};
 use crate::disk::drive::DiskTiming;
 use crate::network::priorities::{Priorities, PrioritySettings};
@@ -320,6 +321,7 @@ impl Builder {
             parts: self.parts,
             calls: OpenCalls::default(),
             probes: Default::default(),
+            connections: OpenConnections::default(),
             moment: CurrentEvent { node: NodeId(0), record: NO_RECORD, work: Span::ZERO, tag: Tag::Token },
             ended: None,
             census: Census::default(),

@@ -188,6 +188,7 @@ impl<'a, N: Node> Context<'a, N> {
     }
 
     fn answer(&mut self, id: RequestId, reply: Reply, seen: Option<CausalContext>) {
+        self.core.disconnect(id.call);
         self.core.span_reply(id.call, self.me, &reply);
         if id.call.is_probe() {
             return self.core.answer_probe(id.call, &reply);

@@ -10,6 +10,7 @@ use partita_kernel::{
 
 use crate::calls::call::{OpenCall, OpenCalls};
 use crate::calls::call_packet::{CallPacket, Expiry};
+use crate::calls::connections::OpenConnections;
 use crate::clocks::clock_faults::ClockInfluence;
 use crate::event::{Body, Event, Outgoing, Packet, Task, TimerHandle, class};
 use crate::network::{Network, next_ordinal};
@@ -99,6 +100,7 @@ pub(crate) struct Core {
     pub(crate) parts: Vec<NodeParts>,
     pub(crate) calls: OpenCalls,
     pub(crate) probes: OpenProbes,
+    pub(crate) connections: OpenConnections,
     pub(crate) moment: CurrentEvent,
     pub(crate) ended: Option<End>,
     pub(crate) census: Census,
@@ -444,8 +446,16 @@ impl Core {
         let gives_up = clock.monotonic_at(now).saturating_add(timeout.as_nanos());
         let at = clock.when_monotonic(now, gives_up);
         let cause = self.moment.record;
-        let call =
-            self.calls.open(OpenCall { caller, callee, cause, tag, gives_up, deadline: None, received: false });
+        let call = self.calls.open(OpenCall {
+            caller,
+            callee,
+            cause,
+            tag,
+            gives_up,
+            deadline: None,
+            received: false,
+            pool: None,
+        });
         self.schedule_give_up(caller, call, at);
         self.span_call(call, (caller, callee), &asked);
         self.measure_call(call, (caller, callee), &asked);

@@ -57,6 +57,8 @@ extern crate self as partita_host;
 
 pub use builder::{BuildError, Builder, HostSettings, MOST_ZONES, ZoneId};
 pub use calls::call::{CallError, CallId, Exchange, Notice, ReplyTo, RequestId, Trail};
+#[doc(hidden)]
+pub use calls::connections::{CONNECTIONS, ConnectionUse, REFUSED_CONNECTIONS};
 pub use calls::directory::Directory;
 pub use calls::headers::{EndpointId, Headers};
 pub use calls::request::{Key, NotDone, QueuedRequest, Reply, Request, Value};
@@ -86,6 +88,10 @@ pub use point::Point;
 pub use processes::ailments::{MemoryLimit, PanicOn, PlantedPanic};
 pub use processes::computations::ComputationId;
 pub use processes::life::{CrashSettings, FaultId};
+#[doc(hidden)]
+pub use processes::machines::{MachineSize, MachineUpgrade};
+#[doc(hidden)]
+pub use processes::request_work::RequestCosts;
 pub use service::Birth;
 pub use simulation::{Limits, Simulation, Step};
 pub use switches::SwitchId;

@@ -14,12 +14,13 @@ use crate::clocks::timers::Timers;
 use crate::core::{Bodies, Core};
 use crate::event::{Packet, TimerHandle};
 use crate::pool::Pool;
+use crate::processes::request_work::AcceptedRequest;
 use crate::telemetry::record::Tag;
 use crate::telemetry::sign::SeenSign;
 use crate::telemetry::watch::{Watch, Watcher};
 use crate::{
     CallError, CallId, CausalContext, ComputationId, Context, DiskId, DiskResult, GuardAccount, Message, Node,
-    NodeId, Reply, Request, RequestId, Terms, View,
+    NodeId, Reply, Request, Terms, View,
 };
 
 /// The terms of everything that is no request.
@@ -44,16 +45,13 @@ pub struct Birth {
 /// Builds a replica at every start; what it knew before is on its disk or lost.
 pub(crate) type Factory<N> = Arc<dyn Fn(Birth) -> N + Send + Sync>;
 
-/// A request, its terms, and when its caller stops waiting, on the callee's monotonic clock.
-pub(crate) type ArrivedRequest<'a> = (&'a Request, &'a Terms, Option<u64>);
-
 /// One service, its types erased.
 pub(crate) trait ErasedService {
     fn start(&mut self, core: &mut Core, node: NodeId);
     fn receive(&mut self, core: &mut Core, packet: &Packet, slot: u32);
     /// Reads a replica and a message for it, and does nothing with them.
     fn read_ahead(&self, node: NodeId, slot: u32);
-    fn request(&mut self, core: &mut Core, node: NodeId, id: RequestId, asked: ArrivedRequest<'_>);
+    fn request(&mut self, core: &mut Core, node: NodeId, accepted: &AcceptedRequest);
     /// `seen` is what the reply says that the caller has seen of the object.
     fn answer(
         &mut self,
@@ -149,7 +147,7 @@ impl<N: Node> ErasedService for ReplicaGroup<N> {
     fn start(&mut self, core: &mut Core, node: NodeId) {
         let local = self.local(node);
         let incarnation = core.part(node).incarnation;
-        let settings = core.settings_at_start(node);
+        let settings = core.configure_start(node);
         let replica = node.0 - self.first;
         let birth = Birth { id: node, replica, replicas: self.count(), incarnation, settings };
         core.record(Tag::Start, (node, node, incarnation, 0), core.moment.record, String::new);
@@ -173,14 +171,11 @@ impl<N: Node> ErasedService for ReplicaGroup<N> {
         black_box((self.nodes[self.local(node)].is_some(), self.messages.holds(slot)));
     }
 
-    fn request(
-        &mut self,
-        core: &mut Core,
-        node: NodeId,
-        id: RequestId,
-        (request, terms, expires): ArrivedRequest<'_>,
-    ) {
-        self.run_on_terms(core, node, (terms, expires), |state, cx| state.request(id, request, cx));
+    fn request(&mut self, core: &mut Core, node: NodeId, accepted: &AcceptedRequest) {
+        let AcceptedRequest { id, asked, headers, expires } = accepted;
+        core.calls.incoming = *headers;
+        let (request, terms) = &**asked;
+        self.run_on_terms(core, node, (terms, *expires), |state, cx| state.request(*id, request, cx));
     }
 
     fn answer(

@@ -9,10 +9,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use partita_kernel::{EventClass, Span, Time, stable_hash};
 
 use crate::calls::call_packet::{CallPacket, Expiry, said};
+use crate::calls::connections::OpenConnections;
 use crate::core::{Bodies, CLIENT, Core, CoreDraws, CurrentEvent, End, NO_RECORD};
 use crate::event::{Body, Event, Packet, Task, class};
 use crate::point::Point;
 use crate::processes::parts::{NodeParts, NodeState};
+use crate::processes::request_work::AcceptedRequest;
 use crate::service::{ErasedService, NoBodies};
 use crate::telemetry::footprint::Usage;
 use crate::telemetry::measures::Accumulators;
@@ -20,7 +22,8 @@ use crate::telemetry::record::{Census, Tag};
 use crate::telemetry::sign::SeenSign;
 use crate::telemetry::spans::SpanRecorder;
 use crate::{
-    CallError, CallId, CausalContext, DropCause, NodeId, NodeSet, Notice, Reply, ReplyTo, Request, RequestId, Terms,
+    CallError, CallId, CausalContext, DropCause, FaultId, NodeId, NodeSet, Notice, Reply, ReplyTo, Request,
+    RequestId, Terms,
 };
 
 /// The number of pending events that fit into the cache of a core, with their messages and nodes.
@@ -134,6 +137,7 @@ impl Simulation {
         core.nodes.iter_mut().zip(&core.parts).for_each(|(state, part)| state.is_plain = part.works_for_nothing());
         core.calls.clear();
         core.probes = Default::default();
+        core.connections = OpenConnections::default();
         core.streams.reset(seed);
         core.draws = CoreDraws::new(seed);
         core.chances.clear();
@@ -395,7 +399,10 @@ impl Simulation {
     pub(crate) fn arrive_call(&mut self, packet: Packet, slot: u32) {
         let is_held_client = self.is_held_client(packet.to);
         match *self.core.posts.get(slot) {
-            CallPacket::Request { call, .. } => self.arrive_request(packet, call),
+            CallPacket::Request { call, ref request, .. } => {
+                let is_overflow = self.core.lacks_room_for(packet.to, &request.0);
+                self.arrive_request(packet, call, is_overflow);
+            }
             CallPacket::Answer { .. } | CallPacket::Notice { .. } if !self.is_up(packet.to) => {
                 self.drop_packet(packet, DropCause::ReceiverDown);
             }
@@ -423,7 +430,7 @@ impl Simulation {
     }
 
     /// A request arrives: the process gets it, or the host refuses it, or no process is there.
-    fn arrive_request(&mut self, packet: Packet, call: CallId) {
+    fn arrive_request(&mut self, packet: Packet, call: CallId, is_overflow: bool) {
         let Packet { from, to, .. } = packet;
         let NodeState { is_up, is_ready, is_silent, service, .. } = *self.core.state(to);
         let is_welcome = !self.core.limits_callers
@@ -434,10 +441,13 @@ impl Simulation {
             self.touch_silence(to);
             self.drop_packet(packet, DropCause::ReceiverDown);
         } else if let Some(fault) = refusal {
-            self.with_bodies(to, |core, bodies| {
-                core.moment.record = core.drop_packet(packet, DropCause::Refused(fault), bodies);
-                core.answer_call(to, from, call, Err(CallError::Refused), bodies);
-            });
+            self.refuse(packet, call, fault);
+        } else if is_overflow {
+            let paused_by = self.core.part(to).run.pauses.first().copied();
+            self.drop_packet(packet, DropCause::QueueFull(paused_by));
+        } else if !self.core.connect(call, to) {
+            self.refuse(packet, call, None);
+            self.core.span_no_connection(call);
         } else {
             if let Some(open) = self.core.calls.get_mut(call) {
                 open.received = true;
@@ -447,6 +457,14 @@ impl Simulation {
             self.core.span_arrival(call, packet);
             self.run_or_wait(to, Task::Packet(packet));
         }
+    }
+
+    /// A host refuses the connection of a request, because of this fault if there is one.
+    fn refuse(&mut self, packet: Packet, call: CallId, fault: Option<FaultId>) {
+        self.with_bodies(packet.to, |core, bodies| {
+            core.moment.record = core.drop_packet(packet, DropCause::Refused(fault), bodies);
+            core.answer_call(packet.to, packet.from, call, Err(CallError::Refused), bodies);
+        });
     }
 
     /// Hands the end of a call to its caller, if it still waits for it.
@@ -459,6 +477,7 @@ impl Simulation {
     ) {
         self.core.measure_result(id, &result);
         let Some(call) = self.core.calls.close(id) else { return };
+        self.core.disconnect(id);
         let now = self.core.now();
         self.core.calls.note_ended(id, now, &result);
         self.core.span_call_end(id, &result);
@@ -499,16 +518,18 @@ impl Simulation {
                     Body::Call(slot) => {
                         if let CallPacket::Request { call, request: asked, expires, headers } = core.posts.take(slot)
                         {
-                            let (request, terms) = &*asked;
+                            let request = &asked.0;
                             let about = (node, packet.from, call.0, stable_hash(&(&*asked, headers)));
-                            core.calls.incoming = headers;
                             core.record(Tag::Request, about, packet.cause, || {
                                 format!("{}\t{request}", request.kind())
                             });
                             core.span_request(call, node, &asked);
                             let id = RequestId { call, from: packet.from };
                             let expires = if let Expiry::At(at) = expires { Some(at) } else { None };
-                            service.request(core, node, id, (request, terms, expires));
+                            if let Some(accepted) = core.charge(node, AcceptedRequest { id, asked, headers, expires })
+                            {
+                                service.request(core, node, &accepted);
+                            }
                         }
                     }
                 }
@@ -522,7 +543,14 @@ impl Simulation {
             Task::Computed { id, cause } => {
                 core.record(Tag::WorkDone, (node, node, id.0, 0), cause, String::new);
                 core.span_computed(node, id);
-                service.computed(core, node, id);
+                match core.charged(node, id) {
+                    Some(accepted) => {
+                        // For a planted panic, this callback handles a request.
+                        core.moment.tag = Tag::Request;
+                        service.request(core, node, &accepted);
+                    }
+                    None => service.computed(core, node, id),
+                }
             }
             Task::Timer { handle } => service.timer(core, node, handle),
             Task::Disk { operation, result, cause } => {

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use serde_json::{Value, json};
 
 use crate::check::{Quantity, Subject};
-use crate::host::ReplicaLoad;
+use crate::host::{REFUSED_CONNECTIONS, ReplicaLoad};
 use crate::kernel::Span;
 use crate::scenario::Run;
 
@@ -65,6 +65,12 @@ pub(super) fn lines(text: &mut String, run: &Run) {
         if hidden > 0 {
             let _ = writeln!(text, "            and {hidden} more, none of them busier");
         }
+    }
+    for figure in run.figures.iter().filter(|figure| figure.name == "most_connections") {
+        let Subject::Service(name) = &figure.subject else { continue };
+        let (most, refused) = (words(figure.quantity), words(quantity(run, REFUSED_CONNECTIONS, &figure.subject)));
+        let head = std::mem::take(&mut head);
+        let _ = writeln!(text, "{head:<9} connections of {name}: up to {most} at a replica, {refused} refused");
     }
     for figure in run.figures.iter().filter(|figure| figure.name == "ejections") {
         if let (Subject::Client(caller) | Subject::Service(caller), Quantity::Count(count @ 1..)) =

@@ -81,6 +81,8 @@ fn guards_whose_limits_a_healthy_run_does_not_reach_refuse_nothing() {
         let mut file = healthy(file);
         // A batch job has no script.
         remove(&mut file["clients"], &["job"]);
+        // The list of calls does not show the wait for a pooled connection, which counts against a timeout.
+        each_with(&mut file, "pool", &mut |call| remove(call, &["pool"]));
         // After the start-up: stores have elected their leaders.
         members(&mut file["clients"]).for_each(|(_, client)| client["timeout"] = json!("20s"));
         let unguarded = traced(&with_guards(&file, |_, _| None));

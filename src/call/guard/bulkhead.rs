@@ -48,18 +48,26 @@ impl Default for Bulkhead {
 
 impl Bulkhead {
     pub(super) fn gate(&self) -> Box<dyn Gate> {
-        Box::new(BulkheadGate {
-            settings: self.clone(),
-            busy: 0,
-            standing_since: None,
-            dropping: Dropping::default(),
-        })
+        self.gate_of("places taken in bulkheads")
     }
+
+    fn gate_of(&self, level: &'static str) -> Box<dyn Gate> {
+        let settings = self.clone();
+        Box::new(BulkheadGate { settings, level, busy: 0, standing_since: None, dropping: Dropping::default() })
+    }
+}
+
+/// The gate of a connection pool: a bulkhead at which every request may wait for as long as its caller has time.
+pub(super) fn pool(size: u32) -> Box<dyn Gate> {
+    Bulkhead { max_concurrent: size, max_waiting: u32::MAX, ..Bulkhead::default() }
+        .gate_of("pooled connections in use")
 }
 
 #[derive(Clone, Debug)]
 struct BulkheadGate {
     settings: Bulkhead,
+    /// The name of `busy` in charts.
+    level: &'static str,
     busy: u32,
     /// Since when the line has not been empty.
     standing_since: Option<Time>,
@@ -149,7 +157,7 @@ impl Gate for BulkheadGate {
     }
 
     fn level(&self) -> Option<(&'static str, u64)> {
-        Some(("places taken in bulkheads", self.busy.into()))
+        Some((self.level, self.busy.into()))
     }
 
     fn boxed_clone(&self) -> Box<dyn Gate> {

@@ -58,6 +58,9 @@ pub enum Guard {
     Gate(Arc<dyn Gate>),
     /// A repeater of one's own; the value is the state in which every process begins.
     Repeater(Arc<dyn Repeater>),
+    /// A pool of this many connections, as the innermost guard: an attempt waits until one is free.
+    #[doc(hidden)]
+    Pool(u32),
 }
 
 /// An answer that takes the place of a failure. It is degraded: it counts as an answer, and says nothing about the object.
@@ -104,6 +107,7 @@ impl Guard {
             Self::Fallback(_) => "fallback",
             Self::Gate(_) => "gate",
             Self::Repeater(_) => "repeater",
+            Self::Pool(_) => "connection_pool",
         }
     }
 
@@ -125,6 +129,7 @@ impl Guard {
             Self::Bulkhead(_) => "share_in_bulkhead",
             Self::RateLimit(_) => "share_in_rate_limit",
             Self::Retry(_) => "share_in_retry",
+            Self::Pool(_) => "share_in_connection_pool",
             _ => "share_in_gate",
         }
     }
@@ -164,6 +169,7 @@ impl Guard {
             Self::Hedge(hedge) => GuardMemory::Repeater(hedge.repeater()),
             Self::CircuitBreaker(breaker) => GuardMemory::Gate(breaker.gate()),
             Self::Bulkhead(bulkhead) => GuardMemory::Gate(bulkhead.gate()),
+            Self::Pool(size) => GuardMemory::Gate(bulkhead::pool(*size)),
             Self::AdaptiveLimit(limit) => GuardMemory::Gate(limit.gate()),
             Self::RateLimit(limit) => GuardMemory::Gate(limit.gate()),
             Self::Throttle(throttle) => GuardMemory::Gate(throttle.gate()),

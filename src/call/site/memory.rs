@@ -63,6 +63,13 @@ impl CallSite {
         Some(("ejections", self.balancer.take_ejections()?))
     }
 
+    /// The size of its connection pool, if it has one.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn pool(&self) -> Option<u32> {
+        if let Some(&Guard::Pool(size)) = self.guards.last() { Some(size) } else { None }
+    }
+
     /// The work of its guards so far.
     pub fn accounts(&self, now: Time) -> impl Iterator<Item = GuardAccount> + '_ {
         let to = Some(self.balancer.service());

@@ -504,7 +504,9 @@ impl CallSite {
             let waited = now.since(call.layers[place].since);
             self.directives.push_back(Directive::Waited { figure: self.guards[level].cost(), time: waited });
             self.directives.push_back(Directive::Forget { ticket });
-            self.activities.push((ticket.call, end_of_wait(&self.guards[level], self.balancer.service(), false)));
+            // A place can become free at the very instant at which the time of a waiting call ends.
+            let is_late = permit.is_some() && call.layers[place].until <= now;
+            self.activities.push((ticket.call, end_of_wait(&self.guards[level], self.balancer.service(), is_late)));
             match permit {
                 Some(permit) => {
                     call.layers[place].state = LayerState::Admitted(permit);

@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use partita_kernel::{EventId, Table, Time};
 
+use super::connections::CallPool;
 use crate::{Clock, Headers, IdempotencyKey, NodeId, Reply, Request, Terms};
 
 /// A call that a node or a client has open.
@@ -132,6 +133,8 @@ pub(crate) struct OpenCall {
     pub(crate) deadline: Option<(Time, EventId)>,
     /// Whether the callee's process has the request: a crash then resets the connection.
     pub(crate) received: bool,
+    /// The pool of its connection, if it has one.
+    pub(crate) pool: Option<CallPool>,
 }
 
 /// A call and its result, as [`Simulation::exchanges`](crate::Simulation::exchanges) lists them.

@@ -2,6 +2,7 @@
 
 pub(crate) mod call;
 pub(crate) mod call_packet;
+pub(crate) mod connections;
 pub(crate) mod directory;
 pub(crate) mod headers;
 pub(crate) mod request;

@@ -63,7 +63,7 @@ pub(crate) struct Ailments {
     slowdowns: Vec<(FaultId, u64)>,
     panics: Vec<Planted>,
     memory_limits: Vec<(FaultId, MemoryLimit)>,
-    settings: Vec<(FaultId, u32)>,
+    pub(super) settings: Vec<(FaultId, u32)>,
     /// When the last process started, and with which settings.
     pub(super) last_start: (Time, u32),
     /// What the process says that it holds, in bytes.
@@ -185,7 +185,7 @@ impl Core {
         self.refresh(node);
     }
 
-    fn refresh(&mut self, node: NodeId) {
+    pub(super) fn refresh(&mut self, node: NodeId) {
         let part = self.part(node);
         let is_plain = part.works_for_nothing() && !part.ails.wait_for_handlers();
         self.state(node).is_plain = is_plain;
@@ -195,15 +195,6 @@ impl Core {
     pub(crate) fn touch_slowdowns(&mut self, node: NodeId) {
         let faults: Vec<_> = self.part(node).ails.slowdowns.iter().map(|&(fault, _)| fault).collect();
         faults.into_iter().for_each(|fault| self.touch(fault, Touch::Work, 1));
-    }
-
-    /// With which of its service's settings a node's process starts now; counts it where a fault has chosen them.
-    pub(crate) fn settings_at_start(&mut self, node: NodeId) -> u32 {
-        let changed = self.part(node).ails.settings.last().copied();
-        self.part(node).ails.last_start = (self.now(), changed.map_or(0, |(_, settings)| settings));
-        let Some((fault, settings)) = changed else { return 0 };
-        self.touch(fault, Touch::Processes, 1);
-        settings
     }
 }
 

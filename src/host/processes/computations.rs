@@ -12,6 +12,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use partita_kernel::{EventId, Span, Time};
 
+use super::request_work::AcceptedRequest;
 use crate::core::{Core, scale};
 use crate::event::{Event, Task, class};
 use crate::telemetry::readings::{COMPUTED, FOR_CORE, ReadingKind};
@@ -31,8 +32,10 @@ impl From<ComputationId> for u64 {
 #[derive(Clone, Debug)]
 pub(crate) struct Computations {
     /// How many run at once.
-    cores: u32,
+    pub(super) cores: u32,
     asked: u64,
+    /// The requests that the process gets when these computations end.
+    pub(super) requests: BTreeMap<ComputationId, AcceptedRequest>,
     running: BTreeMap<ComputationId, RunningComputation>,
     /// In the order in which they were asked for.
     waiting: VecDeque<WaitingComputation>,
@@ -73,6 +76,7 @@ impl Computations {
         Self {
             cores,
             asked: 0,
+            requests: BTreeMap::new(),
             running: BTreeMap::new(),
             waiting: VecDeque::new(),
             limits: BTreeMap::new(),
@@ -129,6 +133,7 @@ impl Computations {
 
     /// Drops everything, as a crash does. What the cores have done is not taken back.
     fn clear(&mut self) {
+        self.requests.clear();
         self.running.clear();
         self.waiting.clear();
         self.limits.clear();

@@ -67,6 +67,7 @@ impl Simulation {
         self.core.note_process_state(node);
         self.core.span_crash(node, fault);
         self.core.stop_computations(node);
+        self.core.close_connections(node);
         self.core.end_gauges(node);
         for job in jobs {
             if let JobEnd::At(_, Some(event)) = job.ends {

@@ -11,6 +11,7 @@ use crate::disk::drive::Drive;
 use crate::processes::ailments::Ailments;
 use crate::processes::computations::Computations;
 use crate::processes::life::KeptDown;
+use crate::processes::machines::NodeMachine;
 use crate::processes::run_queue::RunQueue;
 use crate::processes::uptime::ProcessCondition;
 use crate::switches::NodeOverrides;
@@ -46,6 +47,7 @@ pub(crate) struct NodeParts {
     pub(crate) incarnation: u64,
     pub(crate) run: RunQueue,
     pub(crate) computations: Computations,
+    pub(crate) machine: NodeMachine,
     pub(crate) clock: Clock,
     /// By how much its oscillator may be wrong.
     pub(crate) clock_drift: Drift,
@@ -111,6 +113,7 @@ impl NodeParts {
             incarnation: 0,
             run: RunQueue::new(settings.cores.max(1), settings.queue),
             computations: Computations::new(settings.cores.max(1)),
+            machine: NodeMachine::default(),
             clock: Clock::new(),
             clock_drift: settings.clock_drift,
             clock_sync: settings.clock_sync,
@@ -147,6 +150,7 @@ impl NodeParts {
         self.incarnation = 0;
         self.run.reset();
         self.computations.reset();
+        self.reset_machine();
         self.clock = Clock::new();
         self.clock.set_error_bound(self.clock_error_bound);
         self.daemon = Daemon::default();

@@ -1,11 +1,14 @@
 //! The host's part in health checks: it hands a probe to a process as a request that crosses no network, and restarts a process that
 //! has failed its probes.
 
+use std::sync::Arc;
+
 use partita_kernel::{Span, Table, Time, stable_hash};
 
 use crate::core::Core;
 use crate::event::{Task, class};
 use crate::processes::ailments::ITSELF;
+use crate::processes::request_work::AcceptedRequest;
 use crate::telemetry::record::Tag;
 use crate::{
     CallId, CrashKeeps, CrashSettings, IdempotencyKey, NodeId, Reply, Request, RequestId, Simulation, Terms,
@@ -79,7 +82,15 @@ impl Simulation {
         let asked = (Request::Probe { is_liveness }, Terms { idempotency: Some(key), ..Terms::NONE });
         core.record(Tag::Timer, (node, node, 0, stable_hash(&asked)), cause, || asked.0.to_string());
         core.span_request(call, node, &asked);
-        service.request(core, node, RequestId { call, from: node }, (&asked.0, &asked.1, Some(expires)));
+        let probe = AcceptedRequest {
+            id: RequestId { call, from: node },
+            asked: Arc::new(asked),
+            headers: crate::Headers::default(),
+            expires: Some(expires),
+        };
+        if let Some(accepted) = core.charge(node, probe) {
+            service.request(core, node, &accepted);
+        }
     }
 
     /// Whether a probe has passed; `None` while it has no answer.

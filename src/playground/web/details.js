@@ -8,6 +8,8 @@ import { guardList } from './guardlist.js';
 import { AT_ENTRY, GUARDS, spoken } from './guards.js';
 import { SETTINGS, STORES } from './kinds.js';
 import { load } from './load.js';
+import { machine } from './machine.js';
+import { valueAt } from './system.js';
 
 /**
  * @typedef {import('./system.js').System} System
@@ -41,6 +43,7 @@ export function detailsOfPart(system, part, meaning, act) {
         unanswered(system, part),
         uncalled(system, part, act),
         ...safeguards(part, meaning, act),
+        machine(system, part, meaning, act),
         element(
             'p',
             { class: 'deeds' },
@@ -93,12 +96,13 @@ export function detailsOfCall(system, call, act) {
     if (call.sort === 'work') return headed(arrow, 'messages', element('p', {}, `${to.name} takes its work from the queue. What it does not acknowledge in time is given out again.`), atOnce(to, act));
     const others = system.parts.filter((part) => part.role !== 'client' && part !== from).map(({ name }) => name);
     const leads = turned({ field: 'calls', sort: 'choice', usual: to.name, of: others }, { key: 'calls', value: to.name, set: (name) => act(() => ({ changes: [redirected(call, name)] })) });
+    const pool = from.role === 'handler' && turned({ field: 'pool', sort: 'limit', usual: null, start: 10 }, { key: 'pool', label: 'pooled connections', value: valueAt(system.file, call.at).pool, set: (size) => act((system) => set(system, call.at, 'pool', size)) });
     const isAlone = from.role === 'client' && !from.settings.guards;
     const away = from.role === 'handler' && deed('remove', 'Remove this call', () => act(() => ({ changes: [{ at: call.at }] })));
     return headed(
         arrow,
         call.when ? `a call for ${call.when}` : 'a call',
-        element('div', { class: 'settings' }, leads),
+        element('div', { class: 'settings' }, leads, pool),
         isAlone && element('p', { class: 'quiet' }, `Without guards, ${from.name} make up to ${from.settings.attempts ?? 5} attempts.`),
         ...guardList(call.guards, /** @type {string} */ (call.guarded), Object.keys(GUARDS), act),
         away && element('p', { class: 'deeds' }, away),

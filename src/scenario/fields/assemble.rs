@@ -102,7 +102,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
     let mut services = services(written_services, &placement, &mut layout, problems);
     for ServiceSpec { name, what, machine, operated, .. } in &services {
         if let Some(scale) = &operated.scale {
-            scale.value.warn(&scale.place, (name, &**what), &machine.host, &mut warnings);
+            scale.value.warn(&scale.place, (name, &**what), machine, &mut warnings);
         }
     }
     let clients = clients(written_clients, written_services, &mut layout, problems);
@@ -134,6 +134,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
     let points = points::switches(&written.breaks.points, known.as_deref(), problems);
     for service in &mut services {
         service.others = layout.other_settings(&service.name).to_vec();
+        service.upgrades = layout.upgrades(&service.name);
     }
     let routes = Routes::new(services.iter().map(|service| (service.name.as_str(), service.versions().collect())));
     let mut scenario = Scenario {
@@ -246,7 +247,7 @@ fn services(
         }
         let (what, machine, operated) = (Arc::clone(what), machine.clone(), operated.clone());
         let (name, others) = (name.value.clone(), Vec::new());
-        services.push(ServiceSpec { name, what, machine, operated, placement, others });
+        services.push(ServiceSpec { name, what, machine, operated, placement, others, upgrades: Vec::new() });
     }
     services
 }

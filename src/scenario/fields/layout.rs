@@ -6,7 +6,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use partita_fault::{Ground, Selector};
-use partita_host::{NodeId, ZoneId};
+use partita_host::{MachineSize, MachineUpgrade, NodeId, ZoneId};
 use partita_kernel::Span;
 
 use crate::fields::registry::Deployable;
@@ -21,6 +21,8 @@ pub(crate) struct Layout {
     services: BTreeMap<String, Range<u32>>,
     /// What each service is, and the other settings that faults bring it.
     settings: BTreeMap<String, Vec<Arc<dyn Deployable>>>,
+    /// The machines that faults bring, by service and number of settings.
+    upgrades: BTreeMap<(String, u32), MachineUpgrade>,
     nodes: BTreeMap<String, NodeId>,
     zone_of: Vec<ZoneId>,
     /// Services of which the number of replicas could not be read.
@@ -86,6 +88,25 @@ impl Layout {
         }
         settings.push(Arc::clone(other));
         Ok(u32::try_from(settings.len() - 1).unwrap_or(u32::MAX))
+    }
+
+    /// Adds other settings of a service, or of its machines, or of both, and returns their number; or why they do not fit.
+    pub(crate) fn add_upgrade(
+        &mut self,
+        service: &str,
+        kind: Option<&Arc<dyn Deployable>>,
+        size: MachineSize,
+    ) -> Result<u32, String> {
+        let Some(what) = kind.or_else(|| self.settings.get(service)?.first()).cloned() else { return Ok(0) };
+        let number = self.add_settings(service, &what)?;
+        self.upgrades.insert((service.to_owned(), number), MachineUpgrade { size, is_alone: kind.is_none() });
+        Ok(number)
+    }
+
+    /// The machine that comes with each of the other settings of a service.
+    pub(crate) fn upgrades(&self, service: &str) -> Vec<MachineUpgrade> {
+        let upgrade = |(number, _)| self.upgrades.get(&(service.to_owned(), number)).cloned().unwrap_or_default();
+        (1..).zip(self.other_settings(service)).map(upgrade).collect()
     }
 
     /// The other settings of a service, in the order of their numbers, from 1.

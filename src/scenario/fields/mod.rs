@@ -16,6 +16,7 @@ pub(crate) mod hypothesis;
 pub(crate) mod intensity;
 pub(crate) mod kinds;
 pub(crate) mod layout;
+pub(crate) mod machine;
 pub(crate) mod model;
 pub(crate) mod nemesis;
 pub(crate) mod network;

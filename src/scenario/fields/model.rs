@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use partita_check::Budget;
 use partita_fault::Plan;
-use partita_host::{EndpointId, Limits, Link, NodeId, PrioritySettings, Simulation, ZoneId};
+use partita_host::{EndpointId, Limits, Link, MachineUpgrade, NodeId, PrioritySettings, Simulation, ZoneId};
 use partita_kernel::{Span, Time};
 use partita_load::{ClientSettings, Load};
 use partita_store::{Declaration, HealthChecks, SideCalls};
@@ -22,8 +22,8 @@ use crate::fields::faults::Services;
 use crate::fields::grid::Grid;
 use crate::fields::heal::Heal;
 use crate::fields::hypothesis::Hypothesis;
+use crate::fields::machine::Machine;
 use crate::fields::nemesis::Generator;
-use crate::fields::network::Machine;
 use crate::fields::points::Switch;
 use crate::fields::registry::Deployable;
 use crate::fields::scale::ScaleSpec;
@@ -105,6 +105,8 @@ pub(crate) struct ServiceSpec {
     pub(crate) placement: Vec<ZoneId>,
     /// Other settings of the same kind, which faults bring.
     pub(crate) others: Vec<Arc<dyn Deployable>>,
+    /// The machine that comes with each of them.
+    pub(crate) upgrades: Vec<MachineUpgrade>,
 }
 
 impl ServiceSpec {

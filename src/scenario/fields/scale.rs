@@ -1,8 +1,8 @@
 //! The settings of `scale`: how the number of a service's replicas follows its load.
 
-use partita_host::HostSettings;
 use partita_kernel::Span;
 
+use crate::fields::machine::Machine;
 use crate::fields::registry::Deployable;
 use crate::reader::input::{Fields, count, duration, kind, positive_duration, ratio, tagged};
 use crate::reader::problem::{Place, Problem, Problems};
@@ -57,7 +57,7 @@ impl ScaleSpec {
         &self,
         place: &Place,
         (name, what): (&str, &dyn Deployable),
-        host: &HostSettings,
+        Machine { host, size, .. }: &Machine,
         warnings: &mut Problems,
     ) {
         if self.min == what.replicas() {
@@ -66,6 +66,7 @@ impl ScaleSpec {
             warnings.add(Problem::new(place, says).help("raise `replicas`"));
         } else if matches!(self.target, Target::Busy(_))
             && !what.declaration().may_compute()
+            && size.work.is_empty()
             && host.cpu.is_zero()
             && host.send_cpu.is_zero()
         {

@@ -73,7 +73,8 @@ fn triggers() -> Vec<Kind<Begins>> {
         kind(
             "above",
             "A gauge of a replica rises above a value (`Context::gauge`). Replicas of `handler` have `requests`, \
-             those in flight, and `waiting`, those that wait at the entry; a `queue` has `messages`.",
+             those in flight, and `waiting`, those that wait at the entry; a `queue` has `messages`, and a replica with \
+             `max_connections` has `connections`.",
             object(|fields| {
                 let above = |fields: &mut Fields<'_>| {
                     let gauge = fields.optional("gauge", "The name of the gauge.", text(), "requests");

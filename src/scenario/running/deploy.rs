@@ -66,7 +66,8 @@ impl Scenario {
         }
         let mut simulation = builder.finish()?;
         self.limit_callers(&mut simulation);
-        for ServiceSpec { name, what, .. } in &self.services {
+        for ServiceSpec { name, what, machine, upgrades, .. } in &self.services {
+            simulation.plan_machines(name, &machine.size, upgrades);
             let what = Arc::clone(what);
             simulation.declare_leader_rule(name, move |request| what.needs_leader(request));
         }

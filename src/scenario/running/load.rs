@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use partita_check::{Expectation, Interval, Strain};
-use partita_host::{CallCounts, EXPIRED_AT_WORK, NodeId, REQUESTS, ReplicaLoad, ReplyTo, Request, Simulation};
+use partita_host::{
+    CONNECTIONS, CallCounts, EXPIRED_AT_WORK, NodeId, REQUESTS, ReplicaLoad, ReplyTo, Request, Simulation,
+};
 use partita_kernel::{Span, Time};
 use partita_load::Recording;
 
@@ -167,6 +169,12 @@ impl<'a> LoadJudge<'a> {
     /// The largest number that waited at a node, and when it was first reached; `None` if nothing waited.
     pub(crate) fn most_waiting(&self, node: NodeId) -> Option<(u64, Time)> {
         self.simulation.load_in(node, &self.window()).most_waiting
+    }
+
+    /// The largest number of open connections at one of these nodes; `None` if they have no limit, and so do not count them.
+    pub(crate) fn most_connections(&self, nodes: &[NodeId]) -> Option<u64> {
+        let counting = nodes.iter().filter(|&&node| self.simulation.gauge_level(node, CONNECTIONS).is_some());
+        counting.map(|&node| self.simulation.highest_in(node, CONNECTIONS, &self.window())).max()
     }
 
     /// How long each caller waited from an early answer to the notice that the work is done; `None` if there was no notice.

@@ -4,7 +4,7 @@
 //! delays, which decide whether it helps: until it looks, until a replica serves, and until callers know.
 
 use std::cmp::Ordering;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 use partita_host::{NodeId, REQUESTS, Simulation, class};
 use partita_kernel::Time;
@@ -24,7 +24,7 @@ pub(crate) struct Autoscaler {
     wanted: u32,
     next_look: Time,
     /// When it last measured, and the integral of its measure by then.
-    looked: (Time, u128),
+    looked: (Time, Vec<u128>),
     /// The recommendations within `stabilize_down` that are higher than all later ones, with their times.
     recommendations: VecDeque<(Time, u32)>,
     /// The numbers of replicas that were decided on, and when.
@@ -40,7 +40,7 @@ impl Autoscaler {
             settings,
             wanted,
             next_look,
-            looked: (Time::ZERO, 0),
+            looked: (Time::ZERO, Vec::new()),
             recommendations: VecDeque::new(),
             decided: vec![(Time::ZERO, wanted)],
         }
@@ -97,19 +97,23 @@ impl Autoscaler {
             Target::Requests(_) => simulation.gauge_integral(node, REQUESTS),
             Target::Busy(_) | Target::Messages(_) => simulation.busy_time(node),
         };
-        let integral: u128 = replicas.nodes().map(of_node).sum();
-        let (since, before) = std::mem::replace(&mut self.looked, (now, integral));
+        let integrals = replicas.nodes().map(of_node).collect();
+        let (since, before) = std::mem::replace(&mut self.looked, (now, integrals));
         let time = u128::from(now.since(since).as_nanos().max(1));
-        let mean = (integral - before) * BILLION / time;
+        // During an upgrade, replicas differ in their numbers of cores.
+        let mut by_cores = BTreeMap::<u32, u128>::new();
+        for (place, (node, integral)) in replicas.nodes().zip(&self.looked.1).enumerate() {
+            *by_cores.entry(simulation.cores(node)).or_default() += integral - before.get(place).unwrap_or(&0);
+        }
         // In billionths: the load of all replicas together, the target of each, and the load of one that is fully loaded.
         let (load, target, full) = match self.settings.target {
             Target::Busy(share) => {
-                let cores = replicas.nodes().next().map_or(1, |node| simulation.cores(node));
-                (mean / u128::from(cores), u128::from(share).max(1), BILLION)
+                let loads = by_cores.iter().map(|(&cores, busy)| busy * BILLION / time / u128::from(cores));
+                (loads.sum(), u128::from(share).max(1), BILLION)
             }
             Target::Requests(each) => {
                 let each = u128::from(each) * BILLION;
-                (mean, each, each)
+                (by_cores.values().sum::<u128>() * BILLION / time, each, each)
             }
             Target::Messages(each) => {
                 let (queue, each) = (scenario.services[self.service].what.takes_from()?, u128::from(each) * BILLION);

@@ -73,6 +73,9 @@ impl HandlerNode {
                     let id = cx.call_in_version(to, (request, step.version.unwrap_or(job.version)), terms, timeout);
                     cx.leave_trail(id, job.trail);
                     cx.attach_headers(id, headers);
+                    if let Some(size) = self.sites[place].as_ref().and_then(CallSite::pool) {
+                        cx.use_pool(id, u32::try_from(place).unwrap_or(u32::MAX), size);
+                    }
                     self.asked.insert(id, (place, ticket));
                 }
                 Directive::Wake { ticket, after } => cx.set_timer(timer(ticket), after),

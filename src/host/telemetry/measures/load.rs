@@ -67,8 +67,7 @@ impl Simulation {
     #[must_use]
     pub fn load_in(&self, node: NodeId, window: TimeWindow<'_>) -> ReplicaLoad {
         let (now, periods, accumulators) = (self.now(), &self.core.measures.periods, self.core.measures.node(node));
-        let up = window.iter().fold(Span::ZERO, |sum, part| sum + self.time_up(node, part.start, part.end));
-        let core_time = up.times(self.cores(node).into());
+        let core_time = window.iter().fold(Span::ZERO, |sum, part| sum + self.core_time(node, part.start, part.end));
         // Events and computations have cores of their own, so that together they can do more work than there is time.
         let busy = accumulators.map_or(0, |node| node.busy.integral_in(window, now, periods));
         let busy = Span::from_nanos(u64::try_from(busy).unwrap_or(u64::MAX)).min(core_time);

@@ -187,6 +187,8 @@ pub enum CallLoss {
     Broken,
     /// The input queue of the callee's host was full.
     QueueFull,
+    /// The callee had reached its limit of connections.
+    NoConnection,
 }
 
 /// A span. Indices refer to its [`SpanTrees`].

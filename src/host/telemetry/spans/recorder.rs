@@ -389,6 +389,14 @@ impl Core {
         }
     }
 
+    /// The refusal of a request, which was just recorded as a drop, is due to the callee's limit of connections.
+    pub(crate) fn span_no_connection(&mut self, call: CallId) {
+        let Some(spans) = &mut self.spans else { return };
+        if let Some(call) = spans.get(spans.of_call(call)[0]) {
+            call.loss = Some(CallLoss::NoConnection);
+        }
+    }
+
     /// The host of a caller learns the end of a call.
     pub(crate) fn span_call_end(&mut self, call: CallId, result: &Result<Reply, CallError>) {
         let now = self.now();

@@ -90,7 +90,7 @@ impl<'a> Explainer<'a> {
         let span = &self.trees.all()[index];
         let found = |kind, node| SearchStep::Found(self.cause_at(kind, node, span, request));
         match (span.kind, span.outcome) {
-            (SpanKind::Call, _) => self.search_call(index, request),
+            (SpanKind::Call, _) => self.search_call(self.refusal_before(index).unwrap_or(index), request),
             (SpanKind::Failure, SpanOutcome::Refused) if span.peer == span.node => {
                 found(CauseKind::RefusedAtEntry, span.node)
             }
@@ -132,6 +132,19 @@ impl<'a> Explainer<'a> {
         };
         let failed = self.trees.children(span).filter(|&child| spans[child].end <= until).filter_map(failure);
         failed.max_by_key(|&child| (spans[child].end, child)).map(|child| (child, spans[child].end))
+    }
+
+    /// For a call that was redirected, the attempt before it that found no free connection at a replica of the same service. A caller
+    /// that the leader refuses asks the followers, which only name the leader again.
+    fn refusal_before(&self, call: usize) -> Option<usize> {
+        let spans = self.trees.all();
+        let is_redirect = |attempt: &usize| spans[*attempt].outcome == SpanOutcome::Redirected;
+        let attempts = self.trees.children(spans[Some(call).filter(is_redirect)?].parent()?).filter(|&it| {
+            it < call
+                && spans[it].kind == SpanKind::Call
+                && self.service(spans[it].peer) == self.service(spans[call].peer)
+        });
+        attempts.rev().find(|it| !is_redirect(it)).filter(|&it| spans[it].loss == Some(CallLoss::NoConnection))
     }
 
     fn search_call(&self, index: usize, request: &'a Request) -> SearchStep<'a> {

@@ -259,6 +259,12 @@ impl<'a> Account<'_, 'a> {
             CallLoss::Down => format!("{were} sent to {who}, {which} down{fault}."),
             CallLoss::NotReady => format!("{were} sent to {who}, {which} still starting."),
             CallLoss::Forbidden => format!("{were} refused by {who}, whose `callers` do not include the sender."),
+            CallLoss::NoConnection => {
+                format!(
+                    "{were} refused by {who}, {which} out of connections (`max_connections`).{}",
+                    self.pool_holders(group)
+                )
+            }
             CallLoss::Broken => format!("could not connect to {who}{fault}."),
             CallLoss::Cut | CallLoss::StaleName => format!("waited for {who}, out of reach{fault}."),
             CallLoss::QueueFull => {
@@ -268,6 +274,24 @@ impl<'a> Account<'_, 'a> {
             CallLoss::Corrupted => {
                 format!("timed out because {} damaged a message to or from {who}.", by("corruption"))
             }
+        }
+    }
+
+    /// A sentence on the pools that held connections at the last refusal of a group, with a space before it; nothing if none did.
+    fn pool_holders(&self, group: &[Cause<'a>]) -> String {
+        let last = group.iter().max_by_key(|cause| cause.to).unwrap_or(&group[0]);
+        let Some(held) = self.explainer.simulation.connections_at_refusal(last.node, last.from) else {
+            return String::new();
+        };
+        let (who, limit) = (self.explainer.who(&[last.node]), held.limit);
+        match held.callers {
+            0 => String::new(),
+            callers => format!(
+                " At the last of these refusals, the pools of {callers} {} held {} of the {limit} connections of {who}, {} of them idle.",
+                if callers == 1 { "replica" } else { "replicas" },
+                held.pooled,
+                held.idle,
+            ),
         }
     }
 

@@ -5,11 +5,12 @@ use std::sync::Arc;
 use serde_json::json;
 
 use crate::fields::intensity::{ChaosTarget, FaultTemplate, Keeps, crashes, template};
+use crate::fields::machine::upgraded_machine;
 use crate::fields::registry::Deployable;
 use crate::reader::input::{Spanned, named, object};
 use crate::reader::problem::Problem;
 use partita_fault::{Effect, NodeEffect, family};
-use partita_host::NodeId;
+use partita_host::{MachineSize, NodeId};
 
 use super::entry::{FamilyEntry, FaultFields, Harm};
 use super::names::{Names, Unresolved};
@@ -42,22 +43,41 @@ pub(super) fn slow_timings(of: &ChaosTarget<'_>) -> bool {
     crashes(of) && !of.tolerance.timings.is_empty()
 }
 
+/// New settings of a service's kind, of its machines, or of both.
+#[derive(Clone)]
+pub(super) struct Replacement {
+    kind: Option<Arc<dyn Deployable>>,
+    host: MachineSize,
+}
+
 /// The settings that replace a service's own.
-pub(super) fn other_settings(fault: &mut FaultFields<'_, '_>) -> Option<Spanned<Arc<dyn Deployable>>> {
+pub(super) fn other_settings(fault: &mut FaultFields<'_, '_>) -> Option<Spanned<Replacement>> {
     let services = fault.services.clone();
     let other = named("settings", move || {
         let services = services.clone();
-        object(move |fields| fields.kind_among("service", &services))
+        object(move |fields| {
+            let kind = fields.kind_unless("host", "service", &services);
+            let host = fields.maybe(
+                "host",
+                "The settings of its machines that change; the others keep their values. With `host`, the kind may be left \
+                 out, and then keeps its settings.",
+                upgraded_machine(),
+            );
+            Some(Replacement { kind: kind?, host: host?.unwrap_or_default() })
+        })
     });
     fault.required("to", other.spanned())
 }
 
 /// The number of these settings for these nodes, which have to be replicas of one service of the same kind.
-pub(super) fn number(nodes: &[NodeId], to: &Spanned<Arc<dyn Deployable>>, names: &mut Names<'_>) -> u32 {
+pub(super) fn number(nodes: &[NodeId], to: &Spanned<Replacement>, names: &mut Names<'_>) -> u32 {
     let mut services: Vec<_> = nodes.iter().filter_map(|&node| names.layout.service_of(node)).collect();
     services.dedup();
     let added = match &services[..] {
-        [service] => names.layout.add_settings(service, &to.value).map_err(|why| format!("\"{service}\" {why}")),
+        [service] => {
+            let added = names.layout.add_upgrade(service, to.value.kind.as_ref(), to.value.host.clone());
+            added.map_err(|why| format!("\"{service}\" {why}"))
+        }
         // Unknown names are already problems.
         [] => Ok(0),
         _ => Err("settings belong to one service, but this fault hits several".to_owned()),

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use partita_call::Guard;
 use partita_host::SwitchId;
 use partita_kernel::Span;
 use partita_service::{Aside, CallStep, EndpointName, StepSpec};
@@ -60,9 +61,15 @@ fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {
         "The endpoint that a `call` asks for; by default that of the incoming request.",
         name().map(EndpointName::new),
     );
+    let pool = fields.maybe(
+        "pool",
+        "The size of a pool of connections for a `call`. Each replica opens them with its first call and keeps them, \
+         which counts against the callee's `max_connections`; an attempt waits until one is free.",
+        count(1..=100_000).map(Guard::Pool),
+    );
     let side = side_call(fields);
     let (step, guards, balance, version, cache) = (step?, guards?, balance?, version?, cache?);
-    let (endpoint, side) = (endpoint?, side?);
+    let (endpoint, pool, side) = (endpoint?, pool?, side?);
     let step = match (step, each?) {
         (StepSpec::Wait(span, _), Some(each)) => StepSpec::Wait(span, each),
         (step, None) => step,
@@ -77,11 +84,13 @@ fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {
         ("version", version.is_some()),
         ("cache", cache.is_some()),
         ("endpoint", endpoint.is_some()),
+        ("pool", pool.is_some()),
         (side.field, side.call.is_some()),
     ];
     match (step, given.into_iter().find(|(_, is_given)| *is_given)) {
         (StepSpec::Call(mut call), _) => {
-            (call.guards, call.balance) = (guards.unwrap_or_default(), balance.unwrap_or_default());
+            call.guards = guards.unwrap_or_default().iter().cloned().chain(pool).collect();
+            call.balance = balance.unwrap_or_default();
             (call.version, call.cache) = (version, cache);
             (call.endpoint, call.side) = (endpoint, side.call);
             fields.check(|place, _| call.written_at = Some(Arc::new(place.clone())));

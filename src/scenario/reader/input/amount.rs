@@ -1,4 +1,4 @@
-//! The shape of a value whose unit the file chooses: a number, a percentage or a duration.
+//! Shapes of exact values that may exceed 1: a factor, and an amount whose unit the file chooses.
 
 use std::fmt;
 
@@ -81,5 +81,38 @@ impl Scalar<Amount> for AnyAmount {
 
     fn expects(&self) -> String {
         "a number, a percentage or a duration such as 3, \"20%\" or \"250ms\"".into()
+    }
+}
+
+/// A factor in billionths, up to `most`: `2`, `0.5` or `"50%"`.
+pub(crate) fn factor(most: u32) -> Shape<u64> {
+    Shape::new(ScalarForm(FactorForm(most)))
+}
+
+struct FactorForm(u32);
+
+impl Scalar<u64> for FactorForm {
+    fn value(&self, node: &TreeValue) -> Result<u64, Option<String>> {
+        let billionths = match node {
+            TreeValue::Number(number) => units::billionths(number).map_err(Some)?,
+            TreeValue::Text(text) => units::percentage(text).map_err(Some)?.into(),
+            _ => return Err(None),
+        };
+        u64::try_from(billionths).ok().filter(|&factor| factor <= u64::from(self.0) * BILLION).ok_or(None)
+    }
+
+    fn schema(&self) -> Value {
+        json!({ "title": "factor", "anyOf": [
+            { "type": "number", "minimum": 0, "maximum": self.0 },
+            { "type": "string", "pattern": PERCENTAGE_PATTERN },
+        ], "examples": [2, "50%"] })
+    }
+
+    fn types(&self) -> Types {
+        Types::NUMBER.and(Types::TEXT)
+    }
+
+    fn expects(&self) -> String {
+        format!("a number up to {} such as 2 or 0.5, or a percentage up to \"100%\"", self.0)
     }
 }

@@ -25,7 +25,13 @@ struct ObjectShape<T>(Box<Reader<T>>);
 
 /// The fields that a reader asks for.
 fn description<'a>(ask: &dyn Fn(&mut Fields<'_>), definitions: &'a mut Definitions) -> Describing<'a> {
-    let describing = Describing { definitions, properties: Map::new(), required: Vec::new(), kinds: Vec::new() };
+    let describing = Describing {
+        definitions,
+        properties: Map::new(),
+        required: Vec::new(),
+        kinds: Vec::new(),
+        kindless_with: None,
+    };
     let mut fields = Fields(Mode::Describing(describing));
     ask(&mut fields);
     match fields.0 {
@@ -177,6 +183,26 @@ impl Fields<'_> {
     pub(crate) fn describe_as_alternatives(&mut self, names: [&str; 2]) {
         if let Mode::Describing(describing) = &mut self.0 {
             describing.kinds.extend(names.map(str::to_owned));
+        }
+    }
+
+    /// As [`Self::kind_among`], but the object needs no kind if it has the field `other`.
+    pub(crate) fn kind_unless<T: 'static>(
+        &mut self,
+        other: &str,
+        noun: &str,
+        kinds: &[Kind<T>],
+    ) -> Option<Option<T>> {
+        let kind = self.kind_among(noun, kinds);
+        match &mut self.0 {
+            Mode::Reading(members) => {
+                let has_other = members.members.iter().any(|member| member.key == other);
+                if members.kindless.take_if(|_| has_other).is_some() { Some(None) } else { kind.map(Some) }
+            }
+            Mode::Describing(describing) => {
+                describing.kindless_with = Some(other.to_owned());
+                None
+            }
         }
     }
 
@@ -332,6 +358,8 @@ struct Describing<'a> {
     properties: Map<String, Value>,
     required: Vec<String>,
     kinds: Vec<String>,
+    /// A field with which the object needs no kind.
+    kindless_with: Option<String>,
 }
 
 impl Describing<'_> {
@@ -360,7 +388,11 @@ impl Describing<'_> {
             schema.insert("required".into(), json!(self.required));
         }
         if !self.kinds.is_empty() {
-            let choices: Vec<Value> = self.kinds.iter().map(|kind| json!({ "required": [kind] })).collect();
+            let mut choices: Vec<Value> = self.kinds.iter().map(|kind| json!({ "required": [kind] })).collect();
+            if let Some(other) = self.kindless_with {
+                // The field stands within `anyOf`, because readers of the schema take a choice's `required` for the name of a kind.
+                choices.push(json!({ "anyOf": [{ "required": [other] }], "not": { "anyOf": choices } }));
+            }
             schema.insert("oneOf".into(), json!(choices));
         }
         Value::Object(schema)

@@ -63,7 +63,7 @@ mod kinds;
 mod scalars;
 mod shape;
 
-pub(crate) use amount::{Amount, amount};
+pub(crate) use amount::{Amount, amount, factor};
 pub use compound::{by_pointer, either, list, map, named, non_empty_list, service_name};
 pub(crate) use compound::{point_names, remarking, titled};
 pub use fields::{Fields, object};

@@ -1,7 +1,7 @@
 //! What the built-in kinds and guards count, declared once. Any other name that a node counts is a count of the whole run after the
 //! warm-up, and is a figure only in the runs in which it was counted.
 
-use partita_host::{EXPIRED_AT_WORK, MESSAGES, REQUESTS};
+use partita_host::{CONNECTIONS, EXPIRED_AT_WORK, MESSAGES, REFUSED_CONNECTIONS, REQUESTS};
 
 pub(super) use crate::running::load::{CACHE_HITS, CACHE_MISSES};
 
@@ -21,11 +21,12 @@ pub(super) enum CountedBy {
     Guard(&'static str),
 }
 
-pub(super) const COUNTS: [(&str, CountedBy); 17] = [
+pub(super) const COUNTS: [(&str, CountedBy); 19] = [
     ("answered_too_late", CountedBy::Gauge(REQUESTS)),
     ("expired_while_waiting", CountedBy::Gauge(REQUESTS)),
     (EXPIRED_AT_WORK, CountedBy::Gauge(REQUESTS)),
     ("dead_letters", CountedBy::Gauge(MESSAGES)),
+    (REFUSED_CONNECTIONS, CountedBy::Gauge(CONNECTIONS)),
     (CACHE_HITS, CountedBy::Cache),
     (CACHE_MISSES, CountedBy::Cache),
     ("cache_stale_answers", CountedBy::Cache),
@@ -37,6 +38,7 @@ pub(super) const COUNTS: [(&str, CountedBy); 17] = [
     ("refused_by_rate_limit", CountedBy::Guard("rate_limit")),
     ("refused_by_throttle", CountedBy::Guard("throttle")),
     ("share_in_bulkhead", CountedBy::Guard("bulkhead")),
+    ("share_in_connection_pool", CountedBy::Guard("connection_pool")),
     ("share_in_rate_limit", CountedBy::Guard("rate_limit")),
     ("share_in_retry", CountedBy::Guard("retry")),
 ];

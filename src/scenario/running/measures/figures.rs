@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use partita_check::{BILLION, Figure, Quantity, Strain, Subject};
-use partita_host::{CallCounts, MESSAGES, NodeId, REQUESTS, ReplicaLoad, WAITED};
+use partita_host::{CONNECTIONS, CallCounts, MESSAGES, NodeId, REQUESTS, ReplicaLoad, WAITED};
 use partita_kernel::{Arrange, Span, Time};
 
 use super::catalog::{CACHE_HITS, CACHE_MISSES, COUNTS, CountedBy, JUDGED, SHARE_PREFIX};
@@ -34,6 +34,8 @@ pub(crate) fn figures(load: &LoadJudge<'_>, guards: &[GuardUse]) -> Vec<Figure> 
             figures
                 .extend(of(&subject, [of_callers(load, place), of_notices(load, place), of_load(&loads)].concat()));
             counts.extend(of(&subject, of_waits(&loads)));
+            let most = load.most_connections(&replicas).map(|most| ("most_connections", Quantity::Count(most)));
+            counts.extend(of(&subject, most.into_iter().collect()));
         }
     }
     // The columns of tables follow this order, and keep it.
@@ -47,7 +49,7 @@ fn has_load_figures(load: &LoadJudge<'_>) -> bool {
     let simulation = load.simulation;
     let can_be_loaded = |node: NodeId| {
         simulation.busy_time(node) > 0
-            || [REQUESTS, MESSAGES].iter().any(|gauge| simulation.gauge_level(node, gauge).is_some())
+            || [REQUESTS, MESSAGES, CONNECTIONS].iter().any(|gauge| simulation.gauge_level(node, gauge).is_some())
     };
     load.scenario.is_about_calls() || load.nodes(None).into_iter().any(can_be_loaded)
 }

@@ -1,0 +1,199 @@
+//! The connections of replicas that have a limit of them.
+//!
+//! A request holds a connection from its arrival until it is answered or its caller gives up. A pool keeps its connections while they
+//! are idle, until its process or the callee ends. Opening and closing take no time, and send no message.
+
+use std::collections::BTreeMap;
+
+use partita_kernel::Time;
+
+use crate::core::Core;
+use crate::{CallId, Context, Node, NodeId, Simulation};
+
+/// The name of a gauge: how many connections to a replica are open, idle ones included.
+#[doc(hidden)]
+pub const CONNECTIONS: &str = "connections";
+
+/// The name of a count: requests that a replica refused because it had no free connection.
+#[doc(hidden)]
+pub const REFUSED_CONNECTIONS: &str = "refused_connections";
+
+/// The pool from which a call takes its connection.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct CallPool {
+    /// Its number in the caller's process.
+    number: u32,
+    size: u32,
+}
+
+/// A caller, and the number of one of its pools.
+type PoolId = (NodeId, u32);
+
+/// The connections of one pool to one replica.
+#[derive(Clone, Copy, Debug, Default)]
+struct PoolShare {
+    open: u32,
+    /// It exceeds `open` while the caller has abandoned calls that have not timed out yet.
+    in_use: u32,
+}
+
+/// The use of a replica's connections at an instant at which it refused one.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[doc(hidden)]
+#[non_exhaustive]
+pub struct ConnectionUse {
+    pub limit: u32,
+    /// The number of processes whose pools held some.
+    pub callers: u32,
+    /// The connections of these pools.
+    pub pooled: u32,
+    /// The pooled connections without a request.
+    pub idle: u32,
+}
+
+/// The connections of all replicas that count them.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct OpenConnections {
+    /// By replica.
+    open: BTreeMap<NodeId, u32>,
+    pools: BTreeMap<PoolId, BTreeMap<NodeId, PoolShare>>,
+    /// The caller, the callee and the pool of each call that uses a connection.
+    calls: BTreeMap<CallId, (NodeId, NodeId, Option<u32>)>,
+    /// By replica and time; kept only with the record of requests.
+    refusals: BTreeMap<(NodeId, Time), ConnectionUse>,
+}
+
+impl OpenConnections {
+    fn at(&mut self, replica: NodeId) -> &mut u32 {
+        self.open.entry(replica).or_default()
+    }
+
+    fn use_at(&self, replica: NodeId, limit: u32) -> ConnectionUse {
+        let (mut found, mut last) = (ConnectionUse { limit, callers: 0, pooled: 0, idle: 0 }, None);
+        for (&(caller, _), shares) in &self.pools {
+            let Some(share) = shares.get(&replica).filter(|share| share.open > 0) else { continue };
+            found.callers += u32::from(last.replace(caller) != Some(caller));
+            found.pooled += share.open;
+            found.idle += share.open.saturating_sub(share.in_use);
+        }
+        found
+    }
+
+    /// Finds a connection of a pool to a replica with `room` for further ones. The pool first fills up as far as it can. If its
+    /// connections lead to other replicas, it closes one of them, and that replica is returned too.
+    fn take_pooled(&mut self, (id, size): (PoolId, u32), callee: NodeId, room: u32) -> (bool, Option<NodeId>) {
+        let shares = self.pools.entry(id).or_default();
+        let missing = size.saturating_sub(shares.values().map(|share| share.open).sum());
+        let mut here = shares.remove(&callee).unwrap_or_default();
+        let (mut opened, mut closed_at) = (missing.min(room), None);
+        if here.in_use >= here.open + opened && opened < room {
+            let others = shares.iter_mut().filter(|(_, share)| share.open > 0);
+            if let Some((&other, share)) = others.max_by_key(|(_, share)| share.open.saturating_sub(share.in_use)) {
+                share.open -= 1;
+                (opened, closed_at) = (opened + 1, Some(other));
+            }
+        }
+        here.open += opened;
+        // The caller makes at most `size` calls at once, so with all connections here, one belongs to an abandoned call.
+        let is_found = here.in_use < here.open || closed_at.is_some() || here.open == size;
+        here.in_use += u32::from(is_found);
+        shares.insert(callee, here);
+        *self.at(callee) += opened;
+        closed_at.into_iter().for_each(|other| *self.at(other) -= 1);
+        (is_found, closed_at)
+    }
+}
+
+impl Core {
+    /// Finds a connection for a request that arrives at a replica. Returns `false` if the replica has to refuse it.
+    #[inline]
+    pub(crate) fn connect(&mut self, call: CallId, callee: NodeId) -> bool {
+        self.part(callee).machine.max_connections.is_none_or(|limit| self.connect_within(limit, call, callee))
+    }
+
+    fn connect_within(&mut self, limit: u32, call: CallId, callee: NodeId) -> bool {
+        let room = limit.saturating_sub(*self.connections.at(callee));
+        // A caller that has given up has closed its connection, and its request is still delivered.
+        let Some(open) = self.calls.get_mut(call).filter(|open| !open.received) else { return true };
+        let (caller, pool) = (open.caller, open.pool);
+        let (is_found, closed_at) = match pool {
+            Some(CallPool { number, size }) => self.connections.take_pooled(((caller, number), size), callee, room),
+            None => {
+                *self.connections.at(callee) += room.min(1);
+                (room > 0, None)
+            }
+        };
+        if is_found {
+            self.connections.calls.insert(call, (caller, callee, pool.map(|pool| pool.number)));
+        } else {
+            self.add(callee, REFUSED_CONNECTIONS, 1);
+            if self.spans.is_some() {
+                let found = self.connections.use_at(callee, limit);
+                self.connections.refusals.insert((callee, self.agenda.now()), found);
+            }
+        }
+        closed_at.into_iter().chain([callee]).for_each(|replica| self.show_connections(replica));
+        is_found
+    }
+
+    /// Frees the connection of a call that was answered or given up.
+    #[inline]
+    pub(crate) fn disconnect(&mut self, call: CallId) {
+        let Some((caller, callee, pool)) = self.connections.calls.remove(&call) else { return };
+        match pool {
+            Some(number) => {
+                let shares = self.connections.pools.get_mut(&(caller, number));
+                shares.and_then(|shares| shares.get_mut(&callee)).into_iter().for_each(|share| share.in_use -= 1);
+            }
+            None => {
+                *self.connections.at(callee) -= 1;
+                self.show_connections(callee);
+            }
+        }
+    }
+
+    /// Closes all connections from and to a process that has ended.
+    pub(crate) fn close_connections(&mut self, node: NodeId) {
+        let is_its = |(_, (caller, callee, _)): &(&CallId, &(NodeId, NodeId, _))| *caller == node || *callee == node;
+        let calls: Vec<_> = self.connections.calls.iter().filter(is_its).map(|(&call, _)| call).collect();
+        calls.into_iter().for_each(|call| self.disconnect(call));
+        let mut closed = Vec::new();
+        for (&(caller, _), shares) in &mut self.connections.pools {
+            if caller == node {
+                closed.extend(std::mem::take(shares));
+            } else {
+                closed.extend(shares.remove_entry(&node));
+            }
+        }
+        for (callee, share) in closed {
+            *self.connections.at(callee) -= share.open;
+            self.show_connections(callee);
+        }
+    }
+
+    /// Updates the gauge of a replica that counts its connections.
+    pub(crate) fn show_connections(&mut self, replica: NodeId) {
+        if self.part(replica).machine.max_connections.is_some() {
+            let open = *self.connections.at(replica);
+            self.set_gauge(replica, CONNECTIONS, open.into());
+        }
+    }
+}
+
+impl Simulation {
+    /// The use of a replica's connections at its first refusal from an instant on, if the run keeps the record of requests.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn connections_at_refusal(&self, replica: NodeId, from: Time) -> Option<ConnectionUse> {
+        self.core.connections.refusals.range((replica, from)..=(replica, Time::MAX)).next().map(|(_, &found)| found)
+    }
+}
+
+impl<N: Node> Context<'_, N> {
+    /// Lets a call that this callback has made use a pool of `size` connections; `number` names the pool within this process. The
+    /// pool keeps its connections open, which counts against the `max_connections` of the callee's host. It does not make calls wait:
+    /// limit them to `size` at once, for example with a bulkhead.
+    pub fn use_pool(&mut self, call: CallId, number: u32, size: u32) {
+        self.core.calls.get_mut(call).into_iter().for_each(|open| open.pool = Some(CallPool { number, size }));
+    }
+}

@@ -1,0 +1,130 @@
+//! Limits of connections, and the pools of calls.
+
+use partita::check::Quantity;
+use partita::kernel::Time;
+use partita::load::Outcome;
+use partita::scenario::Run;
+use serde_json::{Value as Json, json};
+
+use super::{check, figure, milliseconds, of_service, run, script, share, traced, unanswered};
+
+/// Replicas of an api with a pool each, and a database with this limit whose reads take 10 ms.
+fn pooled(replicas: u32, pool: u32, limit: u32) -> Json {
+    json!({
+        "db": { "single": {}, "host": { "cores": 100, "work": { "read": "10ms" }, "max_connections": limit } },
+        "api": { "handler": { "replicas": replicas, "steps": [{ "call": "db", "pool": pool }] } },
+    })
+}
+
+/// The parts of a scenario with reads at these milliseconds, which go to the replicas in turn.
+fn reads(at: &[u64], faults: Json) -> Json {
+    json!({
+        "duration": "1s", "clients": { "operations": script("read", at), "guards": [] }, "faults": faults,
+        "hypothesis": { "always": [{ "availability": { "at_least": "100%" } }] },
+    })
+}
+
+fn count(run: &Run, name: &str) -> u64 {
+    match figure(run, name, &of_service("db")) {
+        Some(Quantity::Count(count)) => count,
+        other => panic!("{name}: {other:?}"),
+    }
+}
+
+/// The values of the gauge of connections in a [`traced`] run.
+fn connections(run: &Run) -> Vec<u64> {
+    let gauge = run.gauges.iter().find(|gauge| gauge.name == "connections").expect("a gauge");
+    let mut values: Vec<_> = gauge.steps.iter().map(|&(_, value): &(Time, u64)| value).collect();
+    values.dedup();
+    values
+}
+
+/// Erlang's loss formula: with 3 places and 2 Erlangs, (8/6) / (1 + 2 + 2 + 8/6) of the requests are refused.
+#[test]
+fn a_limit_of_connections_refuses_as_erlang_b_says() {
+    let host = json!({ "cores": 3, "work": { "read": "4ms" }, "max_connections": 3 });
+    let run =
+        run(&json!({ "api": { "single": {}, "host": host } }), &json!({ "duration": "10s", "warm_up": "100ms" }));
+    let refused = unanswered(&run) as f64 / run.history().operations.len() as f64;
+    assert!((refused - 4.0 / 19.0).abs() < 0.025, "{refused}");
+    assert!(run.history().operations.iter().all(|it| matches!(it.outcome, Outcome::Ok(_) | Outcome::Fail(_))));
+}
+
+#[test]
+fn a_call_waits_for_a_connection_of_its_pool() {
+    let mut parts = reads(&[100; 5], json!([]));
+    parts["hypothesis"] = json!({ "always": [{ "latency": { "quantile": 1, "at_most": "30ms" } }] });
+    let run = run(&pooled(1, 2, 100), &parts);
+    assert_eq!(run.history().operations.iter().map(milliseconds).collect::<Vec<_>>(), [12.0, 12.0, 24.0, 24.0, 36.0]);
+    assert_eq!((count(&run, "most_connections"), count(&run, "refused_connections")), (2, 0));
+    // 48 ms of the 118 ms that the requests took.
+    assert!((share(&run, "share_in_connection_pool", &of_service("api")) - 48.0 / 118.0).abs() < 1e-6);
+    let found = &check(&run, "latency").explanation;
+    assert!(found.contains("38ms: 63% waiting for the connection pool of api-0"), "{found}");
+}
+
+#[test]
+fn a_write_that_times_out_in_the_pool_was_not_done() {
+    let mut services = pooled(1, 1, 100);
+    services["db"]["host"]["work"] = json!({ "write": "1s" });
+    services["api"]["handler"]["steps"][0]["guards"] = json!([{ "timeout": "50ms" }]);
+    let mut parts = reads(&[], json!([]));
+    parts["clients"]["operations"] = script("write", &[100, 100]);
+    let run = run(&services, &parts);
+    let found = &check(&run, "availability").explanation;
+    assert!(found.contains("spent waiting for the connection pool of api-0"), "{found}");
+    let outcomes: Vec<_> = run.history().operations.iter().map(|it| &it.outcome).collect();
+    assert!(matches!(outcomes[..], [Outcome::Info(_), Outcome::Fail(_)]), "{outcomes:?}");
+}
+
+#[test]
+fn idle_connections_count_against_the_limit() {
+    let run = run(&pooled(3, 5, 10), &reads(&[100, 200, 300, 400, 500, 600], json!([])));
+    assert_eq!((unanswered(&run), count(&run, "refused_connections"), count(&run, "most_connections")), (2, 2, 10));
+    let expected = "All 2 unanswered requests were refused by db-0, which was out of connections (`max_connections`). At the last of \
+                    these refusals, the pools of 2 replicas held 10 of the 10 connections of db-0, 10 of them idle.";
+    let found = &check(&run, "availability").explanation;
+    assert!(found.starts_with(expected), "{found}");
+}
+
+#[test]
+fn a_crash_at_either_end_closes_the_connections() {
+    let crash = |node: &str| json!([{ "crash": { "where": [node], "at": "250ms", "for": "10ms" } }]);
+    // The second pool opens what is left, and fills up once there is room.
+    let of_caller = traced(&pooled(2, 5, 8), &reads(&[100, 200, 300, 400], crash("api-0")));
+    assert_eq!(connections(&of_caller), [5, 8, 3, 8]);
+    let of_callee = traced(&pooled(2, 5, 8), &reads(&[100, 200, 300, 400], crash("db-0")));
+    assert_eq!(connections(&of_callee), [5, 8, 0, 5, 8]);
+    assert_eq!(unanswered(&of_caller) + unanswered(&of_callee), 0);
+}
+
+#[test]
+fn a_replica_that_is_scaled_in_releases_its_pool() {
+    let mut services = pooled(2, 5, 100);
+    services["api"]["handler"]["steps"] = json!([{ "work": "50ms" }, { "call": "db", "pool": 5 }]);
+    services["api"]["scale"] =
+        json!({ "target": { "busy": "30%" }, "every": "1s", "ready_after": "0s", "stabilize_down": "0s" });
+    let parts = json!({
+        "duration": "40s", "clients": { "arrivals": { "constant": "3/s" }, "guards": [] },
+        "faults": [{ "surge": { "where": ["c"], "factor": 5, "at": "1s", "for": "4s" } }],
+    });
+    assert_eq!(connections(&traced(&services, &parts)), [5, 10, 5]);
+}
+
+#[test]
+fn a_pool_moves_its_connections_to_the_replica_that_it_calls() {
+    let mut services = pooled(1, 4, 100);
+    services["db"] = json!({ "handler": { "replicas": 3, "steps": [] }, "host": { "max_connections": 100 } });
+    let run = traced(&services, &reads(&[100, 200, 300, 400], json!([])));
+    assert_eq!((connections(&run), unanswered(&run)), (vec![4], 0));
+}
+
+#[test]
+fn a_full_leader_is_the_cause_although_its_followers_redirect() {
+    let mut services = pooled(1, 5, 1);
+    services["db"] =
+        json!({ "raft": { "replicas": 3 }, "host": { "max_connections": 1, "work": { "read": "20ms" } } });
+    let run = run(&services, &reads(&[700, 800, 801], json!([])));
+    let found = &check(&run, "availability").explanation;
+    assert!(found.starts_with("The one unanswered request was refused by db-"), "{found}");
+}
