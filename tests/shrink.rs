@@ -467,3 +467,48 @@ fn the_cause_of_a_failure_stays() {
     let explanation = &run(&small, small.seed).checks[0].explanation;
     assert!(explanation.contains("down: the fault \"outage\" (crash)"), "{explanation}");
 }
+
+#[test]
+fn a_full_service_is_shown_with_few_requests_and_keeps_the_fault_that_filled_it() {
+    let api =
+        json!({ "max_concurrent": 100, "max_waiting": 0, "deadlines": "ignore", "steps": [{ "call": "store" }] });
+    let scenario = read(&json!({
+        "version": 1, "title": "A stalled store", "duration": "5s", "services": { "store": { "single": {} }, "api": { "handler": api } },
+        "clients": { "users": { "calls": "api", "arrivals": { "poisson": "100/s" }, "operations": { "read": 1 }, "guards": [] } },
+        "faults": [{ "id": "stall", "pause": { "where": ["store-0"], "at": "1s", "for": "4s" } }],
+        "hypothesis": { "always": [{ "availability": { "at_least": "90%" } }] }
+    }));
+    let small = shrunk(&scenario, 400).expect("it fails");
+    assert!(small.after.operations < 20 && small.after.faults == 1, "{}", small.after);
+    let explanation = &small.run.checks[0].explanation;
+    assert!(explanation.contains("which was full") && explanation.contains("\"stall\" (pause)"), "{explanation}");
+}
+
+/// The faults that are left when a run of `api` with these faults is shrunk for an expectation, and the operations.
+fn left_of(faults: Value, expectation: Value) -> (Vec<String>, usize) {
+    let scenario = read(&json!({
+        "version": 1, "title": "Two faults", "duration": "4s", "faults": faults, "hypothesis": { "always": [expectation] },
+        "services": { "db": { "single": {} }, "api": { "handler": { "steps": [{ "work": "5ms" }, { "call": "db" }] } } },
+        "clients": { "u": { "calls": "api", "arrivals": { "constant": "100/s" }, "operations": { "read": 1 }, "timeout": "5s" } },
+    }));
+    let small = shrunk(&scenario, 60).expect("it fails");
+    (small.run.faults.iter().map(|fault| fault.id.clone()).collect(), small.after.operations)
+}
+
+#[test]
+fn an_earlier_and_smaller_fault_does_not_replace_the_cause() {
+    let pause = json!({ "id": "pause", "pause": { "where": ["api-0"], "at": "500ms", "for": "150ms" } });
+    let links = json!({ "from": ["api-0"], "to": ["db-0"] });
+    let late = json!({ "id": "link", "latency": { "links": links, "add": "100ms", "at": "2s", "for": "2s" } });
+    let latency = json!({ "latency": { "quantile": 0.9, "at_most": "50ms" } });
+    assert_eq!(left_of(json!([pause, late]), latency).0, ["link"]);
+    let slow = json!({ "id": "slow", "slow": { "where": ["api-0"], "cpu": 4, "at": "2s", "for": "1s" } });
+    assert_eq!(left_of(json!([pause, slow]), json!({ "of": "api", "waited": { "at_most": "100ms" } })).0, ["slow"]);
+}
+
+#[test]
+fn a_lower_bound_on_a_figure_keeps_its_load_and_its_fault() {
+    let crash = json!({ "id": "crash", "crash": { "where": ["api-0"], "at": "1s", "for": "1s" } });
+    let answers = json!({ "figure": { "name": "ok", "at_least": 390 } });
+    assert_eq!(left_of(json!([crash]), answers), (vec!["crash".to_owned()], 400));
+}

@@ -74,6 +74,15 @@ impl Reason {
         }
     }
 
+    /// The text without the length of a wait, by which operations are counted.
+    pub fn kind(&self) -> String {
+        match self {
+            Self::NoAnswerIn(_) => "no answer".to_owned(),
+            Self::BudgetSpent(failure) => failure.kind() + BUDGET_SPENT,
+            other => other.to_string(),
+        }
+    }
+
     /// Whether a guard or the service refused the request because of load, and nothing has failed.
     pub fn is_refusal(&self) -> bool {
         match self {

@@ -25,12 +25,12 @@ impl Figure {
     /// Whether it is a time, even where there was none to measure.
     #[must_use]
     pub fn is_time(&self) -> bool {
-        self.name.starts_with("latency_") || TIMES.contains(&self.name)
+        TIMES.contains(&self.name)
     }
 }
 
-/// The figures that are times, besides latencies.
-const TIMES: [&str; 7] = [
+/// The figures that are times.
+const TIMES: [&str; 12] = [
     "stale_by_at_most",
     "t_visibility_p999",
     "converged_after",
@@ -38,6 +38,11 @@ const TIMES: [&str; 7] = [
     "backlog_gone_after",
     "replica_time",
     "total_waiting_time",
+    "latency_p50",
+    "latency_p90",
+    "latency_p99",
+    "latency_p999",
+    "latency_max",
 ];
 
 /// What a figure speaks of.

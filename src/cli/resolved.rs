@@ -18,7 +18,7 @@ pub(super) fn write(folder: &Path, points: &[GridPoint]) -> Result<(), CommandEr
     for (number, point) in points.iter().enumerate() {
         let path = path(folder, number, points.len());
         make_parent(&path)?;
-        files::write(&path, format!("{:#}\n", point.scenario.resolved).as_bytes())?;
+        files::write(&path, format!("{:#}\n", point.scenario.resolved_for(point.scenario.seed)).as_bytes())?;
     }
     Ok(())
 }

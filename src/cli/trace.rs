@@ -25,7 +25,7 @@ pub(super) struct TraceArguments {
     /// Only events of this kind (`deliver`, `drop`, `request`, `crash` ...), or about messages of this kind.
     #[arg(long = "kind", value_name = "KIND")]
     kinds: Vec<String>,
-    /// The tree of this operation (`shoppers-17`), and only its events.
+    /// The tree of this operation (`shoppers-17`), or of the one with this call (`api-0-502`), and only its events.
     #[arg(long = "operation", value_name = "ID")]
     operations: Vec<String>,
     /// Only events from this time on, such as 1.5s.

@@ -64,7 +64,7 @@ impl CorpusEntry {
 
     fn new(name: &str, scenario: &Scenario, run: (u64, Option<Failure>, u64, u64)) -> Self {
         let (seed, failure, digest, events) = run;
-        let mut written = scenario.resolved.clone();
+        let mut written = scenario.resolved_for(seed);
         written.as_object_mut().and_then(|scenario| scenario.shift_remove("seed"));
         Self {
             version: Self::VERSION,

@@ -114,6 +114,14 @@ impl Operation {
 }
 
 impl Outcome {
+    /// Why there was no answer, without the details that differ between operations.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn kind_of_reason(&self) -> Option<String> {
+        let (Self::Fail(why) | Self::Info(why)) = self else { return None };
+        Some(Reason::parse(why).kind())
+    }
+
     /// Whether the client got an answer, be it a definite "no": what availability counts.
     #[must_use]
     pub const fn is_answered(&self) -> bool {

@@ -100,6 +100,11 @@ fn served(run: &Run, width: usize) -> Part {
     }
     // Some operations are in no phase: those between faults, and those within the grace time after them.
     let (answered, all) = (run.metrics.answered(), run.metrics.invoked);
+    let unstarted = match run.recording.never_started() {
+        0 => String::new(),
+        1 => " One more operation never started: no session was free.".to_owned(),
+        more => format!(" Another {more} operations never started: no session was free."),
+    };
     // One line says it all.
     if answered == all || phases.len() * rows.len() <= 1 {
         let mut text = String::new();
@@ -112,7 +117,7 @@ fn served(run: &Run, width: usize) -> Part {
             ),
             _ => format!("{answered} of {all} operations were answered."),
         };
-        wrap(&mut text, &says, "  ", width);
+        wrap(&mut text, (says + &unstarted).trim_start(), "  ", width);
         return Part::whole(text);
     }
     let shown = |most: usize| {
@@ -120,6 +125,9 @@ fn served(run: &Run, width: usize) -> Part {
         table(&mut text, &lines[..=most.min(rows.len())], width);
         if rows.len() > most {
             let _ = writeln!(text, "  and {} more clients", rows.len() - most);
+        }
+        if !unstarted.is_empty() {
+            wrap(&mut text, unstarted.trim_start(), "  ", width);
         }
         text
     };

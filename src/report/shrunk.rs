@@ -172,6 +172,7 @@ fn end(operation: &Operation) -> String {
     match &operation.outcome {
         Outcome::Ok(value) if operation.request.is_read() => format!("reads {}", value.in_brief()),
         Outcome::Ok(_) => "is acknowledged".to_owned(),
+        Outcome::No(value) if operation.is_degraded() => format!("gets the degraded answer {}", value.in_brief()),
         Outcome::No(value) => format!("is answered no: {}", value.in_brief()),
         Outcome::Fail(reason) => format!("fails: {reason}"),
         Outcome::Info(reason) => format!("ends without an answer: {reason}"),

@@ -82,7 +82,10 @@ fn happened(text: &mut String, scenario: &Scenario, run: &Run) {
         0 => {}
         early => {
             let (early, warm_up) = (count(early, "operation"), scenario.warm_up);
-            let _ = writeln!(text, "          {early} in the warm-up of {warm_up}: not in the figures below");
+            let _ = writeln!(
+                text,
+                "          {early} in the warm-up of {warm_up}: left out below, except for guards and calls"
+            );
         }
     }
     if run.final_reads > 0 {

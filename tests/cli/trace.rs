@@ -70,6 +70,27 @@ fn events_are_narrowed_down_and_explained() {
 }
 
 #[test]
+fn the_id_of_a_call_between_services_can_be_looked_up() {
+    let folder = Folder::new("trace-calls");
+    let steps = r#"[{ "by_request": { "reads": [{ "call": "copy" }], "writes": [{ "call": "db" }] } }]"#;
+    let script = r#"[{ "number": 0, "at": "1s", "read": { "key": 0 } }, { "number": 1, "at": "2s", "write": { "key": 0, "value": 7 } },
+        { "number": 2, "at": "5s", "read": { "key": 0 } }]"#;
+    let file = format!(
+        r#"{{ "version": 1, "title": "A copy without updates", "duration": "6s",
+            "services": {{ "db": {{ "single": {{}} }}, "copy": {{ "single": {{}} }}, "api": {{ "handler": {{ "steps": {steps} }} }} }},
+            "clients": {{ "c": {{ "calls": "api", "operations": {{ "script": {script} }} }} }},
+            "hypothesis": {{ "always": [{{ "of": "c", "age": {{ "at_most": "1s", "against": "db" }} }}] }} }}"#
+    );
+    // Calls are numbered from 0. Each operation makes two, so the write reaches the store by the fourth.
+    folder.write("copy.json", &file).check("run copy.json --trace binary=t", 1, "api-0-3", "");
+    let tree = folder.check("trace t --operation api-0-3", 0, "api-0 calls db-0 (this is api-0-3)", "").stdout;
+    assert_eq!(tree.replace(" (this is api-0-3)", ""), folder.run("trace t --operation c-1", 0).stdout);
+    for wrong in ["api-0-2", "db-0-3", "api-0-6"] {
+        folder.check(&format!("trace t --operation {wrong}"), 2, "", "no operation in this trace is called");
+    }
+}
+
+#[test]
 fn a_part_is_the_same_from_a_run_and_from_a_saved_trace() {
     let folder = Folder::new("trace-parts");
     folder.write("lost.json", REFUTED);

@@ -121,8 +121,6 @@ fn a_planted_cause_is_named_and_no_other() {
         let mut file = healthy(file);
         each_with(&mut file, "guards", &mut |owner| owner["guards"] = json!([]));
         each_with(&mut file, "balance", &mut |owner| remove(owner, &["balance"]));
-        // A service that scales would replace its crashed replicas.
-        each_with(&mut file, "scale", &mut |service| remove(service, &["scale"]));
         file["clients"] = json!({ "u0": file["clients"]["u0"] });
         remove(&mut file["clients"]["u0"], &["attempts", "attempt_timeout", "resend_writes"]);
         file["clients"]["u0"]["guards"] = json!([]);
@@ -148,6 +146,8 @@ fn a_planted_cause_is_named_and_no_other() {
                 "had a newer version than front-0 can understand (`understands`)."
             }
             2 => {
+                // A service that scales would replace its crashed replicas.
+                remove(&mut file["services"][&entry], &["scale"]);
                 file["faults"] =
                     json!([{ "id": "planted", "crash": { "where": { "all": { "of": entry } }, "at": "500ms" } }]);
                 "down: the fault \"planted\" (crash)."

@@ -268,3 +268,23 @@ fn a_wait_in_a_queue_names_the_fault_of_its_workers() {
         "{found}"
     );
 }
+
+#[test]
+fn a_wait_that_outlasts_the_run_is_named() {
+    // The first request holds the only place for an hour. The three others wait when the run ends.
+    let client = json!({ "operations": script("read", &[1_000, 2_000, 3_000, 4_000]), "guards": [] });
+    let slow = json!({ "wait": "1h" });
+    let entry = json!({ "api": { "handler": { "deadlines": "ignore", "max_concurrent": 1, "steps": [slow] } } });
+    let said = failures(&entry, client.clone(), json!({}));
+    let waiting = "3 of 4 unanswered requests timed out. The longest part of their time was spent waiting";
+    assert!(said.starts_with(&format!("{waiting} at the entry of api-0.")), "{said}");
+    assert!(said.contains("admitted spent 100% of their time in a `wait` of api-0."), "{said}");
+    let guards =
+        json!([{ "timeout": "2h" }, { "bulkhead": { "max_concurrent": 1, "max_waiting": 9, "max_wait": "2h" } }]);
+    let guarded = json!({
+        "db": { "handler": { "deadlines": "ignore", "steps": [slow] } },
+        "api": { "handler": { "deadlines": "ignore", "steps": [{ "call": "db", "guards": guards }] } },
+    });
+    let said = failures(&guarded, client, json!({}));
+    assert!(said.starts_with(waiting) && said.contains("bulkhead of api-0"), "{said}");
+}

@@ -344,6 +344,30 @@ fn own_kinds_get_the_same_verdicts() {
 }
 
 #[test]
+fn own_kinds_get_the_same_explanations() {
+    let explain = |fault: Json, expectation: Json, expected: &str| {
+        let [built_in, own] = [Kinds::BuiltIn, Kinds::Own].map(|it| {
+            let mut file =
+                file(json!({ "api": it.router(Some("m")), "m": it.cache(Some("db")), "db": store() }), "write");
+            (file["network"], file["clients"]["c"]["timeout"]) = (json!({ "latency": "1ms" }), json!("900ms"));
+            file["duration"] = json!("4s");
+            (file["faults"], file["hypothesis"]) = (json!([fault]), json!({ "always": [expectation] }));
+            let run = read(&file).expect("valid").run(RunOptions { seed: 1, keep_trace: false }).expect("a run");
+            run.checks[0].explanation.lines().next().expect("a line").to_owned()
+        });
+        assert_eq!(built_in, own);
+        assert!(own.contains(expected), "{own}");
+    };
+    let answered = json!({ "availability": { "at_least": "99%" } });
+    let crash = json!({ "id": "f", "crash": { "where": ["db-0"], "at": "950ms" } });
+    explain(crash, answered.clone(), "sent to db-0, which was down: the fault \"f\" (crash).");
+    let cut = json!({ "id": "f", "partition": { "groups": [["db-0"], "rest"], "at": "950ms" } });
+    explain(cut, answered, "waited for db-0, out of reach: the fault \"f\" (partition).");
+    let pause = json!({ "id": "f", "pause": { "where": ["db-0"], "at": "950ms", "for": "800ms" } });
+    explain(pause, json!({ "latency": { "quantile": 1, "at_most": "100ms" } }), "waiting for the process of db-0");
+}
+
+#[test]
 fn inserts_by_the_client_are_a_read_and_a_write() {
     let scenario = |services: Json, inserts: &str| {
         let mut file = file(services, "insert");

@@ -8,7 +8,6 @@ use crate::sentence::{clause, list};
 use crate::verdict::Class;
 use crate::window::Phase;
 use partita_kernel::{Arrange, Span};
-use partita_load::Outcome;
 
 /// A quantile needs `10/(1-q)` operations, so that it does not hang on a single one.
 const QUANTILE_ALLOWANCE: u64 = 10;
@@ -38,17 +37,19 @@ impl Evidence<'_> {
     /// Why operations were not answered, the most frequent reasons first: `680 times "the service is overloaded"`.
     fn reasons(&self, operations: impl Iterator<Item = usize>) -> String {
         const SHOWN: usize = 3;
-        let mut counts: BTreeMap<&str, u64> = BTreeMap::new();
-        for index in operations {
-            if let Outcome::Fail(why) | Outcome::Info(why) = &self.history.operations[index].outcome {
-                // How long each of them waited is another matter.
-                let kind = why.split_once(" in ").map_or(why.as_str(), |(kind, _)| kind);
-                *counts.entry(kind).or_default() += 1;
-            }
+        let mut counts: BTreeMap<String, u64> = BTreeMap::new();
+        for kind in operations.filter_map(|index| self.history.operations[index].outcome.kind_of_reason()) {
+            *counts.entry(kind).or_default() += 1;
         }
         let mut reasons: Vec<_> = counts.into_iter().map(|(why, count)| (std::cmp::Reverse(count), why)).collect();
         reasons.sort_unstable();
-        let told: Vec<_> = reasons.iter().map(|(count, why)| format!("{} times \"{why}\"", count.0)).collect();
+        let told: Vec<_> = reasons
+            .iter()
+            .map(|(count, why)| match count.0 {
+                1 => format!("once \"{why}\""),
+                count => format!("{count} times \"{why}\""),
+            })
+            .collect();
         list(&told, SHOWN)
     }
 

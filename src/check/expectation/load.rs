@@ -100,11 +100,8 @@ impl Evidence<'_> {
             let mut seen = BTreeSet::new();
             doubled.extend(list.iter().filter(|&&element| !seen.insert(element)).map(|&element| (*key, element)));
         }
-        let append = |&(key, element): &(Key, i64)| {
-            let is_it = |request: &Request| matches!(request, Request::Append { key: k, element: e } if (*k, *e) == (key, element));
-            self.history.operations.iter().position(|operation| is_it(&operation.request))
-        };
-        let operations: Vec<usize> = doubled.iter().filter_map(append).take(NAMED).collect();
+        let is_doubled = |&index: &usize| matches!(self.history.operations[index].request, Request::Append { key, element } if doubled.contains(&(key, element)));
+        let operations: Vec<usize> = (0..self.history.operations.len()).filter(is_doubled).take(NAMED).collect();
         let observed = format!("{} doubled", doubled.len());
         let story = match (operations.first(), doubled.first()) {
             (Some(&first), _) => format!("The first duplicate: {}.", clause(self.history, first)),

@@ -33,6 +33,7 @@ pub(super) fn line(path: &Path, judged: &Judged) -> String {
     let (said, more) = (words.tell_in_brief(&said), words.tell_in_brief(&more));
     let names = judged.imported.names.iter().map(|(key, name)| format!("{key} is {name}"));
     let names = if said.is_empty() { String::new() } else { names.collect::<Vec<_>>().join(", ") };
+    let said = if names.is_empty() || said.ends_with('.') { said } else { said + "." };
     let notes: Vec<String> = [said, names].into_iter().filter(|note| !note.is_empty()).collect();
     let operations = judged.imported.history.operations.len();
     let colon = if notes.is_empty() { "" } else { ": " };

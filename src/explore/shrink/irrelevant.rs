@@ -15,7 +15,8 @@ pub(super) fn irrelevant(original: &Value, smaller: &Value) -> Vec<String> {
     let mut said = Vec::new();
     let (families, left) = (families(original), families(smaller));
     let gone: Vec<_> = families.difference(&left).map(String::as_str).collect();
-    if !gone.is_empty() && size(smaller).faults > 0 {
+    // Single messages may have taken the place of a fault.
+    if !gone.is_empty() && size(smaller).faults > 0 && size(smaller).messages == 0 {
         said.push(format!("{} faults", gone.join(", ")));
     }
     said.extend(counts(size(original), size(smaller)));

@@ -12,9 +12,16 @@ use super::search::Shrinker;
 use super::settings::{expectations, network, settings};
 use super::times::{end, round, shorten};
 
+/// Up to this number of faults, it is worth trying to remove them from the run at its full length.
+const FEW_FAULTS: usize = 16;
+
 /// Everything, again and again, until nothing gets smaller or the budget is spent.
 pub(super) fn all(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     expectations(shrinker)?;
+    // Cut short, a run may need a harmless fault to fail a share of its operations.
+    if shrinker.has_cause() && shrinker.size().faults <= FEW_FAULTS {
+        faults(shrinker, Shrinker::ask)?;
+    }
     end(shrinker)?;
     focus(shrinker)?;
     let mut is_first = true;

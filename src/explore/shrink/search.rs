@@ -84,6 +84,11 @@ impl<'a> Shrinker<'a> {
         &self.target
     }
 
+    /// Whether the failure has a largest cause that has to stay.
+    pub(super) const fn has_cause(&self) -> bool {
+        self.cause.is_some()
+    }
+
     pub(super) const fn size(&self) -> Size {
         self.size
     }

@@ -117,8 +117,7 @@ impl<'a> RequestTree<'_, 'a> {
     }
 
     pub(super) fn add_records_of(&mut self, call: &TracedCall) {
-        let records = [call.request, call.lost_request, call.answer, call.lost_answer, call.given_up];
-        self.records.extend(records.into_iter().flatten());
+        self.records.extend(call.records());
     }
 
     /// Why the request or the reply of a call was dropped.

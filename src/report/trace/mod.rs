@@ -10,6 +10,7 @@ mod chrome;
 mod difference;
 mod dot;
 mod file;
+mod ids;
 mod inferred_legs;
 mod jsonl;
 mod legs;

@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use super::file::{TraceFile, TraceOperation};
+use super::ids::Identified;
 use super::legs::Leg;
 use super::reading::TraceReading;
 use super::stored_spans::LegKind;
@@ -15,12 +16,19 @@ impl TraceFile {
     /// work of disks are left to the list of events.
     pub(crate) fn outlines(&self, ids: &[String]) -> String {
         let reading = TraceReading::new(self);
-        let operations =
-            ids.iter().filter_map(|id| self.header.operations.iter().find(|operation| operation.id == *id));
-        operations.map(|operation| self.outline(operation, &reading.legs(operation))).collect()
+        let outline = |id: &String| {
+            let identified = reading.identify(id)?;
+            let Some(operation) = identified.operation() else {
+                return Some(format!("{id} is a call of background work, which belongs to no operation.\n\n"));
+            };
+            let marked = if let Identified::Call(number, ..) = identified { Some((number, &**id)) } else { None };
+            Some(self.outline(operation, &reading.legs(operation), marked))
+        };
+        ids.iter().filter_map(outline).collect()
     }
 
-    fn outline(&self, operation: &TraceOperation, legs: &[Leg<'_>]) -> String {
+    /// `marked` is the number of a call that is shown with its id.
+    fn outline(&self, operation: &TraceOperation, legs: &[Leg<'_>], marked: Option<(u64, &str)>) -> String {
         let ((invoked, completed), TraceOperation { id, request, .. }) = (operation.ends(), operation);
         let outcome = match &operation.reason {
             Some(reason) => reason,
@@ -38,7 +46,10 @@ impl TraceFile {
             let words = match (leg.kind, owner) {
                 (LegKind::Wait, Some(owner)) => format!("{node} waits for the work of {}", owner.id),
                 (LegKind::Wait, None) => format!("{node} waits ({})", leg.said),
-                (LegKind::Call, _) => format!("{node} calls {peer}"),
+                (LegKind::Call, _) => match marked.filter(|&(number, _)| span.call == Some(number)) {
+                    Some((_, id)) => format!("{node} calls {peer} (this is {id})"),
+                    None => format!("{node} calls {peer}"),
+                },
                 (LegKind::Serve, _) => format!("{node} serves {}", leg.said),
                 (LegKind::Delivery, _) => format!("{node} has the message from {peer}"),
                 (LegKind::Failure, _) => format!("{node} refuses"),

@@ -69,6 +69,12 @@ pub(super) struct TracedCall {
     pub(super) given_up: Option<usize>,
 }
 
+impl TracedCall {
+    pub(super) fn records(self) -> impl Iterator<Item = usize> {
+        [self.request, self.lost_request, self.answer, self.lost_answer, self.given_up].into_iter().flatten()
+    }
+}
+
 /// A trace, put together.
 pub(super) struct TraceReading<'a> {
     pub(super) file: &'a TraceFile,

@@ -6,6 +6,7 @@ use crate::host::Tag;
 use crate::kernel::{Gather, Time};
 
 use super::file::TraceFile;
+use super::ids::Identified;
 use super::reading::TraceReading;
 use super::window::Window;
 
@@ -21,7 +22,7 @@ pub struct Selection {
     pub from: Time,
     /// Before this instant, if there is one.
     pub until: Option<Time>,
-    /// Ids of operations: their calls, and what these led to.
+    /// Ids of operations, whose calls and their effects are selected. The id of a service's call stands for its operation.
     pub operations: Vec<String>,
 }
 
@@ -33,7 +34,10 @@ impl Selection {
         let names = names.iter().map(AsRef::as_ref).gather();
         let nodes = self.nodes.iter().map(|name| unknown("node", name, &names));
         let kinds = self.kinds.iter().map(|name| unknown("kind of event", name, &kinds(file)));
-        let operations = self.operations.iter().map(|name| unknown("operation", name, &operations(file)));
+        let reading = (!self.operations.is_empty()).then(|| TraceReading::new(file));
+        let is_unknown = |id: &&String| reading.as_ref().is_none_or(|reading| reading.identify(id).is_none());
+        let operations =
+            self.operations.iter().filter(is_unknown).map(|name| unknown("operation", name, &operations(file)));
         nodes.chain(kinds).chain(operations).find_map(|mistake| mistake)
     }
 
@@ -70,10 +74,12 @@ impl Selection {
         (0..file.len()).filter(is_wanted).collect()
     }
 
-    fn records_of_operations(&self, reading: &TraceReading<'_>) -> BTreeSet<usize> {
-        let wanted = |id: &String| self.operations.contains(id);
-        let operations = reading.file.header.operations.iter().filter(|operation| wanted(&operation.id));
-        operations.flat_map(|operation| reading.records_of(operation)).gather()
+    fn records_of_operations<'a>(&self, reading: &TraceReading<'a>) -> BTreeSet<usize> {
+        let records = |identified: Identified<'a>| match identified {
+            Identified::Operation(operation) | Identified::Call(.., Some(operation)) => reading.records_of(operation),
+            Identified::Call(_, call, None) => call.records().gather(),
+        };
+        self.operations.iter().filter_map(|id| reading.identify(id)).flat_map(records).gather()
     }
 }
 

@@ -169,6 +169,17 @@ impl Scenario {
         if self.is_changed || seed != self.seed { "" } else { &self.answer }
     }
 
+    /// The resolved file to be kept for runs with this seed: without a question and an answer that do not describe them.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn resolved_for(&self, seed: u64) -> Value {
+        let mut resolved = self.resolved.clone();
+        if self.answer_for(seed) != self.answer {
+            (resolved["question"], resolved["answer"]) = (Value::from(""), Value::from(""));
+        }
+        resolved
+    }
+
     /// What a check of its runs may spend.
     pub(crate) fn budget(&self) -> Budget {
         Budget { cancelled: self.cancelled, ..Budget::default() }

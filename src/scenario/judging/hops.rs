@@ -57,11 +57,12 @@ fn of_services(scenario: &Scenario, is_meant: impl Fn(&Request) -> bool) -> impl
     move |exchange| !clients.contains(exchange.caller) && is_meant(&exchange.asked.0)
 }
 
-/// The history of some calls, each with the index of its operation.
-fn operations<'s>(simulation: &Simulation, attempts: impl Iterator<Item = (usize, &'s Exchange)>) -> History {
+/// The history of some calls, each with the index of its operation. An operation has the number of its first call, by which a trace
+/// finds it.
+fn operations<'s>(simulation: &Simulation, attempts: impl Iterator<Item = (usize, NumberedCall<'s>)>) -> History {
     let mut callers: BTreeMap<NodeId, u32> = BTreeMap::new();
     let mut history = History::default();
-    for (index, exchange) in attempts {
+    for (index, (number, exchange)) in attempts {
         if let Some(first) = history.operations.get_mut(index) {
             again(first, exchange, simulation.now());
             continue;
@@ -71,7 +72,7 @@ fn operations<'s>(simulation: &Simulation, attempts: impl Iterator<Item = (usize
             history.clients.push(simulation.name(exchange.caller).to_owned());
             unused
         });
-        history.operations.push(operation((client, index as u64), exchange, simulation.now()));
+        history.operations.push(operation((client, number), exchange, simulation.now()));
     }
     history
 }
@@ -82,23 +83,32 @@ fn attempts<'s>(
     service: usize,
     simulation: &'s Simulation,
     is_meant: impl Fn(&Exchange) -> bool,
-) -> impl Iterator<Item = (usize, &'s Exchange)> {
+) -> impl Iterator<Item = (usize, NumberedCall<'s>)> {
     let service = &scenario.services[service];
     let applies_once = service.what.applies_once();
     let (mut known, mut operations) = (BTreeMap::new(), 0);
-    received(simulation, &service.name).filter(move |exchange| is_meant(exchange)).map(move |exchange| {
-        let key = exchange.asked.1.idempotency.filter(|_| applies_once);
-        let index = key.map_or(operations, |key| *known.entry(key).or_insert(operations));
-        operations = operations.max(index + 1);
-        (index, exchange)
-    })
+    numbered(simulation, &service.name).filter(move |(_, exchange)| is_meant(exchange)).map(
+        move |(number, exchange)| {
+            let key = exchange.asked.1.idempotency.filter(|_| applies_once);
+            let index = key.map_or(operations, |key| *known.entry(key).or_insert(operations));
+            operations = operations.max(index + 1);
+            (index, (number, exchange))
+        },
+    )
 }
 
 /// The calls to the replicas of a service, by any caller.
 pub(crate) fn received<'s>(simulation: &'s Simulation, service: &str) -> impl Iterator<Item = &'s Exchange> + Clone {
+    numbered(simulation, service).map(|(_, exchange)| exchange)
+}
+
+/// A call with its number in the run.
+type NumberedCall<'s> = (u64, &'s Exchange);
+
+fn numbered<'s>(simulation: &'s Simulation, service: &str) -> impl Iterator<Item = NumberedCall<'s>> + Clone {
     // The numbers of replicas follow each other.
     let (first, last) = (simulation.replicas(service).next(), simulation.replicas(service).last());
-    simulation.exchanges().iter().filter(move |exchange| (first..=last).contains(&Some(exchange.callee)))
+    (0..).zip(simulation.exchanges()).filter(move |(_, exchange)| (first..=last).contains(&Some(exchange.callee)))
 }
 
 /// A history of clients together with the `calls` of services, and where the operations of the former stand in the history of the

@@ -36,9 +36,9 @@ pub(crate) struct Finished<'a> {
 /// Judges a run: every expectation, then whether the run came to its end, then whether every fault touched
 /// something.
 pub(crate) fn judge(scenario: &Scenario, finished: &Finished<'_>) -> Vec<Check> {
-    let Finished { recording, windows, figures, faults, ended_early, simulation, .. } = *finished;
+    let Finished { recording, windows, figures, faults, ended_early, simulation, explainer, .. } = *finished;
     let mut checks = Vec::new();
-    let observed = ObservedRun { scenario, history: &recording.history, windows, figures, simulation };
+    let observed = ObservedRun { scenario, history: &recording.history, windows, figures, simulation, explainer };
     for clause in scenario.hypothesis.clauses() {
         let (phase, subject) = (clause.phase, clause.subject.as_ref().map(|subject| subject.value.as_str()));
         match &clause.what.judged_by {
@@ -173,7 +173,14 @@ fn of_callers(
     let named = subject.and_then(|name| Named::find(scenario, name));
     let mut check = if expectation.is_of_strain() {
         let load = LoadJudge { scenario, recording, simulation, intervals: windows.of(phase) };
-        expectation.judge_strain(phase, load.strain(expectation, named).as_ref())
+        let strain = load.strain(expectation, named);
+        let mut check = expectation.judge_strain(phase, strain.as_ref());
+        let name = subject.map_or_else(|| check.name.clone(), |subject| format!("{}:{subject}", check.name));
+        let place = strain.filter(|_| matches!(check.verdict, Verdict::Refuted(_))).and_then(|it| load.place_of(&it));
+        if let Some(cause) = finished.explainer.zip(place).and_then(|(it, place)| it.explain_wait(name, place)) {
+            check.explanation = format!("{} {cause}", check.explanation);
+        }
+        check
     } else {
         let judge = |history: &History| expectation.judge(phase, &answers(scenario, history, windows, recovery));
         match named {

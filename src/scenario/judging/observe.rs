@@ -7,6 +7,7 @@ use partita_check::{Check, Figure, Subject, Windows};
 use partita_host::Simulation;
 use partita_load::History;
 
+use crate::explaining::cause::Explainer;
 use crate::fields::expectations::{Judge, Observations};
 use crate::fields::hypothesis::Clause;
 use crate::fields::model::Scenario;
@@ -19,11 +20,12 @@ pub(crate) struct ObservedRun<'a> {
     pub(crate) windows: &'a Windows,
     pub(crate) figures: &'a [Figure],
     pub(crate) simulation: &'a Simulation,
+    pub(crate) explainer: Option<&'a Explainer<'a>>,
 }
 
 impl ObservedRun<'_> {
     pub(crate) fn check(&self, Clause { phase, subject, what }: &Clause, judge: &dyn Judge) -> Check {
-        let Self { scenario, history: whole, windows, figures, simulation } = *self;
+        let Self { scenario, history: whole, windows, figures, simulation, explainer } = *self;
         let name = subject.as_ref().map(|subject| subject.value.as_str());
         let named = name.and_then(|name| Named::find(scenario, name));
         let subject = match (named, name) {
@@ -37,7 +39,9 @@ impl ObservedRun<'_> {
         let counts = declared_counts(scenario);
         let observations =
             Observations { subject, phase: *phase, windows, history: &history, figures, counts: &counts };
-        let mut check = judge.judge(&observations).into_check(&what.name, *phase, judge.expected());
+        let assessment = judge.judge(&observations);
+        let needs_all_operations = assessment.needs_all_operations;
+        let mut check = assessment.into_check(&what.name, *phase, judge.expected());
         if !check.operations.is_empty() {
             check.operations.retain(|&operation| operation < history().operations.len());
             own().into_iter().for_each(|(_, places)| check.moved_to(places));
@@ -45,6 +49,9 @@ impl ObservedRun<'_> {
         if let Some(name) = name {
             check.name = format!("{}:{name}", check.name);
             check.service = matches!(named, Some(Named::Service(_))).then(|| name.to_owned());
+        }
+        if let Some(explainer) = explainer.filter(|_| needs_all_operations) {
+            explainer.note_cause(check.name.clone(), format!("too little of {} operations", whole.operations.len()));
         }
         check
     }

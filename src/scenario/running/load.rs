@@ -130,6 +130,16 @@ impl<'a> LoadJudge<'a> {
         })
     }
 
+    /// The node and the interval of the longest wait or line.
+    pub(crate) fn place_of(&self, strain: &Strain) -> Option<(NodeId, (Time, Time))> {
+        let (name, interval) = match *strain {
+            Strain::Waited(longest, Some((ref name, at))) => (name, (at, at + longest)),
+            Strain::Waiting(_, Some((ref name, at))) => (name, (at, at)),
+            _ => return None,
+        };
+        Some((self.simulation.nodes().find(|&node| self.simulation.name(node) == name)?, interval))
+    }
+
     pub(crate) fn counts(&self, at: Time) -> bool {
         self.intervals.iter().any(|interval| interval.contains(at))
     }

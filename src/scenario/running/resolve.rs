@@ -21,13 +21,10 @@ pub(crate) fn resolved(
     (chaos, points): (Option<&str>, &[Switch]),
     names: &[String],
 ) -> Value {
-    let mut resolved = scenario.resolved.clone();
+    let mut resolved = scenario.resolved_for(seed);
     // A path from where the author's file lies; the resolved one lies elsewhere.
     resolved.as_object_mut().and_then(|resolved| resolved.shift_remove("$schema"));
     resolved["seed"] = json!(seed);
-    if scenario.answer_for(seed) != scenario.answer {
-        (resolved["question"], resolved["answer"]) = (json!(""), json!(""));
-    }
     let name = |node: NodeId| names.get(node.0 as usize).cloned().unwrap_or_default();
     let mut generated = plan.faults.iter().skip(scenario.plan.faults.len());
     for (number, (generator, made)) in made.iter().enumerate() {

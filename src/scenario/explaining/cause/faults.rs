@@ -10,7 +10,7 @@ use super::critical_path::TimeUse;
 use crate::fields::faults::{Harm, harm};
 
 /// A node during an interval.
-pub(super) type Whereabouts = (NodeId, (Time, Time));
+pub(crate) type Whereabouts = (NodeId, (Time, Time));
 
 /// The name of one fault in a sentence, or the number of several; `None` if there is none.
 pub(super) fn named(faults: &[&FaultReport]) -> Option<String> {

@@ -13,14 +13,18 @@ mod replicas;
 mod sentences;
 mod time_shares;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::Phase;
-use partita_kernel::{Span, Time};
+use partita_fault::FaultReport;
+use partita_host::SpanKind;
+use partita_kernel::{Gather, Span, Time};
 use partita_load::Operation;
 
 use crate::running::load::LoadJudge;
+use critical_path::TimeUse;
 pub(crate) use explainer::Explainer;
+use faults::{Whereabouts, active_at, named, prolongs};
 use sentences::{Account, FailureSubject};
 
 /// The share of the answered requests that the note on the slowest ones is about: one in this many.
@@ -63,11 +67,27 @@ impl<'a> Explainer<'a> {
             parts.reverse();
         }
         let (largest, _) = parts.iter().flatten().next()?;
-        self.largest.borrow_mut().entry(check).or_insert_with(|| largest.clone());
+        self.note_cause(check, largest.clone());
         let sentences = parts.into_iter().flatten().map(|(_, sentences)| sentences);
         let wrong: Vec<_> = failed.iter().chain(&late).map(|&(operation, _)| operation).collect();
         let all = all.iter().map(|&(operation, _)| operation);
         Some(sentences.chain(sentences::one_kind(&wrong, all)).collect::<Vec<_>>().join(" "))
+    }
+
+    /// The account for the check with this name of a wait or a line at a node: the faults that halted or slowed the node meanwhile.
+    pub(crate) fn explain_wait(&self, check: String, place: Whereabouts) -> Option<String> {
+        let delays = |fault: &FaultReport, harm| prolongs(TimeUse::Within(SpanKind::HostWait), fault, harm);
+        let active = active_at(self.faults, &[place], delays);
+        let families: BTreeSet<_> = active.iter().map(|fault| fault.kind).gather();
+        let service = self.service(place.0).map(|service| &self.scenario.services[service].name);
+        self.note_cause(check, format!("{service:?} {families:?}"));
+        let was = if active.len() == 1 { "was" } else { "were" };
+        named(&active).map(|fault| format!("Meanwhile {fault} {was} active there."))
+    }
+
+    /// Notes what a shrunk scenario must have in common with this one, for the check with this name.
+    pub(crate) fn note_cause(&self, check: String, kind: String) {
+        self.largest.borrow_mut().entry(check).or_insert(kind);
     }
 
     /// The note on where the slowest answered requests spent their time; nothing if no service calls another.

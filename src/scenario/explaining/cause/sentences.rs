@@ -129,7 +129,7 @@ impl<'a> Account<'_, 'a> {
     fn kind_of(&self, group: &[Cause<'a>], subject: FailureSubject) -> String {
         let Cause { kind, name, from, node, .. } = group[0];
         let is_detailed = matches!(subject, FailureSubject::Requests(_));
-        let behind = || kind_behind(is_detailed.then(|| self.behind_guard(group)).flatten().as_ref());
+        let behind = || kind_behind(is_detailed.then(|| self.behind_guard(group, "it")).flatten().as_ref());
         match kind {
             CauseKind::TooFewReplicas(_) => "too few replicas".to_owned(),
             CauseKind::NoLeader => {
@@ -141,19 +141,21 @@ impl<'a> Account<'_, 'a> {
             CauseKind::Died => format!("{:?}", CauseKind::Lost(CallLoss::Down)),
             CauseKind::Lost(_) | CauseKind::Ended(_) => format!("{kind:?}"),
             CauseKind::Slow(used @ TimeUse::Within(SpanKind::EntryWait | SpanKind::GuardWait)) => {
-                self.kind_of_use(used, node, name) + &behind()
+                self.kind_of_use(used, name, &nodes_of(group), &places_of(group)) + &behind()
             }
-            CauseKind::Slow(used) => self.kind_of_use(used, node, name),
+            CauseKind::Slow(used) => self.kind_of_use(used, name, &nodes_of(group), &places_of(group)),
             CauseKind::RefusedAtEntry | CauseKind::RefusedByGuard => {
                 format!("{kind:?} {}{}", name.unwrap_or_default(), behind())
             }
         }
     }
 
-    /// The same for a use of time at a node's service.
-    fn kind_of_use(&self, used: TimeUse, node: NodeId, guard: Option<&str>) -> String {
-        let service = self.explainer.service(node).map(|service| &*self.explainer.scenario.services[service].name);
-        format!("{:?} {} {}", CauseKind::Slow(used), service.unwrap_or_default(), guard.unwrap_or_default())
+    /// The same for a use of time: at which service, and whether a fault made it longer.
+    fn kind_of_use(&self, used: TimeUse, guard: Option<&str>, nodes: &[NodeId], places: &[Whereabouts]) -> String {
+        let service = nodes.first().and_then(|&node| self.explainer.service(node));
+        let service = service.map_or("", |service| &self.explainer.scenario.services[service].name);
+        let fault = if self.prolonging(used, nodes, places).0.is_empty() { "" } else { " with a fault" };
+        format!("{:?} {service} {}{fault}", CauseKind::Slow(used), guard.unwrap_or_default())
     }
 
     /// What happened to a group of failures, from the verb on.
@@ -163,7 +165,7 @@ impl<'a> Account<'_, 'a> {
         let (were, their) = if group.len() == 1 { ("was", "its") } else { ("were", "their") };
         let guard = first.name.unwrap_or("guard").replace('_', " ");
         let is_detailed = matches!(subject, FailureSubject::Requests(_));
-        let behind = || spaced(is_detailed.then(|| self.behind_guard(group)).flatten());
+        let behind = || spaced(is_detailed.then(|| self.behind_guard(group, "it")).flatten());
         let meanwhile = |kind| self.condition(TimeUse::Within(kind), &nodes, &places_of(group));
         match first.kind {
             CauseKind::Lost(loss) => self.loss(loss, group, &nodes),
@@ -317,6 +319,18 @@ impl<'a> Account<'_, 'a> {
         if let Some(saturation) = is_line.then(|| self.saturation(nodes, places)).flatten() {
             return saturation;
         }
+        let (active, there) = self.prolonging(used, nodes, places);
+        let was = if active.len() == 1 { "was" } else { "were" };
+        with_fault(&active, |fault| format!(", while {fault} {was} active {there}")) + "."
+    }
+
+    /// The faults that were active during a use of time and can make it longer, and where they were.
+    fn prolonging(
+        &self,
+        used: TimeUse,
+        nodes: &[NodeId],
+        places: &[Whereabouts],
+    ) -> (Vec<&'a FaultReport>, &'static str) {
         let explainer = self.explainer;
         let is_wanted = |fault: &FaultReport, harm| prolongs(used, fault, harm);
         let at_services = |services: &[usize]| {
@@ -325,15 +339,13 @@ impl<'a> Account<'_, 'a> {
             self.active_at_any(&replicas, &intervals, is_wanted)
         };
         // A replica waits for its peers, and a queue for its workers.
-        let (active, there) = match (used, nodes.first().and_then(|&node| explainer.service(node))) {
+        match (used, nodes.first().and_then(|&node| explainer.service(node))) {
             (TimeUse::Within(SpanKind::Serve), Some(service)) => (at_services(&[service]), "at that service"),
             (TimeUse::Within(SpanKind::Queued), Some(queue)) => {
                 (at_services(explainer.scenario.routes.workers(queue)), "at its workers")
             }
             _ => (active_at(explainer.faults, places, is_wanted), "there"),
-        };
-        let was = if active.len() == 1 { "was" } else { "were" };
-        with_fault(&active, |fault| format!(", while {fault} {was} active {there}")) + "."
+        }
     }
 
     fn saturation(&self, nodes: &[NodeId], places: &[Whereabouts]) -> Option<String> {
@@ -341,7 +353,7 @@ impl<'a> Account<'_, 'a> {
     }
 
     /// Why a guard refused or delayed a group of requests: the failures that it had seen, or what those did that it had admitted.
-    fn behind_guard(&self, group: &[Cause<'a>]) -> Option<Explanation> {
+    fn behind_guard(&self, group: &[Cause<'a>], admitter: &str) -> Option<Explanation> {
         let (explainer, spans) = (self.explainer, self.explainer.trees.all());
         let (first, last) =
             group.iter().fold((Time::MAX, Time::ZERO), |(from, to), it| (from.min(it.to), to.max(it.to)));
@@ -356,7 +368,7 @@ impl<'a> Account<'_, 'a> {
             Some("rate_limit") => None,
             Some("circuit_breaker") => {
                 let calls = explainer.opening_calls(group);
-                of_failures(&calls, "that failed as it opened").or_else(|| {
+                of_failures(&calls, "that failed just before it opened").or_else(|| {
                     self.largest_use(&calls, group, "The calls that ended as it opened were answered, and")
                 })
             }
@@ -366,7 +378,7 @@ impl<'a> Account<'_, 'a> {
             }
             _ => {
                 let calls: Vec<_> = admitted().filter(|&call| spans[call].end >= first).collect();
-                self.largest_use(&calls, group, "The requests that it had admitted")
+                self.largest_use(&calls, group, &format!("The requests that {admitter} had admitted"))
             }
         }
     }
@@ -384,7 +396,7 @@ impl<'a> Account<'_, 'a> {
         let (nodes, used) = (largest.nodes(), largest.used);
         let (place, condition) =
             (explainer.use_in_words(used, &nodes, largest.guard), self.condition(used, &nodes, &places));
-        let kind = self.kind_of_use(used, *nodes.first()?, largest.guard);
+        let kind = self.kind_of_use(used, largest.guard, &nodes, &places);
         Some((kind, format!("{subject} spent {percent}% of their time {place}{condition}")))
     }
 
@@ -415,11 +427,15 @@ impl<'a> Account<'_, 'a> {
                     let span = &explainer.trees.all()[it.span];
                     explainer.cause_at(CauseKind::Slow(used), span.node, span, &late[0].0.request)
                 };
-                self.behind_guard(&largest.segments.iter().map(wait).collect::<Vec<_>>())
+                let admitter = match largest.guard {
+                    Some(guard) => format!("the {}", guard.replace('_', " ")),
+                    None => explainer.who(&nodes),
+                };
+                self.behind_guard(&largest.segments.iter().map(wait).collect::<Vec<_>>(), &admitter)
             }
             _ => None,
         };
-        let kind = self.kind_of_use(used, *nodes.first()?, largest.guard) + &kind_behind(behind.as_ref());
+        let kind = self.kind_of_use(used, largest.guard, &nodes, &places) + &kind_behind(behind.as_ref());
         let is_explained_behind =
             matches!(used, TimeUse::LostCall | TimeUse::Within(SpanKind::Backoff | SpanKind::GuardWait));
         let detail = match is_explained_behind || condition == "." {

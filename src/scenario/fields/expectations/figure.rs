@@ -157,9 +157,11 @@ impl Judge for FigureBounds {
         }
         match bounds.into_iter().find(|&(bound, wrong, _)| value.compare(bound) == Some(wrong)) {
             None => Assessment::holds(observed, format!("{figure} {is}.")),
-            Some((bound, _, side)) => {
+            Some((bound, wrong, side)) => {
                 let says = format!("{figure} {is}. That is {side} the bound of {bound}.");
-                Assessment::refuted(Class::Availability, observed, says).with_anomaly(name)
+                let mut assessment = Assessment::refuted(Class::Availability, observed, says).with_anomaly(name);
+                assessment.needs_all_operations = wrong == Ordering::Less;
+                assessment
             }
         }
     }

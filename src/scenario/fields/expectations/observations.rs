@@ -65,6 +65,8 @@ pub struct Assessment {
     explanation: String,
     anomaly: Option<String>,
     operations: Vec<usize>,
+    /// Whether less load would refute the expectation by itself, so that shrinking must keep the operations.
+    pub(crate) needs_all_operations: bool,
 }
 
 impl Assessment {
@@ -101,11 +103,11 @@ impl Assessment {
     }
 
     const fn new(verdict: Verdict, observed: String, explanation: String) -> Self {
-        Self { verdict, observed, explanation, anomaly: None, operations: Vec::new() }
+        Self { verdict, observed, explanation, anomaly: None, operations: Vec::new(), needs_all_operations: false }
     }
 
     pub(crate) fn into_check(self, name: &str, phase: Phase, expected: String) -> Check {
-        let Self { verdict, observed, explanation, anomaly, operations } = self;
+        let Self { verdict, observed, explanation, anomaly, operations, .. } = self;
         let (name, service, prefix, edges) = (name.to_owned(), None, None, Vec::new());
         Check { name, service, phase, verdict, observed, expected, explanation, anomaly, prefix, operations, edges }
             .unless_before_steady_state()

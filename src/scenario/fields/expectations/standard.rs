@@ -115,7 +115,7 @@ pub(crate) fn standard() -> Vec<Kind<Expectation>> {
         ),
         kind(
             "waited",
-            "How long a request waits at an entry or for a core, or a message in a queue, before it is served.",
+            "The longest single wait: of a request at an entry or for a core, or of a message in a queue.",
             object(|fields| {
                 let at_most = fields.required("at_most", "The longest time.", duration());
                 Some(Expectation::Waited { at_most: at_most? })

@@ -87,8 +87,10 @@ impl ServiceEvidence<'_> {
         queues.dedup();
         for queue in queues {
             let dead = usize::try_from(self.deliveries().counted(queue, DEAD_LETTERS)).unwrap_or(usize::MAX);
-            sentences
-                .extend((dead > 0).then(|| format!("{} has {}.", self.quoted(queue), counted(dead, "dead letter"))));
+            sentences.extend(
+                (dead > 0)
+                    .then(|| format!("{} has {} at the end.", self.quoted(queue), counted(dead, "dead letter"))),
+            );
         }
         sentences.extend(self.rejection(&way));
         Some(sentences.join(" "))

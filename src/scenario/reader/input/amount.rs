@@ -61,6 +61,9 @@ impl Scalar<Amount> for AnyAmount {
         let amount = match node {
             TreeValue::Number(number) => units::billionths(number).map(Amount::Number),
             TreeValue::Text(text) if text.contains('%') => units::percentage(text).map(Amount::Percentage),
+            TreeValue::Text(text) if text.parse::<u64>().is_ok() => {
+                Err("write a number without quotes, or add % or a unit of time".to_owned())
+            }
             TreeValue::Text(text) => units::duration(text).map(Amount::Duration),
             _ => return Err(None),
         };

@@ -1,0 +1,40 @@
+//! The lookup of the ids that reports print: `shoppers-17` for a client's operation, `api-0-502` for a call of a service.
+
+use super::file::TraceOperation;
+use super::reading::{TraceReading, TracedCall};
+
+/// The meaning of an id.
+pub(super) enum Identified<'a> {
+    Operation(&'a TraceOperation),
+    /// A call of a replica, with its number and the operation for which it was made. Background work has no operation.
+    Call(u64, TracedCall, Option<&'a TraceOperation>),
+}
+
+impl<'a> Identified<'a> {
+    pub(super) const fn operation(&self) -> Option<&'a TraceOperation> {
+        match *self {
+            Self::Operation(operation) => Some(operation),
+            Self::Call(.., operation) => operation,
+        }
+    }
+}
+
+impl<'a> TraceReading<'a> {
+    pub(super) fn identify(&self, id: &str) -> Option<Identified<'a>> {
+        let operations = &self.file.header.operations;
+        if let Some(operation) = operations.iter().find(|operation| operation.id == id) {
+            return Some(Identified::Operation(operation));
+        }
+        let (caller, number) = id.rsplit_once('-')?;
+        let number = number.parse().ok().filter(|number| !self.operations.contains_key(number))?;
+        let call = self.calls.get(&number).copied().unwrap_or_default();
+        let is_caller = |node: u32| self.file.name(node) == caller;
+        let has_call = |operation: &&TraceOperation| {
+            operation.spans.iter().flatten().any(|span| span.call == Some(number) && is_caller(span.at.0))
+        };
+        let operation = operations.iter().find(has_call);
+        let is_sender = |record: usize| is_caller(self.record(record).fact.b);
+        let is_known = operation.is_some() || call.request.or(call.lost_request).is_some_and(is_sender);
+        is_known.then_some(Identified::Call(number, call, operation))
+    }
+}
