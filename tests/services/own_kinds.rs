@@ -361,7 +361,7 @@ fn own_kinds_get_the_same_explanations() {
     let answered = json!({ "availability": { "at_least": "99%" } });
     let crash = json!({ "id": "f", "crash": { "where": ["db-0"], "at": "950ms" } });
     explain(crash, answered.clone(), "sent to db-0, which was down: the fault \"f\" (crash).");
-    let cut = json!({ "id": "f", "partition": { "groups": [["db-0"], "rest"], "at": "950ms" } });
+    let cut = json!({ "id": "f", "partition": { "groups": [["db-0"], ["m-0"]], "at": "950ms" } });
     explain(cut, answered, "waited for db-0, out of reach: the fault \"f\" (partition).");
     let pause = json!({ "id": "f", "pause": { "where": ["db-0"], "at": "950ms", "for": "800ms" } });
     explain(pause, json!({ "latency": { "quantile": 1, "at_most": "100ms" } }), "waiting for the process of db-0");
