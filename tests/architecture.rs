@@ -331,7 +331,7 @@ fn only_its_own_files_know_the_name_of_a_kind() {
     for source in sources() {
         let place = source.place.join("/");
         // The lessons and bundled scenarios are files and commands of a user.
-        if ["store", "service", "course"].contains(&&*source.place[0]) || place.starts_with("scenario/kinds") {
+        if ["store", "service", "course"].contains(&&*source.place[0]) || place.starts_with("scenario/fields/kinds") {
             continue;
         }
         let kinds = registry.names().map(|(kind, _)| kind).filter(|kind| !NOT_ABOUT_KINDS.contains(&(&place, kind)));

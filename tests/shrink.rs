@@ -4,6 +4,7 @@ use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use partita::check::Verdict;
 use partita::explore::{Failure, ShrinkError, Shrinking, Shrunk, shrink};
 use partita::scenario::{Document, Registry, Run, RunError, RunOptions, Scenario};
 use proptest::prelude::*;
@@ -511,4 +512,33 @@ fn a_lower_bound_on_a_figure_keeps_its_load_and_its_fault() {
     let crash = json!({ "id": "crash", "crash": { "where": ["api-0"], "at": "1s", "for": "1s" } });
     let answers = json!({ "figure": { "name": "ok", "at_least": 390 } });
     assert_eq!(left_of(json!([crash]), answers), (vec!["crash".to_owned()], 400));
+}
+
+#[test]
+fn a_figure_that_needs_a_fault_is_not_shrunk_to_a_cold_start_or_a_missing_worker() {
+    let check = |services: Value, operation: &str, fault: Value, expectation: Value| {
+        let scenario = read(&json!({
+            "version": 1, "title": "A fault", "duration": "4s", "services": services, "faults": [fault],
+            "clients": { "u": { "calls": "api", "arrivals": { "constant": "20/s" }, "operations": { operation: 1 }, "keys": { "uniform": { "count": 4 } } } },
+            "hypothesis": { "always": [expectation] },
+        }));
+        let mut small = shrunk(&scenario, 100).expect("it fails").scenario;
+        assert_eq!(small["services"].as_object().map(|it| it.len()), Some(2), "{small}");
+        small["faults"] = json!([]);
+        let healthy = read(&small);
+        assert!(!matches!(run(&healthy, healthy.seed).verdict, Verdict::Refuted(_)), "{small}");
+    };
+    // Four misses of 80 reads hold, and eight do not.
+    check(
+        json!({ "db": { "single": {} }, "api": { "cache": { "of": "db", "ttl": "1h" } } }),
+        "read",
+        json!({ "restart": { "where": ["api-0"], "at": "2010ms", "after": "1ms" } }),
+        json!({ "of": "api", "hits": { "at_least": "93%" } }),
+    );
+    check(
+        json!({ "api": { "queue": {} }, "w": { "handler": { "from": "api", "steps": [{ "work": "1ms" }] } } }),
+        "write",
+        json!({ "pause": { "where": ["w-0"], "at": "2s", "for": "1s" } }),
+        json!({ "of": "api", "waiting": { "at_most": 5 } }),
+    );
 }

@@ -23,6 +23,8 @@ pub use engine::Load;
 pub use history::{History, Operation, Outcome};
 pub use keys::Keys;
 pub use operations::{Mix, OperationKind};
+#[doc(hidden)]
+pub use plan::SURGE;
 pub use recording::Recording;
 pub use settings::{Answers, ClientSettings, Generated, Inserts, LoadError, ScriptedOperation, Workload};
 pub use transactions::{Objects, Transactions};

@@ -50,7 +50,8 @@ pub(super) struct RequestGenerator {
 }
 
 /// The first number of the operations that the first surge adds.
-pub(super) const SURGE: u64 = 1_000_000_000;
+#[doc(hidden)]
+pub const SURGE: u64 = 1_000_000_000;
 
 const ARRIVALS: Purpose = Purpose::new("client arrivals");
 const KEYS: Purpose = Purpose::new("client keys");

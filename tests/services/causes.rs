@@ -232,6 +232,44 @@ fn a_breaker_is_explained_by_the_calls_that_opened_it() {
 }
 
 #[test]
+fn a_breaker_that_opens_for_two_faults_is_explained_by_the_one_with_more_refusals() {
+    let breaker =
+        json!({ "circuit_breaker": { "window": 2, "min_calls": 2, "open_for": "300ms", "half_open_calls": 1 } });
+    let services = json!({
+        "db": { "handler": { "steps": [] } },
+        "api": { "handler": { "steps": [{ "call": "db", "guards": [breaker, { "timeout": "150ms" }] }] } },
+    });
+    let faults = json!({ "faults": [
+        { "id": "short", "crash": { "where": ["db-0"], "at": "150ms", "for": "200ms" } },
+        { "id": "long", "pause": { "where": ["db-0"], "at": "1050ms", "for": "2s" } },
+    ] });
+    let found = failures(&services, ten_a_second(), faults);
+    let (_, behind) = found.split_once("The last failed calls before ").expect(&found);
+    assert!(behind.split(". ").nth(1).is_some_and(|it| it.contains("\"long\" (pause)")), "{found}");
+}
+
+#[test]
+fn the_wait_for_a_redelivery_is_explained_by_the_failed_delivery() {
+    let services = json!({
+        "db": { "single": {} },
+        "w": { "handler": { "from": "api", "steps": [{ "call": "db" }] } },
+        "api": { "queue": { "replies": "done", "visibility_timeout": "1s" } },
+    });
+    let client = json!({ "operations": script("write", &[1_000]), "guards": [], "timeout": "5s" });
+    let crash =
+        |length| json!({ "faults": [{ "id": "f", "crash": { "where": ["db-0"], "at": "900ms", "for": length } }] });
+    let cause = "was sent to db-0, which was down: the fault \"f\" (crash).";
+    let late = account(
+        &services,
+        client.clone(),
+        crash("500ms"),
+        json!({ "latency": { "quantile": 1, "at_most": "500ms" } }),
+    );
+    assert!(late.contains("waiting in the queue") && late.contains(cause), "{late}");
+    assert_eq!(failures(&services, client, crash("9s")), format!("The one unanswered request {cause}"));
+}
+
+#[test]
 fn a_lost_attempt_does_not_hide_why_its_hedge_failed() {
     let services = json!({
         "db": { "handler": { "replicas": 2, "steps": [{ "wait": "500ms" }] } },

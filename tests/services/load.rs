@@ -49,7 +49,7 @@ fn answers_for_callers_who_have_gone_are_wasted() {
     assert_eq!(check("propagate").verdict, Verdict::Holds);
     let wasted = check("ignore");
     assert_eq!(wasted.verdict.name(), "refuted");
-    assert!(wasted.explanation.contains("answered after the caller had given up"), "{}", wasted.explanation);
+    assert!(wasted.explanation.contains("did not reach the caller in time"), "{}", wasted.explanation);
 }
 
 #[test]

@@ -154,7 +154,7 @@ impl Strain {
                 let (wasted, served) = (too_late + twice + unanswered, answers + unanswered);
                 let (holds, share) = share(wasted, served, *at_most)?;
                 let causes = [
-                    (too_late, "were answered after the caller had given up"),
+                    (too_late, "had an answer that did not reach the caller in time"),
                     (twice, "were answered after another attempt"),
                     (unanswered, "were abandoned while in progress"),
                 ];

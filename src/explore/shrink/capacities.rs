@@ -3,25 +3,10 @@
 
 use std::ops::ControlFlow::{self, Continue};
 
-use serde_json::{Value, json};
+use serde_json::json;
 
-use super::edit::{kinds, with, without};
+use super::edit::{limits, with, without};
 use super::search::Shrinker;
-
-/// The settings that limit the requests at a replica, each with its least value.
-const LIMITS: [(&str, u64); 2] = [("max_waiting", 0), ("max_concurrent", 1)];
-
-/// The limits of a scenario that could be lower: the pointer, the value and the least value.
-pub(super) fn limits(scenario: &Value) -> Vec<(String, u64, u64)> {
-    let of_kind = |kind: String| {
-        LIMITS.into_iter().filter_map(move |(name, least)| {
-            let pointer = format!("{kind}/{name}");
-            let value = scenario.pointer(&pointer)?.as_u64().filter(|&value| value > least)?;
-            Some((pointer, value, least))
-        })
-    };
-    kinds(scenario).into_iter().flat_map(of_kind).collect()
-}
 
 /// Removes each limit that does not matter, and lowers the others.
 pub(super) fn capacities(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {

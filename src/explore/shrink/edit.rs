@@ -94,6 +94,21 @@ pub(super) fn kinds(scenario: &Value) -> Vec<String> {
     members(&scenario["services"]).flat_map(of_service).collect()
 }
 
+/// The settings that limit the requests at a replica, each with its least value.
+const LIMITS: [(&str, u64); 2] = [("max_waiting", 0), ("max_concurrent", 1)];
+
+/// The limits of a scenario that could be lower: the pointer, the value and the least value.
+pub(super) fn limits(scenario: &Value) -> Vec<(String, u64, u64)> {
+    let of_kind = |kind: String| {
+        LIMITS.into_iter().filter_map(move |(name, least)| {
+            let pointer = format!("{kind}/{name}");
+            let value = scenario.pointer(&pointer)?.as_u64().filter(|&value| value > least)?;
+            Some((pointer, value, least))
+        })
+    };
+    kinds(scenario).into_iter().flat_map(of_kind).collect()
+}
+
 /// The names of the members at a pointer.
 pub(super) fn names_at(scenario: &Value, pointer: &str) -> Vec<String> {
     scenario.pointer(pointer).into_iter().flat_map(members).map(|(name, _)| name.clone()).collect()

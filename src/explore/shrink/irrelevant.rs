@@ -5,21 +5,30 @@ use std::collections::BTreeSet;
 use serde_json::Value;
 
 use partita_kernel::Gather;
+use partita_load::SURGE;
 use partita_scenario::duration as parse_duration;
 
-use super::edit::{members, size};
+use super::edit::{Scripted, limits, members, scripts, size};
 use super::task::Size;
 
 /// What is left out, in a few words each.
 pub(super) fn irrelevant(original: &Value, smaller: &Value) -> Vec<String> {
     let mut said = Vec::new();
-    let (families, left) = (families(original), families(smaller));
+    let (mut families, left) = (families(original), families(smaller));
+    // The operations of a surge are in the scripts, so the surge may matter although its fault is gone.
+    let is_of_surge = |(_, operation): &Scripted| operation["number"].as_u64().is_some_and(|number| number >= SURGE);
+    let has_surge = scripts(smaller).iter().any(is_of_surge) && families.remove("surge");
     let gone: Vec<_> = families.difference(&left).map(String::as_str).collect();
     // Single messages may have taken the place of a fault.
     if !gone.is_empty() && size(smaller).faults > 0 && size(smaller).messages == 0 {
         said.push(format!("{} faults", gone.join(", ")));
     }
-    said.extend(counts(size(original), size(smaller)));
+    let (before, after) = (size(original), size(smaller));
+    said.extend(counts(before, if has_surge { Size { faults: before.faults, ..after } } else { after }));
+    for (pointer, limit, _) in limits(original) {
+        let lower = smaller.pointer(&pointer).and_then(Value::as_u64).filter(|&lower| lower < limit);
+        said.extend(lower.map(|lower| format!("the size of {pointer} ({lower} for {limit})")));
+    }
     let length = |scenario: &Value| scenario["duration"].as_str().and_then(|text| parse_duration(text).ok());
     if let (Some(full), Some(end)) = (length(original), length(smaller))
         && end < full

@@ -4,9 +4,8 @@ use serde_json::Value;
 
 use partita_kernel::Span;
 
-use super::capacities::limits;
 use super::chance::{MOST_LEFT, has_chance};
-use super::edit::{LENGTHS, faults, members, size, span, span_at};
+use super::edit::{LENGTHS, faults, limits, members, size, span, span_at};
 
 /// How much a scenario is: what stands first goes before all that follows.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

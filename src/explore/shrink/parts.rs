@@ -33,17 +33,24 @@ pub(super) fn operations<'s>(shrinker: &mut Shrinker<'s>, ask: Ask<'s>) -> Contr
 
 /// Leaves out clients who do nothing, or nothing that matters.
 pub(super) fn clients(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
-    remove_members(shrinker, "/clients")
+    for name in names_at(&shrinker.best, "/clients") {
+        shrinker.keep(|best| without(best, &format!("/clients/{}", escaped(&name))))?;
+    }
+    Continue(())
 }
 
-/// Leaves out services without use.
+/// Leaves out services without use. A worker goes only with its queue: a queue without workers fails for that reason.
 pub(super) fn services(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
-    remove_members(shrinker, "/services")
-}
-
-fn remove_members(shrinker: &mut Shrinker<'_>, pointer: &str) -> ControlFlow<()> {
-    for name in names_at(&shrinker.best, pointer) {
-        shrinker.keep(|best| without(best, &format!("{pointer}/{}", escaped(&name))))?;
+    let workers = shrinker.workers();
+    let without_service = |scenario: &Value, name: &str| without(scenario, &format!("/services/{}", escaped(name)));
+    for name in names_at(&shrinker.best, "/services") {
+        shrinker.keep(|best| {
+            let rest = without_service(best, &name);
+            let has_worker =
+                |queue: &String| workers.iter().any(|(other, of)| of == queue && !rest["services"][other].is_null());
+            let abandoned = workers.get(&name).filter(|queue| !has_worker(queue));
+            abandoned.map(|queue| without_service(&rest, queue)).unwrap_or(rest)
+        })?;
     }
     Continue(())
 }

@@ -18,9 +18,12 @@ const FEW_FAULTS: usize = 16;
 /// Everything, again and again, until nothing gets smaller or the budget is spent.
 pub(super) fn all(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     expectations(shrinker)?;
-    // Cut short, a run may need a harmless fault to fail a share of its operations.
-    if shrinker.has_cause() && shrinker.size().faults <= FEW_FAULTS {
-        faults(shrinker, Shrinker::ask)?;
+    if shrinker.is_of_figure() {
+        shrinker.insist_on_faults()?;
+        // Cut short, a run may need a harmless fault to fail a share of its operations.
+        if shrinker.size().faults <= FEW_FAULTS {
+            faults(shrinker, Shrinker::ask)?;
+        }
     }
     end(shrinker)?;
     focus(shrinker)?;
@@ -38,7 +41,10 @@ pub(super) fn all(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
         capacities(shrinker)?;
         operations(shrinker, Shrinker::ask_without_operations)?;
         clients(shrinker)?;
-        merge_clients(shrinker)?;
+        // A figure may be that of one client, which must not get the load of another.
+        if !shrinker.is_of_figure() {
+            merge_clients(shrinker)?;
+        }
         services(shrinker)?;
         replicas(shrinker)?;
         // Before anything is shortened: what fits one seed to the millisecond fits no other.

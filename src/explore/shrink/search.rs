@@ -1,17 +1,18 @@
 //! The state of a search: it proposes scenarios, runs them, and keeps those that are smaller and fail in the same way.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow::{self, Break, Continue};
 use std::rc::Rc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use serde_json::Value;
 
+use partita_check::{Class, Verdict};
 use partita_kernel::stable_hash;
 use partita_scenario::{Document, Run, RunError, RunOptions, Scenario};
 
 use super::super::row::Failure;
-use super::edit::{size, with};
+use super::edit::{faults, is_of_message, size, with, with_scripts};
 use super::lineage::Lineage;
 use super::measure::ScenarioSize;
 use super::task::{ShrinkError, Shrinking, Size};
@@ -32,6 +33,8 @@ pub(super) struct Shrinker<'a> {
     target: Failure,
     /// The largest cause of the original failure, if it has an account of causes.
     cause: Option<String>,
+    /// Whether the original fails only with its faults, so that a smaller scenario must not fail without them.
+    needs_faults: bool,
     pub(super) runs: u64,
     /// After how many runs the present pass has to end.
     last: u64,
@@ -68,6 +71,7 @@ impl<'a> Shrinker<'a> {
             cancelled,
             target,
             cause: largest_cause(&run).map(str::to_owned),
+            needs_faults: false,
             runs: 0,
             last,
             seeds: SEEDS_AT_FIRST,
@@ -84,9 +88,33 @@ impl<'a> Shrinker<'a> {
         &self.target
     }
 
-    /// Whether the failure has a largest cause that has to stay.
-    pub(super) const fn has_cause(&self) -> bool {
-        self.cause.is_some()
+    /// Whether the failure is a bad figure, such as a share of the requests, and not one wrong answer. A few operations can give a bad
+    /// figure for reasons of their own, such as a cold cache.
+    pub(super) fn is_of_figure(&self) -> bool {
+        matches!(self.run.verdict, Verdict::Refuted(Class::Availability | Class::Latency))
+    }
+
+    /// Finds out whether the best scenario needs its faults. If so, every smaller one has to need them too.
+    pub(super) fn insist_on_faults(&mut self) -> ControlFlow<()> {
+        if self.is_over() {
+            return Break(());
+        }
+        self.needs_faults = !self.fails_without_faults(&self.best.clone());
+        Continue(())
+    }
+
+    /// Whether a scenario that fails does so without its faults too. Single messages stand for chance in the network, and stay.
+    fn fails_without_faults(&mut self, scenario: &Value) -> bool {
+        let messages = faults(scenario).filter(|fault| is_of_message(fault)).cloned().collect();
+        let healthy = with(scenario, "/faults", messages);
+        size(scenario).faults == 0 || self.play(&healthy, false).is_ok_and(|run| self.has_target(&run))
+    }
+
+    /// The workers of the best scenario, each with its queue.
+    pub(super) fn workers(&self) -> BTreeMap<String, String> {
+        let document = Document::without_text(&with_scripts(&self.best, []));
+        let Ok(scenario) = Scenario::read(&document, self.settings.registry) else { return BTreeMap::new() };
+        scenario.services().filter_map(|(name, kind)| Some((name.to_owned(), kind.takes_from()?))).collect()
     }
 
     pub(super) const fn size(&self) -> Size {
@@ -214,7 +242,7 @@ impl<'a> Shrinker<'a> {
             return Continue(false);
         }
         match self.play(&candidate, self.run.events <= TRACED) {
-            Ok(run) if self.is_alike(&run) => {
+            Ok(run) if self.is_alike(&run) && !(self.needs_faults && self.fails_without_faults(&candidate)) => {
                 let measure = ScenarioSize::of(&candidate);
                 if measure < self.measure {
                     (self.measure, self.size) = (measure, size(&candidate));
@@ -229,15 +257,20 @@ impl<'a> Shrinker<'a> {
         }
     }
 
+    /// Whether a run fails as the original does, and for the same largest cause.
+    pub(super) fn is_alike(&self, run: &Run) -> bool {
+        self.has_target(run) && largest_cause(run) == self.cause.as_deref()
+    }
+
     /// Whether a run fails by the same check, on the same service, with the same class and kind of anomaly. Where no other
     /// service is called any more, the failure does not name it, but its check knows it.
-    pub(super) fn is_alike(&self, run: &Run) -> bool {
+    fn has_target(&self, run: &Run) -> bool {
         let Some(mut failure) = (self.settings.judge)(run) else { return false };
         if failure.service.is_none() && self.target.service.is_some() {
             let check = Failure::deciding(run.verdict, &run.checks);
             failure.service = check.and_then(|check| check.service.clone());
         }
-        failure.is_like(&self.target) && largest_cause(run) == self.cause.as_deref()
+        failure.is_like(&self.target)
     }
 
     /// The run of the best scenario with its trace.

@@ -59,7 +59,9 @@ impl Explainer<'_> {
             while cursor > from {
                 let Some(child) = self.awaited_child(owner, from, cursor) else { break };
                 let (start, end) = (spans[child].start.max(from), spans[child].end.min(cursor));
-                add(TimeUse::Within(span.kind), span.node, end, cursor);
+                // After a failed delivery a message waits, even if it is never delivered again.
+                let is_back = (spans[child].kind, spans[child].has_failed()) == (SpanKind::Delivery, true);
+                add(TimeUse::Within(if is_back { SpanKind::Queued } else { span.kind }), span.node, end, cursor);
                 open.push((child, start, end));
                 cursor = start;
             }

@@ -166,13 +166,22 @@ impl<'a> Explainer<'a> {
         SearchStep::Found(call.map_or(cause, |call| self.of_whole_service(cause, call)))
     }
 
-    /// The failure of which a segment is the price: a lost call, or the attempt before a backoff.
+    /// The failure of which a segment is the price: a lost call, the attempt before a backoff, or the delivery before a redelivery.
     pub(super) fn failure_behind(&self, segment: &PathSegment) -> Option<usize> {
         let span = &self.trees.all()[segment.span];
         match segment.used {
             TimeUse::LostCall => Some(segment.span),
             TimeUse::Within(SpanKind::Backoff) => {
                 self.last_failure(span.parent()?, span.start).map(|(failed, _)| failed)
+            }
+            TimeUse::Within(SpanKind::Queued) => {
+                let (spans, serve) =
+                    (self.trees.all(), if span.kind == SpanKind::Queued { span.parent()? } else { segment.span });
+                let (delivery, end) =
+                    self.last_failure(serve, segment.from).filter(|&(it, _)| spans[it].kind == SpanKind::Delivery)?;
+                // A worker that was only too slow has no failure to show.
+                (spans[delivery].outcome == SpanOutcome::Crashed || self.last_failure(delivery, end).is_some())
+                    .then_some(delivery)
             }
             _ => None,
         }

@@ -34,24 +34,28 @@ impl Explainer<'_> {
         spans.iter().enumerate().filter_map(admitted).collect()
     }
 
-    /// The calls that ended as circuit breakers opened. No call starts while a breaker is open, so the call that opens it ends between the
-    /// start of the last admitted call and the refusal.
+    /// For each refusal of a circuit breaker, the call whose end opened it or kept it open: the last one that failed, or else the last one
+    /// that ended. No call starts while a breaker is open, so that call ends after every finished call has started.
     pub(super) fn opening_calls(&self, refusals: &[Cause<'_>]) -> Vec<usize> {
-        let (admitted, spans) = (self.admitted(refusals), self.trees.all());
-        let starts: BTreeSet<_> = admitted.iter().map(|&(site, call)| (site, spans[call].start)).gather();
-        let last_start =
-            |site: GuardSite, by: Time| starts.range((site, Time::ZERO)..=(site, by)).next_back().copied();
-        let mut refused_until = BTreeMap::<_, Time>::new();
-        for refusal in refusals {
-            let Some(start) = last_start(self.site_of(refusal), refusal.to) else { continue };
-            let until = refused_until.entry(start).or_insert(refusal.to);
-            *until = refusal.to.min(*until);
+        let spans = self.trees.all();
+        let mut ended = self.admitted(refusals);
+        ended.retain(|&(_, call)| spans[call].outcome != SpanOutcome::Open);
+        ended.sort_unstable_by_key(|&(site, call)| (site, spans[call].end, call));
+        let mut opening = BTreeMap::new();
+        for calls in ended.chunk_by(|one, other| one.0 == other.0) {
+            let (mut last_start, mut last_failure) = (Time::ZERO, None);
+            for &(site, call) in calls {
+                last_start = last_start.max(spans[call].start);
+                last_failure = Some(call).filter(|&call| self.is_failure_to_guard(call)).or(last_failure);
+                let failure = last_failure.filter(|&failure| spans[failure].end >= last_start);
+                opening.insert((site, spans[call].end), failure.unwrap_or(call));
+            }
         }
-        let is_opening = |&(site, call): &(GuardSite, usize)| {
-            let until = last_start(site, spans[call].end).and_then(|start| refused_until.get(&start));
-            spans[call].outcome != SpanOutcome::Open && until.is_some_and(|&until| spans[call].end <= until)
+        let of_refusal = |refusal: &Cause<'_>| {
+            let site = self.site_of(refusal);
+            opening.range((site, Time::ZERO)..=(site, refusal.to)).next_back().map(|(_, &call)| call)
         };
-        admitted.into_iter().filter(is_opening).map(|(_, call)| call).collect()
+        refusals.iter().filter_map(of_refusal).collect()
     }
 
     /// Whether a guard counts a call as failed.

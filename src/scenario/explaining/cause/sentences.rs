@@ -32,6 +32,8 @@ pub(super) enum FailureSubject {
     Requests(&'static str),
     /// The failed calls that made a guard refuse or a caller wait, with the words that follow "call".
     Calls(&'static str),
+    /// The last failed call before each of this number of refusals.
+    Refusals(usize),
 }
 
 /// The account of one check.
@@ -48,6 +50,11 @@ fn nodes_of(causes: &[Cause<'_>]) -> Vec<NodeId> {
 
 fn places_of(causes: &[Cause<'_>]) -> Vec<Whereabouts> {
     causes.iter().map(|cause| (cause.node, (cause.from, cause.to))).collect()
+}
+
+/// The start of a clause about some nodes. More than three are named as one service.
+const fn which_was(nodes: &[NodeId]) -> &'static str {
+    if nodes.len() == 1 || nodes.len() > 3 { "which was" } else { "which were" }
 }
 
 /// A clause with a fault, or nothing.
@@ -90,6 +97,16 @@ impl<'a> Account<'_, 'a> {
                 }
                 FailureSubject::Requests(_) if count == 1 => "Another request".to_owned(),
                 FailureSubject::Requests(_) => format!("Another {count} requests"),
+                FailureSubject::Refusals(1) => "The last failed call before it".to_owned(),
+                FailureSubject::Refusals(all) if count == all => {
+                    "The last failed calls before these refusals".to_owned()
+                }
+                FailureSubject::Refusals(all) if count == 1 => {
+                    format!("The last failed call before 1 of these {all} refusals")
+                }
+                FailureSubject::Refusals(all) => {
+                    format!("The last failed calls before {count} of these {all} refusals")
+                }
                 FailureSubject::Calls(which) if total == 1 => format!("The one call {which}"),
                 FailureSubject::Calls(which) if count == total => format!("The {total} calls {which}"),
                 FailureSubject::Calls(which) => format!("{count} of the {total} calls {which}"),
@@ -97,7 +114,7 @@ impl<'a> Account<'_, 'a> {
             sentences.push(format!("{counted} {}", self.predicate(group, subject)));
         }
         match total - told {
-            _ if matches!(subject, FailureSubject::Calls(_)) => {}
+            _ if !matches!(subject, FailureSubject::Requests(_)) => {}
             0 => {}
             1 => sentences.push("One request had another cause.".to_owned()),
             others => sentences.push(format!("The other {others} requests had other causes.")),
@@ -178,7 +195,9 @@ impl<'a> Account<'_, 'a> {
             CauseKind::RefusedAtEntry => match self.saturation(&nodes, &places_of(group)) {
                 Some(saturation) => format!("{were} turned away by {who}{saturation}"),
                 // `max_concurrent` is a bulkhead too.
-                None if guard == "bulkhead" => format!("{were} turned away by {who}, which was full.{}", behind()),
+                None if guard == "bulkhead" => {
+                    format!("{were} turned away by {who}, {} full.{}", which_was(&nodes), behind())
+                }
                 None => format!("{were} turned away at the entry of {who}, by its {guard}.{}", behind()),
             },
             CauseKind::RefusedByGuard => format!("{were} refused by the {guard} of {who}.{}", behind()),
@@ -228,7 +247,7 @@ impl<'a> Account<'_, 'a> {
 
     fn loss(&self, loss: CallLoss, group: &[Cause<'a>], nodes: &[NodeId]) -> String {
         let (who, were) = (self.explainer.who(nodes), if group.len() == 1 { "was" } else { "were" });
-        let which = if nodes.len() == 1 || nodes.len() > 3 { "which was" } else { "which were" };
+        let which = which_was(nodes);
         let faults = self.faults_named_by(group);
         let fault = with_fault(&faults, |fault| format!(": {fault}"));
         let by = |setting: &str| named(&faults).unwrap_or_else(|| format!("the network's `{setting}`"));
@@ -367,10 +386,17 @@ impl<'a> Account<'_, 'a> {
         match group[0].name {
             Some("rate_limit") => None,
             Some("circuit_breaker") => {
-                let calls = explainer.opening_calls(group);
-                of_failures(&calls, "that failed just before it opened").or_else(|| {
-                    self.largest_use(&calls, group, "The calls that ended as it opened were answered, and")
-                })
+                let (failed, answered): (Vec<_>, Vec<_>) =
+                    explainer.opening_calls(group).into_iter().partition(|&call| explainer.is_failure_to_guard(call));
+                if failed.len() < answered.len() {
+                    return self.largest_use(
+                        &answered,
+                        group,
+                        "The calls that ended as it opened were answered, and",
+                    );
+                }
+                let causes = failed.iter().map(|&call| explainer.cause_of(call, group[0].request)).collect();
+                self.of_failures(causes, FailureSubject::Refusals(group.len()))
             }
             Some("throttle" | "outlier_detection") => {
                 let is_recent = |&call: &usize| spans[call].end <= last && first.since(spans[call].end) <= RECENT;
@@ -421,7 +447,9 @@ impl<'a> Account<'_, 'a> {
         let places: Vec<_> = long.map(|it| (it.node, (it.from, it.to))).collect();
         let condition = self.condition(used, &nodes, &places);
         let behind = match used {
-            TimeUse::LostCall | TimeUse::Within(SpanKind::Backoff) => self.failures_before(late, used),
+            TimeUse::LostCall | TimeUse::Within(SpanKind::Backoff | SpanKind::Queued) => {
+                self.failures_before(late, used)
+            }
             TimeUse::Within(SpanKind::GuardWait | SpanKind::EntryWait) => {
                 let wait = |it: &PathSegment| {
                     let span = &explainer.trees.all()[it.span];
@@ -448,7 +476,7 @@ impl<'a> Account<'_, 'a> {
         Some((kind, format!("{took}: {words}.{detail}")))
     }
 
-    /// The account of the calls that were lost, or after which callers backed off, on the critical paths of these operations.
+    /// The account of the calls that were lost, or after which callers backed off or messages came back, on the critical paths of these operations.
     fn failures_before(&self, operations: &[(&'a Operation, usize)], used: TimeUse) -> Option<Explanation> {
         let (explainer, mut causes) = (self.explainer, Vec::new());
         for &(operation, root) in operations {
@@ -456,10 +484,12 @@ impl<'a> Account<'_, 'a> {
             let failed = segments.filter_map(|segment| explainer.failure_behind(&segment));
             causes.extend(failed.map(|span| explainer.cause_of(span, &operation.request)));
         }
-        self.of_failures(
-            causes,
-            FailureSubject::Calls(if used == TimeUse::LostCall { "without a reply" } else { "before a backoff" }),
-        )
+        let which = match used {
+            TimeUse::LostCall => "without a reply",
+            TimeUse::Within(SpanKind::Queued) => "of workers that led to a redelivery",
+            _ => "before a backoff",
+        };
+        self.of_failures(causes, FailureSubject::Calls(which))
     }
 }
 

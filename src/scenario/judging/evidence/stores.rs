@@ -246,7 +246,7 @@ impl<'a> ServiceEvidence<'a> {
         check
     }
 
-    /// The first of the gravest checks of stores, or all of them in one if they hold. It names each store that is not the only one.
+    /// The first of the gravest checks of stores, with the explanations of the others that hold or are refuted like it. It names each store that is not the only one.
     fn gravest(&self, mut checks: Vec<(Option<usize>, Check)>) -> Check {
         if self.scenario.routes.stores(self.service).len() > 1 {
             for (store, check) in &mut checks {
@@ -257,10 +257,17 @@ impl<'a> ServiceEvidence<'a> {
         }
         let mut checks: Vec<Check> = checks.into_iter().map(|(_, check)| check).collect();
         let verdict = Check::verdict_of(&checks);
-        if verdict == Verdict::Holds {
-            checks[0].explanation = checks.iter().map(|check| &*check.explanation).collect::<Vec<_>>().join(" ");
+        let is_refuted = |it: Verdict| matches!(it, Verdict::Refuted(_));
+        let is_told = |it: &&Check| it.verdict == verdict || is_refuted(it.verdict) && is_refuted(verdict);
+        let told: Vec<_> = checks.iter().filter(is_told).map(|check| check.explanation.clone()).collect();
+        let mut check =
+            checks.swap_remove(checks.iter().position(|check| check.verdict == verdict).unwrap_or_default());
+        if verdict != Verdict::Inconclusive {
+            let others = told.into_iter().filter(|told| *told != check.explanation);
+            check.explanation =
+                std::iter::once(check.explanation.clone()).chain(others).collect::<Vec<_>>().join(" ");
         }
-        checks.swap_remove(checks.iter().position(|check| check.verdict == verdict).unwrap_or_default())
+        check
     }
 
     pub(super) fn deliveries(&self) -> &Deliveries<'a> {
