@@ -12,9 +12,19 @@ use super::search::Shrinker;
 use super::settings::{expectations, network, settings};
 use super::times::{end, round, shorten};
 
+/// Up to this number of faults, it is worth trying to remove them from the run at its full length.
+const FEW_FAULTS: usize = 16;
+
 /// Everything, again and again, until nothing gets smaller or the budget is spent.
 pub(super) fn all(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     expectations(shrinker)?;
+    if shrinker.is_of_figure() {
+        shrinker.insist_on_faults()?;
+        // Cut short, a run may need a harmless fault to fail a share of its operations.
+        if shrinker.size().faults <= FEW_FAULTS {
+            faults(shrinker, Shrinker::ask)?;
+        }
+    }
     end(shrinker)?;
     focus(shrinker)?;
     let mut is_first = true;
@@ -31,7 +41,10 @@ pub(super) fn all(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
         capacities(shrinker)?;
         operations(shrinker, Shrinker::ask_without_operations)?;
         clients(shrinker)?;
-        merge_clients(shrinker)?;
+        // A figure may be that of one client, which must not get the load of another.
+        if !shrinker.is_of_figure() {
+            merge_clients(shrinker)?;
+        }
         services(shrinker)?;
         replicas(shrinker)?;
         // Before anything is shortened: what fits one seed to the millisecond fits no other.

@@ -69,11 +69,12 @@ fn of_services(
     move |exchange, headers| !clients.contains(exchange.caller) && is_meant(&exchange.asked.0, headers)
 }
 
-/// The history of some calls, each with the index of its operation.
-fn operations<'s>(simulation: &Simulation, attempts: impl Iterator<Item = (usize, &'s Exchange)>) -> History {
+/// The history of some calls, each with the index of its operation. An operation has the number of its first call, by which a trace
+/// finds it.
+fn operations<'s>(simulation: &Simulation, attempts: impl Iterator<Item = (usize, NumberedCall<'s>)>) -> History {
     let mut callers: BTreeMap<NodeId, u32> = BTreeMap::new();
     let mut history = History::default();
-    for (index, exchange) in attempts {
+    for (index, (number, exchange)) in attempts {
         if let Some(first) = history.operations.get_mut(index) {
             again(first, exchange, simulation.now());
             continue;
@@ -83,7 +84,7 @@ fn operations<'s>(simulation: &Simulation, attempts: impl Iterator<Item = (usize
             history.clients.push(simulation.name(exchange.caller).to_owned());
             unused
         });
-        history.operations.push(operation((client, index as u64), exchange, simulation.now()));
+        history.operations.push(operation((client, number), exchange, simulation.now()));
     }
     history
 }
@@ -94,17 +95,16 @@ fn attempts<'s>(
     service: usize,
     simulation: &'s Simulation,
     is_meant: impl Fn(&Exchange, Headers) -> bool,
-) -> impl Iterator<Item = (usize, &'s Exchange)> {
+) -> impl Iterator<Item = (usize, NumberedCall<'s>)> {
     let service = &scenario.services[service];
     let applies_once = service.what.applies_once();
     let (mut known, mut operations) = (BTreeMap::new(), 0);
-    let meant =
-        received_with_headers(simulation, &service.name).filter(move |(call, headers)| is_meant(call, *headers));
-    meant.map(move |(exchange, _)| {
+    let meant = numbered(simulation, &service.name).filter(move |(_, (call, headers))| is_meant(call, *headers));
+    meant.map(move |(number, (exchange, _))| {
         let key = exchange.asked.1.idempotency.filter(|_| applies_once);
         let index = key.map_or(operations, |key| *known.entry(key).or_insert(operations));
         operations = operations.max(index + 1);
-        (index, exchange)
+        (index, (number, exchange))
     })
 }
 
@@ -118,9 +118,20 @@ pub(crate) fn received_with_headers<'s>(
     simulation: &'s Simulation,
     service: &str,
 ) -> impl Iterator<Item = (&'s Exchange, Headers)> + Clone + use<'s> {
+    numbered(simulation, service).map(|(_, call)| call)
+}
+
+/// A call with its number in the run.
+type NumberedCall<'s> = (u64, &'s Exchange);
+
+/// Returns the same calls, each with its number in the run too.
+fn numbered<'s>(
+    simulation: &'s Simulation,
+    service: &str,
+) -> impl Iterator<Item = (u64, (&'s Exchange, Headers))> + Clone + use<'s> {
     // The numbers of replicas follow each other.
     let (first, last) = (simulation.replicas(service).next(), simulation.replicas(service).last());
-    simulation.exchanges_with_headers().filter(move |(exchange, _)| {
+    (0..).zip(simulation.exchanges_with_headers()).filter(move |(_, (exchange, _))| {
         (first..=last).contains(&Some(exchange.callee)) && exchange.asked.0.key() != Some(Key::PROBE)
     })
 }

@@ -172,7 +172,14 @@ fn of_callers(scenario: &Scenario, finished: &Finished<'_>, expectation: &Expect
     let (phase, callers) = (clause.phase, CallerFilter::of(scenario, clause));
     let mut check = if expectation.is_of_strain() {
         let load = LoadJudge { scenario, recording, simulation, intervals: windows.of(phase) };
-        expectation.judge_strain(phase, load.strain(expectation, callers.named).as_ref())
+        let strain = load.strain(expectation, callers.named);
+        let mut check = expectation.judge_strain(phase, strain.as_ref());
+        let name = check.name.clone() + &clause.suffix();
+        let place = strain.filter(|_| matches!(check.verdict, Verdict::Refuted(_))).and_then(|it| load.place_of(&it));
+        if let Some(cause) = finished.explainer.zip(place).and_then(|(it, place)| it.explain_wait(name, place)) {
+            check.explanation = format!("{} {cause}", check.explanation);
+        }
+        check
     } else {
         let judge = |history: &History| expectation.judge(phase, &answers(scenario, history, windows, recovery));
         match callers.history(scenario, recording, simulation) {

@@ -58,13 +58,18 @@ impl ObservedRun<'_> {
             batches,
             explain_batch: &explain_batch,
         };
-        let mut check = judge.judge(&observations).into_check(&what.name, *phase, judge.expected());
+        let assessment = judge.judge(&observations);
+        let needs_all_operations = assessment.needs_all_operations;
+        let mut check = assessment.into_check(&what.name, *phase, judge.expected());
         if !check.operations.is_empty() {
             check.operations.retain(|&operation| operation < history().operations.len());
             own().into_iter().for_each(|(_, places)| check.moved_to(places));
         }
         check.name += &suffix;
         check.service = name.filter(|_| matches!(callers.named, Some(Named::Service(_))));
+        if let Some(explainer) = explainer.filter(|_| needs_all_operations) {
+            explainer.note_cause(check.name.clone(), format!("too little of {} operations", whole.operations.len()));
+        }
         check
     }
 }

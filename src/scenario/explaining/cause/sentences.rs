@@ -32,6 +32,8 @@ pub(super) enum FailureSubject {
     Requests(&'static str),
     /// The failures behind another cause, such as the calls that made a guard refuse: their noun, and the words that follow it.
     Behind(&'static str, &'static str),
+    /// The last failed call before each of this number of refusals.
+    Refusals(usize),
 }
 
 /// The account of one check.
@@ -48,6 +50,11 @@ fn nodes_of(causes: &[Cause<'_>]) -> Vec<NodeId> {
 
 fn places_of(causes: &[Cause<'_>]) -> Vec<Whereabouts> {
     causes.iter().map(|cause| (cause.node, (cause.from, cause.to))).collect()
+}
+
+/// The start of a clause about some nodes. More than three are named as one service.
+const fn which_was(nodes: &[NodeId]) -> &'static str {
+    if nodes.len() == 1 || nodes.len() > 3 { "which was" } else { "which were" }
 }
 
 /// A clause with a fault, or nothing.
@@ -99,6 +106,16 @@ impl<'a> Account<'_, 'a> {
                 }
                 FailureSubject::Requests(_) if count == 1 => "Another request".to_owned(),
                 FailureSubject::Requests(_) => format!("Another {count} requests"),
+                FailureSubject::Refusals(1) => "The last failed call before it".to_owned(),
+                FailureSubject::Refusals(all) if count == all => {
+                    "The last failed calls before these refusals".to_owned()
+                }
+                FailureSubject::Refusals(all) if count == 1 => {
+                    format!("The last failed call before 1 of these {all} refusals")
+                }
+                FailureSubject::Refusals(all) => {
+                    format!("The last failed calls before {count} of these {all} refusals")
+                }
                 FailureSubject::Behind(noun, which) if total == 1 => format!("The one {noun} {which}"),
                 FailureSubject::Behind(noun, which) if count == total => format!("The {total} {noun}s {which}"),
                 FailureSubject::Behind(noun, which) => format!("{count} of the {total} {noun}s {which}"),
@@ -106,7 +123,7 @@ impl<'a> Account<'_, 'a> {
             sentences.push(format!("{counted} {}", self.predicate(group, subject)));
         }
         match total - told {
-            _ if matches!(subject, FailureSubject::Behind(..)) => {}
+            _ if !matches!(subject, FailureSubject::Requests(_)) => {}
             0 => {}
             1 => sentences.push("One request had another cause.".to_owned()),
             others => sentences.push(format!("The other {others} requests had other causes.")),
@@ -144,7 +161,7 @@ impl<'a> Account<'_, 'a> {
     fn kind_of(&self, group: &[Cause<'a>], subject: FailureSubject) -> String {
         let Cause { kind, name, from, node, .. } = group[0];
         let is_detailed = matches!(subject, FailureSubject::Requests(_));
-        let behind = || kind_behind(is_detailed.then(|| self.behind_guard(group)).flatten().as_ref());
+        let behind = || kind_behind(is_detailed.then(|| self.behind_guard(group, "it")).flatten().as_ref());
         match kind {
             CauseKind::TooFewReplicas(_) => "too few replicas".to_owned(),
             CauseKind::NoLeader => {
@@ -156,9 +173,9 @@ impl<'a> Account<'_, 'a> {
             CauseKind::Died => format!("{:?}", CauseKind::Lost(CallLoss::Down)),
             CauseKind::Lost(_) | CauseKind::Ended(_) => format!("{kind:?}"),
             CauseKind::Slow(used @ TimeUse::Within(SpanKind::EntryWait | SpanKind::GuardWait)) => {
-                self.kind_of_use(used, node, name) + &behind()
+                self.kind_of_use(used, name, &nodes_of(group), &places_of(group)) + &behind()
             }
-            CauseKind::Slow(used) => self.kind_of_use(used, node, name),
+            CauseKind::Slow(used) => self.kind_of_use(used, name, &nodes_of(group), &places_of(group)),
             CauseKind::NoReadyReplica | CauseKind::Killed => {
                 format!("{kind:?}{}", kind_behind(self.failed_probes(group, subject).as_ref()))
             }
@@ -168,10 +185,12 @@ impl<'a> Account<'_, 'a> {
         }
     }
 
-    /// The same for a use of time at a node's service.
-    fn kind_of_use(&self, used: TimeUse, node: NodeId, guard: Option<&str>) -> String {
-        let service = self.explainer.service(node).map(|service| &*self.explainer.scenario.services[service].name);
-        format!("{:?} {} {}", CauseKind::Slow(used), service.unwrap_or_default(), guard.unwrap_or_default())
+    /// The same for a use of time: at which service, and whether a fault made it longer.
+    fn kind_of_use(&self, used: TimeUse, guard: Option<&str>, nodes: &[NodeId], places: &[Whereabouts]) -> String {
+        let service = nodes.first().and_then(|&node| self.explainer.service(node));
+        let service = service.map_or("", |service| &self.explainer.scenario.services[service].name);
+        let fault = if self.prolonging(used, nodes, places).0.is_empty() { "" } else { " with a fault" };
+        format!("{:?} {service} {}{fault}", CauseKind::Slow(used), guard.unwrap_or_default())
     }
 
     /// What happened to a group of failures, from the verb on.
@@ -181,7 +200,7 @@ impl<'a> Account<'_, 'a> {
         let (were, their) = if group.len() == 1 { ("was", "its") } else { ("were", "their") };
         let guard = first.name.unwrap_or("guard").replace('_', " ");
         let is_detailed = matches!(subject, FailureSubject::Requests(_));
-        let behind = || spaced(is_detailed.then(|| self.behind_guard(group)).flatten());
+        let behind = || spaced(is_detailed.then(|| self.behind_guard(group, "it")).flatten());
         let meanwhile = |kind| self.condition(TimeUse::Within(kind), &nodes, &places_of(group));
         match first.kind {
             CauseKind::Lost(loss) => self.loss(loss, group, &nodes),
@@ -199,7 +218,9 @@ impl<'a> Account<'_, 'a> {
             CauseKind::RefusedAtEntry => match self.saturation(&nodes, &places_of(group)) {
                 Some(saturation) => format!("{were} turned away by {who}{saturation}"),
                 // `max_concurrent` is a bulkhead too.
-                None if guard == "bulkhead" => format!("{were} turned away by {who}, which was full.{}", behind()),
+                None if guard == "bulkhead" => {
+                    format!("{were} turned away by {who}, {} full.{}", which_was(&nodes), behind())
+                }
                 None => format!("{were} turned away at the entry of {who}, by its {guard}.{}", behind()),
             },
             CauseKind::RefusedByGuard => format!("{were} refused by the {guard} of {who}.{}", behind()),
@@ -251,7 +272,7 @@ impl<'a> Account<'_, 'a> {
 
     fn loss(&self, loss: CallLoss, group: &[Cause<'a>], nodes: &[NodeId]) -> String {
         let (who, were) = (self.explainer.who(nodes), if group.len() == 1 { "was" } else { "were" });
-        let which = if nodes.len() == 1 || nodes.len() > 3 { "which was" } else { "which were" };
+        let which = which_was(nodes);
         let faults = self.faults_named_by(group);
         let fault = with_fault(&faults, |fault| format!(": {fault}"));
         let by = |setting: &str| named(&faults).unwrap_or_else(|| format!("the network's `{setting}`"));
@@ -377,6 +398,18 @@ impl<'a> Account<'_, 'a> {
         if let Some(saturation) = is_line.then(|| self.saturation(nodes, places)).flatten() {
             return saturation;
         }
+        let (active, there) = self.prolonging(used, nodes, places);
+        let was = if active.len() == 1 { "was" } else { "were" };
+        with_fault(&active, |fault| format!(", while {fault} {was} active {there}")) + "."
+    }
+
+    /// The faults that were active during a use of time and can make it longer, and where they were.
+    fn prolonging(
+        &self,
+        used: TimeUse,
+        nodes: &[NodeId],
+        places: &[Whereabouts],
+    ) -> (Vec<&'a FaultReport>, &'static str) {
         let explainer = self.explainer;
         let is_wanted = |fault: &FaultReport, harm| prolongs(used, fault, harm);
         let at_services = |services: &[usize]| {
@@ -385,15 +418,13 @@ impl<'a> Account<'_, 'a> {
             self.active_at_any(&replicas, &intervals, is_wanted)
         };
         // A replica waits for its peers, and a queue for its workers.
-        let (active, there) = match (used, nodes.first().and_then(|&node| explainer.service(node))) {
+        match (used, nodes.first().and_then(|&node| explainer.service(node))) {
             (TimeUse::Within(SpanKind::Serve), Some(service)) => (at_services(&[service]), "at that service"),
             (TimeUse::Within(SpanKind::Queued), Some(queue)) => {
                 (at_services(explainer.scenario.routes.workers(queue)), "at its workers")
             }
             _ => (active_at(explainer.faults, places, is_wanted), "there"),
-        };
-        let was = if active.len() == 1 { "was" } else { "were" };
-        with_fault(&active, |fault| format!(", while {fault} {was} active {there}")) + "."
+        }
     }
 
     fn saturation(&self, nodes: &[NodeId], places: &[Whereabouts]) -> Option<String> {
@@ -401,7 +432,7 @@ impl<'a> Account<'_, 'a> {
     }
 
     /// Why a guard refused or delayed a group of requests: the failures that it had seen, or what those did that it had admitted.
-    fn behind_guard(&self, group: &[Cause<'a>]) -> Option<Explanation> {
+    fn behind_guard(&self, group: &[Cause<'a>], admitter: &str) -> Option<Explanation> {
         let (explainer, spans) = (self.explainer, self.explainer.trees.all());
         let (first, last) =
             group.iter().fold((Time::MAX, Time::ZERO), |(from, to), it| (from.min(it.to), to.max(it.to)));
@@ -415,10 +446,17 @@ impl<'a> Account<'_, 'a> {
         match group[0].name {
             Some("rate_limit") => None,
             Some("circuit_breaker") => {
-                let calls = explainer.opening_calls(group);
-                of_failures(&calls, "that failed as it opened").or_else(|| {
-                    self.largest_use(&calls, group, "The calls that ended as it opened were answered, and")
-                })
+                let (failed, answered): (Vec<_>, Vec<_>) =
+                    explainer.opening_calls(group).into_iter().partition(|&call| explainer.is_failure_to_guard(call));
+                if failed.len() < answered.len() {
+                    return self.largest_use(
+                        &answered,
+                        group,
+                        "The calls that ended as it opened were answered, and",
+                    );
+                }
+                let causes = failed.iter().map(|&call| explainer.cause_of(call, group[0].request)).collect();
+                self.of_failures(causes, FailureSubject::Refusals(group.len()))
             }
             Some("throttle" | "outlier_detection") => {
                 let is_recent = |&call: &usize| spans[call].end <= last && first.since(spans[call].end) <= RECENT;
@@ -426,7 +464,7 @@ impl<'a> Account<'_, 'a> {
             }
             _ => {
                 let calls: Vec<_> = admitted().filter(|&call| spans[call].end >= first).collect();
-                self.largest_use(&calls, group, "The requests that it had admitted")
+                self.largest_use(&calls, group, &format!("The requests that {admitter} had admitted"))
             }
         }
     }
@@ -444,7 +482,7 @@ impl<'a> Account<'_, 'a> {
         let (nodes, used) = (largest.nodes(), largest.used);
         let (place, condition) =
             (explainer.use_in_words(used, &nodes, largest.guard), self.condition(used, &nodes, &places));
-        let kind = self.kind_of_use(used, *nodes.first()?, largest.guard);
+        let kind = self.kind_of_use(used, largest.guard, &nodes, &places);
         Some((kind, format!("{subject} spent {percent}% of their time {place}{condition}")))
     }
 
@@ -469,17 +507,23 @@ impl<'a> Account<'_, 'a> {
         let places: Vec<_> = long.map(|it| (it.node, (it.from, it.to))).collect();
         let condition = self.condition(used, &nodes, &places);
         let behind = match used {
-            TimeUse::LostCall | TimeUse::Within(SpanKind::Backoff) => self.failures_before(late, used),
+            TimeUse::LostCall | TimeUse::Within(SpanKind::Backoff | SpanKind::Queued) => {
+                self.failures_before(late, used)
+            }
             TimeUse::Within(SpanKind::GuardWait | SpanKind::EntryWait) => {
                 let wait = |it: &PathSegment| {
                     let span = &explainer.trees.all()[it.span];
                     explainer.cause_at(CauseKind::Slow(used), span.node, span, &late[0].0.request)
                 };
-                self.behind_guard(&largest.segments.iter().map(wait).collect::<Vec<_>>())
+                let admitter = match largest.guard {
+                    Some(guard) => format!("the {}", guard.replace('_', " ")),
+                    None => explainer.who(&nodes),
+                };
+                self.behind_guard(&largest.segments.iter().map(wait).collect::<Vec<_>>(), &admitter)
             }
             _ => None,
         };
-        let kind = self.kind_of_use(used, *nodes.first()?, largest.guard) + &kind_behind(behind.as_ref());
+        let kind = self.kind_of_use(used, largest.guard, &nodes, &places) + &kind_behind(behind.as_ref());
         let is_explained_behind =
             matches!(used, TimeUse::LostCall | TimeUse::Within(SpanKind::Backoff | SpanKind::GuardWait));
         let detail = match is_explained_behind || condition == "." {
@@ -492,7 +536,7 @@ impl<'a> Account<'_, 'a> {
         Some((kind, format!("{took}: {words}.{detail}")))
     }
 
-    /// The account of the calls that were lost, or after which callers backed off, on the critical paths of these operations.
+    /// The account of the calls that were lost, or after which callers backed off or messages came back, on the critical paths of these operations.
     fn failures_before(&self, operations: &[(&'a Operation, usize)], used: TimeUse) -> Option<Explanation> {
         let (explainer, mut causes) = (self.explainer, Vec::new());
         for &(operation, root) in operations {
@@ -500,13 +544,12 @@ impl<'a> Account<'_, 'a> {
             let failed = segments.filter_map(|segment| explainer.failure_behind(&segment));
             causes.extend(failed.map(|span| explainer.cause_of(span, &operation.request)));
         }
-        self.of_failures(
-            causes,
-            FailureSubject::Behind(
-                "call",
-                if used == TimeUse::LostCall { "without a reply" } else { "before a backoff" },
-            ),
-        )
+        let which = match used {
+            TimeUse::LostCall => "without a reply",
+            TimeUse::Within(SpanKind::Queued) => "of workers that led to a redelivery",
+            _ => "before a backoff",
+        };
+        self.of_failures(causes, FailureSubject::Behind("call", which))
     }
 }
 

@@ -106,8 +106,10 @@ impl ServiceEvidence<'_> {
         queues.dedup();
         for queue in queues {
             let dead = usize::try_from(self.deliveries().counted(queue, DEAD_LETTERS)).unwrap_or(usize::MAX);
-            sentences
-                .extend((dead > 0).then(|| format!("{} has {}.", self.quoted(queue), counted(dead, "dead letter"))));
+            sentences.extend(
+                (dead > 0)
+                    .then(|| format!("{} has {} at the end.", self.quoted(queue), counted(dead, "dead letter"))),
+            );
         }
         sentences.extend(self.dead_letter(&write.request, "It"));
         sentences.extend(self.rejection(&way));
