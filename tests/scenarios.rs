@@ -168,9 +168,11 @@ systems/deep-health-checks refuted       availability availability:visitors    4
 systems/jackson-network  holds         -       -                        f7865f1046d31851
 systems/n-plus-one       refuted       latency latency                  3d673b57914433b8
 systems/n-plus-one-batched holds         -       -                        9e1331d832c21624
+systems/online-boutique  refuted       latency latency                  e319ac3afdf5bb86
 systems/scale-out        refuted       availability availability             ea803754e241f731
 systems/scale-up         holds         -       -                        4e04c18c8c8a8095
 systems/shallow-health-checks holds         -       -                        9e3ec62766a60103
+systems/social-network   refuted       availability availability:compose     7429656d1e780a16
 systems/store-utilisation holds         -       -                        ce9c70617cf7c154
 transactions/aborted-read refuted       safety  read_committed           63ff11b5264b040b
 transactions/half-a-transaction refuted       safety  isolation                01e253923c879db2

@@ -164,6 +164,8 @@ pub(crate) const SCENARIOS: &[Bundled] = bundled![
     "patterns/scale-too-late",
     "patterns/scale-swings",
     "patterns/scale-steady",
+    "systems/online-boutique",
+    "systems/social-network",
     "systems/deep-health-checks",
     "systems/shallow-health-checks",
     "systems/n-plus-one",

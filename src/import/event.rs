@@ -6,6 +6,10 @@ use super::edn::{Edn, EdnForm};
 use super::flaw::Flaw;
 use super::forms::{Forms, Syntax};
 
+/// The error for the export of a run with endpoints or side calls.
+pub(super) const PARTIAL: &str = "this history is from a run with endpoints or side calls, and lacks the writes that its services \
+    made; add the check to the scenario's \"hypothesis\" instead";
+
 /// What an event says of its operation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum EventStage {
@@ -114,6 +118,9 @@ impl ImportedEvent {
         let mut fields = EventFields::of(form)?;
         let at = fields.at;
         let Some(kind) = fields.take("type") else { return Err(fields.without_type()) };
+        if fields.take("partita-partial").is_some() {
+            return Err(Flaw::new(at, PARTIAL));
+        }
         let process = match fields.take("process").map(EdnForm::into_untagged) {
             None | Some(EdnForm { value: Edn::Nil, .. }) => Process::Unnamed,
             Some(EdnForm { value: Edn::Integer(number), .. }) if number >= 0 => {

@@ -40,6 +40,8 @@ struct OperationLine {
     degraded: bool,
     service: Option<String>,
     store: Option<String>,
+    #[serde(default)]
+    partial: bool,
 }
 
 /// One request of a transaction.
@@ -190,6 +192,9 @@ impl OperationLine {
     }
 
     fn outcome(&self, values: &mut ValueReader, request: &Request, nil: Nil) -> Result<Outcome, String> {
+        if self.partial {
+            return Err(super::event::PARTIAL.to_owned());
+        }
         let mut found = || match (request, &self.found) {
             (Request::Transaction(_), Some(Json::Array(found))) => {
                 Ok(Value::Answers(found.iter().map(|found| values.found(Some(found))).collect::<Result<_, _>>()?))

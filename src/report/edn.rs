@@ -27,7 +27,9 @@ pub fn history_edn(history: &History) -> String {
 pub fn history_edn_of(scenario: &Scenario, run: &Run) -> String {
     let stores: Vec<String> = scenario.stores_of_clients().into_iter().map(|(_, store)| store).collect();
     let are_several = stores.iter().any(|store| *store != stores[0]);
-    events(run.history(), &stores, |client, Key(key)| match stores.get(client as usize).filter(|_| are_several) {
+    let partial = if scenario.routes_by_request() { ", :partita-partial true" } else { "" };
+    let fields: Vec<_> = stores.iter().map(|store| format!(", :store {}{partial}", quoted(store))).collect();
+    events(run.history(), &fields, |client, Key(key)| match stores.get(client as usize).filter(|_| are_several) {
         Some(store) => quoted(&format!("{store}/{key}")),
         None => key.to_string(),
     })
@@ -40,8 +42,8 @@ pub fn imported_edn(imported: &Imported) -> String {
     imported.words.tell(&events(&imported.history, &[], name))
 }
 
-/// `stores` has the store of each client, where it is known, and `name_for` returns the name of a client's object.
-fn events(history: &History, stores: &[String], name_for: impl Fn(u32, Key) -> String) -> String {
+/// `fields` has the text of further fields for each client, if there are any, and `name_for` returns the name of a client's object.
+fn events(history: &History, fields: &[String], name_for: impl Fn(u32, Key) -> String) -> String {
     let is_transactional = history.operations.iter().any(|o| matches!(o.request, Request::Transaction(_)));
     let is_bank =
         history.operations.iter().any(|operation| transfer(&operation.request, &|_| String::new()).is_some());
@@ -91,12 +93,11 @@ fn events(history: &History, stores: &[String], name_for: impl Fn(u32, Key) -> S
         let process = operation.session;
         let reason = reason.map(|reason| format!(", :error {}", quoted(reason))).unwrap_or_default();
         let reason = if is_end && operation.is_degraded() { ", :error :degraded".to_owned() } else { reason };
-        let store =
-            stores.get(operation.client as usize).map(|it| format!(", :store {}", quoted(it))).unwrap_or_default();
+        let fields = fields.get(operation.client as usize).map_or("", String::as_str);
         // Writing into a text cannot fail.
         let _ = writeln!(
             text,
-            "{{:index {place}, :time {time}, :process {process}, :type :{stage}, :f :{function}, :value {value}{reason}{store}}}"
+            "{{:index {place}, :time {time}, :process {process}, :type :{stage}, :f :{function}, :value {value}{reason}{fields}}}"
         );
     }
     text

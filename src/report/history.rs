@@ -12,21 +12,21 @@ use super::values::integer;
 /// The lines of a history, each ended by a line feed.
 #[must_use]
 pub fn history_lines(history: &History) -> String {
-    lines(history, &[])
+    lines(history, &[], false)
 }
 
 /// The lines of a run's history, which name the service and the store of each operation.
 #[doc(hidden)]
 #[must_use]
 pub fn history_lines_of(scenario: &Scenario, run: &Run) -> String {
-    lines(run.history(), &scenario.stores_of_clients())
+    lines(run.history(), &scenario.stores_of_clients(), scenario.routes_by_request())
 }
 
 /// `stores` has the service and the store of each client, where they are known.
-fn lines(history: &History, stores: &[(&str, String)]) -> String {
+fn lines(history: &History, stores: &[(&str, String)], partial: bool) -> String {
     let line = |operation: &Operation| {
         let (service, store) = stores.get(operation.client as usize).map(|(it, store)| (*it, store.as_str())).unzip();
-        json!(HistoryLine { service, store, ..HistoryLine::new(history, operation) }).to_string() + "\n"
+        json!(HistoryLine { service, store, partial, ..HistoryLine::new(history, operation) }).to_string() + "\n"
     };
     history.operations.iter().map(line).collect()
 }
@@ -75,6 +75,9 @@ struct HistoryLine<'a> {
     /// The store that has the object.
     #[serde(skip_serializing_if = "Option::is_none")]
     store: Option<&'a str>,
+    /// Marks the history of a run with endpoints or side calls, whose objects the clients' operations do not describe.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    partial: bool,
 }
 
 impl HistoryLine<'_> {
@@ -123,6 +126,7 @@ impl HistoryLine<'_> {
             degraded: operation.is_degraded(),
             service: None,
             store: None,
+            partial: false,
         }
     }
 }

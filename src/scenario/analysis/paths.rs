@@ -158,7 +158,9 @@ impl Scenario {
     }
 
     /// Whether the file has side calls or endpoints, so that the calls between services alone do not tell where a request goes.
-    pub(crate) fn routes_by_request(&self) -> bool {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn routes_by_request(&self) -> bool {
         self.side_calls() != SideCalls::None || self.endpoint_names().next().is_some()
     }
 }
