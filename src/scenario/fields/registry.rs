@@ -327,7 +327,7 @@ impl<P: Protocol> Extended<P> {
 
 /// One of two protocols.
 pub(crate) enum EitherProtocol<P: Protocol, Q> {
-    One(Extended<P>),
+    One(Box<Extended<P>>),
     Other(Q),
 }
 

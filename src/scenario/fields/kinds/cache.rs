@@ -126,5 +126,5 @@ pub(super) fn cache(fields: &mut Fields<'_>) -> Option<EitherProtocol<Cache, Cac
     };
     let build = Arc::new(move |cache: &Cache, birth| cache.node_with_zone(birth, prefers_zone));
     let declaration = cache.declaration().preferring_zone(prefers_zone);
-    Some(EitherProtocol::One(Extended { protocol: cache, declaration, build }))
+    Some(EitherProtocol::One(Box::new(Extended { protocol: cache, declaration, build })))
 }
