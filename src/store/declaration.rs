@@ -261,7 +261,7 @@ impl Declaration {
     }
 
     /// Those without which it ends up with no replica to call.
-    pub fn probe_needs(&self) -> &[Dependency] {
+    pub fn probe_needs(&self) -> &[crate::OnwardCall] {
         self.health.as_ref().map_or(&[], |health| &health.needs)
     }
 

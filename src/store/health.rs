@@ -4,6 +4,7 @@
 
 use partita_kernel::Span;
 
+use crate::onward::OnwardCall;
 use crate::protocol::Dependency;
 
 /// The health checks of a service.
@@ -20,8 +21,10 @@ pub struct HealthChecks {
     pub lists_all_if_none: bool,
     /// The calls of all probes.
     pub calls: Vec<Dependency>,
+    /// The same, with their requests and endpoints.
+    pub reads: Vec<OnwardCall>,
     /// Those without which the service ends up with no replica to call.
-    pub needs: Vec<Dependency>,
+    pub needs: Vec<OnwardCall>,
 }
 
 /// When a probe is made, and how many results in a row count.

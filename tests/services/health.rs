@@ -190,6 +190,28 @@ fn a_service_cannot_do_without_what_its_probes_need() {
 }
 
 #[test]
+fn a_probe_follows_its_endpoint_and_writes_nothing() {
+    let through = |endpoint: &str| {
+        let mut services =
+            services(2, json!({ "readiness": probe(json!([{ "call": "mid", "endpoint": endpoint }])) }));
+        let branches =
+            json!({ "ping": [], "order": [{ "call": "db", "as": "write" }, { "call": "db", "as": "read" }] });
+        services["mid"] = json!({ "handler": { "replicas": 2, "steps": [{ "by_endpoint": branches }] } });
+        services
+    };
+    for (endpoint, fewest) in [("ping", 2), ("order", 0)] {
+        let (services, parts) = (through(endpoint), during("crash", "db-0"));
+        let run = traced(&services, &parts);
+        assert_eq!(health_figures(&run)[0], fewest);
+        assert!(run.exchanges.iter().all(|call| call.asked.0.is_read()));
+        let points = scenario(&Registry::standard(), &services, &parts).topology().single_points;
+        assert_eq!(points.iter().any(|point| point.name == "db-0"), fewest == 0);
+    }
+    let errors = errors(&through("pong"), &json!({})).concat();
+    assert!(errors.starts_with("\"mid\" has no branch for the endpoint \"pong\""), "{errors}");
+}
+
+#[test]
 fn settings_that_make_no_sense_are_errors() {
     let check = |health: Json, expected: &str| {
         let mut services = services(2, health);

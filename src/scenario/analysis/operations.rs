@@ -22,10 +22,22 @@ pub(crate) fn check_requests(scenario: &Scenario, places: &[&Place], problems: &
                 for visit in
                     scenario.visits(client.service, &sent, CallSelection::Possible, FollowedSettings::AtStart)
                 {
-                    check.branches(client, place, &visit);
+                    check.branches(&quoted(&client.name), place, &visit);
                     check.operation(client, place, &operation, &visit);
                 }
             }
+        }
+    }
+    for service in &scenario.services {
+        let who = format!("the probes of {}", quoted(&service.name));
+        for call in service.what.declaration().health().iter().flat_map(|health| &health.reads) {
+            let place = call.written_at.as_deref().and_then(|place| place.downcast_ref());
+            let (Some(callee), Some(place)) = (scenario.routes.place(&call.service), place) else { continue };
+            let visits = scenario.visits(callee, &call.asked, CallSelection::Possible, FollowedSettings::AtStart);
+            // A probe leaves out writes, and without an endpoint every `by_endpoint`.
+            let checked =
+                visits.iter().filter(|visit| visit.asked.request.is_read() && visit.asked.endpoint.is_some());
+            checked.for_each(|visit| check.branches(&who, place, visit));
         }
     }
     check.warnings
@@ -61,11 +73,10 @@ impl RequestCheck<'_> {
     }
 
     /// Finds the `by_endpoint` steps that lack a branch for a request.
-    fn branches(&mut self, client: &ClientSpec, place: &Place, Visit { service, asked, .. }: &Visit) {
+    fn branches(&mut self, who: &str, place: &Place, Visit { service, asked, .. }: &Visit) {
         let onward = self.scenario.services[*service].what.onward(asked, CallSelection::Possible);
         for (names, written_at) in &onward.missing_branches {
-            let (who, service, known) =
-                (quoted(&client.name), self.name(*service), listed(names.iter().map(String::as_str)));
+            let (service, known) = (self.name(*service), listed(names.iter().map(String::as_str)));
             let (says, help) = match asked.endpoint.map(|endpoint| quoted(self.scenario.endpoint_name(endpoint))) {
                 Some(name) => (
                     format!("{service} has no branch for the endpoint {name}, which requests of {who} bring here"),

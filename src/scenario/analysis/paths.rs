@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use partita_host::{EndpointId, Key, Request};
+use partita_host::{EndpointId, Request};
 use partita_load::{Inserts, OperationKind, Workload};
 use partita_store::{CallSelection, Provenance, RoutedRequest, SideCalls};
 
@@ -110,8 +110,11 @@ impl Scenario {
                     .map(|service| Visit { service, ..visit.clone() }),
             );
             if selection == CallSelection::NeededAtFirst {
-                let asked = RoutedRequest { request: Request::Read { key: Key::PROBE }, endpoint: None };
-                let probed = |service| Visit { service, asked: asked.clone(), generated_by: None };
+                let probed = |(service, asked): (_, &RoutedRequest)| Visit {
+                    service,
+                    asked: asked.clone(),
+                    generated_by: None,
+                };
                 next.extend(self.needed_by_probes(visit.service).map(probed));
             }
             visits.extend(next.into_iter().filter(|visit| seen.insert(id(visit))));

@@ -2,16 +2,17 @@
 
 use std::collections::BTreeMap;
 
-use partita_host::{Key, NodeId, NodeSet, Request};
+use partita_host::{NodeId, NodeSet};
+use partita_store::RoutedRequest;
 
 use crate::fields::model::Scenario;
 use crate::judging::reach::Connections;
 
 impl Scenario {
-    /// The services without which the probes of a service take all its replicas out.
-    pub(super) fn needed_by_probes(&self, service: usize) -> impl Iterator<Item = usize> {
+    /// The services without which the probes of a service take all its replicas out, each with the request that it gets.
+    pub(super) fn needed_by_probes(&self, service: usize) -> impl Iterator<Item = (usize, &RoutedRequest)> {
         let needs = self.services[service].what.declaration().probe_needs().iter();
-        needs.filter_map(|needed| self.routes.place(&needed.service))
+        needs.filter_map(|needed| Some((self.routes.place(&needed.service)?, &needed.asked)))
     }
 
     /// The nodes that are left of the `live` ones, once probes have taken out the replicas that miss a dependency.
@@ -23,10 +24,8 @@ impl Scenario {
                 let Some(&replica) = replicas[*service].iter().find(|&&node| live.contains(node)) else {
                     return false;
                 };
-                let read =
-                    partita_store::RoutedRequest { request: Request::Read { key: Key::PROBE }, endpoint: None };
                 self.needed_by_probes(*service)
-                    .any(|needed| !seen.serves((replica, needed), &read, &mut BTreeMap::new()))
+                    .any(|(needed, asked)| !seen.serves((replica, needed), asked, &mut BTreeMap::new()))
             };
             let Some(service) = (0..replicas.len()).find(fails) else { return live };
             replicas[service].iter().for_each(|&node| _ = live.remove(node));

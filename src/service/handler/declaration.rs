@@ -35,6 +35,12 @@ pub(super) fn declaration(handler: &HandlerSpec) -> Declaration {
             _ => declaration,
         };
     }
+    let probing = handler.health.iter().flat_map(|health| &health.steps).flat_map(|steps| StepSpec::flattened(steps));
+    for step in probing {
+        if let StepSpec::Call(call) = step {
+            declaration = declaration.with_endpoints(call.endpoint.iter().map(|endpoint| endpoint.name.clone()));
+        }
+    }
     if !steps.iter().any(|step| matches!(step, StepSpec::Work(_))) {
         declaration = declaration.without_computation();
     }

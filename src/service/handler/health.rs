@@ -4,7 +4,7 @@
 #![allow(missing_docs, reason = "hidden from users")]
 
 use partita_host::{Context, Key, Request};
-use partita_store::{HealthChecks, Protocol};
+use partita_store::{CallSelection, HealthChecks, Protocol, RoutedRequest};
 
 use super::node::{ActiveRequest, HandlerNode};
 use super::{HandlerSpec, StepSpec};
@@ -17,7 +17,7 @@ const PROBE_READ: Request = Request::Read { key: Key::PROBE };
 #[derive(Clone, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct HealthSpec {
-    /// Its `calls` and `needs` follow from the steps, and are empty here.
+    /// Its `calls`, `reads` and `needs` follow from the steps, and are empty here.
     pub checks: HealthChecks,
     /// The steps of the readiness probe, and of the liveness probe.
     pub steps: [Vec<StepSpec>; 2],
@@ -27,11 +27,14 @@ impl HealthSpec {
     /// The checks with the calls of their steps.
     pub(super) fn declared(&self) -> HealthChecks {
         let [readiness, liveness] = self.steps.clone().map(|steps| HandlerSpec { steps, ..HandlerSpec::default() });
-        let mut needs = liveness.needs_at_first(&PROBE_READ);
+        let asked = RoutedRequest { request: PROBE_READ, endpoint: None };
+        let selected = |probe: &HandlerSpec, selection| probe.onward(&asked, selection).calls;
+        let mut needs = selected(&liveness, CallSelection::NeededAtFirst);
         if !self.checks.lists_all_if_none {
-            needs.extend(readiness.needs_at_first(&PROBE_READ));
+            needs.extend(selected(&readiness, CallSelection::NeededAtFirst));
         }
-        HealthChecks { calls: [readiness.calls(), liveness.calls()].concat(), needs, ..self.checks.clone() }
+        let reads = [&readiness, &liveness].map(|probe| selected(probe, CallSelection::Possible)).concat();
+        HealthChecks { calls: [readiness.calls(), liveness.calls()].concat(), reads, needs, ..self.checks.clone() }
     }
 }
 

@@ -64,6 +64,7 @@ pub(super) fn health(fields: &mut Fields<'_>) -> Option<HealthSpec> {
         callers_learn_after: callers_learn_after?,
         lists_all_if_none: lists_all_if_none?,
         calls: Vec::new(),
+        reads: Vec::new(),
         needs: Vec::new(),
     };
     Some(HealthSpec { checks, steps: [ready_steps, live_steps].map(Option::unwrap_or_default) })
