@@ -311,8 +311,8 @@ fn mentions_of_kinds<'t>(text: &'t str, kinds: &[&str]) -> Vec<&'t str> {
 
 /// Where such a word has another meaning, or is part of an example.
 const NOT_ABOUT_KINDS: &[(&str, &str)] = &[
-    ("scenario/clients", "single"),
-    ("scenario/network", "queue"),
+    ("scenario/fields/clients", "single"),
+    ("scenario/fields/network", "queue"),
     ("scenario/fields/faults/links", "queue"),
     ("scenario/fields/expectations/standard", "queue"),
     ("scenario/fields/chaos/page", "majority_register"),
