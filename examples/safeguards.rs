@@ -61,7 +61,7 @@ impl Store {
     }
 }
 
-fn stores() -> [Store; 8] {
+fn stores() -> [Store; 9] {
     [
         Store {
             kind: "single",
@@ -118,6 +118,12 @@ fn stores() -> [Store; 8] {
             special: &[("durable", "queue-crashes")],
         },
         Store {
+            kind: "saga",
+            safeguards: OF_SAGAS.map(|(safeguard, ..)| safeguard).into(),
+            profiles: &["saga"],
+            special: &[],
+        },
+        Store {
             kind: "cache",
             safeguards: OF_CACHES.map(|(safeguard, ..)| safeguard).into(),
             profiles: &["cache", "cache-beside"],
@@ -148,6 +154,14 @@ const OF_CACHES: [(&str, &str, &str); 3] = [
     ("coalesce", "/services/cache/cache/coalesce", "false"),
     ("leases", "/services/cache/cache/leases", "false"),
     ("leases beside", "/services/cache/cache/leases", "false"),
+];
+
+/// The same of a saga.
+const OF_SAGAS: [(&str, &str, &str); 4] = [
+    ("undo", "/services/clerks/handler/steps/0", r#"{ "call": "stock", "guards": [{ "timeout": "300ms" }] }"#),
+    ("pivot", "/services/clerks/handler/steps/4/undo/pivot", "false"),
+    ("tombstones", "/services/shipping/single/without", "[\"tombstones\"]"),
+    ("redelivery", "/services/clerks/handler/from/acknowledge", "\"before\""),
 ];
 
 type Outcome<T> = Result<T, Box<dyn Error>>;
@@ -196,9 +210,13 @@ fn scenario(profile: &str, kind: &str, without: Option<&str>) -> Outcome<Scenari
             remove_guard(&mut file, guard);
             Document::from_value(&*name, &file).map_err(|problems| problems.to_string())?
         }
-        ("queue" | "cache", Some(safeguard)) => {
-            let setting =
-                SETTINGS.iter().chain(&OF_CACHES).find(|(name, ..)| *name == safeguard).ok_or("no such setting")?;
+        ("queue" | "cache" | "saga", Some(safeguard)) => {
+            let setting = SETTINGS
+                .iter()
+                .chain(&OF_CACHES)
+                .chain(&OF_SAGAS)
+                .find(|(name, ..)| *name == safeguard)
+                .ok_or("no such setting")?;
             document.set(setting.1, setting.2)?
         }
         (_, Some(safeguard)) => {

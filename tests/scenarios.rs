@@ -162,6 +162,10 @@ schedules/late-store     holds         -       -                        cbebe791
 soak/quorum              holds         -       -                        48edaf91eac32331
 soak/raft                holds         -       -                        6bc0aadf0d960a07
 soak/transactional       holds         -       -                        6bb7503de67b0877
+systems/charge-refunded  holds         -       -                        b665570f35a4d4a3
+systems/charge-without-shipment refuted       safety  agree                    6499488e3a698734
+systems/compensation-overtakes refuted       safety  agree                    e487a7478dc456e1
+systems/compensation-remembered holds         -       -                        20186ee990bb8127
 systems/connections-budgeted holds         -       -                        01cd674798ccf520
 systems/connections-exhausted refuted       availability availability             821229d2ef4e50c4
 systems/deep-health-checks refuted       availability availability:visitors    4163dbc9307d743f

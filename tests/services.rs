@@ -21,6 +21,7 @@ mod own_kinds;
 mod queueing;
 mod queues;
 mod request_trees;
+mod sagas;
 mod scaling;
 mod side_calls;
 mod strategies;

@@ -222,11 +222,12 @@ impl Setback {
             NotDone::Unavailable => (Reason::Unavailable, None),
             NotDone::Overloaded => (Reason::Overloaded, None),
             NotDone::Unsupported => (Reason::Unsupported, None),
+            NotDone::Compensated => (Reason::Compensated, None),
             NotDone::Failed => (Reason::FailedBehind, None),
             #[cfg(not(clippy))]
             _ => unreachable!("clippy checks that each variant has an arm"),
         };
-        let is_local = *why != NotDone::Unsupported;
+        let is_local = !matches!(why, NotDone::Unsupported | NotDone::Compensated);
         Self { reason: reason.to_string(), is_certain: true, is_local, redirect }
     }
 

@@ -22,6 +22,7 @@ pub enum Reason {
     NoTimeLeft,
     NotUnderstood,
     FailStep,
+    Compensated,
     UnknownEndpoint,
     DegradedWrite,
     ClientCrashed,
@@ -37,7 +38,7 @@ pub enum Reason {
     Other(String),
 }
 
-const FIXED: [(Reason, &str); 15] = [
+const FIXED: [(Reason, &str); 16] = [
     (Reason::Redirected, "redirected"),
     (Reason::NoReplicaServes, "no replica serves"),
     (Reason::NoReadyReplica, "no replica is ready"),
@@ -48,6 +49,7 @@ const FIXED: [(Reason, &str); 15] = [
     (Reason::FailedBehind, "a service behind it has failed"),
     (Reason::NoTimeLeft, "no time was left"),
     (Reason::NotUnderstood, "its version is not understood"),
+    (Reason::Compensated, "it was compensated"),
     (Reason::FailStep, "a step has failed"),
     (Reason::UnknownEndpoint, "its endpoint is unknown"),
     (Reason::DegradedWrite, "a degraded answer does not tell its effect"),

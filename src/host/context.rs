@@ -147,7 +147,7 @@ impl<'a, N: Node> Context<'a, N> {
     pub fn forward(&mut self, to: NodeId, request: &Request, timeout: Span) -> CallId {
         let timeout = self.time_left().map_or(timeout, |left| left.min(timeout));
         let terms = self.terms().for_call(0);
-        let call = self.call_on_terms(to, request.clone(), terms, timeout);
+        let call = self.call_on_terms(to, request.for_call(0), terms, timeout);
         self.attach_headers(call, self.headers());
         call
     }

@@ -359,9 +359,10 @@ impl Client {
         let Some(running) = self.sessions.get(&place).and_then(|session| session.running.as_ref()) else {
             return Headers::default();
         };
-        let named = |load| {
-            let variant = u64::from(load) << 1 | u64::from(running.is_preparing());
-            Headers::of_operation(Headers::operation_id(&self.name, running.planned.number), variant)
+        let named = |load: u32| {
+            // The probes of a later load reuse the numbers of operations.
+            let operation = Headers::operation_id(&self.name, running.planned.number) ^ u64::from(load) << 1;
+            Headers::of_operation(operation, running.is_preparing().into())
         };
         load.map_or_else(Headers::default, named).with_endpoint(running.planned.endpoint)
     }

@@ -19,6 +19,7 @@ pub use handler::{Aside, Deadlines, Handler, HandlerNode, HandlerStep, HandlerTi
 #[doc(hidden)]
 pub use handler::{
     CallStep, EndpointName, GeneratedKind, HandlerSpec, HealthSpec, HeartbeatSpec, KeyChoice, SideCall, StepSpec,
+    UndoSpec,
 };
 
 /// The place from which a replica calls a service; `None` if there is no such service.

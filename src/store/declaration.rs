@@ -45,7 +45,7 @@ pub struct Declaration {
 pub enum SideCalls {
     #[default]
     None,
-    /// They pass the request on unchanged.
+    /// They pass the request on unchanged, or compensate it.
     Unchanged,
     /// They generate requests, and writes only for a write.
     Generated,

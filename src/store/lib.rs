@@ -16,6 +16,7 @@ mod queue;
 mod quorum;
 mod raft;
 mod single;
+mod tombstones;
 mod transactional;
 
 pub use declaration::Declaration;

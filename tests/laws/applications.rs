@@ -1,4 +1,4 @@
-//! Side calls, `chance`, `fail` and endpoints in generated scenarios, and their laws.
+//! Side calls, `chance`, `fail`, sagas and endpoints in generated scenarios, and their laws.
 
 use partita::host::{Request, SpanKind};
 use partita::kernel::{Draw, SplitMix64};
@@ -32,12 +32,24 @@ pub fn add_to(file: &mut Json, case: u64) {
             handler["steps"] = json!([{ "by_endpoint": { "one": handler["steps"], "two": other } }]);
         }
     }
+    add_saga(file, &mut draws);
     for (_, client) in members(&mut file["clients"]).filter(|_| has_endpoints) {
         let Some(operations) = client.as_object_mut().and_then(|client| client.remove("operations")) else {
             continue;
         };
         client["endpoints"] = json!({ "one": operations, "two": operations });
     }
+}
+
+/// Lets a handler begin with a saga over two stores of its own, in half of the cases.
+fn add_saga(file: &mut Json, draws: &mut SplitMix64) {
+    let handlers = members(&mut file["services"]).filter_map(|(_, service)| service.get_mut("handler"));
+    let Some(handler) = handlers.last().filter(|_| draws.below(2) == 0) else { return };
+    let call =
+        |store, is_pivot| json!({ "call": store, "as": "append", "guards": [], "undo": { "pivot": is_pivot } });
+    let saga = [call("charges", false), call("parcels", draws.below(2) == 0)];
+    handler["steps"].as_array_mut().expect("steps").splice(0..0, saga);
+    (file["services"]["charges"], file["services"]["parcels"]) = (json!({ "single": {} }), json!({ "single": {} }));
 }
 
 /// Returns the steps with others before or after them.
@@ -97,7 +109,7 @@ fn a_request_that_is_not_done_has_changed_no_store() {
                 let call = &run.exchanges[call.number() as usize];
                 let service = run.homes[call.callee.0 as usize].service.as_ref().expect("a replica");
                 let is_store = STORES.iter().any(|kind| file["services"][service].get(kind).is_some());
-                let is_write = matches!(call.asked.0, Request::Write { .. });
+                let is_write = matches!(call.asked.0, Request::Write { .. } | Request::Append { .. });
                 assert!(!(is_store && is_write && call.answered.is_some()), "{operation:?}\n{call:?}");
             }
         }

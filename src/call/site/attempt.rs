@@ -60,7 +60,7 @@ impl CallSite {
         let has_failed = match &outcome {
             // A follower that names its leader is healthy.
             Conclusion::Failed(..) => Some(redirect.flatten().is_none()),
-            Conclusion::Unsupported => None,
+            Conclusion::Declined(_) => None,
             _ => Some(false),
         };
         self.balancer.end(replica, has_failed, since, now);
@@ -111,7 +111,8 @@ fn conclusion(result: Result<&Reply, CallError>) -> (Conclusion, bool) {
         Ok(Reply::No(value)) => Conclusion::No(value.clone()),
         Ok(Reply::Message(_)) => Conclusion::Ok(Value::Nil),
         Ok(Reply::Degraded(value)) => Conclusion::Degraded(value.clone()),
-        Ok(Reply::NotDone(NotDone::Unsupported)) => Conclusion::Unsupported,
+        Ok(Reply::NotDone(NotDone::Unsupported)) => Conclusion::Declined(Reason::Unsupported),
+        Ok(Reply::NotDone(NotDone::Compensated)) => Conclusion::Declined(Reason::Compensated),
         Ok(Reply::NotDone(NotDone::Overloaded)) => failed(FailureKind::Overloaded, Reason::Overloaded),
         Ok(Reply::NotDone(_)) => failed(FailureKind::Unavailable, Reason::FailedBehind),
         Ok(Reply::Unknown(reason)) => failed(FailureKind::Lost, Reason::Other(reason.clone())),

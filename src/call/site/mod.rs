@@ -377,7 +377,7 @@ impl CallSite {
                 let failure =
                     if let Conclusion::Failed(kind, reason) = &outcome { Some((kind, reason)) } else { None };
                 let Some((kind, reason)) = failure.filter(|(kind, _)| !repeater.is_fatal(**kind)) else {
-                    if failure.is_none() && !matches!(outcome, Conclusion::Unsupported) {
+                    if failure.is_none() && !matches!(outcome, Conclusion::Declined(_)) {
                         repeater.answered(now.since(since));
                     }
                     tally.failed += u64::from(outcome.feedback().has_failed());
@@ -553,7 +553,7 @@ impl CallSite {
         let done = match outcome {
             Conclusion::Ok(value) | Conclusion::Degraded(value) => Done::Ok(value),
             Conclusion::No(value) => Done::No(value),
-            Conclusion::Unsupported => failed(Reason::Unsupported),
+            Conclusion::Declined(reason) => failed(reason),
             Conclusion::Failed(_, reason) => failed(reason),
         };
         self.directives.push_back(Directive::Finish { call: number, done, is_degraded });

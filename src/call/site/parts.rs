@@ -117,7 +117,8 @@ pub(super) enum Conclusion {
     Ok(Value),
     No(Value),
     Degraded(Value),
-    Unsupported,
+    /// No replica will ever do it, and the service is healthy.
+    Declined(Reason),
     Failed(FailureKind, Reason),
 }
 
@@ -157,7 +158,7 @@ impl Conclusion {
     pub(super) const fn feedback(&self) -> Feedback {
         match self {
             Self::Ok(_) | Self::Degraded(_) => Feedback::Success,
-            Self::No(_) | Self::Unsupported => Feedback::Nothing,
+            Self::No(_) | Self::Declined(_) => Feedback::Nothing,
             Self::Failed(kind, _) => Feedback::Failure(*kind),
         }
     }

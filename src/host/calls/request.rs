@@ -147,6 +147,16 @@ pub enum Request {
         /// Whether it is a liveness probe, and not a readiness probe.
         is_liveness: bool,
     },
+    /// Compensate an append, an insertion or an addition, whether or not it has arrived. From then on the store refuses that write with
+    /// [`NotDone::Compensated`].
+    Undo {
+        /// The write.
+        write: Box<Request>,
+        /// Its idempotency key.
+        of: crate::IdempotencyKey,
+        /// Whether a write that was applied stays. The answer is then [`Reply::No`].
+        unless_applied: bool,
+    },
 }
 
 /// The answer to a [`Request`]. It says whether the request took effect, certainly did not, or may have.
@@ -201,6 +211,8 @@ pub enum NotDone {
     Unsupported,
     /// A service that this one depends on has failed; another replica would do no better.
     Failed,
+    /// The write was cancelled by a [`Request::Undo`].
+    Compensated,
 }
 
 impl Request {
@@ -225,6 +237,7 @@ impl Request {
             Self::Probe { .. } => "probe",
             Self::Fill { .. } => "fill",
             Self::Forget { .. } => "forget",
+            Self::Undo { .. } => "undo",
             Self::Custom { name, .. } => name,
         }
     }
@@ -245,6 +258,7 @@ impl Request {
             | Self::Release { key, .. }
             | Self::Fill { key, .. }
             | Self::Forget { key } => Some(*key),
+            Self::Undo { write, .. } => Self::key(write),
             Self::Transaction(_)
             | Self::Take
             | Self::Acknowledge { .. }
@@ -259,6 +273,18 @@ impl Request {
     #[must_use]
     pub const fn is_of_worker(&self) -> bool {
         matches!(self, Self::Take | Self::Acknowledge { .. } | Self::Extend { .. })
+    }
+
+    /// Returns the request for a call whose terms are [`Terms::for_call`](crate::Terms::for_call) of this place. It is the same request,
+    /// except that a [`Request::Undo`] names the key that its write had in that call.
+    #[must_use]
+    pub fn for_call(&self, place: u64) -> Self {
+        let mut request = self.clone();
+        if let Self::Undo { of, .. } = &mut request {
+            let terms = crate::Terms { idempotency: Some(*of), ..crate::Terms::NONE };
+            *of = terms.for_call(place).idempotency.unwrap_or(*of);
+        }
+        request
     }
 
     /// Whether it changes nothing, so that a retry is safe.
@@ -369,6 +395,8 @@ impl fmt::Display for Request {
             Self::Fill { key, value: Some(value), .. } => write!(f, "fill {key} = {value}"),
             Self::Fill { key, value: None, .. } => write!(f, "give up filling {key}"),
             Self::Forget { key } => write!(f, "forget {key}"),
+            Self::Undo { write, unless_applied: false, .. } => write!(f, "undo {write}"),
+            Self::Undo { write, unless_applied: true, .. } => write!(f, "cancel {write}"),
             Self::Custom { name, body } if body.is_empty() => f.write_str(name),
             Self::Custom { name, body } => write!(f, "{name} {body}"),
         }

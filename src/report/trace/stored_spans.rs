@@ -119,6 +119,7 @@ fn outcome(span: &RequestSpan, guard: &str) -> String {
         SpanOutcome::Unavailable => "unavailable",
         SpanOutcome::Unsupported => "unsupported",
         SpanOutcome::NotUnderstood => "not understood",
+        SpanOutcome::Compensated => "compensated",
         SpanOutcome::UnknownEndpoint => "unknown endpoint",
         SpanOutcome::Failed | SpanOutcome::FailedOnPurpose => "failed",
         SpanOutcome::Unknown => "unknown",

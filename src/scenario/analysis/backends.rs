@@ -62,7 +62,8 @@ impl Scenario {
         let is_polled = keeps_messages(&*self.services[service].what);
         move |request| {
             let stores = if request.is_read() { &answering } else { &stores };
-            (!is_polled || self.services[service].what.is_about_objects(request))
+            !matches!(request, Request::Undo { .. })
+                && (!is_polled || self.services[service].what.is_about_objects(request))
                 && stores.iter().any(|&store| self.services[store].what.is_about_objects(request))
         }
     }

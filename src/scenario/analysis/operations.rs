@@ -2,10 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use partita_host::Request;
 use partita_load::OperationKind;
 use partita_store::{CallSelection, Provenance, RoutedRequest};
 
 use crate::analysis::paths::{FollowedSettings, Visit};
+use crate::fields::expectations::JudgedBy;
 use crate::fields::model::{ClientSpec, Scenario};
 use crate::reader::problem::{Place, Problem, Problems, listed, quoted};
 
@@ -41,6 +43,27 @@ pub(crate) fn check_requests(scenario: &Scenario, places: &[&Place], problems: &
         }
     }
     check.warnings
+}
+
+/// Finds comparisons of services that are no stores, and `agree` for stores that get only writes of registers or counters.
+pub(crate) fn check_comparisons(scenario: &Scenario, problems: &mut Problems) {
+    for clause in scenario.hypothesis.clauses() {
+        let JudgedBy::Stores(comparison) = &clause.what.judged_by else { continue };
+        let visits = scenario.possible_visits();
+        for name in &comparison.stores {
+            let Some(store) = scenario.routes.place(&name.value) else { continue };
+            let requests = || visits.iter().filter(|visit| visit.service == store).map(|visit| &visit.asked.request);
+            let gets_elements = requests().any(|it| matches!(it, Request::Append { .. } | Request::Insert { .. }));
+            let who = quoted(&name.value);
+            if !scenario.routes.is_store(store) {
+                let says = format!("\"{}\" compares stores, but {who} is not one", clause.what.name);
+                problems.add(Problem::new(&name.place, says).help("name the store behind it"));
+            } else if comparison.is_by_operation && !gets_elements && requests().any(|it| !it.is_read()) {
+                let says = format!("\"agree\" is for logs and sets, but {who} gets no `append` and no `insert`");
+                problems.add(Problem::new(&name.place, says).help("`same_values` compares registers and counters"));
+            }
+        }
+    }
 }
 
 fn cache_without_service(scenario: &Scenario, client: &ClientSpec, place: &Place) -> Problem {
@@ -95,6 +118,27 @@ impl RequestCheck<'_> {
     /// a client asks for it have always been valid.
     fn operation(&mut self, client: &ClientSpec, place: &Place, operation: &RoutedRequest, visit: &Visit) {
         let (what, request) = (&self.scenario.services[visit.service].what, &visit.asked.request);
+        if let (Request::Undo { write, .. }, Some((_, written_at))) = (request, &visit.generated_by) {
+            let (kind, service) = (write.kind(), self.name(visit.service));
+            let (says, help) = match **write {
+                Request::Append { .. } | Request::Insert { .. } | Request::Add { .. }
+                    if what.understands(request) =>
+                {
+                    return;
+                }
+                Request::Append { .. } | Request::Insert { .. } | Request::Add { .. } => (
+                    format!("{service} cannot undo `{kind}` requests"),
+                    "call a store that has this operation and compensations, without a queue on the way",
+                ),
+                _ => (
+                    format!(
+                        "`undo` exists for logs, sets and counters, but this call sends `{kind}` requests to {service}"
+                    ),
+                    "let the client append, insert or add, or set \"as\" on the call",
+                ),
+            };
+            return self.error(Problem::new(place_of(written_at, place), says).help(help));
+        }
         if what.understands(request) || OperationKind::ALL.iter().all(|kind| kind.name() != request.kind()) {
             return;
         }

@@ -74,7 +74,7 @@ impl Scenario {
         let id = |visit: &Visit| {
             let (RoutedRequest { request, endpoint }, origin) =
                 (&visit.asked, visit.generated_by.as_ref().map(|it| it.0));
-            (visit.service, request.kind().to_owned(), *endpoint, origin)
+            (visit.service, request.to_string(), *endpoint, origin)
         };
         let (mut seen, mut done) = (BTreeSet::from([id(&visits[0])]), 0);
         while let Some(visit) = visits.get(done).cloned() {

@@ -11,7 +11,7 @@ use partita_load::Workload;
 
 use crate::analysis::flow::Flow;
 use crate::analysis::holders::holders;
-use crate::analysis::operations::check_requests;
+use crate::analysis::operations::{check_comparisons, check_requests};
 use crate::analysis::routes::Routes;
 use crate::analysis::warnings;
 use crate::fields::clients::WrittenClient;
@@ -179,6 +179,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         let places: Vec<_> = written_clients.iter().map(|(name, _)| &name.place).collect();
         check_requests(&scenario, &places, problems).into_iter().for_each(|warning| scenario.warnings.add(warning));
         scenario.hypothesis.check_endpoints(&scenario.endpoint_names().collect::<Vec<_>>(), problems);
+        check_comparisons(&scenario, problems);
         scenario.object_scopes = scenario.find_object_scopes();
         warnings::large_load(&mut scenario, written_clients.iter().map(|(name, _)| name));
     }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use partita_check::{Expectation, Phase};
 use partita_kernel::Span;
 
-use crate::fields::expectations::{Descriptor, Needs, PerEndpoint, Scope, described, in_role, standard};
+use crate::fields::expectations::{Descriptor, JudgedBy, Needs, PerEndpoint, Scope, described, in_role, standard};
 use crate::reader::input::{
     Fields, Kind, Shape, Spanned, duration, either, kind, list, name, named, object, untagged,
 };
@@ -76,7 +76,7 @@ impl Hypothesis {
             match (endpoint, what.per_endpoint) {
                 (Some(endpoint), PerEndpoint::Never) => {
                     let says = format!("\"{}\" cannot be judged for one endpoint", what.name);
-                    let help = "`availability`, `latency`, `degraded` and `figure` can";
+                    let help = "`availability`, `latency`, `degraded`, `figure` and `agree` can";
                     problems.add(Problem::new(&endpoint.place, says).help(help));
                 }
                 (Some(endpoint), PerEndpoint::OfClient) if !is_of_client => {
@@ -118,6 +118,12 @@ impl Hypothesis {
                 self.subjects.push((subject, endpoint));
             }
             WrittenExpectation::Described(what) => {
+                let own = if let JudgedBy::Stores(comparison) = &what.judged_by {
+                    comparison.endpoint.clone()
+                } else {
+                    None
+                };
+                let endpoint = own.or(endpoint);
                 let place = self.expectations.len() + self.others.len();
                 self.others.push((place, Clause { phase, subject, endpoint, what }));
             }

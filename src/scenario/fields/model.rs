@@ -278,7 +278,8 @@ impl Scenario {
 pub(crate) fn later_load(
     scenario: &Scenario,
     number: u32,
-    (clients, endpoints): (Vec<(NodeId, ClientSettings)>, Vec<(NodeId, BTreeMap<u64, EndpointId>)>),
+    clients: Vec<(NodeId, ClientSettings)>,
+    endpoints: Vec<(NodeId, BTreeMap<u64, EndpointId>)>,
     seed: u64,
     simulation: &mut Simulation,
 ) -> Option<Load> {

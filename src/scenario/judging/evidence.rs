@@ -5,6 +5,7 @@ mod deliveries;
 mod parts;
 mod reasons;
 mod stores;
+mod undos;
 
 use std::borrow::Cow;
 use std::cell::OnceCell;
@@ -23,6 +24,8 @@ use crate::explaining::clock_order;
 use crate::fields::model::Scenario;
 use crate::judging::hops;
 use deliveries::Deliveries;
+use undos::UndoneWrites;
+pub(crate) use undos::element_of;
 
 /// What the clients of one service saw, and what its live replicas hold at the end.
 pub(crate) struct ServiceEvidence<'a> {
@@ -73,12 +76,17 @@ impl<'a> ServiceEvidence<'a> {
                 is_about_objects(request) && scope.contains(headers.endpoint(), request)
             });
             calls.operations.retain(|operation| !operation.is_degraded());
-            calls.append(hops::bypassing_writes(scenario, (service, scope), simulation));
+            let undone = UndoneWrites::at(scenario, simulation, scope.stores.iter().copied());
+            let mut calls = UndoneWrites::at(scenario, simulation, [service]).withdraw(calls);
+            calls.append(undone.withdraw(hops::bypassing_writes(scenario, (service, scope), simulation)));
             let places = places(scenario, recording, (service, scope));
-            if places.len() == whole.operations.len() && calls.operations.is_empty() {
+            if places.len() == whole.operations.len() && calls.operations.is_empty() && undone.is_empty() {
                 return OwnHistory { history: Cow::Borrowed(whole), places: None };
             }
-            let (history, places) = hops::with_calls(selected(whole, &places), &places, calls);
+            let (mut history, places) = hops::with_calls(selected(whole, &places), &places, calls);
+            if !undone.is_empty() {
+                undone.hide(&mut history);
+            }
             OwnHistory { history: Cow::Owned(history), places: Some(places) }
         })
     }

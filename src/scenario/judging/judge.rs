@@ -15,6 +15,7 @@ use crate::fields::chaos::{CHAOS, Chaos};
 use crate::fields::expectations::{BatchProgress, JudgedBy};
 use crate::fields::hypothesis::Clause;
 use crate::fields::model::Scenario;
+use crate::judging::agreement::FinalStates;
 use crate::judging::evidence::ServiceEvidence;
 use crate::judging::hops;
 use crate::judging::observe::ObservedRun;
@@ -50,6 +51,9 @@ pub(crate) fn judge(scenario: &Scenario, finished: &Finished<'_>) -> Vec<Check> 
                 checks.push(of_two(scenario, finished, (phase, it), subject, store.as_deref()));
             }
             JudgedBy::Callers(it) => checks.push(of_callers(scenario, finished, it, &clause)),
+            JudgedBy::Stores(comparison) => {
+                checks.push(FinalStates::new(scenario, simulation, comparison).check(&clause, recording, windows));
+            }
             JudgedBy::Observations(judge) => checks.push(observed.check(&clause, &**judge)),
         }
     }

@@ -1,5 +1,6 @@
 //! The checks of a finished run, and the evidence for them.
 
+pub(crate) mod agreement;
 pub(crate) mod evidence;
 pub(crate) mod hops;
 pub(crate) mod judge;

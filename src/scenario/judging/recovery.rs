@@ -80,7 +80,7 @@ impl Probing {
             let workload = Workload::Scripted(planned.collect());
             clients.push((node, ClientSettings { policy, timeout: within, stop: deadline, workload, ..settings }));
         }
-        let load = later_load(scenario, 1, (clients, endpoints), seed, simulation)?;
+        let load = later_load(scenario, 1, clients, endpoints, seed, simulation)?;
         Some(Self { load, healed, total, deadline })
     }
 

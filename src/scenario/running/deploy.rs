@@ -93,7 +93,8 @@ impl Scenario {
 
     /// Whether an expectation judges objects behind services. The explanation of its refutation follows the calls.
     fn judges_objects_behind_calls(&self) -> bool {
-        let is_of_objects = |clause: &Clause| matches!(clause.what.judged_by, JudgedBy::EachService(_));
+        let is_of_objects =
+            |clause: &Clause| matches!(clause.what.judged_by, JudgedBy::EachService(_) | JudgedBy::Stores(_));
         self.has_calls_between_services() && self.hypothesis.clauses().iter().any(is_of_objects)
     }
 

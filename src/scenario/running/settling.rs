@@ -150,7 +150,7 @@ impl Settling {
         simulation: &mut Simulation,
     ) -> bool {
         let total = clients.iter().map(|(_, settings)| scripted(&settings.workload)).sum();
-        let Some(load) = later_load(scenario, number, (clients, Vec::new()), seed, simulation) else { return false };
+        let Some(load) = later_load(scenario, number, clients, Vec::new(), seed, simulation) else { return false };
         let deadline = start_of_reads(scenario, simulation) + scenario.longest_timeout().times(2 * total as u64);
         self.reads = Some(FinalReads { load, total, is_over: false, deadline });
         total > 0

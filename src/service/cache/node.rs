@@ -201,7 +201,7 @@ impl CacheNode {
                     let Some(fetch) = self.calls.get(&call) else { continue };
                     let Forwarded { request, terms, version, trail, headers, owner } = &fetch.forwarded;
                     cx.resume(*owner);
-                    let id = cx.call_in_version(to, (request.clone(), *version), terms.for_call(0), timeout);
+                    let id = cx.call_in_version(to, (request.for_call(0), *version), terms.for_call(0), timeout);
                     cx.leave_trail(id, *trail);
                     cx.attach_headers(id, *headers);
                     self.asked.insert(id, ticket);

@@ -1,11 +1,12 @@
 //! The calls of a handler to other services, through their guards.
 
 use partita_call::{CallSite, Directive, Done, FailureKind, Reason};
-use partita_host::{CausalContext, Context, SpanId};
+use partita_host::{CausalContext, Context, Request, SpanId};
 use partita_kernel::{Span, Time};
 
 use super::super::{call_site, patience_without_deadline, refreshed};
 use super::node::{ActiveRequest, GUARDS, HandlerNode, HandlerTimer};
+use super::saga::can_be_undone;
 use super::side_call::{OutgoingRequest, outgoing};
 use super::strand::{Awaited, PartialAnswer};
 use super::{CallStep, Deadlines};
@@ -47,6 +48,13 @@ impl HandlerNode {
         let (request, terms) = strand.asks(job);
         let mut draws = cx.chance(GUARDS, terms.idempotency, site_number(place));
         let call = site.begin(request, patience, None, Time::from_nanos(now), &mut draws);
+        if self.program.calls[place].undo.is_some()
+            && can_be_undone(request)
+            && let Some(job) = self.jobs.get_mut(strand.job)
+        {
+            job.saga.has_begun = true;
+            job.saga.calls.push((place, strand.repetition()));
+        }
         strand.awaits = Some(Awaited::Call(place, call));
         self.calling[place].insert(call, number);
         self.follow(place, None, cx);
@@ -68,8 +76,10 @@ impl HandlerNode {
                     };
                     let step = &self.program.calls[place];
                     cx.resume(span_of(step, job));
-                    let OutgoingRequest { request, terms, headers } =
+                    let OutgoingRequest { request, terms, headers, .. } =
                         strand.outgoing.as_deref().map_or_else(|| outgoing(step, (place, 0), job, cx), Clone::clone);
+                    let is_undoable = step.undo.is_some() && matches!(request, Request::Add { .. });
+                    let headers = if is_undoable { headers.undoable() } else { headers };
                     let id = cx.call_in_version(to, (request, step.version.unwrap_or(job.version)), terms, timeout);
                     cx.leave_trail(id, job.trail);
                     cx.attach_headers(id, headers);
@@ -113,6 +123,9 @@ impl HandlerNode {
         cx.resume(job.span);
         let has_effect = !strand.asks(job).0.is_read() && matches!(done, Done::Ok(_) | Done::Unknown(_));
         job.has_effect |= has_effect || has_side_writes && !matches!(done, Done::NotDone(_));
+        if matches!(done, Done::NotDone(_)) {
+            job.saga.calls.retain(|&call| call != (place, strand.repetition()));
+        }
         let (is_no, value) = match done {
             Done::Ok(value) => (false, value),
             Done::No(value) => (true, value),

@@ -5,6 +5,7 @@ use partita_host::EXPIRED_AT_WORK;
 use partita_store::{Declaration, SideCalls};
 
 use super::node::EXPIRED_IN_LINE;
+use super::saga::{COMPENSATIONS, FAILED_COMPENSATIONS};
 use super::side_call::OPTIONAL_FAILURES;
 use super::strand::FAIL_STEPS;
 use super::{CallStep, GeneratedKind, HandlerSpec, HealthSpec, StepSpec};
@@ -53,6 +54,7 @@ pub(super) fn declaration(handler: &HandlerSpec) -> Declaration {
 
 fn with_call(declaration: Declaration, call: &CallStep) -> Declaration {
     let side_calls = match &call.side {
+        None if call.undo.is_some() => SideCalls::Unchanged,
         None => SideCalls::None,
         Some(side) if side.kind.is_some_and(|kind| kind != GeneratedKind::Read) => SideCalls::Writes,
         Some(side) if side.generates() => SideCalls::Generated,
@@ -63,5 +65,7 @@ fn with_call(declaration: Declaration, call: &CallStep) -> Declaration {
         .counting(refusal_counts(&call.guards, &call.balance.common))
         .counting(call.is_optional().then_some(OPTIONAL_FAILURES))
         .with_endpoints(call.endpoint.iter().map(|endpoint| endpoint.name.clone()))
+        .counting(call.undo.iter().flat_map(|_| [COMPENSATIONS, FAILED_COMPENSATIONS]))
+        .counting(call.undo.iter().flat_map(|undo| refusal_counts(&undo.guards, &call.balance.common)))
         .with_side_calls(side_calls)
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use partita_call::{FailureKind, Fallback, Guard};
+use partita_host::{IdempotencyKey, Request};
 use partita_store::{CallSelection, Dependency, OnwardCall, OnwardCalls, Provenance, RoutedRequest};
 
 use super::{Aside, CallStep, StepSpec};
@@ -69,13 +70,19 @@ pub(super) fn passing_on(steps: &[StepSpec], asked: &RoutedRequest, selection: C
 /// Returns the selected calls for a request.
 pub(super) fn onward(steps: &[StepSpec], asked: &RoutedRequest, selection: CallSelection) -> OnwardCalls {
     let CallSearch { calls, missing_branches, .. } = CallSearch::through(steps, asked, selection);
-    let onward_call = |call: &CallStep| OnwardCall {
-        service: call.service.clone(),
-        asked: sent_for(call, asked),
-        is_generated: call.generates(),
-        written_at: call.written_at.clone(),
-    };
-    OnwardCalls { calls: calls.into_iter().map(onward_call).collect(), missing_branches }
+    let mut onward = OnwardCalls { calls: Vec::new(), missing_branches };
+    let is_undo = matches!(asked.request, Request::Undo { .. });
+    for call in calls.into_iter().filter(|call| !(is_undo && call.generates())) {
+        let (service, written_at) = (call.service.clone(), call.written_at.clone());
+        let own = OnwardCall { service, asked: sent_for(call, asked), is_generated: call.generates(), written_at };
+        if call.undo.is_some() && selection == CallSelection::Possible && !is_undo && !own.asked.request.is_read() {
+            let (write, of) = (Box::new(own.asked.request.clone()), IdempotencyKey { session: 0, number: 1 });
+            let asked = RoutedRequest { request: Request::Undo { write, of, unless_applied: false }, ..own.asked };
+            onward.calls.push(OnwardCall { asked, is_generated: true, ..own.clone() });
+        }
+        onward.calls.push(own);
+    }
+    onward
 }
 
 /// Returns an example of what a call sends for a request.

@@ -14,6 +14,7 @@ mod health;
 mod heartbeat;
 mod node;
 mod program;
+mod saga;
 mod side_call;
 mod spec;
 mod strand;
@@ -37,7 +38,7 @@ pub use heartbeat::HeartbeatSpec;
 pub use node::{HandlerNode, HandlerTimer};
 use program::HandlerProgram;
 pub use side_call::{GeneratedKind, KeyChoice, SideCall};
-pub use spec::{CallStep, EndpointName, HandlerSpec, StepSpec};
+pub use spec::{CallStep, EndpointName, HandlerSpec, StepSpec, UndoSpec};
 
 /// How a handler works on the messages of a queue.
 #[derive(Clone, PartialEq, Eq, Debug)]

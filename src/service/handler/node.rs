@@ -16,6 +16,7 @@ use super::super::refreshed;
 use super::calls::site_number;
 use super::heartbeat::Heartbeats;
 use super::program::HandlerProgram;
+use super::saga::Saga;
 use super::strand::{Awaited, Strand};
 use super::worker::QueueCall;
 use super::{Deadlines, HandlerSpec, Work};
@@ -82,6 +83,8 @@ pub(super) enum Origin {
     /// A queue: this node of it gets the receipt when the message is done, unless it was acknowledged before. Its heartbeats have
     /// this timer.
     Queue { node: NodeId, receipt: Option<u64>, heartbeats: Option<u64> },
+    /// A failed request whose calls are compensated, and whether it is a message that will come back.
+    Compensation { will_return: bool },
 }
 
 /// A request.
@@ -104,6 +107,7 @@ pub(super) struct ActiveRequest {
     pub(super) permits: Vec<Permit>,
     /// Whether something may have been changed for it.
     pub(super) has_effect: bool,
+    pub(super) saga: Saga,
     /// What was begun for it; some may have ended.
     pub(super) strands: Vec<u64>,
 }
@@ -181,14 +185,23 @@ impl HandlerNode {
                 self.remember(key, cx);
                 receipt.into_iter().for_each(|receipt| self.acknowledge(node, receipt, cx));
             }
-            (Origin::Queue { .. }, _) => {}
+            (Origin::Queue { .. } | Origin::Compensation { .. }, _) => {}
         }
         self.forget(number, feedback, cx);
     }
 
-    /// Ends everything that is done for a request.
+    /// Ends everything that is done for a request, and compensates its calls if it has failed.
     pub(super) fn forget(&mut self, number: u64, feedback: Feedback, cx: &mut Context<'_, Self>) {
         let Some(job) = self.jobs.remove(number) else { return };
+        let compensation = if let Feedback::Failure(_) = feedback { self.compensation_of(&job, cx) } else { None };
+        self.release((number, job), feedback, cx);
+        if let Some(compensation) = compensation {
+            self.begin_compensation(compensation, cx);
+        }
+    }
+
+    /// Gives back what a request holds, and gives up its open calls.
+    fn release(&mut self, (number, job): (u64, ActiveRequest), feedback: Feedback, cx: &mut Context<'_, Self>) {
         cx.resume(job.span);
         self.probes.remove(&number);
         cx.end_wait(number);
@@ -271,6 +284,7 @@ impl Node for HandlerNode {
             wait_ends: Time::MAX,
             permits: Vec::new(),
             has_effect: false,
+            saga: Saga::default(),
             strands: Vec::new(),
         };
         match probe {
@@ -352,9 +366,14 @@ impl Node for HandlerNode {
 
     fn observe(&self, view: &mut View) {
         view.hides_objects();
-        let jobs = if self.work.is_some() { self.jobs.sorted() } else { Vec::new() };
-        let of_queue = jobs.iter().filter(|(_, job)| matches!(job.origin, Origin::Queue { .. }));
-        of_queue.for_each(|(_, job)| view.captured(job.request.clone()));
+        let jobs = if self.work.is_some() || !self.program.compensations.is_empty() {
+            self.jobs.sorted()
+        } else {
+            Vec::new()
+        };
+        let unfinished =
+            jobs.iter().filter(|(_, job)| matches!(job.origin, Origin::Queue { .. } | Origin::Compensation { .. }));
+        unfinished.for_each(|(_, job)| view.captured(job.request.clone()));
         if self.requests() > 0 {
             let waiting: usize = self.entry.iter().map(GateLine::waiting).sum();
             view.waits_for(format!("{} requests in progress and {waiting} in its queue", self.requests() - waiting));

@@ -1,5 +1,7 @@
 //! A handler's steps, compiled to a program with jumps, which needs no stack where steps run in parallel.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use partita_host::{EndpointId, SwitchId};
 use partita_kernel::{Sampler, Span};
 
@@ -43,6 +45,8 @@ pub(super) enum Instruction {
 pub(super) struct HandlerProgram {
     pub(super) instructions: Vec<Instruction>,
     pub(super) calls: Vec<CallStep>,
+    /// The first instruction of the compensation of each call that has one.
+    pub(super) compensations: BTreeMap<usize, usize>,
     /// The first instruction of the readiness probe, and of the liveness probe.
     pub(super) probe_starts: [usize; 2],
 }
@@ -110,6 +114,37 @@ impl HandlerProgram {
             self.instructions.push(Instruction::Join);
             self.instructions[side] = Instruction::Side(place, self.instructions.len());
         }
+        if let Some(undo) = &call.undo {
+            let (jump, own) = (self.reserve(), self.calls.len());
+            self.compensations.insert(place, self.instructions.len());
+            self.instructions.push(Instruction::Call(own));
+            self.instructions.extend(call.cache.iter().map(|_| Instruction::Tell(own)));
+            self.instructions.push(Instruction::Join);
+            self.instructions[jump] = Instruction::Jump(self.instructions.len());
+            self.calls.push(CallStep { guards: undo.guards.clone(), side: None, undo: None, ..call.clone() });
+        }
+    }
+
+    /// Returns the numbers of the calls that a request may make, in their order. All jumps go forward, so one pass finds them.
+    pub(super) fn possible_calls(&self, is_read: bool, endpoint: Option<EndpointId>) -> Vec<usize> {
+        let (mut open, mut calls) = (BTreeSet::from([0]), Vec::new());
+        while let Some(at) = open.pop_first() {
+            calls.extend(self.call_at(at));
+            match &self.instructions[at] {
+                Instruction::Join | Instruction::Fail | Instruction::Answer => {}
+                Instruction::Fork(starts, after) => open.extend(starts.iter().chain([after])),
+                Instruction::Side(_, there) | Instruction::IfOff(.., there) | Instruction::UnlessChance(_, there) => {
+                    open.extend([at + 1, *there]);
+                }
+                Instruction::IfWrite(there) => open.extend([if is_read { at + 1 } else { *there }]),
+                Instruction::ByEndpoint(starts, _) => {
+                    open.extend(starts.iter().filter(|(id, _)| Some(*id) == endpoint).map(|(_, start)| start));
+                }
+                Instruction::Jump(there) => open.extend([*there]),
+                _ => open.extend([at + 1]),
+            }
+        }
+        calls
     }
 
     fn add_endpoints(&mut self, branches: &[(EndpointName, Vec<StepSpec>)]) {

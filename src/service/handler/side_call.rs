@@ -96,6 +96,7 @@ pub(super) struct OutgoingRequest {
     pub(super) request: Request,
     pub(super) terms: Terms,
     pub(super) headers: Headers,
+    pub(super) repetition: u32,
 }
 
 /// The repetitions of a side call for one request.
@@ -127,6 +128,17 @@ fn series_draws(side: &SideCall, place: usize, job: &ActiveRequest, cx: &Context
     (draws.in_range(least.into()..=most.into()) as u32, draws.below(1 << 62))
 }
 
+/// Returns how often a call is made for a request. A compensation that passes through generates no requests.
+pub(super) fn repetitions(call: &CallStep, place: usize, job: &ActiveRequest, cx: &Context<'_, HandlerNode>) -> u32 {
+    match &call.side {
+        Some(side) if side.generates() && matches!(job.request, Request::Undo { .. }) => 0,
+        // A probe is outside all histories, so it must not write.
+        Some(side) if job.is_for_probe() && side.kind.is_some_and(|kind| kind != GeneratedKind::Read) => 0,
+        Some(side) => series_draws(side, place, job, cx).0,
+        None => 1,
+    }
+}
+
 /// Returns what one repetition of the call at a place sends for a request.
 pub(super) fn outgoing(
     call: &CallStep,
@@ -134,18 +146,12 @@ pub(super) fn outgoing(
     job: &ActiveRequest,
     cx: &Context<'_, HandlerNode>,
 ) -> OutgoingRequest {
-    if job.headers.is_empty() && !call.has_key_of_path() {
-        return OutgoingRequest {
-            request: job.request.clone(),
-            terms: job.terms.for_call(place as u64),
-            headers: job.headers,
-        };
-    }
-    let id = call_id(place, repetition, cx);
-    let terms = job.terms.for_call(if call.has_key_of_path() { id } else { place as u64 });
-    let headers = job.headers.for_call(id).with_endpoint(call.endpoint_id());
+    let id = if job.headers.is_empty() && !call.has_key_of_path() { 0 } else { call_id(place, repetition, cx) };
+    let key_place = if call.has_key_of_path() { id } else { place as u64 };
+    let (terms, headers) =
+        (job.terms.for_call(key_place), job.headers.for_call(id).with_endpoint(call.endpoint_id()));
     let Some(side) = call.side.as_ref().filter(|side| side.generates()) else {
-        return OutgoingRequest { request: job.request.clone(), terms, headers };
+        return OutgoingRequest { request: job.request.for_call(key_place), terms, headers, repetition };
     };
     let mut draws = cx.repeatable_draws(REQUESTS, stable_hash(&(path(job), id)));
     let value = draws.in_range(VALUES).cast_signed();
@@ -159,6 +165,7 @@ pub(super) fn outgoing(
         // The other terms are about the object of the incoming request.
         terms: Terms { idempotency: terms.idempotency, ..Terms::NONE },
         headers: headers.generated(),
+        repetition,
     }
 }
 
@@ -171,12 +178,8 @@ impl HandlerNode {
         cx: &mut Context<'_, Self>,
     ) -> bool {
         let Some(strand) = self.strands.get_mut(number) else { return true };
-        let (Some(job), Some(side)) = (self.jobs.get(strand.job), &self.program.calls[place].side) else {
-            return true;
-        };
-        // A probe is outside all histories, so it must not write.
-        let is_left_out = job.is_for_probe() && side.kind.is_some_and(|kind| kind != GeneratedKind::Read);
-        let count = if is_left_out { 0 } else { series_draws(side, place, job, cx).0 };
+        let Some(job) = self.jobs.get(strand.job) else { return true };
+        let count = repetitions(&self.program.calls[place], place, job, cx);
         strand.series = Some(CallSeries { place, start, started: 0, count, is_starting: false });
         !self.start_repetitions(number, cx)
     }

@@ -85,7 +85,19 @@ pub struct CallStep {
     pub endpoint: Option<EndpointName>,
     /// The settings of a side call, which never provides the answer.
     pub side: Option<SideCall>,
+    pub undo: Option<UndoSpec>,
     pub written_at: Provenance,
+}
+
+/// The compensation of a call.
+#[doc(hidden)]
+#[derive(Clone, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
+pub struct UndoSpec {
+    /// Its guards, with its own timeout as the outermost.
+    pub guards: Arc<[Guard]>,
+    /// Whether the call commits the saga: once it is applied, nothing is compensated.
+    pub is_pivot: bool,
 }
 
 impl CallStep {
@@ -104,6 +116,10 @@ impl CallStep {
         self.side.as_ref().is_some_and(|side| side.is_optional)
     }
 
+    pub(super) fn is_pivot(&self) -> bool {
+        self.undo.as_ref().is_some_and(|undo| undo.is_pivot)
+    }
+
     /// Whether it sends requests of its own.
     pub(super) fn generates(&self) -> bool {
         self.side.as_ref().is_some_and(SideCall::generates)
@@ -112,7 +128,7 @@ impl CallStep {
     /// Whether its idempotency key derives from the whole path. The keys of plain calls derive from their place alone, because they
     /// are part of the digests of earlier releases.
     pub(super) const fn has_key_of_path(&self) -> bool {
-        self.side.is_some() || self.endpoint.is_some()
+        self.side.is_some() || self.endpoint.is_some() || self.undo.is_some()
     }
 }
 

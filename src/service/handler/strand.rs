@@ -43,6 +43,11 @@ pub(super) struct Strand {
 }
 
 impl Strand {
+    /// Returns which repetition of its call it is.
+    pub(super) fn repetition(&self) -> u32 {
+        self.outgoing.as_ref().map_or(0, |own| own.repetition)
+    }
+
     /// Returns the request that its calls are about, and the terms from which theirs derive.
     pub(super) fn asks<'s>(&'s self, job: &'s ActiveRequest) -> (&'s Request, &'s Terms) {
         self.outgoing.as_deref().map_or((&job.request, &job.terms), |own| (&own.request, &own.terms))
@@ -56,6 +61,8 @@ pub(super) enum Parent {
     Fork(u64, bool),
     /// It makes a side call.
     Series(u64),
+    /// No strand: this job goes on with its next compensation.
+    Compensation { job: u64, is_pivot: bool },
 }
 
 /// What a strand waits for, besides timers and other strands.
@@ -216,10 +223,19 @@ impl HandlerNode {
         let (parent, has_answer) = match parent {
             Parent::Fork(parent, has_answer) => (parent, has_answer),
             Parent::Series(parent) => return self.end_repetition(parent, (failed, answer.is_degraded), cx),
+            Parent::Compensation { job, is_pivot } => {
+                return self.end_compensation(
+                    (job, is_pivot),
+                    (failed.is_some() || answer.is_degraded, answer.is_no),
+                    cx,
+                );
+            }
         };
         let Some(waiting) = self.strands.get_mut(parent) else { return };
+        // A saga cannot do without a branch.
+        let is_saga = self.jobs.get(waiting.job).is_some_and(|job| job.saga.has_begun);
         match failed {
-            Some(failure) if has_answer => return self.fail(parent, failure, cx),
+            Some(failure) if has_answer || is_saga => return self.fail(parent, failure, cx),
             Some(_) => waiting.answer.is_degraded = true,
             None if has_answer => {
                 let is_degraded = waiting.answer.is_degraded || answer.is_degraded;

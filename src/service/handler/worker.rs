@@ -150,6 +150,7 @@ impl HandlerNode {
                 wait_ends: Time::MAX,
                 permits: Vec::new(),
                 has_effect: false,
+                saga: super::saga::Saga::default(),
                 strands: Vec::new(),
             },
             cx,

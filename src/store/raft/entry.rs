@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use crate::log::{RecordReader, put_number, put_value};
+use crate::tombstones::{put_key, read_key};
 use partita_host::{IdempotencyKey, Key, Request, Value};
 
 use super::membership::Members;
@@ -59,6 +60,17 @@ pub enum RaftOperation {
     Append(Key, i64),
     /// See [`Request::Insert`].
     Insert(Key, i64),
+    /// See [`Request::Undo`].
+    Undo {
+        /// The log or set.
+        key: Key,
+        /// The element of the write.
+        element: i64,
+        /// The idempotency key of the write.
+        of: IdempotencyKey,
+        /// Whether a write that was applied stays.
+        unless_applied: bool,
+    },
 }
 
 impl RaftCommand {
@@ -82,6 +94,12 @@ impl RaftOperation {
             }
             Request::Append { key, element } => Self::Append(*key, *element),
             Request::Insert { key, element } => Self::Insert(*key, *element),
+            Request::Undo { write, of, unless_applied } => match **write {
+                Request::Append { key, element } | Request::Insert { key, element } => {
+                    Self::Undo { key, element, of: *of, unless_applied: *unless_applied }
+                }
+                _ => return None,
+            },
             _ => return None,
         })
     }
@@ -92,6 +110,7 @@ impl RaftOperation {
             Self::Read(key)
             | Self::Write(key, _)
             | Self::CompareAndSet { key, .. }
+            | Self::Undo { key, .. }
             | Self::Append(key, _)
             | Self::Insert(key, _) => *key,
         }
@@ -107,6 +126,9 @@ impl RaftOperation {
             }
             Self::Append(key, element) => Request::Append { key: *key, element: *element },
             Self::Insert(key, element) => Request::Insert { key: *key, element: *element },
+            &Self::Undo { key, element, of, unless_applied } => {
+                Request::Undo { write: Box::new(Request::Append { key, element }), of, unless_applied }
+            }
         }
     }
 
@@ -118,6 +140,7 @@ impl RaftOperation {
                 expected.size_bytes().saturating_add(new.size_bytes()).saturating_add(9)
             }
             Self::Append(..) | Self::Insert(..) => 17,
+            Self::Undo { .. } => 34,
         }
     }
 
@@ -128,6 +151,7 @@ impl RaftOperation {
             Self::CompareAndSet { .. } => COMPARE_AND_SET,
             Self::Append(..) => APPEND,
             Self::Insert(..) => INSERT,
+            Self::Undo { .. } => UNDO,
         };
         put_number(kind, bytes);
         put_number(self.key().0, bytes);
@@ -139,6 +163,11 @@ impl RaftOperation {
                 put_value(new, bytes);
             }
             Self::Append(_, element) | Self::Insert(_, element) => put_number(element.cast_unsigned(), bytes),
+            Self::Undo { element, of, unless_applied, .. } => {
+                put_number(element.cast_unsigned(), bytes);
+                put_key(*of, bytes);
+                put_number((*unless_applied).into(), bytes);
+            }
         }
     }
 
@@ -150,6 +179,12 @@ impl RaftOperation {
             COMPARE_AND_SET => Self::CompareAndSet { key, expected: fields.value()?, new: fields.value()? },
             APPEND => Self::Append(key, fields.number()?.cast_signed()),
             INSERT => Self::Insert(key, fields.number()?.cast_signed()),
+            UNDO => Self::Undo {
+                key,
+                element: fields.number()?.cast_signed(),
+                of: read_key(fields)?,
+                unless_applied: fields.number()? == 1,
+            },
             _ => return None,
         })
     }
@@ -163,6 +198,7 @@ const APPEND: u64 = 4;
 const INSERT: u64 = 5;
 const CONFIGURE: u64 = 6;
 const QUEUE: u64 = 7;
+const UNDO: u64 = 8;
 
 impl Entry {
     /// Its size in a message.

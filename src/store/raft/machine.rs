@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use crate::log::{RecordReader, put_number, put_value};
+use crate::tombstones::{Tombstones, has_element, remove_element};
 use partita_host::{IdempotencyKey, Key, NotDone, Reply, Value, View};
 
 use super::Cx;
@@ -22,12 +23,19 @@ pub(super) struct StateMachine {
     sessions: Option<Sessions>,
     /// The messages, if this is a queue.
     queue: Option<QueueState>,
+    pub(super) tombstones: Tombstones,
 }
 
 impl StateMachine {
     /// The state before the first entry. It recognises repeated operations of up to `sessions` sessions; `None`: of none.
     pub(super) fn new(sessions: Option<u32>) -> Self {
-        Self { applied: 0, objects: BTreeMap::new(), sessions: sessions.map(Sessions::new), queue: None }
+        Self {
+            applied: 0,
+            objects: BTreeMap::new(),
+            sessions: sessions.map(Sessions::new),
+            queue: None,
+            tombstones: Tombstones::default(),
+        }
     }
 
     /// The same as a queue.
@@ -64,6 +72,11 @@ impl StateMachine {
             },
             RaftCommand::Apply(RaftOperation::Read(key), _) if is_asked => Reply::Ok(self.read(*key)),
             RaftCommand::Apply(RaftOperation::Read(_), _) => Reply::Ok(Value::Nil),
+            // A compensation is idempotent, so it needs no session.
+            RaftCommand::Apply(operation @ RaftOperation::Undo { .. }, _) => self.operate(operation),
+            RaftCommand::Apply(_, Some(key)) if self.tombstones.contains(*key) => {
+                Reply::NotDone(NotDone::Compensated)
+            }
             RaftCommand::Apply(operation, Some(key)) => self.operate_once(operation, *key, cx),
             RaftCommand::Apply(operation, None) => self.operate(operation),
         }
@@ -92,6 +105,13 @@ impl StateMachine {
         let (version, held) = self.objects.entry(operation.key()).or_default();
         match operation {
             RaftOperation::Read(_) => return Reply::Ok(held.clone()),
+            &RaftOperation::Undo { element, of, unless_applied, .. } => {
+                if unless_applied && has_element(held, element) {
+                    return Reply::No(Value::Nil);
+                }
+                remove_element(held, element);
+                self.tombstones.add(of);
+            }
             RaftOperation::Write(_, value) => value.clone_into(held),
             RaftOperation::CompareAndSet { expected, new, .. } => {
                 if held != expected {
@@ -143,6 +163,7 @@ impl StateMachine {
         if let Some(queue) = &self.queue {
             queue.encode(bytes);
         }
+        self.tombstones.encode(bytes);
     }
 
     /// As another replica with the same settings has encoded it.
@@ -159,6 +180,7 @@ impl StateMachine {
         if let Some(queue) = &self.queue {
             machine.queue = Some(queue.decode(fields)?);
         }
+        machine.tombstones = self.tombstones.decode(fields);
         Some(machine)
     }
 }

@@ -51,6 +51,17 @@ pub use settings::{Raft, RaftReads, RaftSafeguard};
 use snapshot::{Arriving, Snapshot};
 use storage::{Postponed, RaftRecord, Storage, StorageEvent};
 
+impl Raft {
+    /// Returns a replica that does not remember compensations.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn node_without_tombstones(&self, birth: Birth) -> RaftNode {
+        let mut node = self.node(birth);
+        node.machine.tombstones = crate::tombstones::Tombstones::switched_off();
+        node
+    }
+}
+
 impl Protocol for Raft {
     type Node = RaftNode;
 

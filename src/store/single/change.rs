@@ -1,8 +1,9 @@
 //! A change of one object: its record in the log, and its effect on a register, an append log, a set or a counter.
 
-use partita_host::{Key, Request, Value};
+use partita_host::{IdempotencyKey, Key, Request, Value};
 
 use crate::log::{LogRecord, RecordReader, put_number, put_value};
+use crate::tombstones::{put_key, read_key, remove_element};
 
 /// A record of the log.
 #[derive(Clone, Debug)]
@@ -21,15 +22,22 @@ pub(super) enum ObjectAction {
     },
     Append(i64),
     Insert(i64),
-    Add(i64),
+    /// An addition that may be compensated keeps its idempotency key.
+    Add(i64, Option<IdempotencyKey>),
+    /// Compensates the append or insertion with this element and this idempotency key.
+    Remove(i64, IdempotencyKey),
+    /// Compensates the additions with this idempotency key, which have this sum.
+    Subtract(i64, IdempotencyKey),
 }
 
 impl ObjectAction {
     /// Whether the action fits an object with this value: a number is no list, and a counter does not overflow.
     pub(super) const fn fits(&self, held: &Value) -> bool {
         match (self, held) {
-            (Self::Set { .. }, _) | (_, Value::Nil) | (Self::Append(_) | Self::Insert(_), Value::List(_)) => true,
-            (Self::Add(delta), Value::Int(sum)) => sum.checked_add(*delta).is_some(),
+            (Self::Set { .. } | Self::Remove(..) | Self::Subtract(..), _)
+            | (_, Value::Nil)
+            | (Self::Append(_) | Self::Insert(_), Value::List(_)) => true,
+            (Self::Add(delta, _), Value::Int(sum)) => sum.checked_add(*delta).is_some(),
             _ => false,
         }
     }
@@ -45,15 +53,23 @@ impl ObjectAction {
                 }
             }
             (Self::Append(element) | Self::Insert(element), held) => *held = Value::List(vec![element]),
-            (Self::Add(delta), Value::Int(sum)) => *sum = sum.saturating_add(delta),
-            (Self::Add(delta), held) => *held = Value::Int(delta),
+            (Self::Add(delta, _), Value::Int(sum)) => *sum = sum.saturating_add(delta),
+            (Self::Add(delta, _), held) => *held = Value::Int(delta),
+            (Self::Remove(element, _), held) => remove_element(held, element),
+            (Self::Subtract(added, _), Value::Int(sum)) => *sum = sum.saturating_sub(added),
+            (Self::Subtract(..), _) => {}
         }
+    }
+
+    /// Returns the idempotency key of the write that it compensates.
+    pub(super) const fn compensates(&self) -> Option<IdempotencyKey> {
+        if let Self::Remove(_, of) | Self::Subtract(_, of) = self { Some(*of) } else { None }
     }
 }
 
 impl ObjectChange {
-    /// The change that a request asks for, if it is one that the store supports.
-    pub(super) fn of(request: &Request) -> Option<Self> {
+    /// The change that a request asks for, if it is one that the store supports. The sum of a subtraction is still 0.
+    pub(super) fn of(request: &Request, idempotency: Option<IdempotencyKey>) -> Option<Self> {
         let action = match request {
             Request::Write { value, .. } => ObjectAction::Set { value: value.clone(), expected: None },
             Request::CompareAndSet { expected, new, .. } => {
@@ -61,7 +77,14 @@ impl ObjectChange {
             }
             Request::Append { element, .. } => ObjectAction::Append(*element),
             Request::Insert { element, .. } => ObjectAction::Insert(*element),
-            Request::Add { delta, .. } => ObjectAction::Add(*delta),
+            Request::Add { delta, .. } => ObjectAction::Add(*delta, idempotency),
+            Request::Undo { write, of, .. } => match **write {
+                Request::Append { element, .. } | Request::Insert { element, .. } => {
+                    ObjectAction::Remove(element, *of)
+                }
+                Request::Add { .. } => ObjectAction::Subtract(0, *of),
+                _ => return None,
+            },
             _ => return None,
         };
         Some(Self { key: request.key()?, action })
@@ -70,6 +93,7 @@ impl ObjectChange {
     /// The request that asked for it.
     pub(super) fn request(&self) -> Request {
         let key = self.key;
+        let undo = |write, of| Request::Undo { write: Box::new(write), of, unless_applied: false };
         match self.action.clone() {
             ObjectAction::Set { value, expected: None } => Request::Write { key, value },
             ObjectAction::Set { value, expected: Some(expected) } => {
@@ -77,7 +101,9 @@ impl ObjectChange {
             }
             ObjectAction::Append(element) => Request::Append { key, element },
             ObjectAction::Insert(element) => Request::Insert { key, element },
-            ObjectAction::Add(delta) => Request::Add { key, delta },
+            ObjectAction::Add(delta, _) => Request::Add { key, delta },
+            ObjectAction::Remove(element, of) => undo(Request::Append { key, element }, of),
+            ObjectAction::Subtract(delta, of) => undo(Request::Add { key, delta }, of),
         }
     }
 }
@@ -85,20 +111,25 @@ impl ObjectChange {
 const APPEND: u64 = 1;
 const INSERT: u64 = 2;
 const ADD: u64 = 3;
+const REMOVE: u64 = 4;
+const SUBTRACT: u64 = 5;
 
-/// A record is a key, a value, and the tag of the action. [`ObjectAction::Set`] has no tag, because the bytes of its records are part
+/// A record is a key, a value, the tag of the action, and perhaps an idempotency key. [`ObjectAction::Set`] has no tag, because the bytes of its records are part
 /// of promised digests.
 impl LogRecord for ObjectChange {
     fn encode(&self, bytes: &mut Vec<u8>) {
         put_number(self.key.0, bytes);
-        let (operand, tag) = match self.action {
+        let (operand, tag, idempotency) = match self.action {
             ObjectAction::Set { ref value, .. } => return put_value(value, bytes),
-            ObjectAction::Append(element) => (element, APPEND),
-            ObjectAction::Insert(element) => (element, INSERT),
-            ObjectAction::Add(delta) => (delta, ADD),
+            ObjectAction::Append(element) => (element, APPEND, None),
+            ObjectAction::Insert(element) => (element, INSERT, None),
+            ObjectAction::Add(delta, key) => (delta, ADD, key),
+            ObjectAction::Remove(element, of) => (element, REMOVE, Some(of)),
+            ObjectAction::Subtract(sum, of) => (sum, SUBTRACT, Some(of)),
         };
         put_value(&Value::Int(operand), bytes);
         put_number(tag, bytes);
+        idempotency.into_iter().for_each(|key| put_key(key, bytes));
     }
 
     fn decode(fields: &mut RecordReader<'_>) -> Option<Self> {
@@ -107,7 +138,9 @@ impl LogRecord for ObjectChange {
             (value, None) => ObjectAction::Set { value, expected: None },
             (Value::Int(element), Some(APPEND)) => ObjectAction::Append(element),
             (Value::Int(element), Some(INSERT)) => ObjectAction::Insert(element),
-            (Value::Int(delta), Some(ADD)) => ObjectAction::Add(delta),
+            (Value::Int(delta), Some(ADD)) => ObjectAction::Add(delta, read_key(fields)),
+            (Value::Int(element), Some(REMOVE)) => ObjectAction::Remove(element, read_key(fields)?),
+            (Value::Int(sum), Some(SUBTRACT)) => ObjectAction::Subtract(sum, read_key(fields)?),
             _ => return None,
         };
         Some(Self { key, action })

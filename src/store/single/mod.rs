@@ -7,6 +7,7 @@
 //! The store has no replication. A second replica would be another store, which is why there is [one](Single::REPLICAS).
 
 mod change;
+mod compensation;
 mod order;
 mod points;
 #[cfg(test)]
@@ -24,6 +25,7 @@ use partita_kernel::Span;
 use super::log::{Acceptance, Log, LogEvent, LogFailure, TORN_TAIL};
 use super::{Crashes, Promise, Protocol, RarePoint, Tolerance};
 use change::{ObjectAction, ObjectChange};
+use compensation::KeyLedger;
 use order::WriteOrder;
 
 /// When written records are made durable.
@@ -74,6 +76,15 @@ impl Single {
     /// How many replicas a service of this kind has.
     pub const REPLICAS: u32 = 1;
 
+    /// Returns a node that does not remember compensations.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn node_without_tombstones(&self, birth: Birth) -> SingleNode {
+        let mut node = self.node(birth);
+        node.ledger.tombstones = crate::tombstones::Tombstones::switched_off();
+        node
+    }
+
     fn acceptance(&self) -> Acceptance {
         match self.sync {
             SyncPolicy::Always if self.without.contains(&SingleSafeguard::SyncBeforeAck) => {
@@ -94,7 +105,14 @@ impl Protocol for Single {
             SyncPolicy::Always | SyncPolicy::Never => None,
         };
         let log = Log::new("wal", self.acceptance());
-        SingleNode { log, interval, sync_is_due: false, objects: BTreeMap::new(), waiting: Vec::new() }
+        SingleNode {
+            log,
+            interval,
+            sync_is_due: false,
+            objects: BTreeMap::new(),
+            ledger: KeyLedger::default(),
+            waiting: Vec::new(),
+        }
     }
 
     fn order(&self) -> Option<Box<dyn Watch<SingleNode>>> {
@@ -129,7 +147,7 @@ impl Protocol for Single {
     }
 
     fn understands(&self, request: &Request) -> bool {
-        matches!(request, Request::Read { .. }) || ObjectChange::of(request).is_some()
+        matches!(request, Request::Read { .. }) || ObjectChange::of(request, None).is_some()
     }
 
     fn tolerates(&self) -> Tolerance {
@@ -161,6 +179,7 @@ pub struct SingleNode {
     sync_is_due: bool,
     /// The accepted value of each object, with the number of its last record.
     objects: BTreeMap<Key, (u64, Value)>,
+    ledger: KeyLedger,
     /// Answers that hold once the record of this number is accepted.
     waiting: Vec<(u64, RequestId, Reply)>,
 }
@@ -187,10 +206,15 @@ impl Node for SingleNode {
             let value = self.objects.get(key).map_or(Value::Nil, |(_, value)| value.clone());
             return cx.reply(id, Reply::Ok(value));
         }
-        let Some(change) = ObjectChange::of(request) else {
+        let idempotency = cx.terms().idempotency;
+        let Some(mut change) = ObjectChange::of(request, idempotency.filter(|_| cx.headers().is_undoable())) else {
             return cx.reply(id, Reply::NotDone(NotDone::Unsupported));
         };
-        match self.objection(&change) {
+        let objection = match request {
+            Request::Undo { unless_applied, .. } => self.prepare_compensation(&mut change, *unless_applied),
+            _ => self.refusal_by_tombstone(idempotency).or_else(|| self.objection(&change)),
+        };
+        match objection {
             Some((seen, reply)) => {
                 self.waiting.push((seen, id, reply));
                 self.answer_accepted(cx);
@@ -284,6 +308,7 @@ impl SingleNode {
         for (number, ObjectChange { key, action }) in records {
             let (version, held) = self.objects.entry(key).or_default();
             *version = number;
+            self.ledger.apply(&action);
             action.apply(held);
         }
     }

@@ -157,6 +157,7 @@ pub enum SpanOutcome {
     NotUnderstood,
     FailedOnPurpose,
     UnknownEndpoint,
+    Compensated,
     /// Because of something within it.
     Failed,
     /// The reply said so, in the words that the span names.

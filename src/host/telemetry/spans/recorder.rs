@@ -52,6 +52,7 @@ const fn outcome_of(result: Result<&Reply, CallError>) -> SpanOutcome {
         Ok(Reply::NotDone(NotDone::Unavailable)) => SpanOutcome::Unavailable,
         Ok(Reply::NotDone(NotDone::Overloaded)) => SpanOutcome::Overloaded,
         Ok(Reply::NotDone(NotDone::Unsupported)) => SpanOutcome::Unsupported,
+        Ok(Reply::NotDone(NotDone::Compensated)) => SpanOutcome::Compensated,
         Ok(Reply::NotDone(NotDone::Failed)) => SpanOutcome::Failed,
         Err(CallError::Refused) => SpanOutcome::ConnectionRefused,
         Err(CallError::Reset) => SpanOutcome::ConnectionReset,

@@ -251,6 +251,9 @@ impl<'a> Account<'_, 'a> {
                 (SpanOutcome::NotUnderstood, _) => {
                     format!("had a newer version than {who} can understand (`understands`).")
                 }
+                (SpanOutcome::Compensated, _) => {
+                    format!("{were} refused by {who}, because an earlier attempt had been compensated.")
+                }
                 (SpanOutcome::FailedOnPurpose, _) => format!("reached a `fail` step of {who}."),
                 (SpanOutcome::UnknownEndpoint, _) => format!("had an endpoint for which {who} has no branch."),
                 (SpanOutcome::Unknown, Some(words)) => {

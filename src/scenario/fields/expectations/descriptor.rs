@@ -7,6 +7,7 @@ use partita_check::Expectation;
 use partita_kernel::Span;
 
 use super::observations::Judge;
+use crate::reader::input::Spanned;
 
 /// An expectation with its settings: all that reading a file, setting up a run and judging it need to know.
 #[derive(Clone, Debug)]
@@ -65,6 +66,17 @@ pub(crate) enum JudgedBy {
     Callers(Expectation),
     /// The [`Observations`](super::observations::Observations) of the run.
     Observations(Arc<dyn Judge>),
+    /// The final states of several stores.
+    Stores(StoreComparison),
+}
+
+/// An expectation that compares stores.
+#[derive(Clone, Debug)]
+pub(crate) struct StoreComparison {
+    pub(crate) stores: Vec<Spanned<String>>,
+    /// Whether it compares the effects of single operations, and not the values of objects.
+    pub(crate) is_by_operation: bool,
+    pub(crate) endpoint: Option<Spanned<String>>,
 }
 
 impl Descriptor {
@@ -98,6 +110,7 @@ impl fmt::Debug for JudgedBy {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::EachService(it) | Self::AgainstStore(it, _) | Self::Callers(it) => it.fmt(f),
+            Self::Stores(comparison) => comparison.fmt(f),
             Self::Observations(judge) => f.write_str(&judge.expected()),
         }
     }

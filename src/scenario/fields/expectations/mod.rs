@@ -2,6 +2,7 @@
 //!
 //! A new expectation is one file here with a `Kind<Descriptor>`, and a line in [`described`]. `figure.rs` is the example.
 
+mod agreement;
 mod completion;
 mod convert;
 mod descriptor;
@@ -10,7 +11,7 @@ mod observations;
 mod standard;
 
 pub(crate) use completion::COMPLETION_TIME;
-pub(crate) use descriptor::{Descriptor, JudgedBy, Needs, PerEndpoint, Scope};
+pub(crate) use descriptor::{Descriptor, JudgedBy, Needs, PerEndpoint, Scope, StoreComparison};
 pub(crate) use observations::BatchProgress;
 pub use observations::{Assessment, Judge, Observations};
 pub(crate) use standard::{in_role, standard};
@@ -19,5 +20,5 @@ use crate::reader::input::Kind;
 
 /// The built-in expectations that have no variant of `partita_check::Expectation`.
 pub(crate) fn described() -> Vec<Kind<Descriptor>> {
-    vec![figure::kind(), completion::kind()]
+    vec![figure::kind(), completion::kind(), agreement::agree(), agreement::same_values()]
 }

@@ -11,9 +11,10 @@ mod side_call;
 mod single;
 mod steps;
 mod transactional;
+mod undo;
 mod without;
 
-use partita_store::{Protocol, Queue, Single};
+use partita_store::{Protocol, Queue, Raft, Single};
 
 use crate::fields::registry::Registry;
 
@@ -42,11 +43,13 @@ impl Registry {
             queue::queue,
             queue::deployed,
         )
-        .with(
+        .add(
             "single",
             "One node with a write-ahead log: a store of registers, append logs, sets and counters.",
             Single::REPLICAS..=Single::REPLICAS,
+            Single::rare_points(),
             single::single,
+            |store, replicas| without::deployed(store, replicas, Single::node_without_tombstones),
         )
         .with(
             "majority_register",
@@ -62,7 +65,14 @@ impl Registry {
             3..=100,
             quorum::quorum,
         )
-        .with("raft", "A replicated state machine with a leader (Ongaro 2014).", 3..=1_001, raft::raft)
+        .add(
+            "raft",
+            "A replicated state machine with a leader (Ongaro 2014).",
+            3..=1_001,
+            Raft::rare_points(),
+            raft::raft,
+            |store, replicas| without::deployed(store, replicas, Raft::node_without_tombstones),
+        )
         .with(
             "transactional",
             "Objects on shards, and transactions across them with snapshots and two-phase commit.",

@@ -2,12 +2,13 @@
 
 use partita_store::{Raft, RaftReads, RaftSafeguard};
 
-use super::without::without;
+use super::without::without_or_tombstones;
 use crate::reader::input::{
     Fields, Kind, bare, boolean, count, either, kind, object, one_of, positive_duration, ratio, tagged,
 };
 
-pub(super) fn raft(fields: &mut Fields<'_>) -> Option<Raft> {
+/// Returns the settings, and whether the store keeps tombstones.
+pub(super) fn raft(fields: &mut Fields<'_>) -> Option<(Raft, bool)> {
     let default = Raft::default();
     let election_timeout = fields.optional(
         "election_timeout",
@@ -78,7 +79,7 @@ pub(super) fn raft(fields: &mut Fields<'_>) -> Option<Raft> {
         boolean(),
         default.check_quorum,
     );
-    let without = without(
+    let without = without_or_tombstones(
         fields,
         "Safeguards to leave out: `persist_vote` (term and vote are durable before they are sent), `persist_log` \
          (entries are durable before they are acknowledged), `election_restriction` (only a candidate with an \
@@ -94,7 +95,8 @@ pub(super) fn raft(fields: &mut Fields<'_>) -> Option<Raft> {
         fields.refuse("heartbeat", says);
         return None;
     }
-    Some(Raft {
+    let (without, keeps_tombstones) = without?;
+    let raft = Raft {
         election_timeout_min,
         election_timeout_max,
         heartbeat,
@@ -106,8 +108,9 @@ pub(super) fn raft(fields: &mut Fields<'_>) -> Option<Raft> {
         members: members?,
         pre_vote: pre_vote?,
         check_quorum: check_quorum?,
-        without: without?,
-    })
+        without,
+    };
+    Some((raft, keeps_tombstones))
 }
 
 fn raft_reads() -> Vec<Kind<RaftReads>> {

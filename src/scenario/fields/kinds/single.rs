@@ -2,10 +2,11 @@
 
 use partita_store::{Single, SingleSafeguard, SyncPolicy};
 
-use super::without::without;
+use super::without::without_or_tombstones;
 use crate::reader::input::{Fields, bare, kind, positive_duration, tagged};
 
-pub(super) fn single(fields: &mut Fields<'_>) -> Option<Single> {
+/// Returns the settings, and whether the store keeps tombstones.
+pub(super) fn single(fields: &mut Fields<'_>) -> Option<(Single, bool)> {
     let policies = vec![
         bare("always", "Before a write is acknowledged.", SyncPolicy::Always),
         kind(
@@ -17,11 +18,12 @@ pub(super) fn single(fields: &mut Fields<'_>) -> Option<Single> {
     ];
     let sync =
         fields.optional("sync", "When writes are synced to the disk.", tagged("sync policy", policies), "always");
-    let without = without(
+    let without = without_or_tombstones(
         fields,
         "Safeguards to leave out: `sync_before_ack` (a write is acknowledged when it is durable, not when it is in \
          the cache of the disk).",
         SingleSafeguard::ALL.map(|safeguard| (safeguard.name(), safeguard)),
     );
-    Some(Single { sync: sync?, without: without? })
+    let (without, keeps_tombstones) = without?;
+    Some((Single { sync: sync?, without }, keeps_tombstones))
 }

@@ -8,6 +8,7 @@ use partita_kernel::Span;
 use partita_service::{Aside, CallStep, EndpointName, StepSpec};
 
 use super::side_call::side_call;
+use super::undo::undo;
 use crate::fields::balance::balance;
 use crate::fields::clients::MOST_ENDPOINTS;
 use crate::fields::distribution::distribution;
@@ -68,8 +69,15 @@ fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {
         count(1..=100_000).map(Guard::Pool),
     );
     let side = side_call(fields);
+    let undo = undo(fields);
     let (step, guards, balance, version, cache) = (step?, guards?, balance?, version?, cache?);
-    let (endpoint, pool, side) = (endpoint?, pool?, side?);
+    let (endpoint, pool, side, undo) = (endpoint?, pool?, side?, undo?);
+    if undo.is_some()
+        && side.call.as_ref().is_some_and(|side| side.kind == Some(partita_service::GeneratedKind::Read))
+    {
+        fields.refuse("undo", "a read changes nothing, so there is nothing to undo");
+        return None;
+    }
     let step = match (step, each?) {
         (StepSpec::Wait(span, _), Some(each)) => StepSpec::Wait(span, each),
         (step, None) => step,
@@ -85,6 +93,7 @@ fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {
         ("cache", cache.is_some()),
         ("endpoint", endpoint.is_some()),
         ("pool", pool.is_some()),
+        ("undo", undo.is_some()),
         (side.field, side.call.is_some()),
     ];
     match (step, given.into_iter().find(|(_, is_given)| *is_given)) {
@@ -92,7 +101,7 @@ fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {
             call.guards = guards.unwrap_or_default().iter().cloned().chain(pool).collect();
             call.balance = balance.unwrap_or_default();
             (call.version, call.cache) = (version, cache);
-            (call.endpoint, call.side) = (endpoint, side.call);
+            (call.endpoint, call.side, call.undo) = (endpoint, side.call, undo);
             fields.check(|place, _| call.written_at = Some(Arc::new(place.clone())));
             Some(StepSpec::Call(call))
         }

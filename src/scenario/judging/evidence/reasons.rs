@@ -7,6 +7,7 @@ use partita_load::Operation;
 
 use super::ServiceEvidence;
 use super::deliveries::WriteDelivery;
+use super::undos::UndoneWrites;
 use crate::fields::heal::Heal;
 
 /// The events that a worker and a queue count when a message gets no further.
@@ -73,6 +74,11 @@ impl ServiceEvidence<'_> {
         replicas: Option<&[Replica]>,
     ) -> Option<String> {
         let (scenario, way) = (self.scenario, self.way(&write.request, store));
+        if let Some(store) =
+            store.filter(|&it| UndoneWrites::at(scenario, self.simulation, [it]).contains(&write.request))
+        {
+            return Some(format!("A saga sent a compensation for it to {}.", self.quoted(store)));
+        }
         let is_stored = |it: &&WriteDelivery<'_>| scenario.routes.is_store(it.to) && it.is_acknowledged();
         let stored = way.iter().rfind(is_stored);
         if stored.is_some() || store == Some(self.service) {

@@ -1,0 +1,54 @@
+//! The expectations `agree` and `same_values`, which compare the final states of stores.
+
+use std::collections::BTreeSet;
+
+use super::descriptor::{Descriptor, JudgedBy, Needs, PerEndpoint, Scope, StoreComparison};
+use crate::reader::input::{Fields, Kind, Spanned, kind, list, name, object, service_name};
+
+const MOST_STORES: usize = 100;
+
+pub(super) fn agree() -> Kind<Descriptor> {
+    let read = object(|fields| {
+        let stores = stores(fields);
+        let endpoint =
+            fields.maybe("endpoint", "The endpoint whose operations are judged; by default all.", name().spanned());
+        Some(descriptor("agree", StoreComparison { stores: stores?, is_by_operation: true, endpoint: endpoint? }))
+    });
+    kind(
+        "agree",
+        "For logs and sets: in the end, the effect of each operation is in all these stores or in none, and in all if it was acknowledged.",
+        read,
+    )
+}
+
+pub(super) fn same_values() -> Kind<Descriptor> {
+    let read = object(|fields| {
+        Some(descriptor(
+            "same_values",
+            StoreComparison { stores: stores(fields)?, is_by_operation: false, endpoint: None },
+        ))
+    });
+    kind("same_values", "In the end, each object has the same value in all these stores. Only for `always`.", read)
+}
+
+fn stores(fields: &mut Fields<'_>) -> Option<Vec<Spanned<String>>> {
+    let distinct = list(service_name().spanned()).try_map(|stores| {
+        let count = stores.iter().map(|store| &store.value).collect::<BTreeSet<_>>().len();
+        match count == stores.len() && (2..=MOST_STORES).contains(&count) {
+            true => Ok(stores),
+            false => Err(format!("name from 2 to {MOST_STORES} different stores")),
+        }
+    });
+    fields.required("stores", "The stores to compare, at least two.", distinct)
+}
+
+fn descriptor(name: &str, comparison: StoreComparison) -> Descriptor {
+    Descriptor {
+        name: name.to_owned(),
+        scope: Scope::AllClients,
+        has_phases: comparison.is_by_operation,
+        per_endpoint: if comparison.is_by_operation { PerEndpoint::Always } else { PerEndpoint::Never },
+        needs: Needs::default(),
+        judged_by: JudgedBy::Stores(comparison),
+    }
+}

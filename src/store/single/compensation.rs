@@ -1,0 +1,68 @@
+//! Compensations at a [`SingleNode`]. Like all its decisions, they take the pending records into account.
+
+use std::collections::BTreeMap;
+
+use partita_host::{IdempotencyKey, NotDone, Reply, Value};
+
+use super::SingleNode;
+use super::change::{ObjectAction, ObjectChange};
+use crate::tombstones::{Tombstones, has_element};
+
+/// What the accepted records say about idempotency keys.
+#[derive(Clone, Debug, Default)]
+pub(super) struct KeyLedger {
+    pub(super) tombstones: Tombstones,
+    /// The sum that was added under each key, and not compensated.
+    added: BTreeMap<IdempotencyKey, i64>,
+}
+
+impl KeyLedger {
+    pub(super) fn apply(&mut self, action: &ObjectAction) {
+        if let ObjectAction::Add(delta, Some(key)) = *action {
+            let sum = self.added.entry(key).or_default();
+            *sum = sum.saturating_add(delta);
+        } else if let Some(key) = action.compensates() {
+            self.added.remove(&key);
+            self.tombstones.add(key);
+        }
+    }
+}
+
+impl SingleNode {
+    /// Returns the refusal of a write that was compensated, and the number of the record on which that depends.
+    pub(super) fn refusal_by_tombstone(&self, key: Option<IdempotencyKey>) -> Option<(u64, Reply)> {
+        let key = key.filter(|_| self.ledger.tombstones.are_kept())?;
+        let pending = || self.log.pending().find(|(_, change)| change.action.compensates() == Some(key));
+        let record = if self.ledger.tombstones.contains(key) { 0 } else { pending()?.0 };
+        Some((record, Reply::NotDone(NotDone::Compensated)))
+    }
+
+    /// Fills in the sum that a compensation takes back. If its write was applied and is to stay, returns that reply instead.
+    pub(super) fn prepare_compensation(
+        &self,
+        change: &mut ObjectChange,
+        unless_applied: bool,
+    ) -> Option<(u64, Reply)> {
+        let is_applied = match &mut change.action {
+            ObjectAction::Remove(element, _) => {
+                unless_applied && has_element(&self.newest(change.key, |_| true).1, *element)
+            }
+            ObjectAction::Subtract(sum, of) => {
+                let added = self.added_under(*of);
+                *sum = added.unwrap_or(0);
+                added.is_some()
+            }
+            _ => false,
+        };
+        (unless_applied && is_applied).then(|| (self.log.last(), Reply::No(Value::Nil)))
+    }
+
+    /// Returns the sum of the additions with a key that are not compensated, if there are any.
+    fn added_under(&self, key: IdempotencyKey) -> Option<i64> {
+        self.log.pending().fold(self.ledger.added.get(&key).copied(), |sum, (_, change)| match change.action {
+            ObjectAction::Add(delta, Some(own)) if own == key => Some(sum.unwrap_or(0).saturating_add(delta)),
+            ObjectAction::Subtract(_, of) if of == key => None,
+            _ => sum,
+        })
+    }
+}
