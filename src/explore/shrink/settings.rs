@@ -75,7 +75,13 @@ pub(super) fn settings(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
         names.map(|name| format!("{pointer}/{}", escaped(&name))).collect::<Vec<_>>()
     };
     let hosts = below("/services".to_owned(), &[]).into_iter().map(|service| format!("{service}/host"));
-    let of_kinds = kinds(best).into_iter().flat_map(|kind| below(kind, &["replicas", "without"]));
+    // A handler without its steps or a queue that answers early loses writes for a reason of its own. Where a figure fails, its largest cause guards against that.
+    let kept: &[&str] = if shrinker.is_of_figure() {
+        &["replicas", "without", "from"]
+    } else {
+        &["replicas", "without", "from", "steps", "replies"]
+    };
+    let of_kinds = kinds(best).into_iter().flat_map(|kind| below(kind, kept));
     let clients = below("/clients".to_owned(), &[]);
     let of_clients = clients.into_iter().flat_map(|client| below(client, &["calls", "endpoints", "operations"]));
     let top = TOP.map(|name| format!("/{name}")).into_iter().chain(below("/maybe".to_owned(), &[]));

@@ -1,7 +1,10 @@
 //! The operations and figures of single endpoints.
 
+use std::collections::BTreeSet;
+
 use partita_check::{Figure, Windows, figures_of_part};
 use partita_host::{EndpointId, Simulation};
+use partita_kernel::Gather;
 use partita_load::{History, Operation, Recording};
 
 use crate::fields::hypothesis::Clause;
@@ -13,11 +16,13 @@ use crate::running::load::{Named, is_operation};
 pub(crate) fn figures(scenario: &Scenario, recording: &Recording, windows: &Windows) -> Vec<Figure> {
     let mut figures = Vec::new();
     for (index, client) in (0..).zip(&scenario.clients) {
-        for endpoint in &client.written.endpoints.names {
+        // By name, because a script has its endpoints in the order of their first use.
+        let endpoints: BTreeSet<_> = client.written.endpoints.names.iter().map(|name| &name.value).gather();
+        for endpoint in endpoints {
             let callers =
-                CallerFilter { named: Some(Named::Client(index)), endpoint: Some(EndpointId::new(&endpoint.value)) };
+                CallerFilter { named: Some(Named::Client(index)), endpoint: Some(EndpointId::new(endpoint)) };
             let is_meant = |operation: &Operation| callers.contains(scenario, recording, operation);
-            let name = format!("{}/{}", client.name, endpoint.value);
+            let name = format!("{}/{endpoint}", client.name);
             figures.extend(figures_of_part(&name, &recording.history, windows, &is_meant));
         }
     }

@@ -3,12 +3,14 @@
 //! An account adds up: each request has exactly one cause, and the parts of a critical path sum to the latency. Where a run has no record
 //! of its requests, there is no account.
 
+mod behind_guards;
 mod critical_path;
 mod explainer;
 mod failure;
 mod faults;
 mod guards;
 mod health;
+mod late_answers;
 mod overload;
 mod replicas;
 mod sentences;

@@ -5,14 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use partita_check::Phase;
 use partita_fault::FaultReport;
 use partita_host::{CallLoss, NodeId, SpanKind, SpanOutcome};
-use partita_kernel::{Arrange, Gather, Span, Time};
+use partita_kernel::{Arrange, Gather, Time};
 use partita_load::Operation;
 
-use super::critical_path::{PathSegment, TimeUse};
+use super::critical_path::TimeUse;
 use super::explainer::Explainer;
 use super::failure::{Cause, CauseKind};
 use super::faults::{Whereabouts, active_at, named, prolongs, separates};
-use super::overload::RECENT;
 use crate::fields::faults::Harm;
 use crate::running::load::LoadJudge;
 
@@ -63,12 +62,12 @@ fn with_fault(faults: &[&FaultReport], clause: impl FnOnce(String) -> String) ->
 }
 
 /// The sentences of an explanation with a space before them, or nothing.
-fn spaced(explanation: Option<Explanation>) -> String {
+pub(super) fn spaced(explanation: Option<Explanation>) -> String {
     explanation.map_or(String::new(), |(_, sentences)| format!(" {sentences}"))
 }
 
 /// The kind of the cause behind another cause, to be appended to the kind of that one.
-fn kind_behind(explanation: Option<&Explanation>) -> String {
+pub(super) fn kind_behind(explanation: Option<&Explanation>) -> String {
     explanation.map_or(String::new(), |(kind, _)| format!(" behind: {kind}"))
 }
 
@@ -186,7 +185,13 @@ impl<'a> Account<'_, 'a> {
     }
 
     /// The same for a use of time: at which service, and whether a fault made it longer.
-    fn kind_of_use(&self, used: TimeUse, guard: Option<&str>, nodes: &[NodeId], places: &[Whereabouts]) -> String {
+    pub(super) fn kind_of_use(
+        &self,
+        used: TimeUse,
+        guard: Option<&str>,
+        nodes: &[NodeId],
+        places: &[Whereabouts],
+    ) -> String {
         let service = nodes.first().and_then(|&node| self.explainer.service(node));
         let service = service.map_or("", |service| &self.explainer.scenario.services[service].name);
         let fault = if self.prolonging(used, nodes, places).0.is_empty() { "" } else { " with a fault" };
@@ -396,7 +401,7 @@ impl<'a> Account<'_, 'a> {
     }
 
     /// What made a use of time long, as far as the run shows it; it ends the sentence.
-    fn condition(&self, used: TimeUse, nodes: &[NodeId], places: &[Whereabouts]) -> String {
+    pub(super) fn condition(&self, used: TimeUse, nodes: &[NodeId], places: &[Whereabouts]) -> String {
         let is_line = matches!(used, TimeUse::Within(SpanKind::CoreWait | SpanKind::EntryWait | SpanKind::HostWait));
         if let Some(saturation) = is_line.then(|| self.saturation(nodes, places)).flatten() {
             return saturation;
@@ -432,127 +437,6 @@ impl<'a> Account<'_, 'a> {
 
     fn saturation(&self, nodes: &[NodeId], places: &[Whereabouts]) -> Option<String> {
         self.explainer.saturation((&self.load, self.phase), nodes, places)
-    }
-
-    /// Why a guard refused or delayed a group of requests: the failures that it had seen, or what those did that it had admitted.
-    fn behind_guard(&self, group: &[Cause<'a>], admitter: &str) -> Option<Explanation> {
-        let (explainer, spans) = (self.explainer, self.explainer.trees.all());
-        let (first, last) =
-            group.iter().fold((Time::MAX, Time::ZERO), |(from, to), it| (from.min(it.to), to.max(it.to)));
-        let admitted =
-            || explainer.admitted(group).into_iter().map(|(_, call)| call).filter(|&call| spans[call].start <= last);
-        let of_failures = |calls: &[usize], which| {
-            let failed = calls.iter().filter(|&&call| explainer.is_failure_to_guard(call));
-            let causes = failed.map(|&call| explainer.cause_of(call, group[0].request)).collect();
-            self.of_failures(causes, FailureSubject::Behind("call", which))
-        };
-        match group[0].name {
-            Some("rate_limit") => None,
-            Some("circuit_breaker") => {
-                let (failed, answered): (Vec<_>, Vec<_>) =
-                    explainer.opening_calls(group).into_iter().partition(|&call| explainer.is_failure_to_guard(call));
-                if failed.len() < answered.len() {
-                    return self.largest_use(
-                        &answered,
-                        group,
-                        "The calls that ended as it opened were answered, and",
-                    );
-                }
-                let causes = failed.iter().map(|&call| explainer.cause_of(call, group[0].request)).collect();
-                self.of_failures(causes, FailureSubject::Refusals(group.len()))
-            }
-            Some("throttle" | "outlier_detection") => {
-                let is_recent = |&call: &usize| spans[call].end <= last && first.since(spans[call].end) <= RECENT;
-                of_failures(&admitted().filter(is_recent).collect::<Vec<_>>(), "that failed in that time")
-            }
-            _ => {
-                let calls: Vec<_> = admitted().filter(|&call| spans[call].end >= first).collect();
-                self.largest_use(&calls, group, &format!("The requests that {admitter} had admitted"))
-            }
-        }
-    }
-
-    /// A sentence on where some calls spent most of their time behind the guard of a group.
-    fn largest_use(&self, calls: &[usize], group: &[Cause<'a>], subject: &str) -> Option<Explanation> {
-        let explainer = self.explainer;
-        let entry = explainer.service(group[0].node).filter(|_| group[0].behind == group[0].node);
-        let is_behind = |it: &PathSegment| {
-            it.used != TimeUse::Within(SpanKind::EntryWait) || entry.is_none() || explainer.service(it.node) != entry
-        };
-        let shares = explainer.time_shares(calls.iter().copied(), is_behind);
-        let (largest, percent) = shares.0.first().zip(shares.percentages().first().copied())?;
-        let places: Vec<_> = largest.segments.iter().map(|it| (it.node, (it.from, it.to))).collect();
-        let (nodes, used) = (largest.nodes(), largest.used);
-        let (place, condition) =
-            (explainer.use_in_words(used, &nodes, largest.guard), self.condition(used, &nodes, &places));
-        let kind = self.kind_of_use(used, largest.guard, &nodes, &places);
-        Some((kind, format!("{subject} spent {percent}% of their time {place}{condition}")))
-    }
-
-    /// Where the late answers spent their time.
-    pub(super) fn of_late_answers(&self, late: &[(&'a Operation, usize)]) -> Option<Explanation> {
-        let explainer = self.explainer;
-        let shares = explainer.time_shares(late.iter().map(|&(_, root)| root), |_| true);
-        let (words, largest) = (shares.in_words(explainer)?, shares.0.first()?);
-        let mean = shares.0.iter().map(|share| share.nanos).sum::<u128>() / late.len() as u128;
-        let mean = Span::from_nanos(u64::try_from(mean / 1_000 * 1_000).unwrap_or(u64::MAX));
-        let took = if late.len() == 1 {
-            format!("The one late answer took {mean}")
-        } else {
-            format!("The {} late answers took {mean} on average", late.len())
-        };
-        let (nodes, used) = (largest.nodes(), largest.used);
-        // Segments weigh by their length: the few long ones show the cause.
-        let long = largest
-            .segments
-            .iter()
-            .filter(|it| u128::from(it.length().as_nanos()) * largest.segments.len() as u128 >= largest.nanos);
-        let places: Vec<_> = long.map(|it| (it.node, (it.from, it.to))).collect();
-        let condition = self.condition(used, &nodes, &places);
-        let behind = match used {
-            TimeUse::LostCall | TimeUse::Within(SpanKind::Backoff | SpanKind::Queued) => {
-                self.failures_before(late, used)
-            }
-            TimeUse::Within(SpanKind::GuardWait | SpanKind::EntryWait) => {
-                let wait = |it: &PathSegment| {
-                    let span = &explainer.trees.all()[it.span];
-                    explainer.cause_at(CauseKind::Slow(used), span.node, span, &late[0].0.request)
-                };
-                let admitter = match largest.guard {
-                    Some(guard) => format!("the {}", guard.replace('_', " ")),
-                    None => explainer.who(&nodes),
-                };
-                self.behind_guard(&largest.segments.iter().map(wait).collect::<Vec<_>>(), &admitter)
-            }
-            _ => None,
-        };
-        let kind = self.kind_of_use(used, largest.guard, &nodes, &places) + &kind_behind(behind.as_ref());
-        let is_explained_behind =
-            matches!(used, TimeUse::LostCall | TimeUse::Within(SpanKind::Backoff | SpanKind::GuardWait));
-        let detail = match is_explained_behind || condition == "." {
-            true => spaced(behind),
-            false => format!(
-                " The largest part was spent {}{condition}",
-                explainer.use_in_words(used, &nodes, largest.guard)
-            ),
-        };
-        Some((kind, format!("{took}: {words}.{detail}")))
-    }
-
-    /// The account of the calls that were lost, or after which callers backed off or messages came back, on the critical paths of these operations.
-    fn failures_before(&self, operations: &[(&'a Operation, usize)], used: TimeUse) -> Option<Explanation> {
-        let (explainer, mut causes) = (self.explainer, Vec::new());
-        for &(operation, root) in operations {
-            let segments = explainer.critical_path(root).into_iter().filter(|segment| segment.used == used);
-            let failed = segments.filter_map(|segment| explainer.failure_behind(&segment));
-            causes.extend(failed.map(|span| explainer.cause_of(span, &operation.request)));
-        }
-        let which = match used {
-            TimeUse::LostCall => "without a reply",
-            TimeUse::Within(SpanKind::Queued) => "of workers that led to a redelivery",
-            _ => "before a backoff",
-        };
-        self.of_failures(causes, FailureSubject::Behind("call", which))
     }
 }
 
