@@ -138,8 +138,7 @@ fn human(topology: &Topology, expected: &Shares, measured: &Shares) -> String {
         let places = if count == 1 { String::new() } else { format!("{count} calls, each ") };
         let attempts =
             if call.attempts == 1 { "1 attempt".to_owned() } else { format!("up to {} attempts", call.attempts) };
-        let longest =
-            call.longest.map_or_else(|| "as long as its caller waits".to_owned(), |span| format!("up to {span}"));
+        let longest = call.longest.map_or_else(|| "no timeout of its own".to_owned(), |span| format!("up to {span}"));
         let refused = if call.is_refused { ", refused: it is not among the \"callers\"" } else { "" };
         let _ =
             writeln!(text, "  {:<width$} -> {:<width$}  {places}{attempts}, {longest}{refused}", call.from, call.to);
@@ -165,7 +164,7 @@ fn human(topology: &Topology, expected: &Shares, measured: &Shares) -> String {
     let multiplied = topology.multiplied.iter();
     let multiplied =
         multiplied.map(|it| format!("{}: up to {} requests for one operation", it.path.join(" -> "), it.requests));
-    section("retries that multiply", multiplied.collect());
+    section("retries and repetitions that multiply", multiplied.collect());
     section(
         "calls between teams",
         merged(topology.between_teams()).iter().map(|(call, _)| format!("{} -> {}", call.from, call.to)).collect(),

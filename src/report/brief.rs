@@ -102,14 +102,17 @@ fn served(run: &Run, width: usize) -> Part {
     let (answered, all) = (run.metrics.answered(), run.metrics.invoked);
     let unstarted = match run.recording.never_started() {
         0 => String::new(),
-        1 => " One more operation never started: no session was free.".to_owned(),
-        more => format!(" Another {more} operations never started: no session was free."),
+        1 => " One more operation never started, because its client was down or had no free session.".to_owned(),
+        more => {
+            format!(" Another {more} operations never started, because their client was down or had no free session.")
+        }
     };
     // One line says it all.
     if answered == all || phases.len() * rows.len() <= 1 {
         let mut text = String::new();
         let says = match all {
             0 => String::new(),
+            1 if answered == 1 => "The one operation was answered.".to_owned(),
             _ if answered == all => format!("All {all} operations were answered."),
             _ if fails_only_at_start(run) => format!(
                 "{answered} of {all} operations were answered. The others were sent before the first answer; \

@@ -128,3 +128,15 @@ fn a_full_leader_is_the_cause_although_its_followers_redirect() {
     let found = &check(&run, "availability").explanation;
     assert!(found.starts_with("The one unanswered request was refused by db-"), "{found}");
 }
+
+#[test]
+fn a_timeout_that_was_mostly_spent_in_the_pool_is_explained_by_the_pool() {
+    // The second read waits 12 ms for the connection, and then has 3 ms left.
+    let mut services = pooled(1, 1, 9);
+    services["api"]["handler"]["steps"][0]["guards"] = json!([{ "timeout": "15ms" }]);
+    let explanation = &run(&services, &reads(&[100, 100], json!([]))).checks[0].explanation;
+    assert!(
+        explanation.contains("longest part of its time was spent waiting") && explanation.contains("pool"),
+        "{explanation}"
+    );
+}

@@ -174,3 +174,13 @@ fn wrong_sagas_are_explained_at_their_place() {
     check(call.clone(), "append", agree(json!(["a", "api"])), &format!("{at}/1: \"agree\" compares stores"));
     check(call, "write", agree(json!(["a", "b"])), &format!("{at}/0: \"agree\" is for logs and sets"));
 }
+
+#[test]
+fn a_pivot_is_the_last_call_with_an_undo() {
+    let services = shop(json!([{ "call": "a", "undo": { "pivot": true } }, { "call": "b", "undo": {} }]));
+    let said = located_errors(&services, &json!({ "operations": { "append": 1 } }), &json!({}));
+    assert!(
+        said.len() == 1 && said[0].starts_with("/services/api/handler/steps: the call to \"b\" has an `undo`"),
+        "{said:?}"
+    );
+}

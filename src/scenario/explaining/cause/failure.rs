@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use partita_call::Guard;
 use partita_host::{CallLoss, NodeId, Request, RequestSpan, SpanKind, SpanOutcome};
 use partita_kernel::{Span, Time};
 
@@ -175,8 +176,9 @@ impl<'a> Explainer<'a> {
 
     /// The cause of a timeout: the loss of the call that was awaited in the end, or else the longest part of the critical path.
     fn search_timeout(&self, index: usize, request: &'a Request) -> SearchStep<'a> {
-        let (spans, path) = (self.trees.all(), self.critical_path(index));
+        let (spans, mut path) = (self.trees.all(), self.critical_path(index));
         let span = &spans[index];
+        path.extend(self.wait_in_pool(index).into_iter().flat_map(|wait| self.critical_path(wait)));
         let lost = path.iter().find(|segment| segment.used == TimeUse::LostCall && segment.to == span.end);
         let Some(&segment) = lost.or_else(|| self.longest_part(&path)) else {
             return SearchStep::Found(self.cause_at(
@@ -196,6 +198,18 @@ impl<'a> Explainer<'a> {
         let serve = part.parent().filter(|_| part.kind == SpanKind::HostWait).map_or(part, |parent| &spans[parent]);
         let call = serve.parent().filter(|_| serve.kind == SpanKind::Serve);
         SearchStep::Found(call.map_or(cause, |call| self.of_whole_service(cause, call)))
+    }
+
+    /// The wait of a call for a connection of its pool. A pool is within all guards, so that wait has used the time of the call.
+    fn wait_in_pool(&self, call: usize) -> Option<usize> {
+        let spans = self.trees.all();
+        let call = Some(&spans[call]).filter(|span| span.kind == SpanKind::Call)?;
+        self.trees.children(call.parent()?).find(|&sibling| {
+            let wait = &spans[sibling];
+            (wait.kind, wait.end, self.service(wait.peer))
+                == (SpanKind::GuardWait, call.start, self.service(call.peer))
+                && self.trees.name_of(wait) == Some(Guard::Pool(1).name())
+        })
     }
 
     /// The failure of which a segment is the price: a lost call, the attempt before a backoff, or the delivery before a redelivery.

@@ -8,7 +8,7 @@ use partita_kernel::Span;
 use partita_service::{Aside, CallStep, EndpointName, StepSpec};
 
 use super::side_call::side_call;
-use super::undo::undo;
+use super::undo::{undo, with_pivot_last};
 use crate::fields::balance::balance;
 use crate::fields::clients::MOST_ENDPOINTS;
 use crate::fields::distribution::distribution;
@@ -33,7 +33,7 @@ fn aside(fields: &mut Fields<'_>) -> Option<Aside> {
 }
 
 pub(super) fn steps() -> Shape<Vec<StepSpec>> {
-    list(named("step", || either(untagged("step", kinds()), object(step))))
+    list(named("step", || either(untagged("step", kinds()), object(step)))).try_map(with_pivot_last)
 }
 
 fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {

@@ -1,7 +1,7 @@
 //! The field `undo` of a `call`.
 
 use partita_call::Guard;
-use partita_service::UndoSpec;
+use partita_service::{StepSpec, UndoSpec};
 
 use crate::fields::guards::guards;
 use crate::reader::input::{Fields, boolean, object, positive_duration};
@@ -30,4 +30,19 @@ fn settings(fields: &mut Fields<'_>) -> Option<UndoSpec> {
     );
     let guards = [Guard::Timeout(timeout?)].into_iter().chain(guards?.unwrap_or_default().iter().cloned()).collect();
     Some(UndoSpec { guards, is_pivot: is_pivot? })
+}
+
+/// Refuses a list of steps with an `undo` that can never run, because a pivot before it has committed the saga.
+pub(super) fn with_pivot_last(steps: Vec<StepSpec>) -> Result<Vec<StepSpec>, String> {
+    let mut undone = steps.iter().filter_map(|step| match step {
+        StepSpec::Call(call) => Some((&call.service, call.undo.as_ref()?)),
+        _ => None,
+    });
+    match undone.find(|(_, undo)| undo.is_pivot).zip(undone.next()) {
+        Some(((pivot, _), (later, _))) => Err(format!(
+            "the call to \"{later}\" has an `undo`, but follows the pivot at \"{pivot}\", after which nothing is compensated; \
+             make only the last call with `undo` the pivot"
+        )),
+        None => Ok(steps),
+    }
 }
