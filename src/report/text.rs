@@ -89,7 +89,12 @@ fn happened(text: &mut String, scenario: &Scenario, run: &Run) {
         }
     }
     if run.final_reads > 0 {
-        let _ = writeln!(text, "          {} at the end", count(run.final_reads as u64, "final read"));
+        let reads = &run.history().operations[run.load_operations().len()..];
+        let unanswered = match reads.iter().filter(|read| !read.outcome.is_answered()).count() {
+            0 => String::new(),
+            unanswered => format!(", {unanswered} without an answer"),
+        };
+        let _ = writeln!(text, "          {} at the end{unanswered}", count(run.final_reads as u64, "final read"));
     }
     let by_design = run.unavailable_by_design.iter().filter(|&&by_design| by_design).count();
     if by_design > 0 {

@@ -69,10 +69,12 @@ fn a_replica_refuses_connections_only_at_its_limit_and_counts_them() {
                 spans.iter().filter(|it| it.kind == SpanKind::Call && it.loss == Some(CallLoss::NoConnection));
             let refused: Vec<_> = refused.filter(|it| is_replica(it.peer.0)).collect();
             // A refusal happens between the start and the end of its call.
-            let surely = refused.iter().filter(|it| it.start.as_nanos() >= warm_up);
-            let perhaps = refused.iter().filter(|it| it.end.as_nanos() >= warm_up).count() as u64;
+            let surely = refused.iter().filter(|it| it.start.as_nanos() >= warm_up && it.end.as_nanos() < duration);
+            let perhaps =
+                refused.iter().filter(|it| it.end.as_nanos() >= warm_up && it.start.as_nanos() < duration).count()
+                    as u64;
             assert!((surely.clone().count() as u64..=perhaps).contains(&count("refused_connections")), "{name}");
-            let is_during_load = surely.clone().any(|it| it.end.as_nanos() < duration);
+            let is_during_load = surely.count() > 0;
             assert!((if is_during_load { limit } else { 0 }..=limit).contains(&count("most_connections")), "{name}");
             is_limited = true;
         }

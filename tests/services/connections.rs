@@ -3,7 +3,7 @@
 use partita::check::Quantity;
 use partita::kernel::Time;
 use partita::load::Outcome;
-use partita::scenario::Run;
+use partita::scenario::{Document, Registry, Run, RunOptions, Scenario};
 use serde_json::{Value as Json, json};
 
 use super::{check, figure, milliseconds, of_service, run, script, share, traced, unanswered};
@@ -139,4 +139,17 @@ fn a_timeout_that_was_mostly_spent_in_the_pool_is_explained_by_the_pool() {
         explanation.contains("longest part of its time was spent waiting") && explanation.contains("pool"),
         "{explanation}"
     );
+}
+
+#[test]
+fn final_reads_are_not_among_the_refused_connections() {
+    let file = json!({
+        "version": 1, "title": "A full pool", "duration": "1s", "services": pooled(1, 2, 2), "final_reads": true,
+        "clients": { "c": { "calls": "api", "arrivals": { "constant": "20/s" }, "endpoints": { "put": { "write": 1 } } } },
+    });
+    let document = Document::from_value("test", &file).expect("not too deep");
+    let scenario = Scenario::read(&document, &Registry::standard()).expect("valid");
+    let run = scenario.run(RunOptions { seed: 1, keep_trace: false }).expect("a run");
+    assert!(run.final_reads > 0);
+    assert_eq!(count(&run, "refused_connections"), 0);
 }

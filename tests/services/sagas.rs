@@ -184,3 +184,11 @@ fn a_pivot_is_the_last_call_with_an_undo() {
         "{said:?}"
     );
 }
+
+#[test]
+fn writes_that_no_data_check_judges_get_a_note() {
+    let notes = |step: Json| run(&shop(json!([step])), &orders("append", json!(["lost_writes"]))).notes;
+    let note = "The data checks of \"api\" leave out its writes, because no store provides their answer.".to_owned();
+    assert!(notes(json!({ "call": "a", "optional": true })).contains(&note));
+    assert!(!notes(json!({ "call": "a" })).contains(&note));
+}

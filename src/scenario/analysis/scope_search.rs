@@ -8,6 +8,8 @@ use partita_store::{CallSelection, RoutedRequest};
 
 use crate::analysis::object_scopes::{ObjectScope, ObjectScopes};
 use crate::analysis::paths::{FollowedSettings, Visit};
+use crate::fields::expectations::JudgedBy;
+use crate::fields::hypothesis::Clause;
 use crate::fields::model::Scenario;
 
 impl Scenario {
@@ -24,6 +26,27 @@ impl Scenario {
             }
         };
         (0..self.services.len()).map(of_service).collect()
+    }
+
+    /// Returns a note for each service whose data checks leave out writes of its clients.
+    pub(crate) fn notes_on_unjudged_writes(&self) -> BTreeSet<String> {
+        let is_of_data = |clause: &Clause| matches!(clause.what.judged_by, JudgedBy::EachService(_));
+        if !self.hypothesis.clauses().iter().any(is_of_data) {
+            return BTreeSet::new();
+        }
+        let mut notes = BTreeSet::new();
+        for client in &self.clients {
+            let scope = &self.object_scopes[client.service].whole;
+            let is_left_out = |it: &RoutedRequest| !it.request.is_read() && !scope.contains(it.endpoint, &it.request);
+            for asked in client.examples().into_iter().filter(is_left_out) {
+                let service = &self.services[client.service].name;
+                let at = asked.endpoint.map_or(String::new(), |it| format!(" at \"{}\"", self.endpoint_name(it)));
+                notes.insert(format!(
+                    "The data checks of \"{service}\" leave out its writes{at}, because no store provides their answer."
+                ));
+            }
+        }
+        notes
     }
 
     fn scopes_by_request(&self, service: usize, visits: &[Visit]) -> ObjectScopes {

@@ -250,6 +250,9 @@ impl<'a> FinalStates<'a> {
             (true, Some(_), _) => format!("{name} has the write although it acknowledged a compensation."),
             (true, None, 0) => format!("No compensation was sent to {name}."),
             (true, None, _) => format!("No compensation sent to {name} is known to have removed it."),
+            (false, None, 1..) if writes.clone().next().is_none() => {
+                format!("It was never sent to {name}, and its compensation there was not acknowledged.")
+            }
             (false, ..) if writes.clone().next().is_none() => format!("It was never sent to {name}."),
             (false, Some(_), _) => format!("It was compensated at {name}."),
             (false, None, 1..) => format!("A compensation was sent to {name}."),

@@ -487,6 +487,7 @@ impl<'a> ActiveRun<'a> {
             notes.extend(crate::judging::judge::disk_notes(&simulation));
             notes.extend(crate::analysis::warnings::sentences(&scenario.warnings));
             notes.extend(crate::judging::judge::chaos_note(&faults));
+            notes.extend(scenario.notes_on_unjudged_writes());
             notes.extend(life_cycles.notes(scenario));
             notes.extend(crate::fields::points::note(&simulation, &scenario.points));
             latency_note = explainer.as_ref().and_then(Explainer::slowest);

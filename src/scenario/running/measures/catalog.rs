@@ -43,5 +43,6 @@ pub(super) const COUNTS: [(&str, CountedBy); 19] = [
     ("share_in_retry", CountedBy::Guard("retry")),
 ];
 
-/// The counts that an expectation reads. They end with the load, as its window does; the others go on while the run settles.
-pub(super) const JUDGED: [&str; 3] = [CACHE_HITS, CACHE_MISSES, EXPIRED_AT_WORK];
+/// The counts that an expectation reads, or that final reads would change. They end with the load, as the window of an expectation
+/// does; the others go on while the run settles.
+pub(super) const JUDGED: [&str; 4] = [CACHE_HITS, CACHE_MISSES, EXPIRED_AT_WORK, REFUSED_CONNECTIONS];
