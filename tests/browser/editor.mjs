@@ -77,7 +77,7 @@ const SUGGESTED = [
     ['"always": ["linearizable", "invariants",', '"always": ["li|"', 'linearizable { liveness } serializable'],
     ['"seed": 42,', '"final_reads": |', 'true false .'],
     ['"keys": { "uniform": { "count": 10 } }', 'ke|', 'keys'],
-    ['"poisson": "60/s"', '|', 'constant poisson closed note .'],
+    ['"poisson": "60/s"', '|', 'constant poisson closed batch note .'],
     ['"seed": 42,', '"sweep": { "grid": { "/faults/0/|" } },', '/faults/0/id /faults/0/partition/groups/0/0'],
     ['"seed": 42,', '"hosts": { "zones": { "a": {}, "b": {} }, "placement": { | } },', 'store .'],
     ['"seed": 42,', '"hosts": { "zones": { "a": {}, "b": {} }, "placement": { "store": ["|"] } },', 'a b .'],

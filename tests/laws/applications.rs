@@ -1,6 +1,6 @@
 //! Side calls, `chance`, `fail`, sagas and endpoints in generated scenarios, and their laws.
 
-use partita::host::{Request, SpanKind};
+use partita::host::{Reply, Request, SpanKind};
 use partita::kernel::{Draw, SplitMix64};
 use partita::load::Outcome;
 use partita::scenario::scripted;
@@ -110,7 +110,9 @@ fn a_request_that_is_not_done_has_changed_no_store() {
                 let service = run.homes[call.callee.0 as usize].service.as_ref().expect("a replica");
                 let is_store = STORES.iter().any(|kind| file["services"][service].get(kind).is_some());
                 let is_write = matches!(call.asked.0, Request::Write { .. } | Request::Append { .. });
-                assert!(!(is_store && is_write && call.answered.is_some()), "{operation:?}\n{call:?}");
+                // A transaction that is aborted has changed nothing.
+                let is_applied = call.answered.is_some() && !matches!(call.ended, Some((_, Ok(Reply::No(_)))));
+                assert!(!(is_store && is_write && is_applied), "{operation:?}\n{call:?}");
             }
         }
         true

@@ -4,7 +4,7 @@
 import { child, within } from './syntax.js';
 
 /** @typedef {import('./syntax.js').Value} Value */
-/** @typedef {'service' | 'replica' | 'client' | 'zone' | 'switch' | 'queue' | 'cache'} Sort */
+/** @typedef {'service' | 'replica' | 'client' | 'zone' | 'switch' | 'queue' | 'cache' | 'endpoint'} Sort */
 
 /**
  * Which names stand at a place that takes one, told by its path and its description; the first that fits counts.
@@ -15,6 +15,8 @@ const EXPECTED = [
     [/\/(zones|placement\/[^/]+)\/\d+ |\/zone /, ['zone']],
     [/\/callers\/\d+ /, ['client', 'service']],
     [/\/switch\/name |\/if\/switch /, ['switch']],
+    [/\/endpoint /, ['endpoint']],
+    [/\/(agree|same_values)\/stores\/\d+ /, ['service']],
     [/\/from\/queue |\/handler\/from |\/dead_letters_to /, ['queue']],
     [/\/cache(\/service)? /, ['cache']],
     [/^\/clients\/.* The replica|\/taken_by /, ['replica']],
@@ -43,6 +45,7 @@ function namesOf(root, sort, usual) {
         case 'zone': return keys(child(child(root, 'hosts'), 'zones'));
         case 'queue': case 'cache': return keys(services).filter(isOf(sort));
         case 'switch': return [...within(services)].filter(({ path }) => path.at(-1) === 'switch').map(({ value }) => value.text);
+        case 'endpoint': return [...within(root)].filter(({ path }) => /^(by_endpoint|endpoints)$/.test(String(path.at(-1)))).flatMap(({ value }) => keys(value));
         case 'replica': return keys(services).flatMap((name) => {
             const service = child(services, name);
             const kind = keys(service).find((kind) => usual(kind) > 0) ?? '';

@@ -21,7 +21,7 @@
  */
 
 /** Fields that an object starts with although the schema does not ask for them. */
-const USUAL = ['groups', 'where', 'factor', 'cpu', 'drop', 'for', 'arrivals', 'keys'];
+const USUAL = ['groups', 'where', 'factor', 'cpu', 'drop', 'for', 'arrivals', 'operations', 'keys'];
 
 /** What a field starts with, where its type alone would give an odd value.
  * @type {Record<string, any>} */
@@ -87,20 +87,21 @@ export class Schema {
         }
         if (rule.type === 'object') {
             const fields = this.usual(rule, path, known);
-            return choices(rule).length > 0 || Object.keys(fields).length === 0 ? { '': undefined, ...fields } : fields;
+            const isOpen = choices(rule).length > 0 && !choices(rule).some((name) => name in fields);
+            return isOpen || Object.keys(fields).length === 0 ? { '': undefined, ...fields } : fields;
         }
         if (rule.type === 'boolean') return rule.default !== true;
         return rule.default ?? rule.examples?.[0] ?? rule.enum?.[0] ?? (rule.type === 'string' ? '' : Math.max(rule.minimum ?? 1, 1));
     }
 
     /**
-     * The fields that an object starts with, without those of which it has one.
+     * The fields that an object starts with, without those of which it has one, except a client's `operations`.
      * @param {Rule} rule
      * @param {(string | number)[]} path
      * @param {Known} known
      */
     usual(rule, path, known) {
-        const one = choices(rule);
+        const one = choices(rule).filter((name) => name !== 'operations');
         const names = Object.keys(rule.properties ?? {}).filter((name) => !one.includes(name) && (rule.required?.includes(name) || USUAL.includes(name)));
         return Object.fromEntries(names.map((name) => [name, this.start(this.rules(field(rule, name)), [...path, name], known)]));
     }

@@ -97,7 +97,8 @@ function callsOf({ at, role, kind, settings }) {
     const queue = settings.from?.queue ?? settings.from;
     /** @type {Call[]} */
     const work = queue ? [{ at: `${own}/from`, leads: `${own}/from`, from: serviceAt(queue), to: at, sort: 'work', when: '', guarded: null, guards: [] }] : [];
-    return [...work, ...[...stepsOf(settings.steps, `${own}/steps`)].flatMap((step) => callsOfStep(at, step))];
+    const probes = ['readiness', 'liveness'].flatMap((probe) => [...stepsOf(settings.health?.[probe]?.steps, `${own}/health/${probe}/steps`, `${probe} probe`)]);
+    return [...work, ...[...stepsOf(settings.steps, `${own}/steps`), ...probes].flatMap((step) => callsOfStep(at, step))];
 }
 
 /** @param {string} from @param {Step} step @returns {Call[]} */
