@@ -1,22 +1,13 @@
 //! The lookup of the ids that reports print: `shoppers-17` for a client's operation, `api-0-502` for a call of a service.
 
 use super::file::TraceOperation;
-use super::reading::{TraceReading, TracedCall};
+use super::reading::TraceReading;
 
 /// The meaning of an id.
 pub(super) enum Identified<'a> {
     Operation(&'a TraceOperation),
     /// A call of a replica, with its number and the operation for which it was made. Background work has no operation.
-    Call(u64, TracedCall, Option<&'a TraceOperation>),
-}
-
-impl<'a> Identified<'a> {
-    pub(super) const fn operation(&self) -> Option<&'a TraceOperation> {
-        match *self {
-            Self::Operation(operation) => Some(operation),
-            Self::Call(.., operation) => operation,
-        }
-    }
+    Call(u64, Option<&'a TraceOperation>),
 }
 
 impl<'a> TraceReading<'a> {
@@ -35,6 +26,6 @@ impl<'a> TraceReading<'a> {
         let operation = operations.iter().find(has_call);
         let is_sender = |record: usize| is_caller(self.record(record).fact.b);
         let is_known = operation.is_some() || call.request.or(call.lost_request).is_some_and(is_sender);
-        is_known.then_some(Identified::Call(number, call, operation))
+        is_known.then_some(Identified::Call(number, operation))
     }
 }

@@ -18,7 +18,7 @@ impl TraceFile {
         let reading = TraceReading::new(self);
         let outline = |id: &String| {
             let identified = reading.identify(id)?;
-            let Some(operation) = identified.operation() else {
+            let (Identified::Operation(operation) | Identified::Call(_, Some(operation))) = identified else {
                 return Some(format!("{id} is a call of background work, which belongs to no operation.\n\n"));
             };
             let marked = if let Identified::Call(number, ..) = identified { Some((number, &**id)) } else { None };

@@ -77,7 +77,9 @@ impl Selection {
     fn records_of_operations<'a>(&self, reading: &TraceReading<'a>) -> BTreeSet<usize> {
         let records = |identified: Identified<'a>| match identified {
             Identified::Operation(operation) | Identified::Call(.., Some(operation)) => reading.records_of(operation),
-            Identified::Call(_, call, None) => call.records().gather(),
+            Identified::Call(call, None) => {
+                reading.calls.get(&call).into_iter().flat_map(|call| call.records()).gather()
+            }
         };
         self.operations.iter().filter_map(|id| reading.identify(id)).flat_map(records).gather()
     }
