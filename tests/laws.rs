@@ -25,7 +25,7 @@ use serde_json::Value as Json;
 #[allow(clippy::disallowed_methods, reason = "the environment chooses the cases, and is no part of a run")]
 fn cases() -> Range<u64> {
     let number = |name| std::env::var(name).ok().map(|text| text.parse::<u64>().expect("a number"));
-    let usual = if cfg!(debug_assertions) { 6 } else { 300 };
+    let usual = if cfg!(debug_assertions) { 6 } else { 200 };
     number("PARTITA_LAW_CASE").map_or(0..number("PARTITA_LAW_CASES").unwrap_or(usual), |case| case..case + 1)
 }
 

@@ -501,7 +501,7 @@ fn what_a_run_leaves_is_judged_as_by_the_run() {
 #[test]
 fn the_export_of_an_application_is_refused_and_not_misjudged() {
     let folder = Folder::new("history-partial");
-    folder.run("run systems/n-plus-one-batched --set /duration=\"1s\" --out o", 0);
+    folder.run("run systems/n-plus-one-batched --out o", 0);
     for file in ["o/history.jsonl", "o/history.edn"] {
         let said = folder.run(&format!("history {file}"), 2);
         assert!((said.stdout + &said.stderr).contains("lacks the writes that its services made"), "{file}");
