@@ -21,7 +21,7 @@ fn expecting(file: &Json, always: Json) -> Json {
 #[test]
 fn an_export_never_contradicts_its_run() {
     for_all(|file| {
-        if super::applications::is_application(file) {
+        if read(file).routes_by_request() {
             return false;
         }
         let has_logs = file.to_string().contains("\"append\"");
