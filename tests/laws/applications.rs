@@ -80,11 +80,6 @@ pub fn generates_requests(file: &Json) -> bool {
     text.contains("\"as\":") || text.contains("\"times\":")
 }
 
-/// Whether a scenario has endpoints, or writes that no client has asked for.
-pub fn is_application(file: &Json) -> bool {
-    has_endpoints(file) || generates_requests(file)
-}
-
 fn has_endpoints(file: &Json) -> bool {
     file["clients"].to_string().contains("\"endpoints\":")
 }
