@@ -165,7 +165,11 @@ fn a_planted_cause_is_named_and_no_other() {
                 "were refused by the rate limit of u0."
             }
         };
-        let (_, account) = failures(&file);
+        let (planted, account) = failures(&file);
+        // The only session of a closed loop may wait from the warm-up to the end.
+        if counted(&planted, &file).is_empty() {
+            return false;
+        }
         let is_single = account.starts_with("The one ");
         assert!(is_single || account.starts_with("All ") && account.contains(cause), "{cause}\n{account}");
         !is_single
