@@ -32,10 +32,10 @@
 //! a simulation by hand ([`host`](crate::host)).
 
 pub use crate::host::{
-    Birth, Breach, CallError, CallId, CausalContext, ComputationId, Context, DiskError, DiskId, DiskOperation,
-    DiskOutput, DiskResult, IdempotencyKey, Invariants, Key, Message, Node, NodeId, NodeSet, NotDone, Reply, Request,
-    RequestId, Terms, Value, View, WallTime, Watch,
+    Birth, Breach, CallError, CallId, CausalContext, ComputationId, Context, DebugMessage, DiskError, DiskId,
+    DiskOperation, DiskOutput, DiskResult, IdempotencyKey, Invariants, Key, Message, NoClone, Node, NodeId, NodeSet,
+    NotDone, Reply, Request, RequestId, Terms, Value, View, WallTime, Watch,
 };
 pub use crate::kernel::{Draw, Purpose, Span};
 pub use crate::scenario::Registry;
-pub use crate::store::{Crashes, Declaration, Dependency, Promise, Protocol, RarePoint, Tolerance};
+pub use crate::store::{Crashes, Declaration, Dependency, Promise, Protocol, RarePoint, Tolerance, WriteAheadLog};

@@ -11,6 +11,7 @@ mod laws;
 mod liveness;
 mod own_expectation;
 mod own_kind;
+mod own_library;
 mod own_model;
 mod pending;
 mod primary_replica;

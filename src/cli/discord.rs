@@ -4,7 +4,7 @@ use serde_json::json;
 
 use crate::check::Verdict;
 use crate::explore::Difference;
-use crate::report::{TraceFile, difference, document, shell_word};
+use crate::report::{CAUSES_OF_NONDETERMINISM, TraceFile, difference, document, shell_word};
 use crate::scenario::Run;
 
 use super::output::{CommandError, Output, OutputFormat};
@@ -44,8 +44,7 @@ pub(super) fn report(
             let at = if set.is_empty() { String::new() } else { format!(" with {}", set.join(", ")) };
             let again = again.map_or_else(String::new, |command| format!("\nlook:  {command}\n"));
             output.say(&format!(
-                "NONDETERMINISTIC\n\nTwo runs of seed {}{at} differ in {}.\n{parts}\nA node uses something outside its \
-                 context: a clock, a static, an address, a hash map's order.\n{again}",
+                "NONDETERMINISTIC\n\nTwo runs of seed {}{at} differ in {}.\n{parts}\n{CAUSES_OF_NONDETERMINISM}\n{again}",
                 one.seed,
                 found.what.join(", "),
             ))?;

@@ -114,8 +114,10 @@ pub(super) fn sweep(
             "error: the seeds are missing: add --seeds A..B, or \"sweep\": { \"repeat\": N } in the file",
         ));
     };
-    if let Some(large) = points.iter().rfind(|point| point.scenario.has_large_load()) {
-        output.warn(&large.scenario.warnings);
+    // The points of a grid mostly have the same warnings.
+    let large = points.iter().rfind(|point| point.scenario.has_large_load());
+    if let Some(point) = large.or_else(|| points.iter().find(|point| !point.scenario.warnings.is_empty())) {
+        output.warn(&point.scenario.warnings);
     }
     let is_open =
         [(arguments.until_width.is_some(), "--until-width"), (arguments.until_plateau.is_some(), "--until-plateau")];

@@ -12,6 +12,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use partita_kernel::{Gather, Span, stable_hash_str};
 use partita_scenario::{Choice, Run, RunError, RunInProgress, Scenario};
@@ -132,7 +133,7 @@ impl Exhaustive<'_> {
     /// is [cancelled](Scenario::cancelled_by) ends the search, too.
     ///
     /// # Errors
-    /// If the scenario cannot be run, or a fault cannot be moved.
+    /// If the scenario cannot be run, a fault cannot be moved, or a node cannot be cloned.
     pub fn explore(
         &self,
         scenario: &Scenario,
@@ -160,12 +161,12 @@ impl Exhaustive<'_> {
             seen: SeenState::default(),
         };
         for start in starts.iter().filter(|start| start.put_off_count() <= 1) {
-            search.count_choices(start.clone());
+            search.count_choices(fork(start)?)?;
         }
         for deviations in 0..=self.bound {
             search.found.levels.push(DeviationLevel { deviations, runs: 0, is_complete: false });
             for start in starts.iter().filter(|start| start.put_off_count() as u64 <= u64::from(deviations)) {
-                search.descend(start.clone(), deviations);
+                search.descend(fork(start)?, deviations)?;
             }
             let is_empty = search.level().runs == 0;
             search.level().is_complete = search.found.extent == Extent::Exhausted;
@@ -184,16 +185,34 @@ impl Exhaustive<'_> {
     /// The run at its start, with each set of the faults that may move put off.
     fn starts<'s>(&self, own: &RunInProgress<'s>) -> Result<Vec<RunInProgress<'s>>, ExploreError> {
         let ids: BTreeSet<_> = self.moved.iter().gather();
-        let mut starts = vec![own.clone()];
+        let mut starts = vec![fork(own)?];
         for id in ids {
             for number in 0..starts.len() {
-                let mut start = starts[number].clone();
+                let mut start = fork(&starts[number])?;
                 start.put_off(id).map_err(ExploreError::Fault)?;
                 starts.push(start);
             }
         }
         Ok(starts)
     }
+}
+
+fn fork<'s>(run: &RunInProgress<'s>) -> Result<RunInProgress<'s>, ExploreError> {
+    cloning(|| run.clone())
+}
+
+/// Goes on to the next choice. That clones the run to look ahead.
+fn advance(run: &mut RunInProgress<'_>) -> Result<Option<Choice>, ExploreError> {
+    cloning(|| run.advance())
+}
+
+/// Turns the panic of a node's `clone`, as that of a [`NoClone`](partita_host::NoClone), into an error. The host catches the panics
+/// of all other callbacks.
+fn cloning<T>(act: impl FnOnce() -> T) -> Result<T, ExploreError> {
+    catch_unwind(AssertUnwindSafe(act)).map_err(|panic| {
+        let message = panic.downcast_ref::<String>().map(String::as_str).or(panic.downcast_ref::<&str>().copied());
+        ExploreError::Run(RunError::NotCloneable(message.unwrap_or("`clone` panicked").to_owned()))
+    })
 }
 
 /// A search under way.
@@ -216,15 +235,17 @@ struct SeenState {
 impl ExhaustiveSearch<'_, '_> {
     /// Adds the choices that a run has which deviates once: each of its deliveries, or each start of the fault that is put
     /// off.
-    fn count_choices(&mut self, mut run: RunInProgress<'_>) {
+    fn count_choices(&mut self, mut run: RunInProgress<'_>) -> Result<(), ExploreError> {
         let is_put_off = run.put_off_count() > 0;
-        while let Some(choice) = run.advance().filter(|_| !self.is_interrupted()) {
+        while let Some(choice) = advance(&mut run)?.filter(|_| !self.is_interrupted()) {
             self.found.choices += u64::from(matches!(choice, Choice::Start { .. }) == is_put_off);
         }
+        // Nodes often build their state only after the start, so a search without choices would not notice.
+        fork(&run).map(drop)
     }
 
     /// Makes all runs that go on from here with exactly this many more deviations.
-    fn descend(&mut self, mut run: RunInProgress<'_>, deviations: u32) {
+    fn descend(&mut self, mut run: RunInProgress<'_>, deviations: u32) -> Result<(), ExploreError> {
         let Some(fewer) = deviations.checked_sub(1) else {
             if self.may_go_on() {
                 let run = run.finish();
@@ -233,21 +254,22 @@ impl ExhaustiveSearch<'_, '_> {
                     self.judge(&run);
                 }
             }
-            return;
+            return Ok(());
         };
-        while let Some(choice) = run.advance().filter(|_| !self.is_interrupted()) {
+        while let Some(choice) = advance(&mut run)?.filter(|_| !self.is_interrupted()) {
             let is_start = matches!(choice, Choice::Start { .. });
             // Each fault that is put off takes a deviation.
             if run.put_off_count() > fewer as usize + usize::from(is_start) {
                 continue;
             }
-            let mut other = run.clone();
+            let mut other = fork(&run)?;
             other.deviate(&choice);
-            self.descend(other, fewer);
+            self.descend(other, fewer)?;
             if self.found.extent != Extent::Exhausted {
-                return;
+                break;
             }
         }
+        Ok(())
     }
 
     fn may_go_on(&mut self) -> bool {
@@ -296,6 +318,7 @@ impl ExhaustiveSearch<'_, '_> {
 impl fmt::Display for ExploreError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            Self::Run(error @ RunError::NotCloneable(_)) => error.fmt(f),
             Self::Run(error) => write!(f, "this scenario cannot run: {error}"),
             Self::Fault(says) => f.write_str(says),
         }

@@ -194,13 +194,15 @@ impl<'a, N: Node> Context<'a, N> {
     }
 
     fn answer(&mut self, id: RequestId, reply: Reply, seen: Option<CausalContext>) {
+        let now = self.core.now();
+        self.core.spans.iter_mut().for_each(|spans| spans.misuse.note_reply(id, self.me, now));
         self.core.disconnect(id.call);
         self.core.span_reply(id.call, self.me, &reply);
         if id.call.is_probe() {
             return self.core.answer_probe(id.call, &reply);
         }
         self.core.measure_reply(id.call, &reply);
-        self.core.calls.note_answered(id.call, self.core.agenda.now(), &reply);
+        self.core.calls.note_answered(id.call, now, &reply);
         let body = Body::Call(self.core.posts.put(CallPacket::Answer { call: id.call, result: Ok(reply), seen }));
         self.core.outbox.push(Outgoing::Send { to: id.from, body });
     }
@@ -261,6 +263,16 @@ impl<'a, N: Node> Context<'a, N> {
     /// This incarnation's random numbers.
     pub fn random(&mut self) -> &mut Stream {
         self.core.stream(self.me)
+    }
+
+    /// Draws a seed from [`Self::random`] for a library's own generator, whichever version of `rand` it uses:
+    /// `StdRng::from_seed(cx.random_seed())`.
+    pub fn random_seed<const BYTES: usize>(&mut self) -> [u8; BYTES] {
+        let mut seed = [0; BYTES];
+        for chunk in seed.chunks_mut(8) {
+            chunk.copy_from_slice(&self.random().next_u64().to_le_bytes()[..chunk.len()]);
+        }
+        seed
     }
 
     /// Starts a disk operation; [`Node::disk`] receives its result. A disk runs its operations in order.
@@ -330,6 +342,7 @@ impl<'a, N: Node> Context<'a, N> {
         if !self.core.state(self.me).is_ready {
             self.core.state(self.me).is_ready = true;
             self.core.annotate(Tag::Ready, self.me, 0, "");
+            self.core.spans.iter_mut().for_each(|spans| spans.misuse.note_ready(self.me));
         }
     }
 

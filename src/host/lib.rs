@@ -37,6 +37,7 @@ mod context;
 mod core;
 mod disk;
 mod event;
+mod foreign;
 mod network;
 mod node;
 mod node_set;
@@ -84,6 +85,7 @@ pub use disk::{
     SECTOR_BYTES,
 };
 pub use event::class;
+pub use foreign::{DebugMessage, NoClone};
 pub use network::links::{
     BurstLoss, ConnectionFault, Cut, CutAt, LinkFault, Links, MessageDeed, MessageFault, OldPlace,
 };
@@ -109,6 +111,8 @@ pub use telemetry::footprint::Footprint;
 #[doc(hidden)]
 pub use telemetry::measures::{CallCounts, EarlyAnswer};
 pub use telemetry::measures::{MessageEvent, ReplicaLoad};
+#[doc(hidden)]
+pub use telemetry::misuse::{ExtraReply, MisuseLog};
 #[doc(hidden)]
 pub use telemetry::readings::RUN_QUEUE;
 pub use telemetry::readings::{COMPUTED, EXPIRED_AT_WORK, FOR_CORE, MESSAGES, REQUESTS, WAITED, WAITING};

@@ -22,6 +22,8 @@ pub struct NodeId(pub u32);
 /// (no `Rc`, no statics); what one handler computes must depend only on the node's state, its arguments and the
 /// context. A crash drops the value; a factory builds the next incarnation, which has only its disk.
 ///
+/// State that is not `Clone` goes into a [`NoClone`](crate::NoClone).
+///
 /// Callbacks run one at a time, in the order of section "Order" of [the kernel](partita_kernel). Optional
 /// callbacks have defaults.
 pub trait Node: Clone + 'static {
@@ -80,7 +82,7 @@ pub trait Node: Clone + 'static {
     }
 }
 
-/// A message between replicas of one service.
+/// A message between replicas of one service. [`DebugMessage`](crate::DebugMessage) implements it for a library's message type.
 pub trait Message: Clone + Debug + Hash + 'static {
     /// Its type's name, as reports, triggers and message faults use it: `"vote"`.
     fn kind(&self) -> &'static str;

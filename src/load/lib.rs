@@ -7,6 +7,7 @@
 
 mod arrivals;
 mod client;
+mod custom;
 mod engine;
 mod guarded;
 mod history;
@@ -20,9 +21,13 @@ mod targets;
 mod transactions;
 
 pub use arrivals::{Arrivals, Rate, Spacing};
+#[doc(hidden)]
+pub use custom::{CustomOperation, RequestBody};
 pub use engine::Load;
 pub use history::{History, Operation, Outcome};
 pub use keys::Keys;
+#[doc(hidden)]
+pub use operations::MixEntry;
 pub use operations::{Mix, OperationKind};
 #[doc(hidden)]
 pub use plan::SURGE;

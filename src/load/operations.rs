@@ -3,6 +3,8 @@
 use partita_host::{EndpointId, Key, Request, Value};
 use partita_kernel::Draw;
 
+use super::custom::CustomOperation;
+
 /// A kind of operation that a load can be made of.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
@@ -91,13 +93,23 @@ impl OperationKind {
     }
 }
 
+/// An operation of a [`Mix`].
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
+pub enum MixEntry {
+    /// One of the built-in kinds.
+    BuiltIn(OperationKind),
+    /// A request of a user's own protocol.
+    Custom(CustomOperation),
+}
+
 /// Kinds of operations, each chosen in proportion to its weight.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Mix {
-    /// Each kind with the sum of the weights up to and with its own.
-    kinds: Vec<(u64, OperationKind)>,
+    /// Each entry with the sum of the weights up to and including its own.
+    entries: Vec<(u64, MixEntry)>,
     total: u64,
-    /// The endpoint of each kind, or none at all.
+    /// The endpoint of each entry, or none at all.
     endpoints: Vec<EndpointId>,
 }
 
@@ -105,38 +117,48 @@ impl Mix {
     /// Operations of these weights; `None` if no weight is above zero, or their sum is beyond 2^64 - 1.
     #[must_use]
     pub fn new(weights: &[(OperationKind, u64)]) -> Option<Self> {
-        let mut total = 0u64;
-        let mut kinds = Vec::with_capacity(weights.len());
-        for &(kind, weight) in weights {
-            total = total.checked_add(weight)?;
-            kinds.push((total, kind));
-        }
-        (total > 0).then_some(Self { kinds, total, endpoints: Vec::new() })
+        Self::of(weights.iter().map(|&(kind, weight)| (MixEntry::BuiltIn(kind), weight)).collect())
     }
 
-    /// Gives each of its kinds an endpoint, in the order of the weights.
+    /// As [`Self::new`], with custom operations.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn of(weights: Vec<(MixEntry, u64)>) -> Option<Self> {
+        let mut total = 0u64;
+        let mut entries = Vec::with_capacity(weights.len());
+        for (entry, weight) in weights {
+            total = total.checked_add(weight)?;
+            entries.push((total, entry));
+        }
+        (total > 0).then_some(Self { entries, total, endpoints: Vec::new() })
+    }
+
+    /// Gives each of its entries an endpoint, in the order of the weights.
     #[doc(hidden)]
     #[must_use]
     pub fn with_endpoints(self, endpoints: Vec<EndpointId>) -> Self {
         Self { endpoints, ..self }
     }
 
-    /// Returns the kinds that have a weight, each with its endpoint.
+    /// Returns an example of each entry that has a weight, with its endpoint.
     #[doc(hidden)]
-    pub fn entries(&self) -> impl Iterator<Item = (OperationKind, Option<EndpointId>)> {
+    pub fn examples(&self) -> impl Iterator<Item = (Request, Option<EndpointId>)> {
         let has_weight =
-            |&place: &usize| self.kinds[place].0 > place.checked_sub(1).map_or(0, |last| self.kinds[last].0);
-        (0..self.kinds.len()).filter(has_weight).map(|place| self.entry(place))
+            |&place: &usize| self.entries[place].0 > place.checked_sub(1).map_or(0, |last| self.entries[last].0);
+        (0..self.entries.len()).filter(has_weight).map(|place| match self.entry(place) {
+            (MixEntry::BuiltIn(kind), endpoint) => (kind.example(), endpoint),
+            (MixEntry::Custom(custom), endpoint) => (custom.example(), endpoint),
+        })
     }
 
-    fn entry(&self, place: usize) -> (OperationKind, Option<EndpointId>) {
-        (self.kinds[place].1, self.endpoints.get(place).copied())
+    fn entry(&self, place: usize) -> (&MixEntry, Option<EndpointId>) {
+        (&self.entries[place].1, self.endpoints.get(place).copied())
     }
 
-    /// Returns the kind and the endpoint of the next operation.
-    pub(super) fn choose(&self, draws: &mut impl Draw) -> (OperationKind, Option<EndpointId>) {
+    /// Returns the entry and the endpoint of the next operation.
+    pub(super) fn choose(&self, draws: &mut impl Draw) -> (&MixEntry, Option<EndpointId>) {
         let chosen = draws.below(self.total);
-        let place = self.kinds.partition_point(|&(weight_so_far, _)| weight_so_far <= chosen);
+        let place = self.entries.partition_point(|&(weight_so_far, _)| weight_so_far <= chosen);
         self.entry(place)
     }
 }
@@ -185,8 +207,8 @@ mod tests {
     fn kinds_come_in_proportion_to_their_weights() {
         let mix = Mix::new(&[(Read, 60), (Write, 0), (CompareAndSet, 20)]).unwrap();
         let mut draws = SplitMix64::new(1);
-        let mut counts = [0u32; 3];
-        (0..10_000).for_each(|_| counts[mix.choose(&mut draws).0 as usize] += 1);
+        let chosen: Vec<_> = (0..10_000).map(|_| mix.choose(&mut draws).0).collect();
+        let counts = [Read, Write].map(|kind| chosen.iter().filter(|&&it| *it == MixEntry::BuiltIn(kind)).count());
         // The deviation is the root of 10,000 * 3/4 * 1/4, about 43.
         assert!(counts[0].abs_diff(7_500) < 220 && counts[1] == 0, "{counts:?}");
     }

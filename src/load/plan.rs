@@ -7,7 +7,7 @@ use partita_host::{EndpointId, NodeId, Request};
 use partita_kernel::{Arrange, Purpose, Sampler, Stream, StreamClash, Streams, Time};
 
 use super::arrivals::Instants;
-use super::operations::unique_value;
+use super::operations::{MixEntry, unique_value};
 use super::transactions::Transactions;
 use super::{Arrivals, ClientSettings, Generated, Keys, Mix, RateSchedule, ScriptedOperation, Workload};
 
@@ -60,6 +60,7 @@ pub(super) struct RequestGenerator {
     operations: Mix,
     operation_draws: Stream,
     transactions: Transactions,
+    /// For the contents of transactions and of custom requests.
     transaction_draws: Stream,
 }
 
@@ -97,10 +98,15 @@ impl RequestGenerator {
         let number = self.made;
         self.made += 1;
         let key = self.keys.choose(number, &mut self.key_draws);
-        let (kind, endpoint) = self.operations.choose(&mut self.operation_draws);
-        let Self { client, keys, transactions, transaction_draws, .. } = self;
-        let parts = || transactions.parts((*client, number), key, keys, transaction_draws);
-        let request = kind.request(key, unique_value(*client, number), parts);
+        let Self { client, keys, operations, operation_draws, transactions, transaction_draws, .. } = self;
+        let (entry, endpoint) = operations.choose(operation_draws);
+        let unique = unique_value(*client, number);
+        let request = match entry {
+            MixEntry::BuiltIn(kind) => {
+                kind.request(key, unique, || transactions.parts((*client, number), key, keys, transaction_draws))
+            }
+            MixEntry::Custom(custom) => custom.request(key, unique, transaction_draws),
+        };
         Planned { number, at, session, request, endpoint, answers: None, asks: None }
     }
 }

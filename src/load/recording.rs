@@ -38,6 +38,7 @@ struct RunDetails {
     /// By the name of a refuted check.
     largest_causes: BTreeMap<String, String>,
     latency_note: Option<String>,
+    mistakes: Vec<String>,
     /// The histories of the data checks, each with its service and its stores, where the clients' history is not enough.
     judged: Vec<(String, String, History)>,
 }
@@ -169,6 +170,18 @@ impl Recording {
     #[doc(hidden)]
     pub fn latency_note(&self) -> Option<&str> {
         self.details.latency_note.as_deref()
+    }
+
+    /// Sets the notes on mistakes in the code of a kind, which property tests print.
+    #[doc(hidden)]
+    pub fn set_mistakes(&mut self, notes: Vec<String>) {
+        self.details.mistakes = notes;
+    }
+
+    /// Returns those notes.
+    #[doc(hidden)]
+    pub fn mistakes(&self) -> &[String] {
+        &self.details.mistakes
     }
 
     /// The trees of the requests, in a run that keeps its trace.

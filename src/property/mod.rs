@@ -36,7 +36,9 @@ use std::path::{Path, PathBuf};
 
 use crate::check::Verdict;
 use crate::explore::{Failure, Shrinking, check_determinism, quietly};
-use crate::report::{TraceFile, TraceForm, difference, failed_story, shell_word, shrunk_story};
+use crate::report::{
+    CAUSES_OF_NONDETERMINISM, TraceFile, TraceForm, difference, failed_story, shell_word, shrunk_story,
+};
 use crate::scenario::{Document, Registry, Run, RunOptions, Scenario};
 
 use environment::Environment;
@@ -208,8 +210,14 @@ impl Property {
         warnings.iter().for_each(|warning| warn(warning));
         tester.regressions.iter().for_each(Regressions::report_orphans);
         let (mut held, mut inconclusive) = (0u64, None);
+        let mut has_warned = false;
         for case in cases {
             let run = tester.run(&case?)?;
+            if !has_warned {
+                let mistakes = run.recording.mistakes();
+                mistakes.iter().for_each(|mistake| warn(&format!("{}, seed {}: {mistake}", tester.name, run.seed)));
+                has_warned = !mistakes.is_empty();
+            }
             match run.verdict {
                 Verdict::Holds => held += 1,
                 _ => inconclusive = inconclusive.or(Some(run)),
@@ -367,8 +375,7 @@ fn play(scenario: &Scenario, seed: u64, twice: bool) -> Result<Run, String> {
     let trace = |run: &Run| TraceFile::of(&scenario.title, run);
     let parts = trace(&run).zip(trace(&second)).and_then(|(one, other)| difference(&one, &other));
     Err(format!(
-        "Two runs of seed {seed} of {:?} differ in {}.\n{}\nA node uses something outside its context: a clock, a \
-         static, an address, a hash map's order.",
+        "Two runs of seed {seed} of {:?} differ in {}.\n{}\n{CAUSES_OF_NONDETERMINISM}",
         scenario.title,
         found.what.join(", "),
         parts.unwrap_or_default()

@@ -16,6 +16,7 @@ mod json;
 mod load;
 mod many;
 mod means;
+mod nondeterminism;
 mod page;
 mod paired;
 mod plot;
@@ -47,6 +48,7 @@ pub use history::history_lines;
 pub use json::document;
 pub use many::{PointSummary, SummarySubject};
 pub use means::figures_table;
+pub(crate) use nondeterminism::CAUSES_OF_NONDETERMINISM;
 pub use page::page;
 #[cfg(feature = "playground")]
 pub(crate) use page::page_document;

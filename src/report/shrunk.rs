@@ -1,20 +1,23 @@
 //! A shrunk failure as text: the remaining parts, the irrelevant ones, and the story in steps.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
 use serde_json::Value;
 
 use crate::explore::Shrunk;
 use crate::fault::FaultReport;
-use crate::host::{NodeId, Tag};
-use crate::kernel::{Arrange, Time};
+use crate::host::{NodeId, Passage, SentMessage, Tag};
+use crate::kernel::{Arrange, Gather, Time};
 use crate::load::{Operation, Outcome};
 use crate::scenario::Run;
 
 /// How many steps a story shows, unless more are needed; and how many of the last ones are.
 const STEPS: usize = 14;
 const LAST: usize = 4;
+
+/// A story of at most this many steps omits none: after shrinking, each of them is part of the cause.
+const WHOLE: usize = 24;
 
 /// A story that needs more steps than this is replaced by a summary.
 const MOST_STEPS: usize = 40;
@@ -49,7 +52,7 @@ pub fn failed_story(run: &Run) -> String {
 
 fn happened(text: &mut String, run: &Run) {
     let steps = steps(run);
-    let shown = shown(&steps);
+    let shown = if steps.len() <= WHOLE { (0..steps.len()).collect() } else { shown(&steps) };
     if shown.len() <= MOST_STEPS {
         list(text, &steps, shown);
     } else {
@@ -105,6 +108,9 @@ fn decided(text: &mut String, run: &Run) {
     if let Some(check) = run.checks.iter().find(|check| check.verdict == run.verdict) {
         let _ = writeln!(text, "\n{}: {}", check.name, check.explanation.replace('\n', " "));
     }
+    for mistake in run.recording.mistakes() {
+        let _ = writeln!(text, "\nnote: {mistake}");
+    }
 }
 
 const fn budget(shrunk: &Shrunk) -> &'static str {
@@ -131,7 +137,7 @@ enum StepSubject {
 /// What happens, by instants: faults start and end, leaders come, operations begin and end. An operation during which
 /// nothing else happens is one step.
 fn steps(run: &Run) -> Vec<StoryLine> {
-    let mut steps: Vec<StoryLine> = faults(run).chain(leaders(run)).collect();
+    let mut steps: Vec<StoryLine> = faults(run).chain(duplicates(run)).chain(leaders(run)).collect();
     let history = run.history();
     let mut instants: Vec<Time> = steps.iter().map(|step| step.at).collect();
     instants.extend(history.operations.iter().flat_map(|operation| [operation.invoked, operation.completed]));
@@ -217,6 +223,37 @@ fn hit(run: &Run, fault: &FaultReport) -> String {
         None => fault.targets.iter().map(|&node| run.name(node)).collect::<Vec<_>>().join(", "),
     };
     format!("{} \"{}\" hits {targets}", fault.kind, fault.id)
+}
+
+/// The deliveries of the duplicates that faults of single messages made, if the trace was kept.
+fn duplicates(run: &Run) -> impl Iterator<Item = StoryLine> {
+    let faults = run.resolved["faults"].as_array().into_iter().flatten().map(|fault| &fault["message"]);
+    let named = faults.filter(|fault| fault["duplicate"].is_string()).filter_map(|fault| {
+        run.messages.iter().position(|sent| {
+            let route = [run.name(sent.from), run.name(sent.to), sent.kind];
+            fault["nth"] == sent.nth && ["from", "to", "kind"].map(|field| fault[field].as_str()) == route.map(Some)
+        })
+    });
+    named.gather::<BTreeSet<_>>().into_iter().flat_map(|place| {
+        let SentMessage { from, to, kind, nth, at, passage, .. } = &run.messages[place];
+        let due: Vec<Time> = match passage {
+            Passage::Takes { time, copies } => copies.iter().map(|&after| *at + *time + after).collect(),
+            Passage::Lost | Passage::Barred => Vec::new(),
+        };
+        // A partition or a crash may have dropped it on arrival.
+        let is_delivered = |at: &Time| {
+            let mut facts = run.trace.records().iter().map(|record| &record.fact);
+            facts.any(|it| {
+                (it.time, it.a, it.b) == (*at, to.0, from.0) && Tag::from_number(it.tag) == Some(Tag::Deliver)
+            })
+        };
+        let says = format!("{} receives the duplicate of {kind} {nth} from {}", run.name(*to), run.name(*from));
+        due.into_iter().filter(is_delivered).map(move |at| StoryLine {
+            at,
+            says: says.clone(),
+            about: StepSubject::Fault,
+        })
+    })
 }
 
 /// Who becomes leader, where the trace was kept.

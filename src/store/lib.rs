@@ -30,6 +30,7 @@ pub use declaration::{GroupSource, SideCalls};
 pub use fences::FenceRules;
 #[doc(hidden)]
 pub use health::{HealthChecks, ProbeTiming};
+pub use log::WriteAheadLog;
 pub use majority_register::{MajorityRegister, MajorityRegisterNode, MajorityRegisterSafeguard};
 #[doc(hidden)]
 pub use onward::{CallSelection, OnwardCall, OnwardCalls, Provenance, RoutedRequest};

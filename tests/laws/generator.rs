@@ -111,6 +111,7 @@ impl Generator {
         self.add_operations(&mut file);
         self.add_topic(&mut file);
         self.add_relay(&mut file);
+        self.add_custom_operations(&mut file);
         file
     }
 

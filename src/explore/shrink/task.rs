@@ -105,9 +105,10 @@ impl fmt::Display for ShrinkError {
             Self::Holds => f.write_str("the run does not fail: there is nothing to shrink"),
             Self::Run(error) => error.fmt(f),
             Self::Resolved(problems) => write!(f, "the resolved scenario is invalid: {problems}"),
-            Self::NotReplayed => {
-                f.write_str("the resolved scenario does not fail as the run did: try --check-determinism on it")
-            }
+            Self::NotReplayed => f.write_str(
+                "a replay does not fail as the run did, so a node is probably nondeterministic: \
+                     `run --check-determinism` shows the first difference and the usual causes",
+            ),
         }
     }
 }

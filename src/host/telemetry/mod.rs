@@ -4,6 +4,7 @@ pub(crate) mod accounts;
 pub(crate) mod counts;
 pub(crate) mod footprint;
 pub(crate) mod measures;
+pub(crate) mod misuse;
 pub(crate) mod readings;
 pub(crate) mod record;
 pub(crate) mod sign;

@@ -32,7 +32,7 @@ impl ClientSpec {
         let routed = |request, endpoint| RoutedRequest { request, endpoint };
         match &self.written.workload {
             Workload::Generated(generated) => {
-                generated.operations.entries().map(|(kind, endpoint)| routed(kind.example(), endpoint)).collect()
+                generated.operations.examples().map(|(request, endpoint)| routed(request, endpoint)).collect()
             }
             Workload::Scripted(script) => {
                 let mut seen = BTreeSet::new();

@@ -7,8 +7,8 @@ use partita_call::{BalanceSpec, Guard, Policy};
 use partita_host::{Key, Request};
 use partita_kernel::{Sampler, Span, Time};
 use partita_load::{
-    Answers, Arrivals, Generated, Inserts, Keys, Mix, OperationKind, Rate, RateSchedule, ScriptedOperation, Spacing,
-    Transactions, Workload,
+    Answers, Arrivals, Generated, Inserts, Keys, Mix, MixEntry, OperationKind, Rate, RateSchedule, ScriptedOperation,
+    Spacing, Transactions, Workload,
 };
 
 use crate::fields::balance::balance;
@@ -233,7 +233,8 @@ fn workload(
     transactions: Option<Transactions>,
     keys: Keys,
 ) -> Option<(Workload, Vec<Option<Spanned<String>>>)> {
-    let has_transactions = weights.iter().any(|&(kind, weight)| kind == OperationKind::Transaction && weight > 0);
+    let has_transactions =
+        weights.iter().any(|(entry, weight)| *entry == MixEntry::BuiltIn(OperationKind::Transaction) && *weight > 0);
     if transactions.is_some() && !has_transactions {
         fields.refuse(
             "transactions",
@@ -258,7 +259,7 @@ fn workload(
         }
         (Some(process), None) => process,
     };
-    let Some(operations) = Mix::new(&weights) else {
+    let Some(operations) = Mix::of(weights) else {
         fields.refuse("operations", "at least one kind of operation needs a weight above 0");
         return None;
     };

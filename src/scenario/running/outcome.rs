@@ -130,6 +130,8 @@ pub enum RunError {
     Drawn(String),
     /// It was [cancelled](crate::Scenario::cancelled_by).
     Cancelled,
+    /// An exploration needs a copy of the run, but cloning a node has panicked with this message.
+    NotCloneable(String),
 }
 
 impl fmt::Display for RunError {
@@ -140,6 +142,9 @@ impl fmt::Display for RunError {
             Self::Plan(error) => error.fmt(f),
             Self::Drawn(says) => f.write_str(says),
             Self::Cancelled => f.write_str("it was cancelled before its end"),
+            Self::NotCloneable(message) => {
+                write!(f, "exploration clones the nodes, but {message}; use `sweep` to try many seeds instead")
+            }
         }
     }
 }

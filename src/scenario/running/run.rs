@@ -18,6 +18,7 @@ use crate::fields::nemesis::{self, Generator};
 use crate::fields::points::Switch;
 use crate::judging::evidence::ServiceEvidence;
 use crate::judging::judge::{Finished, incomplete, judge};
+use crate::judging::mistakes::{mistakes, spared_by_chaos};
 use crate::judging::reach::Reach;
 use crate::judging::recovery::{Probing, freeze};
 use crate::running::batches;
@@ -422,6 +423,7 @@ impl<'a> ActiveRun<'a> {
             is_reported,
             ..
         } = self;
+        let misuse = simulation.take_misuse();
         let (simulated, spans) = (simulation.now(), simulation.take_spans());
         // The explanation of a run that has ended at its memory limit counts them.
         if ended_early.is_none() {
@@ -494,10 +496,13 @@ impl<'a> ActiveRun<'a> {
         };
         let verdict = Check::verdict_of(&checks);
         let (mut notes, mut latency_note, mut resolved, mut final_state, mut judged) = Default::default();
+        // A run that has ended early may have ended before any replica could be ready.
+        let misuse = misuse.filter(|_| ended_early.is_none());
+        let mistakes = misuse.map_or_else(Vec::new, |misuse| mistakes(scenario, &simulation, &misuse, &faults));
         if is_reported {
             let drawn = (chaos.as_deref(), points.as_slice());
             resolved = resolve::resolved(scenario, seed, (&injector.resolved(), &made), drawn, &names);
-            notes = crate::judging::judge::notes(scenario, &frozen, &simulation);
+            notes = [mistakes.clone(), crate::judging::judge::notes(scenario, &frozen, &simulation)].concat();
             notes.extend(crate::judging::judge::disk_notes(&simulation));
             notes.extend(crate::analysis::warnings::sentences(&scenario.warnings));
             notes.extend(crate::judging::judge::chaos_note(&faults));
@@ -523,6 +528,7 @@ impl<'a> ActiveRun<'a> {
         let exchanges = if keeps_records { simulation.take_exchanges() } else { Vec::new() };
         recording.set_details(spans.filter(|_| keeps_records), largest_causes);
         recording.set_latency_note(latency_note);
+        recording.set_mistakes(mistakes.into_iter().chain(spared_by_chaos(scenario)).collect());
         recording.set_judged_histories(judged);
         let (trace, messages) = simulation.into_trace();
         recording.set_replica_loads(replica_loads);

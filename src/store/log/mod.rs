@@ -8,6 +8,7 @@
 //! written to a file of its own, which takes the log's name when it is durable, so that a crash finds the one or the other.
 
 mod format;
+mod write_ahead;
 
 use std::collections::VecDeque;
 
@@ -16,6 +17,7 @@ use partita_host::{Context, DiskError, DiskId, DiskOperation, DiskOutput, DiskRe
 use super::RarePoint;
 use format::{Checksum, LogReader, write_record};
 pub use format::{LogRecord, RecordReader, put_bytes, put_number, put_value};
+pub use write_ahead::WriteAheadLog;
 
 /// The rare path of every kind of service that keeps such a log.
 pub const TORN_TAIL: &str = "cut the torn tail of a log";
@@ -198,6 +200,19 @@ impl<R: LogRecord> Log<R> {
             LogState::Cutting(_) | LogState::Opening(_) => Some("its log to be repaired"),
             LogState::Broken => Some("a restart, because its disk has failed"),
             LogState::Idle | LogState::Appending(..) | LogState::Syncing(_) | LogState::Replacing(..) => None,
+        }
+    }
+
+    /// Whether this is the disk operation that the log waits for.
+    fn awaits(&self, operation: DiskId) -> bool {
+        match self.state {
+            LogState::Reading(awaited, _)
+            | LogState::Cutting(awaited)
+            | LogState::Opening(awaited)
+            | LogState::Appending(awaited, _)
+            | LogState::Syncing(awaited)
+            | LogState::Replacing(awaited, ..) => awaited == operation,
+            LogState::Closed | LogState::Idle | LogState::Broken => false,
         }
     }
 

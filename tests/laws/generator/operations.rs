@@ -1,4 +1,5 @@
-//! Settings with which services are operated: heartbeats, queues for dead letters, zones, batch jobs and health probes.
+//! Settings with which services are operated: heartbeats, queues for dead letters, zones, batch jobs, health probes and an
+//! operator's requests.
 //!
 //! They are added to a finished scenario, so they shift none of its other draws.
 
@@ -35,6 +36,17 @@ impl Generator {
         }
         if self.percent(30) {
             self.zones(file);
+        }
+    }
+
+    /// Clients of `raft` also ask it to transfer the leadership.
+    pub(super) fn add_custom_operations(&mut self, file: &mut Json) {
+        let services = file["services"].clone();
+        for (_, client) in members(&mut file["clients"]) {
+            if services[client["calls"].as_str().expect("a name")].get("raft").is_some() && self.percent(60) {
+                client["operations"]["custom"] =
+                    json!({ "transfer_leadership": { "weight": 0.1, "body": "{0..3}" } });
+            }
         }
     }
 

@@ -38,6 +38,7 @@ pub(crate) struct SpanRecorder {
     deliveries: Table<CallId, u32>,
     /// For each node that has crashed, the number of spans at that time.
     last_crashes: BTreeMap<NodeId, usize>,
+    pub(crate) misuse: crate::MisuseLog,
 }
 
 /// Identifies a request at a service, and the message that a queue makes of it.

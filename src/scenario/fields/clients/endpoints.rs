@@ -3,15 +3,15 @@
 use std::collections::BTreeMap;
 
 use partita_host::EndpointId;
-use partita_load::{Generated, OperationKind, Workload};
+use partita_load::{Generated, Workload};
 
-use super::weights::{Operations, weights};
+use super::weights::{Operations, Weights, weights};
 use crate::reader::input::{Fields, Shape, Spanned, map, object};
 
 /// The largest number of endpoints of a client, or of a `by_endpoint` step.
 pub(crate) const MOST_ENDPOINTS: usize = 1_000;
 
-type WeightsByEndpoint = Vec<(Spanned<String>, Vec<(OperationKind, u64)>)>;
+type WeightsByEndpoint = Vec<(Spanned<String>, Weights)>;
 
 /// The endpoints of a client; empty if its requests have none.
 #[derive(Clone, Debug, Default)]

@@ -1,0 +1,62 @@
+//! Evidence of mistakes in the use of [`Context`](crate::Context), which reports name. It is kept along with the spans.
+
+use std::collections::BTreeMap;
+
+use partita_kernel::Time;
+
+use crate::{CallId, NodeId, NodeSet, RequestId};
+
+/// Records which nodes have been ready, and which have replied more often than they were asked.
+#[derive(Clone, Debug, Default)]
+pub struct MisuseLog {
+    ever_ready: NodeSet,
+    /// The replies that each call is still owed, by its number. A duplicated request is owed two.
+    owed: Vec<u8>,
+    extra_replies: BTreeMap<NodeId, ExtraReply>,
+}
+
+/// The first reply of a node to a request that it had already answered.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct ExtraReply {
+    /// The time of the reply.
+    pub at: Time,
+    /// The sender of the request.
+    pub caller: NodeId,
+    /// The number of such replies of this node.
+    pub count: u64,
+}
+
+impl MisuseLog {
+    pub(crate) fn note_ready(&mut self, node: NodeId) {
+        self.ever_ready.insert(node);
+    }
+
+    pub(crate) fn note_request(&mut self, call: CallId) {
+        if !call.is_probe() {
+            let number = call.0 as usize;
+            self.owed.resize(self.owed.len().max(number + 1), 0);
+            self.owed[number] = self.owed[number].saturating_add(1);
+        }
+    }
+
+    pub(crate) fn note_reply(&mut self, id: RequestId, node: NodeId, at: Time) {
+        let Some(owed) = self.owed.get_mut(id.call.0 as usize).filter(|_| !id.call.is_probe()) else { return };
+        match owed.checked_sub(1) {
+            Some(left) => *owed = left,
+            None => self.extra_replies.entry(node).or_insert(ExtraReply { at, caller: id.from, count: 0 }).count += 1,
+        }
+    }
+
+    /// Whether any incarnation of the node has been ready.
+    #[must_use]
+    pub fn was_ever_ready(&self, node: NodeId) -> bool {
+        self.ever_ready.contains(node)
+    }
+
+    /// The first extra reply of a node, if it has sent any.
+    #[must_use]
+    pub fn extra_reply(&self, node: NodeId) -> Option<ExtraReply> {
+        self.extra_replies.get(&node).copied()
+    }
+}

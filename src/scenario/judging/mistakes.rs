@@ -1,0 +1,58 @@
+//! Notes on common mistakes in the code of a node. They change no verdict.
+
+use partita_fault::FaultReport;
+use partita_host::{MisuseLog, NodeId, Simulation};
+use partita_kernel::Arrange;
+use partita_store::Tolerance;
+
+use crate::fields::model::Scenario;
+
+/// Returns one note for each mistake and service.
+pub(crate) fn mistakes(
+    scenario: &Scenario,
+    simulation: &Simulation,
+    misuse: &MisuseLog,
+    faults: &[FaultReport],
+) -> Vec<String> {
+    let mut notes = Vec::new();
+    for (name, service) in scenario.services() {
+        let replicas: Vec<NodeId> = simulation.replicas(name).collect();
+        // A fault can keep a replica down, or keep its recovery from ending.
+        let is_excused = |node: NodeId| {
+            let is_hit = || faults.iter().any(|fault| fault.touched > 0 && fault.targets.contains(&node));
+            !simulation.is_up(node) || (service.recovers() && is_hit())
+        };
+        if replicas.iter().all(|&node| !misuse.was_ever_ready(node)) && !replicas.iter().all(|&node| is_excused(node))
+        {
+            notes.push(format!(
+                "No replica of \"{name}\" became ready, so all requests to it were refused. A node that implements `start` must \
+                 call `cx.ready()`, there or after its recovery."
+            ));
+        }
+        let mut extra: Vec<_> = replicas.iter().filter_map(|&node| Some((node, misuse.extra_reply(node)?))).collect();
+        extra.arrange_by_key(|(_, reply)| reply.at);
+        if let Some((node, first)) = extra.first() {
+            let total: u64 = extra.iter().map(|(_, reply)| reply.count).sum();
+            let more = if total > 1 { format!(" ({total} extra replies in \"{name}\")") } else { String::new() };
+            notes.push(format!(
+                "{} answered a request from \"{}\" a second time at {}{more}. The caller takes whichever reply arrives first: call \
+                 `cx.reply` once for each request.",
+                simulation.name(*node),
+                simulation.name(first.caller),
+                first.at,
+            ));
+        }
+    }
+    notes
+}
+
+/// Returns a note for each service that chaos leaves alone. Reports of a run have the scenario's warning instead.
+pub(crate) fn spared_by_chaos(scenario: &Scenario) -> impl Iterator<Item = String> {
+    let spared = scenario.services().filter(|(_, service)| service.tolerates() == Tolerance::NOTHING);
+    spared.filter(|_| scenario.chaos.is_some()).map(|(name, _)| {
+        format!(
+            "Chaos injects no faults into \"{name}\", because its kind tolerates none. Declare the faults to test in \
+             `Protocol::tolerates`."
+        )
+    })
+}
