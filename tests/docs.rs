@@ -144,3 +144,11 @@ fn a_false_quotation_is_found() {
     let page = "text\n```text output of: partita list\none\n\ntwo\n```\nmore\n```\nno quotation\n```\n";
     assert_eq!(quotations(page), [Quotation { command: "partita list", lines: vec!["one", "", "two"] }]);
 }
+
+#[test]
+fn the_page_on_libraries_shows_the_tested_adapter() {
+    let read = |path: &str| std::fs::read_to_string(root().join(path)).expect("a file of ours");
+    let (page, source) = (read("docs/testing-a-library.md"), read("examples/consensus/examples/minimal.rs"));
+    let (program, _) = source.split_once("\n#[test]").expect("a test at its end");
+    assert!(page.contains(program) && page.contains(&read("examples/consensus/examples/minimal.json")));
+}
