@@ -49,6 +49,7 @@ first/majority-lost      holds         -       -                        a7a3dcba
 first/majority-register  holds         -       -                        eeacb4ce867105f1
 first/one-node           holds         -       -                        8517bca3b4cfa870
 first/read-write-back    refuted       safety  linearizable             f76853bbf42984dc
+first/ten-requests       holds         -       -                        6c98018a380b39ac
 first/unsynced           refuted       safety  linearizable,lost_writes 4cd9115aac796d56
 outages/connection-limit refuted       availability availability             92be228f84266238
 outages/connection-limit-pooler holds         -       -                        44da7e1a8a92829e

@@ -15,6 +15,7 @@ macro_rules! bundled {
 
 /// All of them, in the order in which a newcomer may read them.
 pub(crate) const SCENARIOS: &[Bundled] = bundled![
+    "first/ten-requests",
     "first/one-node",
     "first/unsynced",
     "first/majority-register",

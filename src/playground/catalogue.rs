@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::course::bundled::{Bundled, SCENARIOS};
-use crate::course::lessons::{LESSONS, Lesson};
+use crate::course::lessons::{Lesson, LessonExperiment, halves};
 use crate::host::{Key, Request, Value as ObjectValue};
 use crate::scenario::{Registry, Scenario};
 
@@ -11,7 +11,7 @@ pub(super) fn catalogue(registry: &Registry) -> Value {
     json!({
         "version": env!("CARGO_PKG_VERSION"),
         "scenarios": SCENARIOS.iter().map(scenario).collect::<Vec<_>>(),
-        "lessons": LESSONS.iter().map(lesson).collect::<Vec<_>>(),
+        "lessons": halves().iter().flat_map(|half| &half.lessons).map(lesson).collect::<Vec<_>>(),
         "schema": Scenario::schema(registry),
         "answers": registry.names().filter_map(|(kind, _)| answers(registry, kind)).collect::<Value>(),
     })
@@ -42,11 +42,11 @@ fn scenario(bundled: &Bundled) -> Value {
 }
 
 fn lesson(lesson: &Lesson) -> Value {
-    let Lesson { title, minutes, about, scenario, tries, discuss, words } = lesson;
-    let tries: Vec<_> =
-        tries.iter().map(|change| json!({ "says": change.says, "command": change.command })).collect();
+    let Lesson { number, title, minutes, experiments, discuss, words, .. } = lesson;
+    let attempt = |it: &LessonExperiment| json!({ "says": it.question(), "command": it.command() });
     json!({
-        "title": title, "minutes": minutes, "about": about, "scenario": scenario,
-        "tries": tries, "discuss": discuss, "words": words,
+        "number": number, "title": title, "minutes": minutes, "about": lesson.about(), "scenario": lesson.scenario(),
+        "tries": experiments.iter().skip(1).map(attempt).collect::<Vec<_>>(),
+        "discuss": discuss, "words": words.iter().collect::<Vec<_>>(),
     })
 }
