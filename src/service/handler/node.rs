@@ -418,7 +418,9 @@ impl Node for HandlerNode {
         committed.for_each(|message| view.captured(message.request.clone()));
         if self.requests() > 0 {
             let waiting: usize = self.entry.iter().map(GateLine::waiting).sum();
-            view.waits_for(format!("{} requests in progress and {waiting} in its queue", self.requests() - waiting));
+            // Admitted requests may be waiting too, for a processor or a callee, so an empty line at the entry is not mentioned.
+            let at_entry = if waiting == 0 { String::new() } else { format!(" and {waiting} not yet admitted") };
+            view.waits_for(format!("{} requests in progress{at_entry}", self.requests() - waiting));
         }
     }
 }
