@@ -226,17 +226,24 @@ pub(super) fn targets(run: &Run, fault: &FaultReport) -> String {
     };
     let plan = run.resolved["faults"].as_array();
     let written = plan.and_then(|faults| faults.iter().find(|written| written["id"] == fault.id.as_str()));
-    let groups = written.and_then(|written| written[fault.kind]["groups"].as_array());
-    let sides: Option<Vec<Vec<&str>>> = groups.and_then(|groups| {
-        groups
-            .iter()
-            .map(|side| side.as_array()?.iter().map(|name| name.as_str()).collect::<Option<Vec<_>>>())
-            .collect()
-    });
-    match sides {
+    match written.and_then(|written| sides(&written["partition"])) {
         Some(sides) if sides.len() > 1 => sides.into_iter().map(list).collect::<Vec<_>>().join(" | "),
         _ => list(fault.targets.iter().map(|&node| run.name(node)).collect()),
     }
+}
+
+/// Returns the sides of a resolved partition: its groups, or the two ends of links that it cuts in both directions.
+fn sides(partition: &Value) -> Option<Vec<Vec<&str>>> {
+    fn names(side: &Value) -> Option<Vec<&str>> {
+        side.as_array()?.iter().map(Value::as_str).collect()
+    }
+    if let Some(groups) = partition["groups"].as_array() {
+        return groups.iter().map(names).collect();
+    }
+    let [there, back] = partition["links"].as_array()?.as_slice() else { return None };
+    let (one, mut other) = (names(&there["from"])?, names(&there["to"])?);
+    other.retain(|name| !one.contains(name));
+    (there["from"] == back["to"] && there["to"] == back["from"] && !other.is_empty()).then(|| vec![one, other])
 }
 
 /// An expectation that does not hold, why, and the operations that show it.

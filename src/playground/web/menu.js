@@ -1,79 +1,97 @@
 // @ts-check
-// A click on the topology: a menu at a replica, a client or a link, with what can be done to it at this instant.
+// The Break menu: it opens beside a node or an edge of the picture, and offers the faults that can start there now.
 
 import { element } from '../../report/page/web/bus.js';
-import { act, cut, deeds, instant } from './deeds.js';
+import { DEFAULT_LENGTH, actionsOn, inSeconds, inject, startOfFault } from './faults.js';
 
-/** A click this near to a link means it, in pixels. */
-const NEAR = 12;
+/** The attributes by which an element of the picture is found again in the picture of the next run. */
+const IDENTITIES = ['data-node', 'data-part', 'data-edge'];
 
-/** How long a deed from the menu lasts. */
-const LASTS = '2s';
+/** The distance of the menu from what was clicked, and from the edge of the window, in pixels. */
+const GAP = 10;
 
-/** @param {import('./desk.js').Desk} desk */
+/** Names nodes briefly: several replicas by their service. @param {import('./desk.js').Desk} desk @param {string[]} names */
+function title(desk, names) {
+    return names.length === 1 ? names[0] : (desk.run?.nodes.find(({ name }) => name === names[0])?.service ?? names.join(', '));
+}
+
+/** Returns a selector for the elements that stand for the same node or edge. @param {Element} clicked */
+function selectorOf(clicked) {
+    const name = IDENTITIES.find((name) => clicked.hasAttribute(name));
+    return name ? `[${name}="${CSS.escape(clicked.getAttribute(name) ?? '')}"][tabindex]` : null;
+}
+
+/** @param {Element | null | undefined} target */
+const focus = (target) => /** @type {HTMLElement | null | undefined} */ (target)?.focus({ preventScroll: true });
+
+/** Returns the menu, which listens to the `break` events of the desk's pictures. @param {import('./desk.js').Desk} desk */
 export function menu(desk) {
-    const place = element('div', { class: 'menu', role: 'dialog', 'aria-label': 'What to do to it', hidden: true });
-    /** What was clicked, to which the focus returns. @type {SVGElement | null} */
+    const place = element('div', { class: 'menu', role: 'dialog', 'aria-label': 'Break it', hidden: true });
+    /** @type {Element | null} */
     let opener = null;
-    const close = () => (place.hidden = true);
-    place.addEventListener('keydown', (event) => {
-        if (event.key !== 'Escape') return;
+
+    function close() {
+        place.hidden = true;
+        focus(opener);
+    }
+
+    /** The new run replaces the picture, so the focus moves to the same place in the new one. @param {() => Promise<unknown>} change */
+    async function run(change) {
+        const selector = opener && selectorOf(opener);
         close();
-        opener?.focus({ preventScroll: true });
-    });
-    document.addEventListener('click', (event) => {
-        if (!(event.target instanceof Element) || place.contains(event.target)) return;
-        close();
-        const picture = event.target.closest('svg.topology');
-        const names = picture && desk.run ? named(event.target, picture, event, desk.run) : [];
-        if (names.length === 0) return;
-        // The page itself would go to the diagram.
-        event.stopPropagation();
-        opener = /** @type {SVGElement | null} */ (event.target.closest('[tabindex]'));
-        const item = (/** @type {string} */ label, /** @type {string} */ says, /** @type {() => void} */ deed) =>
-            element('button', { title: says, 'data-deed': label, onclick: () => (close(), deed()) }, label);
-        const [one, other] = names;
-        const items = other
-            ? [item('Cut the link', 'Messages between the two are lost', () => cut(desk, LASTS, [one, other]))]
-            : [
-                  ...deeds(desk, one).map(({ label, says, fault }) => item(label, says, () => act(desk, LASTS, (times) => fault(one, times)))),
-                  item('Details', 'What it did, beside the diagram', () => desk.bus?.set('selection', { kind: 'node', index: desk.run?.nodes.findIndex(({ name }) => name === one) ?? 0 })),
-              ];
-        place.replaceChildren(element('p', {}, element('strong', {}, names.join(' – ')), ` at ${(instant(desk) / 1e9).toFixed(2)} s, for ${LASTS}`), ...items);
+        await change();
+        if (!selector || document.activeElement !== document.body) return;
+        // The new picture is laid out in the next frame.
+        await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
+        if (document.activeElement === document.body) focus([...desk.place.querySelectorAll(selector)].at(-1));
+    }
+
+    /** @param {string} name */
+    function details(name) {
+        const { page } = desk;
+        const index = desk.run?.nodes.findIndex((node) => node.name === name) ?? -1;
+        if (!page || page.shown >= page.runs.length || index < 0) return null;
+        const show = () => {
+            close();
+            desk.bus?.set('selection', { kind: 'node', index });
+            document.getElementById('diagram')?.scrollIntoView({ block: 'start' });
+        };
+        return element('button', { title: 'What it did, beside the space-time diagram', 'data-deed': 'Details', onclick: show }, 'Details');
+    }
+
+    desk.place.addEventListener('break', (event) => {
+        const { at: wanted, ...target } = /** @type {CustomEvent} */ (event).detail;
+        const actions = actionsOn(desk, target);
+        if (actions.length === 0 || !(event.target instanceof Element)) return;
+        event.preventDefault();
+        opener = event.target;
+        const at = startOfFault(desk, wanted);
+        /** @type {string[][]} */
+        const ends = target.between ?? [target.nodes];
+        place.replaceChildren(
+            element('p', {}, element('strong', {}, ends.map((names) => title(desk, names)).join(' ↔ ')), ` at ${inSeconds(at)}, for ${DEFAULT_LENGTH}`),
+            ...actions.map((action) => element('button', { title: action.says, 'data-deed': action.label, onclick: () => run(() => inject(desk, action, at, DEFAULT_LENGTH)) }, action.label)),
+            (target.nodes?.length === 1 && details(target.nodes[0])) || '',
+        );
         place.hidden = false;
-        // A key has no place.
-        const { right, top } = event.target.getBoundingClientRect();
-        const [x, y] = event.clientX || event.clientY ? [event.clientX, event.clientY] : [right, top];
-        place.style.left = `${window.scrollX + Math.min(x + 8, window.innerWidth - place.offsetWidth - 12)}px`;
-        place.style.top = `${window.scrollY + Math.min(y + 8, window.innerHeight - place.offsetHeight - 12)}px`;
-        /** @type {HTMLElement | null} */ (place.querySelector('button'))?.focus({ preventScroll: true });
-    }, { capture: true });
+        const box = opener.getBoundingClientRect();
+        const [x, y] = target.between ? [box.left + box.width / 2, box.top + box.height / 2] : [box.right, box.top];
+        const within = (/** @type {number} */ wish, /** @type {number} */ room) => Math.max(GAP, Math.min(wish + GAP, room - GAP));
+        place.style.left = `${window.scrollX + within(x, window.innerWidth - place.offsetWidth)}px`;
+        place.style.top = `${window.scrollY + within(y, window.innerHeight - place.offsetHeight)}px`;
+        focus(place.querySelector('button'));
+    });
+    place.addEventListener('keydown', (event) => {
+        const items = [...place.querySelectorAll('button')];
+        const step = { ArrowDown: 1, ArrowUp: -1, Tab: event.shiftKey ? -1 : 1 }[event.key];
+        if (step) focus(items.at((items.findIndex((item) => item === document.activeElement) + step) % items.length));
+        else if (event.key === 'Escape') close();
+        else return;
+        event.preventDefault();
+    });
+    document.addEventListener('pointerdown', (event) => {
+        if (!(event.target instanceof Node && place.contains(event.target))) place.hidden = true;
+    });
+    desk.on(['page'], () => (place.hidden = true));
     return place;
-}
-
-/**
- * The node that was clicked, or the ends of the link that is nearest.
- * @param {Element} target
- * @param {Element} picture
- * @param {MouseEvent} event
- * @param {import('../../report/page/web/model.js').Run} run
- */
-function named(target, picture, event, run) {
-    const number = target.closest('[data-node]')?.getAttribute('data-node');
-    if (number) return [run.nodes[Number(number)].name];
-    const links = /** @type {SVGLineElement[]} */ ([...picture.querySelectorAll('[data-ends]')]);
-    const near = links.map((link) => ({ link, far: distance(link, event) })).sort((a, b) => a.far - b.far)[0];
-    if (!near || near.far > NEAR) return [];
-    return (near.link.getAttribute('data-ends') ?? '').split(' ').map((end) => run.nodes[Number(end)].name);
-}
-
-/** How far a click is from a line, in pixels. @param {SVGLineElement} line @param {MouseEvent} event */
-function distance(line, event) {
-    const scale = line.getScreenCTM();
-    if (!scale) return Infinity;
-    const end = (/** @type {1 | 2} */ which) => new DOMPoint(line[`x${which}`].baseVal.value, line[`y${which}`].baseVal.value).matrixTransform(scale);
-    const [a, b] = [end(1), end(2)];
-    const [dx, dy] = [b.x - a.x, b.y - a.y];
-    const along = Math.max(0, Math.min(1, ((event.clientX - a.x) * dx + (event.clientY - a.y) * dy) / (dx * dx + dy * dy || 1)));
-    return Math.hypot(event.clientX - a.x - along * dx, event.clientY - a.y - along * dy);
 }

@@ -1,92 +1,97 @@
 // @ts-check
-// Breaking something by hand while it plays: each touch is a fault of the file at that instant.
+// The Break panel: adds a fault at the instant that the page shows, and lists the faults of the file.
 
 import { element } from '../../report/page/web/bus.js';
-import { LENGTHS, act, cut, deeds, instant } from './deeds.js';
+import { DEFAULT_LENGTH, LENGTHS, actionsOn, clockOf, fileOf, inSeconds, inject, nodesOf, startOfFault } from './faults.js';
+import { faultInWords } from './faultwords.js';
 
-/** As many characters of a fault are shown. */
-const MOST = 70;
+/** @param {string} label @param {() => void} [onchange] */
+const select = (label, onchange = () => {}) => /** @type {HTMLSelectElement} */ (element('select', { 'aria-label': label, onchange }));
 
-/** A value of the file in words. @param {any} value @returns {string} */
-function spoken(value) {
-    if (Array.isArray(value)) return value.map(spoken).join(', ');
-    if (typeof value !== 'object' || value === null) return String(value);
-    return Object.entries(value).map(([key, value]) => `${key.replaceAll('_', ' ')} ${spoken(value)}`).join(' ');
+/** Replaces the options, and keeps the choice if it is still among them. @param {HTMLSelectElement} list @param {string[]} names @param {string} chosen */
+function fill(list, names, chosen = list.value) {
+    list.replaceChildren(...names.map((name) => element('option', { selected: name === chosen }, name)));
 }
 
 /** @param {import('./desk.js').Desk} desk */
 export function touch(desk) {
-    const nodes = /** @type {HTMLSelectElement} */ (element('select', { 'aria-label': 'What to break', onchange: () => choose() }));
-    const others = /** @type {HTMLSelectElement} */ (element('select', { 'aria-label': 'The other end of the link' }));
-    const lengths = /** @type {HTMLSelectElement} */ (element('select', { 'aria-label': 'For how long' }, ...Object.keys(LENGTHS).map((length) => element('option', { selected: length === '2s' }, length))));
-    const choices = element('span', { class: 'choices' });
-    const when = element('output', { class: 'instant' });
-    const done = element('ul', { class: 'touches' });
+    const [node, peer, length] = [select('What to break', offer), select('The other end of the link', offer), select('For how long')];
+    fill(length, Object.keys(LENGTHS), DEFAULT_LENGTH);
+    const [onNode, onLink] = [element('span', { class: 'choices' }), element('span', { class: 'choices' })];
+    const when = element('output', { class: 'instant', 'aria-live': 'off' });
+    const faults = element('ul', { class: 'touches', 'aria-label': 'Faults of the scenario', tabindex: -1 });
     const place = element(
         'div',
         { class: 'touch' },
-        element('p', { class: 'line' }, 'At ', when, ' break ', nodes, ' for ', lengths, ': ', choices),
-        element('p', { class: 'line' }, 'Cut the link to ', others, ' ', element('button', { class: 'tool', 'data-touch': 'link', onclick: () => cut(desk, lengths.value, [nodes.value, others.value]) }, 'Cut')),
-        done,
+        element('p', { class: 'line' }, 'At ', when, ' for ', length, ' break ', node, ' ', onNode),
+        element('p', { class: 'line' }, 'or its link to ', peer, ' ', onLink),
+        faults,
     );
     /** @type {(() => void)[]} */
     let ends = [];
-    /** The offers, and their targets. */
-    let shown = '';
 
-    function choose() {
-        const { run } = desk;
-        if (!run) return;
-        const offered = deeds(desk, nodes.value);
-        const now = [nodes.value, ...offered.map(({ label }) => label)].join();
-        const button = (/** @type {import('./deeds.js').Deed} */ { label, says, fault }) =>
-            element('button', { title: says, 'data-touch': label, onclick: () => act(desk, lengths.value, (times) => fault(nodes.value, times)) }, label);
+    /** @param {HTMLElement} row @param {import('./faults.js').Target} target */
+    function buttons(row, target) {
+        const actions = actionsOn(desk, target);
+        const key = JSON.stringify(actions);
         // A button that was just pressed keeps the focus.
-        if (now !== shown) choices.replaceChildren(...offered.map(button));
-        shown = now;
-        const end = others.value;
-        others.replaceChildren(...run.nodes.filter(({ name }) => name !== nodes.value).map(({ name }) => element('option', { selected: name === end }, name)));
+        if (row.dataset.actions === key) return;
+        row.dataset.actions = key;
+        row.replaceChildren(...actions.map((action) => element('button', { title: action.says, 'data-touch': action.label, onclick: () => inject(desk, action, startOfFault(desk), length.value) }, action.label)));
     }
 
-    /** Follows the selection and the play head of the page. */
+    function offer() {
+        fill(peer, nodesOf(desk).map(({ name }) => name).filter((name) => name !== node.value));
+        buttons(onNode, { nodes: [node.value] });
+        buttons(onLink, { between: [[node.value], [peer.value]] });
+    }
+
+    function showTime() {
+        if (!place.hidden) when.textContent = inSeconds(startOfFault(desk));
+    }
+
+    /** Follows the clock that is on the screen. */
+    function followClock() {
+        // The same listener is added only once.
+        clockOf(desk)?.addEventListener('time', showTime);
+        showTime();
+    }
+
+    /** Follows the selection of a new page. */
     function follow() {
         ends.forEach((end) => end());
-        const { run, bus } = desk;
-        if (!run || !bus) return;
-        const last = nodes.value;
-        nodes.replaceChildren(...run.nodes.map(({ name }) => element('option', { selected: name === last }, name)));
-        const select = () => {
-            const chosen = bus.get('selection');
-            if (chosen?.kind === 'node' && run.nodes[chosen.index]) nodes.value = run.nodes[chosen.index].name;
-            choose();
+        const { page } = desk;
+        if (!page) return;
+        const names = nodesOf(desk).map(({ name }) => name);
+        const choose = () => {
+            const chosen = desk.bus?.get('selection');
+            const name = chosen?.kind === 'node' ? desk.run?.nodes[chosen.index]?.name : undefined;
+            fill(node, names, name);
+            offer();
         };
-        const tell = () => (when.textContent = `${(instant(desk) / 1e9).toFixed(2)} s`);
-        ends = [bus.on('selection', select), bus.on('playhead', tell), bus.on('window', tell)];
-        tell();
-        select();
+        ends = page.buses.map((bus) => bus.on('selection', choose));
+        followClock();
+        choose();
     }
 
-    /** The faults of the file, each to be taken out again. */
     function list() {
-        /** @type {Record<string, any>[]} */
-        let faults = [];
-        try {
-            faults = JSON.parse(desk.held.text).faults ?? [];
-        } catch {
-            // A file that is being written.
-        }
-        const row = (/** @type {Record<string, any>} */ fault, /** @type {number} */ index) => {
-            const kind = Object.keys(fault).find((key) => key !== 'id' && key !== 'note') ?? '?';
-            const { at, for: lasts, ...what } = fault[kind] ?? {};
-            const words = `${kind.replaceAll('_', ' ')} ${spoken(Object.values(what))}`;
-            const gone = element('button', { class: 'tool', 'aria-label': `Take out ${words}`, onclick: () => desk.change([{ at: `/faults/${index}` }]) }, '✕');
-            return element('li', {}, `${typeof at === 'string' ? `At ${at}` : 'Triggered'}${typeof lasts === 'string' ? ` for ${lasts}` : ''}: ${words.length > MOST ? `${words.slice(0, MOST)}…` : words} `, gone);
+        const written = fileOf(desk).faults;
+        const row = (/** @type {any} */ fault, /** @type {number} */ index) => {
+            const words = faultInWords(fault);
+            const remove = () => {
+                faults.focus({ preventScroll: true });
+                void desk.change([{ at: `/faults/${index}` }]);
+            };
+            return element('li', {}, `${words} `, element('button', { class: 'tool', 'aria-label': `Remove: ${words}`, onclick: remove }, '✕'));
         };
-        done.replaceChildren(...faults.map(row));
+        faults.replaceChildren(...(Array.isArray(written) ? written : []).map(row));
     }
 
     desk.on(['page'], follow);
     desk.on(['text'], list);
+    // A click on "A", "B" or "A beside B" changes the clock.
+    desk.place.addEventListener('click', followClock);
+    place.addEventListener('shown', followClock);
     follow();
     list();
     return place;
