@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use crate::check::Check;
 use crate::explore::{Detail, Estimate, Failure, FailureGroup, Row, ShrinkError, Shrinking, Size, Summary};
 use crate::report::{Side, digest, integer, page_document, shrunk_story};
 use crate::scenario::{Control, ControlKind, Document, Problems, Registry, Run, RunOptions, Scenario, Setting};
@@ -76,7 +77,8 @@ pub(super) fn sweep(
         let run =
             scenario.run(RunOptions { seed, keep_trace: false }).map_err(|error| unrunnable(&document, &error))?;
         let digest = digest(run.digest().value());
-        tell(json!({ "seed": seed.to_string(), "verdict": run.verdict.name(), "digest": digest }));
+        let checks: Vec<_> = run.checks.iter().map(check).collect();
+        tell(json!({ "seed": seed.to_string(), "verdict": run.verdict.name(), "digest": digest, "checks": checks }));
         rows.push(Row::new(index, 0, &run, Detail::default()));
         if to_failure && rows.last().is_some_and(|row| !row.holds()) {
             break;
@@ -93,6 +95,10 @@ pub(super) fn sweep(
         "availability": summary.availability.map(estimate),
         "failures": summary.failures.iter().map(failure).collect::<Vec<_>>(),
     }))
+}
+
+fn check(check: &Check) -> Value {
+    json!({ "name": check.name, "phase": check.phase.name(), "verdict": { "name": check.verdict.name() } })
 }
 
 fn estimate(Estimate { value, low, high }: Estimate) -> Value {
@@ -115,7 +121,12 @@ pub(super) fn shrink(
     let judge = |run: &Run| (run.verdict.class().is_some()).then(|| Failure::of_run(run)).flatten();
     let shrinking = Shrinking { judge: &judge, watch: &watch, ..Shrinking::new(registry, budget) };
     match shrinking.shrink(&scenario, seed) {
-        Ok(shrunk) => Ok(json!({ "text": format!("{:#}\n", shrunk.scenario), "story": shrunk_story(&shrunk) })),
+        // Shrinking may move on to another seed, and the small scenario fails with that one only.
+        Ok(shrunk) => Ok(json!({
+            "text": format!("{:#}\n", shrunk.scenario),
+            "seed": shrunk.run.seed.to_string(),
+            "story": shrunk_story(&shrunk),
+        })),
         Err(ShrinkError::Run(error)) => Err(unrunnable(&document, &error)),
         Err(error) => Ok(json!({ "refused": error.to_string() })),
     }

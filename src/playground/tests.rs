@@ -62,7 +62,10 @@ fn a_sweep_tells_each_run_and_stops_at_a_failure_if_asked() {
     };
     let (all, told) = sweep(false);
     assert_eq!((&all["runs"], told.len()), (&json!(3), 3));
-    assert_eq!(told[0], json!({ "seed": "42", "verdict": "refuted", "digest": "4cd9115aac796d56" }));
+    let first = ["seed", "verdict", "digest"].map(|field| &told[0][field]);
+    assert_eq!(first, [&json!("42"), &json!("refuted"), &json!("4cd9115aac796d56")]);
+    let lost = json!({ "name": "lost_writes", "phase": "always", "verdict": { "name": "refuted" } });
+    assert!(told[0]["checks"].as_array().is_some_and(|checks| checks.contains(&lost)), "{}", told[0]);
     let (found, told) = sweep(true);
     assert_eq!((told.len(), &found["failures"][0]["seed"]), (1, &json!("42")));
 }
@@ -71,7 +74,8 @@ fn a_sweep_tells_each_run_and_stops_at_a_failure_if_asked() {
 fn a_failure_is_shrunk_to_a_text_that_fails_alike() {
     let (reply, told) = ask(&json!({ "shrink": { "of": { "name": UNSYNCED }, "budget": 60 } }));
     assert!(!told.is_empty());
-    let (again, _) = ask(&json!({ "run": { "sides": [{ "name": "small", "text": reply["text"] }] } }));
+    let small = json!({ "name": "small", "text": reply["text"], "seed": reply["seed"] });
+    let (again, _) = ask(&json!({ "run": { "sides": [small] } }));
     assert_eq!(again["sides"][0]["verdict"], "refuted");
     let (holds, _) = ask(&json!({ "shrink": { "of": { "name": "first/one-node" }, "budget": 60 } }));
     assert!(holds["refused"].as_str().is_some_and(|says| says.contains("does not fail")), "{holds}");

@@ -85,7 +85,7 @@ export function seeds(desk) {
                 says.textContent = reply.refused ?? reply.problems[0].says;
                 return;
             }
-            await desk.write(reply.text);
+            await desk.write(reply.text, reply.seed);
             says.replaceChildren(element('pre', {}, reply.story));
         });
     }
