@@ -1,6 +1,6 @@
 //! The written answer of a scenario, and numbers as they stand in sentences.
 
-use crate::check::{Figure, Phase, Quantity, is_plain_number};
+use crate::check::{Check, Figure, Phase, Quantity, is_plain_number};
 use crate::host::End;
 use crate::kernel::Span;
 use crate::scenario::{Run, Scenario};
@@ -52,11 +52,18 @@ fn figure(run: &Run, name: &str) -> Option<String> {
     let figure = run.figures.iter().find(|figure| label(figure) == wanted);
     let observed = || {
         let check = run.checks.iter().find(|check| check.name.split(':').next() == Some(name))?;
-        Some(shortened(check.observed_quantity()))
+        Some(measured(check))
     };
     let said =
         |it: &Figure| if is_plain_number(it.name) { words_of(it.name, it.quantity) } else { in_prose(it.quantity) };
     figure.map(said).or_else(observed)
+}
+
+/// Returns the value that a check measured. In `99% within 302ms` that is the time: the share is part of the question.
+pub(super) fn measured(check: &Check) -> String {
+    let is_about_time = matches!(check.name.split(':').next(), Some("latency" | "liveness"));
+    let time = check.observed.split_once(" within ").filter(|_| is_about_time).map(|(_, time)| time);
+    shortened(time.unwrap_or_else(|| check.observed_quantity()))
 }
 
 /// A quantity in a sentence: three digits are enough.

@@ -1,22 +1,45 @@
 // @ts-check
-// The outcome of a changed scenario in a sentence. The answer that came with the file is about the file as it came.
+// The outcome of a changed scenario in a few sentences. The answer in the file describes only the unchanged scenario.
 
-/** @param {import('../../report/page/web/model.js').Run} run */
+import { checkLabel, measuredValue } from '../../report/page/web/head.js';
+
+/** @typedef {import('../../report/page/web/model.js').Check} Check */
+
+/** Returns the main measurement of a run, followed by the cause if an expectation is not met. @param {import('../../report/page/web/model.js').Run} run */
 export function outcome(run) {
     const named = (/** @type {string} */ name) => run.checks.filter(({ verdict }) => verdict.name === name);
-    const words = (/** @type {import('../../report/page/web/model.js').Check} */ { name, phase }) => `${name.replaceAll('_', ' ').replace(':', ' of ')}${phase === 'always' ? '' : ` ${phase} the faults`}`;
     const [refuted] = named('refuted');
-    if (refuted) {
-        const [cause] = refuted.explanation.split('\n');
-        return `Refuted (${words(refuted)}). Expected: ${refuted.expected}; observed: ${refuted.observed}. ${cause}`;
+    if (refuted) return `${finding(refuted)} Expected: ${refuted.expected}. ${cause(refuted)}`;
+    if (run.verdict.name === 'holds') {
+        const served = run.checks.filter(({ name }) => name.startsWith('availability'));
+        const lead = served.find(({ phase }) => phase === 'during') ?? served.find(({ phase }) => phase !== 'before') ?? run.checks.find(measuredValue);
+        return `${lead ? `${finding(lead)} ` : ''}${run.checks.length === 1 ? 'The expectation is' : 'All expectations are'} met.`;
     }
     const open = named('inconclusive');
-    if (run.verdict.name === 'holds') return 'It holds. Every expectation was put to the test and met.';
     const [why] = open.map(({ explanation, observed }) => explanation || observed);
-    return `Not put to the test (${open.map(words).join(', ') || 'the hypothesis'}). ${capital(why ?? run.notes[0] ?? '')}`;
+    return `This run cannot decide ${open.map(checkLabel).join(', ') || 'the hypothesis'}. ${capital(why ?? run.notes[0] ?? '')}`;
 }
 
-/** @param {string} text */
+/** Returns what a check observed, as a sentence. @param {Check} check */
+function finding(check) {
+    const [kind, subject] = check.name.split(':');
+    const when = check.phase === 'always' ? '' : ` ${check.phase} the faults`;
+    const requests = `the requests${subject ? ` of ${subject}` : ''}`;
+    const value = measuredValue(check);
+    if (kind === 'availability') return `${value} of ${requests} were answered${when}.`;
+    if (kind === 'latency' && value === 'never') return `Too many of ${requests} were never answered${when}.`;
+    const isBare = value && !/^\d+ [a-z]/.test(check.observed);
+    return isBare ? `${capital(checkLabel(check))} ${kind === 'degraded' || kind === 'hits' ? 'are' : 'is'} ${value}.` : `${capital(check.observed)}${when}.`;
+}
+
+/** Returns the first paragraph of a check's explanation. Generated values have thirteen digits, so letters stand for them. @param {Check} check */
+export function cause({ explanation }) {
+    const [first] = explanation.split('\n');
+    const values = [...new Set(first.match(/\b\d{13}\b/g))].slice(0, 26);
+    return values.reduce((text, value, place) => text.replaceAll(value, `“${String.fromCharCode(65 + place)}”`), first);
+}
+
+/** Key names such as `k0` stay as they are. @param {string} text */
 function capital(text) {
-    return text.charAt(0).toUpperCase() + text.slice(1);
+    return text.replace(/^[a-z](?=[a-z ])/, (letter) => letter.toUpperCase());
 }

@@ -4,6 +4,7 @@
 import { mark } from './ink.js';
 import { partingsOf } from './partitions.js';
 import { AXIS } from './scene.js';
+import { faultLabel } from './verdict.js';
 import { wrongOf } from './wrong.js';
 
 /** With more operations than this in the window, columns of their outcomes are drawn. */
@@ -45,7 +46,7 @@ export function paintFaults(ctx, scene, ink) {
     for (const { fault, x0, x1 } of flags) {
         ctx.fillStyle = ink.fault;
         ctx.fillRect(x0, AXIS, Math.max(x1 - x0, 2), 3);
-        const label = `${fault.kind} ${fault.id}`.slice(0, 60);
+        const label = faultLabel(scene.run, fault).slice(0, 60);
         const at = Math.max(x0 + 4, scene.gutter + 4);
         if (at < free || ctx.measureText(label).width > Math.max(x1 - at, 40) + 60) continue;
         ctx.fillText(label, at, AXIS + 11);

@@ -50,20 +50,78 @@ export function answer(said, verdict) {
     );
 }
 
+/** Labels for the checks whose name does not say what the number is. @type {Record<string, string>} */
+const CHECK_LABELS = {
+    age: 'age of the oldest answer',
+    attempts: 'attempts per request',
+    busy: 'processor use',
+    degraded: 'degraded answers',
+    hits: 'cache hits',
+    liveness: 'recovery time',
+    waited: 'longest wait',
+    waiting: 'longest queue',
+    wasted: 'wasted work',
+};
+
 /**
- * The figures that were asked for: those of the answer, or else what was observed for the expectations that name one.
+ * Returns the name of what a check measures, such as `latency p99 of shoppers during the faults`.
+ * @param {import('./model.js').Check} check
+ */
+export function checkLabel({ name, phase, observed, expected }) {
+    const [kind, subject] = name.split(':');
+    const quantile = kind === 'latency' ? `latency p${parseFloat(expected)}` : undefined;
+    // A count says what it counts: `3 lost writes`.
+    const counted = /^\d+ ([a-z ]+)$/.exec(observed)?.[1];
+    const what = quantile ?? CHECK_LABELS[kind] ?? counted ?? kind.replaceAll('_', ' ');
+    return `${what}${subject ? ` of ${subject}` : ''}${phase === 'always' ? '' : ` ${phase} the faults`}`;
+}
+
+/**
+ * Returns the value that a check measured, rounded; an empty text if it measured no quantity. Rounding never turns it into
+ * the limit, 0% or 100%.
+ * @param {import('./model.js').Check} check
+ */
+export function measuredValue({ measured, expected }) {
+    if (measured === 'never') return measured;
+    const [, digits, unit] = /^(\d+(?:\.\d+)?)(%|[a-z]*)$/.exec(measured) ?? [];
+    if (!digits) return /^\d\S*$/.test(measured) ? measured : '';
+    const rounded = Number(unit === '%' ? Number(digits).toFixed(1) : Number(digits).toPrecision(3));
+    const limits = [...(expected.match(/[\d.]+[%a-z]*/g) ?? []), '0%', '100%'];
+    const number = !digits.includes('.') || limits.includes(`${rounded}${unit}`) ? digits : rounded;
+    return `${number}${unit}`;
+}
+
+/**
+ * Whether a figure of the answer is the one that a check measured, under another name and rounded otherwise.
+ * @param {[string, string]} figure
+ * @param {import('./model.js').Check} check
+ */
+function isMeasuredBy([says, value], { name, phase, measured }) {
+    const [kind, subject] = name.split(':');
+    const isAlike = says.startsWith(kind.replaceAll('_', ' ')) && (!says.includes('during') || phase === 'during');
+    const isOfOther = subject && says.includes(' of ') && !says.includes(` of ${subject}`);
+    const [asked, checked] = [parseFloat(value), parseFloat(measured)];
+    const slack = value.endsWith('%') ? 0.1 : value.endsWith('s') ? asked / 20 : 0;
+    return isAlike && !isOfOther && (value === measured || Math.abs(asked - checked) <= slack);
+}
+
+/**
+ * Returns the figures of the answer, followed by those of the expectations, the unmet ones first. Each figure appears once.
  * @param {import('./model.js').Run} run
  */
+export function tilesOf(run) {
+    const checks = run.checks.filter(measuredValue).sort((a, b) => Number(a.verdict.name === 'holds') - Number(b.verdict.name === 'holds'));
+    // The label has the quantile of a latency already.
+    const checked = checks.map((check) => ({ value: measuredValue(check), says: checkLabel(check), expected: check.expected.replace(/^[\d.]+% within /, 'at most '), tone: check.verdict.name }));
+    const asked = run.asked.map((figure) => checked[checks.findIndex((check) => isMeasuredBy(figure, check))] ?? { value: figure[1], says: figure[0], expected: '', tone: '' });
+    const all = [...asked, ...checked];
+    return all.filter((tile, place) => all.findIndex(({ says }) => says === tile.says) === place).slice(0, FIGURES);
+}
+
+/** @param {import('./model.js').Run} run */
 function figures(run) {
-    const observed = run.checks.flatMap(({ name, phase, verdict, observed, expected }) => {
-        const value = /^[\d.]+(%|(ns|us|ms|s|min|h)\b)?/.exec(observed)?.[0];
-        const says = `${name.split(':')[0].replaceAll('_', ' ')}${phase === 'always' ? '' : ` ${phase} the faults`}`;
-        return value ? [{ value, says, expected, tone: verdict.name }] : [];
-    });
-    const asked = run.asked.map(([says, value]) => ({ value, says, expected: '', tone: '' }));
-    const isKnown = (/** @type {{ value: string }} */ { value }) => asked.some((other) => other.value === value);
-    const all = [...asked, ...observed.filter((figure) => !isKnown(figure)).sort((a, b) => Number(a.tone === 'holds') - Number(b.tone === 'holds'))];
-    const tile = (/** @type {typeof all[number]} */ { value, says, expected, tone }) =>
-        element('div', { class: `figure ${tone}` }, element('dd', {}, value), element('dt', {}, says, expected ? element('span', { class: 'quiet' }, `expected ${expected}`) : null));
-    return all.length > 0 ? element('dl', { class: 'figures' }, ...all.slice(0, FIGURES).map(tile)) : null;
+    const tiles = tilesOf(run).map(({ value, says, expected, tone }) =>
+        element('div', { class: `figure ${tone}` }, element('dd', {}, value.replace(/(\d)([a-z]+)$/, '$1\u00a0$2')), element('dt', {}, says, expected ? element('span', { class: 'quiet' }, `expected ${expected}`) : null)),
+    );
+    return tiles.length > 0 ? element('dl', { class: 'figures' }, ...tiles) : null;
 }

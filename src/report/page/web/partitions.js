@@ -83,7 +83,7 @@ function findPartings(run) {
  * @param {Set<number>} cut
  * @param {number} count how many nodes there are
  */
-function sidesOf(cut, count) {
+export function sidesOf(cut, count) {
     /** @type {Map<string, number[]>} */
     const sides = new Map();
     for (let node = 0; node < count; node++) {

@@ -1,6 +1,8 @@
 // @ts-check
 // What charts share: elements of a drawing, scales, round ticks, bands of faults.
 
+import { faultLabel } from './verdict.js';
+
 /**
  * An element of a drawing.
  * @param {string} tag
@@ -76,10 +78,10 @@ export function faultBandsOf(run, x, top, bottom, named, width) {
     for (const fault of run.faults.slice(0, 400)) {
         if (!fault.started) continue;
         const [x0, x1] = [x(fault.from), Math.max(x(fault.to), x(fault.from) + 1.5)];
-        const says = svg('title', {}, `${fault.kind} ${fault.id}`);
+        const says = svg('title', {}, faultLabel(run, fault));
         bands.push(svg('rect', { class: 'fault-band', x: x0, y: top, width: x1 - x0, height: bottom - top }, says));
         bands.push(svg('rect', { class: 'fault-edge', x: x0, y: top, width: x1 - x0, height: 2.5 }));
-        const label = `${fault.kind} ${fault.id}`.slice(0, 40);
+        const label = faultLabel(run, fault).slice(0, 40);
         const at = Math.min(x0, width - label.length * 6.7 - 4);
         if (!named || at < free) continue;
         bands.push(svg('text', { class: 'fault-name', x: at, y: top - 6 }, label));

@@ -5,6 +5,7 @@
 import { holds } from './contradiction.js';
 import { operationId, operationWords, timeWords } from './model.js';
 import { svg } from './plot.js';
+import { faultLabel } from './verdict.js';
 
 /** Heights and widths, in pixels. */
 const STEP_TALL = 48;
@@ -208,7 +209,7 @@ export class Timeline {
         const free = [];
         const bands = faults.map((fault) => {
             const [x0, x1] = [Math.max(this.left, this.x(fault.from)), Math.min(this.width, this.x(fault.to))];
-            const name = `${fault.kind} ${fault.id}`.slice(0, 40);
+            const name = faultLabel(this.run, fault).slice(0, 40);
             const wide = name.length * 6.9 + 10;
             const x = Math.max(this.left, Math.min(x0 + 4, this.width - wide));
             let line = free.findIndex((from) => from <= x);

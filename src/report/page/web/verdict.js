@@ -3,6 +3,7 @@
 
 import { element, foldedTable, table } from './bus.js';
 import { nodeName, operationId, operationWords, timeWords } from './model.js';
+import { sidesOf } from './partitions.js';
 
 /** @type {Record<string, string>} */
 const MARKS = { holds: '✓', refuted: '✕', inconclusive: '?', nondeterministic: '≠' };
@@ -12,9 +13,30 @@ const MARKS = { holds: '✓', refuted: '✕', inconclusive: '?', nondeterministi
  * @param {import('./model.js').Verdict} verdict
  */
 export function badge(verdict) {
-    const words = verdict.class ? `${verdict.name} · ${verdict.class}` : verdict.name;
     const mark = element('span', { class: 'mark', 'aria-hidden': 'true' }, MARKS[verdict.name] ?? '?');
-    return element('span', { class: `badge ${verdict.name}` }, mark, element('span', {}, words));
+    return element('span', { class: `badge ${verdict.name}` }, mark, element('span', {}, verdict.name));
+}
+
+/**
+ * Returns a short name for a fault. An id that was generated, such as `crash-1`, says nothing, so a few targets stand in its place.
+ * @param {import('./model.js').Run} run
+ * @param {import('./model.js').Fault} fault
+ */
+export function faultLabel(run, { kind, id, targets, cuts }) {
+    const words = kind.replaceAll('_', ' ');
+    if (id.replace(/-\d+$/, '').replaceAll('-', '_') !== kind) return `${words} ${id}`;
+    return cuts.length > 0 || targets.length > 3 ? words : `${words} ${targets.map((node) => nodeName(run, node)).join(', ')}`.trim();
+}
+
+/**
+ * Returns the nodes that a fault hits; those of a partition by their sides.
+ * @param {import('./model.js').Run} run
+ * @param {import('./model.js').Fault} fault
+ */
+function targetsInWords(run, { targets, cuts }) {
+    const count = run.nodes.length;
+    const sides = cuts.length > 0 ? sidesOf(new Set(cuts.map(([from, to]) => from * count + to)), count) : [targets];
+    return sides.map((side) => side.map((node) => nodeName(run, node)).join(', ')).join(' | ') || 'none';
 }
 
 /** @type {import('./bus.js').View} */
@@ -26,8 +48,8 @@ export const VERDICT = {
     mount(place, run, bus) {
         const held = run.checks.filter(({ verdict }) => verdict.name === 'holds').length;
         const says = `All expectations (${held} of ${run.checks.length} hold), faults and figures`;
-        // Without a question, the verdict is what a reader has come for.
-        const all = element('details', { class: 'all', open: !run.question || location.hash === '#verdict' }, element('summary', {}, says));
+        // Without a question or an answer, the verdict is what a reader has come for.
+        const all = element('details', { class: 'all', open: !(run.question || run.answer) || location.hash === '#verdict' }, element('summary', {}, says));
         place.append(all);
         const order = ['refuted', 'nondeterministic', 'inconclusive', 'holds'];
         const checks = [...run.checks].sort((a, b) => order.indexOf(a.verdict.name) - order.indexOf(b.verdict.name));
@@ -35,7 +57,6 @@ export const VERDICT = {
             element('div', { class: 'checks' }, ...checks.map((check) => checkCard(run, bus, check))),
             element('div', { class: 'columns' }, faultTable(run, bus), figureTable(run)),
             ...notes(run),
-            element('p', { class: 'quiet' }, `Digest ${run.digest}`),
         );
         const open = () => all.toggleAttribute('open', all.hasAttribute('open') || location.hash === '#verdict');
         window.addEventListener('hashchange', open);
@@ -69,7 +90,7 @@ function checkCard(run, bus, check) {
     return element(
         'article',
         { class: `check ${check.verdict.name}` },
-        element('header', {}, badge(check.verdict), element('h3', {}, check.name), element('span', { class: 'phase' }, check.phase)),
+        element('header', {}, badge(check.verdict), element('h3', {}, check.name), element('span', { class: 'phase' }, [check.phase, check.verdict.class].filter(Boolean).join(', '))),
         element('p', { class: 'observed' }, check.observed),
         element('p', { class: 'expected' }, `expected ${check.expected}`),
         check.verdict.name !== 'holds' && check.explanation ? element('p', {}, check.explanation) : null,
@@ -86,7 +107,7 @@ function faultTable(run, bus) {
         element('button', { class: 'link', onclick: () => bus.set('selection', { kind: 'fault', index }) }, fault.id),
         fault.kind,
         fault.started ? `${timeWords(fault.from, 1e6)} to ${fault.isOpen ? 'the end' : timeWords(fault.to, 1e6)}` : 'never triggered',
-        fault.targets.map((node) => nodeName(run, node)).join(', ') || 'none',
+        targetsInWords(run, fault),
         fault.touches || '0',
     ]);
     const more = run.faults.length - rows.length;
@@ -123,6 +144,12 @@ function notes(run) {
     const reached = run.reached.map(([name, count]) => `${name}: ${count}`);
     return [
         said.length > 0 ? element('ul', { class: 'notes' }, ...said.map((note) => element('li', {}, note))) : '',
-        reached.length > 0 ? element('p', { class: 'quiet' }, `Rare paths reached: ${reached.join('; ')}`) : '',
+        element(
+            'details',
+            { class: 'twin' },
+            element('summary', {}, 'Digest and rare paths'),
+            element('p', { class: 'quiet' }, `Digest ${run.digest}`),
+            element('p', { class: 'quiet' }, `Rare paths reached: ${reached.join('; ') || 'none'}`),
+        ),
     ];
 }
