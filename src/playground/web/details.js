@@ -2,13 +2,15 @@
 // What is chosen in the picture, and what can be done with it.
 
 import { element } from '../../report/page/web/bus.js';
+import { roleOf } from '../../report/page/web/picture/signs.js';
 import { addReaders, callAlso, changeKind, efforts, putCacheBefore, putQueueBefore, putServiceBefore, putUnderLock, redirected, remove, set, turnSafeguard, unlocked } from './acts.js';
+import { priceOfPart } from './challenges/price.js';
+import { CALL_SETTINGS } from './challenges/rules.js';
 import { deed, picked, turned } from './fields.js';
 import { Form } from './form.js';
 import { formView } from './formview.js';
 import { guardList } from './guardlist.js';
 import { AT_ENTRY, GUARDS, spoken } from './guards.js';
-import { roleOf } from './kinds.js';
 import { load } from './load.js';
 import { valueAt } from './system.js';
 
@@ -17,6 +19,7 @@ import { valueAt } from './system.js';
  * @typedef {import('./system.js').Part} Part
  * @typedef {import('./system.js').Call} Call
  * @typedef {import('./build.js').Do} Do
+ * @typedef {import('./challenges/list.js').Challenge} Challenge
  * @typedef {Record<string, string[]>} Answers the operations that each kind of store answers
  */
 
@@ -28,11 +31,12 @@ function headed(name, says, ...rest) {
 /** @param {string} title @param {boolean} isOpen @param {...Node} content */
 const fold = (title, isOpen, ...content) => element('details', { class: 'entry', open: isOpen }, element('summary', {}, title), ...content);
 
-/** @param {System} system @param {Part} part @param {Answers} answers @param {Do} act */
-export function detailsOfPart(system, part, answers, act) {
+/** @param {System} system @param {Part} part @param {Answers} answers @param {Do} act @param {Challenge} [challenge] */
+export function detailsOfPart(system, part, answers, act, challenge) {
     const { at, name, kind, role } = part;
     const { schema, file } = system;
     const form = new Form(schema, file);
+    if (challenge) return partInChallenge(system, part, form, act, challenge);
     const away = deed('remove', 'Remove', () => act((system) => remove(system, part)), `Takes ${name} out of the file, and updates the references to it`);
     if (role === 'client') return headed(name, 'clients', ...load(system, part, form, act), element('p', { class: 'deeds' }, away));
     if (!kind) return headed(name, 'of an unknown kind', element('p', { class: 'deeds' }, away));
@@ -62,16 +66,40 @@ export function detailsOfPart(system, part, answers, act) {
     );
 }
 
+/** The details of a part, reduced to what a challenge permits. @param {System} system @param {Part} part @param {Form} form @param {Do} act @param {Challenge} challenge */
+function partInChallenge(system, part, form, act, challenge) {
+    const { at, name, kind, role, settings } = part;
+    const fixed = (/** @type {string} */ says) => element('p', { class: 'quiet' }, says);
+    if (role === 'client') return headed(name, 'clients', fixed(`They send ${settings.arrivals?.poisson ?? 'their requests'} and wait ${settings.timeout ?? '1s'} for an answer. The load is fixed in a challenge.`));
+    const [own, open] = [`${at}/${kind}`, /** @type {string[] | undefined} */ (challenge.open[name])];
+    const shown = form.of(own, { omit: ['steps', 'guards', 'health', ...(open ? Object.keys(system.schema.at(['services', 'any', kind])[0]?.properties ?? {}).filter((field) => !open.includes(field)) : [])] });
+    const hasEntry = role === 'handler' && (open?.includes('guards') ?? true);
+    return headed(
+        name,
+        `${spoken(kind)}, $${priceOfPart(part)} a month`,
+        open?.length === 0 ? fixed('Its settings are fixed in this challenge.') : element('div', { class: 'settings' }, formView(shown, act)),
+        element('p', { class: 'deeds' }, ...insertions(part, act), !open && deed('remove', 'Remove', () => act((system) => remove(system, part)))),
+        hasEntry && fold('Guards at its entry', part.guards.length > 0, ...guardList(part.guards, `${own}/guards`, AT_ENTRY, act)),
+    );
+}
+
+/** The buttons that put another service between a part and its callers. @param {Part} part @param {Do} act */
+function insertions(part, act) {
+    const holdsAnswers = ['handler', 'cache', 'store'].includes(part.role);
+    return [
+        part.role !== 'lock' && deed('service-before', 'Put a service in front', () => act((system) => putServiceBefore(system, part)), 'Callers ask it, and it passes their requests on'),
+        holdsAnswers && deed('cache-before', 'Put a cache before it', () => act((system) => putCacheBefore(system, part)), 'It answers reads from memory for a while'),
+        holdsAnswers && deed('queue-before', 'Put a queue before it', () => act((system) => putQueueBefore(system, part)), 'It captures the writes, and workers bring them on'),
+    ];
+}
+
 /** The changes of the system around a service. @param {System} system @param {Part} part @param {Do} act */
 function deedsAt({ parts, calls }, part, act) {
     const { at, role, kind } = part;
-    const holdsAnswers = ['handler', 'cache', 'store'].includes(role);
     const others = parts.filter((other) => other.role !== 'client' && other.role !== 'lock' && other !== part).map((other) => other.name);
     const isLocked = calls.some(({ from, sort }) => from === at && sort === 'lock');
     return [
-        role !== 'lock' && deed('service-before', 'Put a service in front', () => act((system) => putServiceBefore(system, part)), 'Callers ask it, and it passes their requests on'),
-        holdsAnswers && deed('cache-before', 'Put a cache before it', () => act((system) => putCacheBefore(system, part)), 'It answers reads from memory for a while'),
-        holdsAnswers && deed('queue-before', 'Put a queue before it', () => act((system) => putQueueBefore(system, part)), 'It captures the writes, and workers bring them on'),
+        ...insertions(part, act),
         role === 'topic' && deed('readers', 'Add a consumer group', () => act((system) => addReaders(system, part)), 'Every group gets every message'),
         kind === 'primary_replica' && deed('readers', 'Follow its changes', () => act((system) => addReaders(system, part)), 'A relay gets each write from the log, as in change data capture'),
         role === 'handler' && !isLocked && deed('lock', 'Run it under a lock', () => act((system) => putUnderLock(system, part)), 'Its steps run while it holds a lease on the object of the request'),
@@ -110,8 +138,8 @@ function safeguards({ schema }, part, act) {
     return [fold(without.length > 0 ? `Safeguards, without ${without.length}` : 'Safeguards', without.length > 0, ...all.map(one))];
 }
 
-/** @param {System} system @param {Call} call @param {Do} act */
-export function detailsOfCall(system, call, act) {
+/** @param {System} system @param {Call} call @param {Do} act @param {Challenge} [challenge] */
+export function detailsOfCall(system, call, act, challenge) {
     const [from, to] = [call.from, call.to].map((at) => /** @type {Part} */ (system.parts.find((part) => part.at === at)));
     const arrow = `${from.name} → ${to.name}`;
     const form = new Form(system.schema, system.file);
@@ -123,6 +151,7 @@ export function detailsOfCall(system, call, act) {
     if (call.sort === 'dead') return headed(arrow, 'dead letters', told('A message that was delivered too often moves to the other queue.'), formView(form.of(`${from.at}/queue`, { only: ['max_receives', 'dead_letters_to'] }), act), removal('Keep them in the first queue'));
     const others = system.parts.filter((part) => part.role !== 'client' && part !== from).map(({ name }) => name);
     const leads = turned({ field: 'calls', sort: 'choice', usual: to.name, of: others }, { key: 'calls', value: to.name, set: (name) => act(() => ({ changes: [redirected(call, name)] })) });
+    if (challenge && from.role === 'client') return headed(arrow, 'a call', element('div', { class: 'settings' }, leads), element('p', { class: 'quiet' }, 'Clients have no guards in a challenge.'));
     const isStep = from.role === 'handler';
     const isAlone = from.role === 'client' && !from.settings.guards;
     const isPlain = isStep && Object.keys(valueAt(system.file, call.at)).every((field) => field === 'call' || field === 'guards');
@@ -130,10 +159,10 @@ export function detailsOfCall(system, call, act) {
         arrow,
         call.when ? `a call for ${call.when}` : 'a call',
         element('div', { class: 'settings' }, leads),
-        isStep && fold('Settings of the call', !isPlain, formView(form.of(call.at, { omit: ['call', 'guards'] }), act)),
+        isStep && fold('Settings of the call', !isPlain, formView(form.of(call.at, { omit: ['call', 'guards'], only: challenge && CALL_SETTINGS }), act)),
         isAlone && element('p', { class: 'quiet' }, `Without guards, ${from.name} make up to ${from.settings.attempts ?? 5} attempts.`),
         ...guardList(call.guards, /** @type {string} */ (call.guarded), Object.keys(GUARDS), act),
-        isStep && removal('Remove this call'),
+        isStep && !challenge && removal('Remove this call'),
     );
 }
 

@@ -1,6 +1,8 @@
 // @ts-check
 // The hand that builds: acts one after the other, each a step that can be undone. The picture need not wait for their runs.
 
+import { challengeOf } from './challenges/list.js';
+import { brokenRule } from './challenges/rules.js';
 import { mended, wordsOf } from './mend.js';
 import { systemOf } from './system.js';
 
@@ -85,6 +87,8 @@ export class Hand extends EventTarget {
         // An earlier act has run in the meantime, or the file has changed otherwise.
         if (this.desk.held.text !== held.text) return this.make(act);
         if ('refused' in whole) return this.refuse(whole.refused);
+        const broken = this.newlyBroken(whole.text);
+        if (broken) return this.refuse(broken);
         this.open = whole.changes;
         this.take(whole.text);
         this.tell(whole.gone.length > 0 ? `With it went what named it: ${wordsOf(whole.gone)}.` : '');
@@ -92,8 +96,17 @@ export class Hand extends EventTarget {
         return { chosen: made.chosen };
     }
 
+    /** Returns the rule of a challenge that a text breaks, unless the present design breaks it too. @param {string} text */
+    newlyBroken(text) {
+        const challenge = challengeOf(this.desk.held.name);
+        const broken = challenge ? brokenRule(challenge, JSON.parse(text)) : '';
+        return challenge && broken && broken !== brokenRule(challenge, this.system?.file) ? broken : '';
+    }
+
     /** @param {string} why */
     refuse(why) {
+        // The form goes back to the values of the file.
+        this.dispatchEvent(new Event('system'));
         this.tell(why, true);
         return null;
     }

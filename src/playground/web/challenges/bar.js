@@ -1,0 +1,155 @@
+// @ts-check
+// The head of the Build panel in a challenge: the task, the goals, the price, and the judgement.
+
+import { element } from '../../../report/page/web/bus.js';
+import { measuredValue } from '../../../report/page/web/head.js';
+import { Stopped } from '../engine.js';
+import { SEEDS, checkOf, isWon, judge, unmetGoals } from './judge.js';
+import { CHALLENGES, challengeOf, taskOf } from './list.js';
+import { openChallenges, startChallenge } from './picker.js';
+import { PRICE_LIST, priceOf } from './price.js';
+import { brokenRule } from './rules.js';
+import { recordWin } from './wins.js';
+
+/**
+ * @typedef {import('./list.js').Challenge} Challenge
+ * @typedef {import('./judge.js').Trial} Trial
+ * @typedef {import('../system.js').System} System
+ */
+
+/** @param {string} key @param {string} label @param {() => void} onclick */
+const barButton = (key, label, onclick) => element('button', { class: 'tool', 'data-challenge-tool': key, onclick }, label);
+
+/** @param {string} id @param {boolean | undefined} isMet undefined while unknown @param {string} says @param {string} value */
+function goalChip(id, isMet, says, value) {
+    const [state, mark] = isMet === undefined ? ['open', '·'] : isMet ? ['met', '✓'] : ['unmet', '✕'];
+    return element('li', { class: state, 'data-goal': id }, element('span', { class: 'mark', role: 'img', 'aria-label': state }, mark), says, value && element('b', {}, value));
+}
+
+export class ChallengeBar {
+    /** @param {import('../desk.js').Desk} desk @param {import('../hand.js').Hand} hand */
+    constructor(desk, hand) {
+        this.desk = desk;
+        this.hand = hand;
+        /** Judges beside the runs of the desk. @type {import('../engine.js').Engine | null} */
+        this.engine = null;
+        /** The design that the trials and the hint are about. */
+        this.text = '';
+        /** @type {Trial[]} */
+        this.trials = [];
+        this.isJudging = false;
+        this.wantsHint = false;
+        this.failure = '';
+        /** The challenge of the last page. @type {Challenge | undefined} */
+        this.shown = undefined;
+        this.task = element('div', { class: 'task' });
+        this.goals = element('ul', { class: 'goals', 'aria-label': 'Goals' });
+        this.seeds = element('div', { class: 'trials', role: 'progressbar', 'aria-label': 'Runs judged', 'aria-valuemax': SEEDS });
+        this.judgeButton = element('button', { class: 'judge', 'data-challenge-tool': 'judge', onclick: () => void this.judge() }, `Test ${SEEDS} runs`);
+        this.result = element('p', { class: 'result', role: 'status' });
+        const tools = [barButton('hint', 'Hint', () => this.toggleHint()), barButton('reset', 'Start over', () => void desk.write(this.challenge?.text ?? desk.held.text)), barButton('all', 'All challenges', () => openChallenges(desk))];
+        this.element = element('section', { class: 'challenge', 'aria-label': 'The challenge', hidden: true }, this.task, element('div', { class: 'judging' }, this.judgeButton, this.seeds), this.goals, element('div', { class: 'helps' }, ...tools), this.result);
+        hand.addEventListener('system', () => this.draw());
+        desk.on(['busy', 'text', 'problems'], () => this.draw());
+        desk.on(['page'], () => {
+            const isNew = this.challenge && (this.challenge !== this.shown || desk.past.length + desk.future.length === 0) && !desk.isChanged;
+            this.shown = this.challenge;
+            this.draw();
+            if (isNew) desk.tell('build');
+        });
+    }
+
+    get challenge() {
+        return challengeOf(this.desk.held.name);
+    }
+
+    toggleHint() {
+        this.wantsHint = !this.wantsHint;
+        this.draw();
+    }
+
+    async judge() {
+        const { challenge, text, hand: { system } } = this;
+        if (!challenge || !system || this.isJudging || this.obstacle(challenge, system)) return;
+        Object.assign(this, { trials: [], isJudging: true, wantsHint: false, failure: '' });
+        this.draw();
+        try {
+            await judge((this.engine ??= this.desk.engine.twin()), challenge, text, (trial) => {
+                this.trials.push(trial);
+                this.draw();
+            });
+            if (isWon(challenge, priceOf(system), this.trials)) recordWin(challenge.name, priceOf(system));
+        } catch (error) {
+            if (error instanceof Stopped) return;
+            this.failure = error instanceof Error ? error.message : String(error);
+        }
+        this.isJudging = false;
+        this.draw();
+    }
+
+    /** Returns why the design cannot be judged, or an empty text. @param {Challenge} challenge @param {System} system */
+    obstacle(challenge, system) {
+        if (!this.hand.isRead || this.desk.problems.length > 0) return 'The file has an error.';
+        return brokenRule(challenge, system.file);
+    }
+
+    draw() {
+        const { challenge, hand } = this;
+        if (hand.text !== this.text) {
+            this.engine?.stop();
+            Object.assign(this, { text: hand.text, trials: [], isJudging: false, wantsHint: false, failure: '' });
+        }
+        this.element.hidden = !challenge || !hand.system;
+        if (!challenge || !hand.system) return;
+        const { title, story } = taskOf(challenge);
+        const obstacle = this.obstacle(challenge, hand.system);
+        const price = priceOf(hand.system);
+        this.task.replaceChildren(element('h2', {}, title), element('p', {}, story));
+        this.goals.replaceChildren(...challenge.goals.map((goal) => this.goal(goal, obstacle !== '')), goalChip('budget', price <= challenge.budget, `At most $${challenge.budget} a month`, `$${price}`));
+        this.goals.lastElementChild?.setAttribute('title', PRICE_LIST);
+        this.seeds.setAttribute('aria-valuenow', String(this.trials.length));
+        this.seeds.replaceChildren(...Array.from({ length: SEEDS }, (_, place) => element('span', { class: this.trials[place] ? (this.trials[place].isPassed ? 'met' : 'unmet') : 'open' })));
+        this.judgeButton.setAttribute('aria-disabled', String(this.isJudging || obstacle !== ''));
+        this.element.classList.toggle('won', isWon(challenge, price, this.trials));
+        const parts = obstacle ? [`${obstacle} Undo the change, or start over.`] : this.resultOf(challenge, hand.system);
+        // An unchanged result is not announced again, and its buttons keep the focus.
+        const next = element('p', {}, ...parts);
+        if (next.textContent !== this.result.textContent) this.result.replaceChildren(...next.childNodes);
+    }
+
+    /** The checks of the run on the page, if that is a run of the present design. */
+    get checks() {
+        const { desk } = this;
+        return desk.held.text === this.text ? desk.page?.runs.at(-1)?.checks : undefined;
+    }
+
+    /** Shows a goal over the judged runs, or else in the run on the page. @param {import('./list.js').Goal} goal @param {boolean} isVoid */
+    goal(goal, isVoid) {
+        const { trials, checks } = this;
+        const met = trials.filter(({ unmet }) => !unmet.includes(goal.id)).length;
+        if (trials.length > 0) return goalChip(goal.id, met === trials.length, goal.says, `${met} of ${trials.length} runs`);
+        const check = checks && !isVoid ? checkOf(goal, checks) : undefined;
+        return goalChip(goal.id, check && check.verdict.name === 'holds', goal.says, check ? measuredValue(check) : '');
+    }
+
+    /** Returns the line below the goals. @param {Challenge} challenge @param {System} system @returns {(Node | string)[]} */
+    resultOf(challenge, system) {
+        const { trials, desk, checks } = this;
+        if (this.failure) return [`The design cannot be judged: ${this.failure}`];
+        if (this.isJudging) return [`Testing the design with ${SEEDS} seeds …`];
+        const price = priceOf(system);
+        const failed = trials.filter(({ isPassed }) => !isPassed);
+        const unmet = trials.length > 0 ? failed.flatMap((trial) => trial.unmet) : unmetGoals(challenge, checks ?? []);
+        const tooDear = price > challenge.budget ? `The design costs $${price - challenge.budget} too much. ${PRICE_LIST} Which machine can it do without?` : '';
+        const hint = unmet.length > 0 ? challenge.hint(system, unmet) : tooDear;
+        if (trials.length === 0) return this.wantsHint ? [hint || `This run meets the goals. Test whether all ${SEEDS} do.`] : [];
+        if (failed.length > 0) {
+            const watch = barButton('watch', `Watch seed ${failed[0].seed}`, () => void desk.reseed(failed[0].seed));
+            return [element('strong', {}, `${failed.length} of ${SEEDS} runs ${failed.length === 1 ? 'fails' : 'fail'}.`), ` ${hint} `, watch];
+        }
+        if (tooDear) return [element('strong', {}, `All ${SEEDS} runs pass.`), ` ${tooDear}`];
+        const next = CHALLENGES[CHALLENGES.indexOf(challenge) + 1];
+        const cheaper = price > challenge.cheapest ? ` It can be done for $${challenge.cheapest}.` : '';
+        return [element('strong', {}, `You win, at $${price} a month.`), ` ${challenge.moral}${cheaper} `, next ? barButton('next', 'Next challenge', () => void startChallenge(desk, next)) : ''];
+    }
+}
