@@ -44,8 +44,6 @@ pub use running::gauges::Gauge;
 pub use running::guard_uses::GuardUse;
 pub use running::outcome::{Run, RunError};
 pub use running::resolve::scripted;
-#[doc(hidden)]
-pub use running::snapshots::{ReplicaState, newest};
 
 /// The earlier name of [`TreeValue`].
 #[doc(hidden)]

@@ -15,11 +15,14 @@ use crate::scenario::{Home, Run, Scenario};
 
 use super::super::figures::{label, words_of};
 use super::super::json::{digest, integer, ratio, with};
-use super::super::prose::{answered, asked, shortened};
+use super::super::prose::{answered, asked, measured, shortened};
 use super::super::side_by_side::Side;
 use super::super::trace::{Leg, TraceFile};
+use super::differences::differences;
 use super::events::{calls_of, events};
+use super::levels::ReplicaLevels;
 use super::moments::moments;
+use super::sampled::sampled;
 use super::texts::TextPool;
 
 /// The version of the document's form.
@@ -31,10 +34,14 @@ const MOST_OPERATIONS: usize = 60_000;
 /// Into how many slices a run is cut for charts, about.
 const SLICES: u64 = 120;
 
-/// The document of a page: `{ "version", "tags": [name by number - 1], "runs": [...] }`.
+/// The document of a page: `{ "version", "tags": [name by number - 1], "differences": [...], "runs": [...] }`.
 pub(crate) fn document(sides: &[Side<'_>]) -> Value {
     let runs = sides.iter().map(run).collect();
-    with(json!({ "version": VERSION, "tags": Tag::ALL.map(Tag::name) }), [("runs", runs)])
+    let differences = match sides {
+        [first, second] => differences(&first.scenario.resolved, &second.scenario.resolved),
+        _ => Vec::new(),
+    };
+    with(json!({ "version": VERSION, "tags": Tag::ALL.map(Tag::name), "differences": differences }), [("runs", runs)])
 }
 
 fn run(side: &Side<'_>) -> Value {
@@ -45,7 +52,10 @@ fn run(side: &Side<'_>) -> Value {
     let hosts: Vec<u64> = run.faults.iter().map(|fault| stable_hash_str(&fault.id)).collect();
     let events = events(&run.trace, &hosts, &calls_of(&run.recording, &evidence), &mut texts);
     let operations = operations(run, &shown, &mut texts);
-    let requests = requests(name, run, &shown, &mut texts);
+    let mut levels = ReplicaLevels::new(scenario, run);
+    let moments = moments(scenario, run, &shown, &mut levels);
+    let sampled = sampled(run, scenario.warm_up.as_nanos(), &shown, &moments);
+    let requests = requests(name, run, &shown, &sampled, &mut texts);
     let census = &run.census;
     let small = json!({
         "name": name,
@@ -77,7 +87,9 @@ fn run(side: &Side<'_>) -> Value {
         "clients": run.history().clients,
         "faults": faults(run),
         "series": slices(run, scenario),
-        "moments": moments(scenario, run, &shown),
+        "moments": moments,
+        "levels": levels.json(),
+        "described": { "services": run.resolved["services"], "clients": run.resolved["clients"] },
     });
     with(
         small,
@@ -121,6 +133,7 @@ fn check(check: &Check, shown: &[usize]) -> Value {
         "phase": check.phase.name(),
         "verdict": verdict(check.verdict),
         "observed": shortened(&check.observed),
+        "measured": measured(check),
         "expected": check.expected,
         "explanation": shortened(&check.explanation),
         "operations": operations.collect::<Vec<_>>(),
@@ -237,9 +250,12 @@ fn faults(run: &Run) -> Vec<Value> {
 /// How many of the slowest operations are shown with their legs, and of those that were not answered.
 const MOST_REQUESTS: usize = 12;
 
-/// The operations that are shown with their legs: the slowest, and the first that were not answered. A leg is `[kind, node,
-/// peer, start, end, parent, said, failure]`; `parent` is a place in the same list, `said` and `failure` are texts.
-fn requests(name: &str, run: &Run, shown: &[usize], texts: &mut TextPool) -> Vec<Value> {
+/// About how many legs the requests have at most; sampled requests beyond that are left out.
+const MOST_LEGS: usize = 20_000;
+
+/// The operations that are shown with their legs: the slowest, the first that were not answered, and the `sampled` ones. A leg is
+/// `[kind, node, peer, start, end, parent, said, failure]`; `parent` is a place in the same list, `said` and `failure` are texts.
+fn requests(name: &str, run: &Run, shown: &[usize], sampled: &[usize], texts: &mut TextPool) -> Vec<Value> {
     let Some(trace) = TraceFile::of(name, run) else { return Vec::new() };
     let operations = &run.history().operations;
     let (mut slow, mut unanswered): (Vec<_>, Vec<_>) =
@@ -249,13 +265,19 @@ fn requests(name: &str, run: &Run, shown: &[usize], texts: &mut TextPool) -> Vec
     slow.truncate(MOST_REQUESTS);
     unanswered.truncate(MOST_REQUESTS);
     let all = slow.into_iter().map(|place| (place, "slow"));
-    let all: Vec<_> = all.chain(unanswered.into_iter().map(|place| (place, "unanswered"))).collect();
+    let all = all.chain(unanswered.into_iter().map(|place| (place, "unanswered")));
+    let all: Vec<_> = all.chain(sampled.iter().map(|&place| (place, "sampled"))).collect();
     let wanted: Vec<_> = all.iter().map(|&(place, _)| shown[place]).collect();
     let mut request = |((place, why), legs): ((usize, &str), Vec<Leg<'_>>)| {
         let legs: Vec<_> = legs.iter().map(|leg| self::leg(leg, texts)).collect();
         json!({ "operation": place, "why": why, "legs": legs })
     };
-    all.into_iter().zip(trace.legs_of(&wanted)).map(&mut request).collect()
+    let mut count = 0;
+    let fits = |((place, why), legs): &((usize, &str), Vec<Leg<'_>>)| {
+        count += if *why == "sampled" { legs.len() } else { 0 };
+        count <= MOST_LEGS || sampled.first() == Some(place)
+    };
+    all.into_iter().zip(trace.legs_of(&wanted)).filter(fits).map(&mut request).collect()
 }
 
 fn leg(leg: &Leg<'_>, texts: &mut TextPool) -> Value {

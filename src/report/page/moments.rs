@@ -12,6 +12,7 @@ use crate::scenario::{Run, Scenario, Turn, TurnEvent};
 use super::super::brief::targets;
 use super::super::json::integer;
 use super::super::prose::{answered, brief, shortened};
+use super::levels::ReplicaLevels;
 use super::replicas::replicas;
 use super::turns::{about, duration, sentence};
 
@@ -73,8 +74,9 @@ impl Scene {
     }
 }
 
-/// The steps in the order of time. `shown` are the operations that the page has, ascending.
-pub(super) fn moments(scenario: &Scenario, run: &Run, shown: &[usize]) -> Vec<Value> {
+/// The steps in the order of time. `shown` are the operations that the page has, ascending. The replay that finds the state
+/// of the replicas also fills `levels`.
+pub(super) fn moments(scenario: &Scenario, run: &Run, shown: &[usize], levels: &mut ReplicaLevels) -> Vec<Value> {
     let refuted = run.checks.iter().find(|check| matches!(check.verdict, Verdict::Refuted(_)));
     let unsafe_check = refuted.filter(|check| check.verdict == Verdict::Refuted(Class::Safety));
     let mut moments: Vec<Scene> = unsafe_check.into_iter().flat_map(|check| anomaly(run, check, shown)).collect();
@@ -114,7 +116,7 @@ pub(super) fn moments(scenario: &Scenario, run: &Run, shown: &[usize]) -> Vec<Va
     let last = Time::from_nanos(end.as_nanos().saturating_sub(1));
     moments.push(Scene { from: Time::ZERO, to: end, at: last, ..Scene::around((end, end), says, Value::Null) });
     let looked: Vec<_> = moments.iter().map(|moment| (moment.at, moment.key)).collect();
-    let held = replicas(scenario, run, &looked);
+    let held = replicas(scenario, run, &looked, levels);
     let tell = |(mut moment, (replicas, newest)): (Scene, (Value, Vec<NodeId>))| {
         if moment.is_stale && !newest.is_empty() {
             let holders: Vec<_> = newest.into_iter().map(|node| run.name(node)).collect();

@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use crate::host::{Key, NodeId, View};
-use crate::kernel::{Arrange, Gather, Time};
-use crate::scenario::{ReplicaState, Run, Scenario, newest};
+use crate::host::{Key, NodeId, Simulation, View};
+use crate::kernel::{Arrange, Time};
+use crate::scenario::{Run, Scenario};
 
 use super::super::prose::shortened;
+use super::levels::ReplicaLevels;
 
 /// The largest number of replicas that are shown: a longer table would hide the diagram.
 const MOST_REPLICAS: usize = 12;
@@ -16,15 +17,35 @@ const MOST_REPLICAS: usize = 12;
 /// Of an operation on no single object, as many objects are shown.
 const OBJECTS: usize = 2;
 
+/// The state that a replica reports at an instant.
+struct ReplicaState {
+    node: NodeId,
+    is_up: bool,
+    role: Option<(&'static str, u64)>,
+    view: View,
+}
+
 /// For each moment, given by its instant and the object that it is about: `[replica, { what: text }]` in the order of the replicas; and
-/// those that have the newest value of the object, if not all do.
-pub(super) fn replicas(scenario: &Scenario, run: &Run, moments: &[(Time, Option<Key>)]) -> Vec<(Value, Vec<NodeId>)> {
+/// those that have the newest value of the object, if not all do. The same replay of the run fills `levels`.
+pub(super) fn replicas(
+    scenario: &Scenario,
+    run: &Run,
+    moments: &[(Time, Option<Key>)],
+    levels: &mut ReplicaLevels,
+) -> Vec<(Value, Vec<NodeId>)> {
     let shown = shown(scenario);
-    let mut instants: Vec<_> = moments.iter().map(|&(at, _)| at).filter(|&at| at < run.simulated).collect();
+    let instants = moments.iter().map(|&(at, _)| at).chain(ReplicaLevels::instants(run));
+    let mut instants: Vec<_> = instants.filter(|&at| at < run.simulated).collect();
     instants.arrange();
     instants.dedup();
-    let states = if shown.is_empty() { Ok(Vec::new()) } else { scenario.replica_states(run.seed, &instants) };
-    let states: BTreeMap<_, _> = instants.into_iter().zip(states.unwrap_or_default()).gather();
+    let mut states = BTreeMap::new();
+    // The scenario has run before, so it can be built.
+    let _ = scenario.replay_to(run.seed, &instants, |at, simulation, guards| {
+        levels.look(at, simulation, guards);
+        if !shown.is_empty() && moments.iter().any(|moment| moment.0 == at) {
+            states.insert(at, states_now(scenario, simulation));
+        }
+    });
     let rows = |&(at, key): &(Time, Option<Key>)| {
         let states = states.get(&at).map_or(&[][..], Vec::as_slice);
         let rows: Vec<_> =
@@ -32,6 +53,28 @@ pub(super) fn replicas(scenario: &Scenario, run: &Run, moments: &[(Time, Option<
         (Value::from(rows), key.map_or_else(Vec::new, |key| newest(states, key)))
     };
     moments.iter().map(rows).collect()
+}
+
+fn states_now(scenario: &Scenario, simulation: &Simulation) -> Vec<ReplicaState> {
+    let nodes = scenario.services().flat_map(|(name, _)| simulation.replicas(name));
+    let look = |node| ReplicaState {
+        node,
+        is_up: simulation.is_up(node),
+        role: simulation.role(node),
+        view: simulation.observe(node),
+    };
+    nodes.map(look).collect()
+}
+
+/// Returns the replicas that have the newest version of an object; none if all have it.
+fn newest(states: &[ReplicaState], key: Key) -> Vec<NodeId> {
+    let version = |state: &ReplicaState| {
+        state.view.entries.iter().find(|(held, ..)| *held == key).map(|(_, version, _)| *version)
+    };
+    let greatest = states.iter().filter_map(version).max();
+    let have: Vec<_> =
+        states.iter().filter(|it| greatest.is_some() && version(it) == greatest).map(|it| it.node).collect();
+    if have.len() == states.len() { Vec::new() } else { have }
 }
 
 /// Returns the numbers of the replicas to show: whole services or shards as far as they fit, and routers and caches last.

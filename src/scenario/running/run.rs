@@ -113,7 +113,7 @@ pub(crate) struct ActiveRun<'a> {
     chaos: Option<String>,
     /// The points that chaos has switched on.
     points: Vec<Switch>,
-    load: Load,
+    pub(crate) load: Load,
     reach: Reach,
     pub(crate) stage: RunStage,
     /// When everything heals at the latest, although operations are open: their clients may be held, or their clocks crawl.

@@ -4,14 +4,14 @@
 
 /**
  * @typedef {{ name: string, class: string | null }} Verdict
- * @typedef {{ name: string, phase: string, verdict: Verdict, observed: string, expected: string, explanation: string,
+ * @typedef {{ name: string, phase: string, verdict: Verdict, observed: string, measured: string, expected: string, explanation: string,
  *   operations: number[], edges: Edge[] }} Check
  * @typedef {{ from: number, to: number | null, kind: string, key: string | null, words: string }} Edge
  *   From an operation to another, or to what the replicas hold at the end.
  * @typedef {{ name: string, zone: string | null, service: string | null, shard: number | null, calls: string | null }} Node
  * @typedef {{ id: string, kind: string, started: boolean, from: number, to: number, isOpen: boolean, targets: number[],
- *   touched: number, touches: string, cuts: [number, number][], settings: any }} Fault
- *   `cuts` are the links that it cuts, from one node to another.
+ *   touched: number, touches: string, cuts: [number, number][], holds: [number, number][], settings: any }} Fault
+ *   `cuts` are the links that it cuts, from one node to another, and `holds` those that it clogs.
  * @typedef {{ from: number, to: number }} Span
  * @typedef {{ from: number, to: number, role: string, epoch: number }} Role
  * @typedef {{ roles: Role[], down: (Span & { silent: boolean })[], paused: Span[] }} Lane
@@ -38,14 +38,18 @@
  * @typedef {{ kind: string, node: number, peer: number, start: number, end: number, parent: number | null, said: string,
  *   failure: string | null }} Leg
  *   A part of an operation; `parent` is the leg that it is a part of, by place.
- * @typedef {{ operation: number, why: 'slow' | 'unanswered', legs: Leg[] }} Requested
+ * @typedef {{ operation: number, why: 'slow' | 'unanswered' | 'sampled', legs: Leg[] }} Requested
+ * @typedef {{ at: number[], replicas: Record<string, number[] | undefined>[], breakers: [number, number, number[]][] }} Levels
+ *   See `src/report/page/levels.rs`.
  * @typedef {{ name: string, title: string, story: string, question: string, answer: string, asked: [string, string][], seed: number | string, digest: string,
  *   verdict: Verdict, warmUp: number, duration: number, end: number, checks: Check[], notes: string[], chaos: string | null,
  *   reached: [string, number][], figures: [string, string][], census: any, zones: string[],
  *   services: { name: string, kind: string, replicas: number }[], nodes: Node[], clients: string[], faults: Fault[],
  *   lanes: Lane[], events: Events, messages: Messages, kinds: { name: string, count: number }[], operations: Operations,
  *   callEvents: Map<number | string, number[]>, effects: (event: number) => Uint32Array, text: (id: number) => string,
- *   series: Series, moments: Moment[], requests: Requested[], eventsTotal: number, messagesTotal: number, tags: string[] }} Run
+ *   series: Series, moments: Moment[], requests: Requested[], sampled: Requested[], levels: Levels,
+ *   described: { services: Record<string, any>, clients: Record<string, any> }, eventsTotal: number, messagesTotal: number, tags: string[],
+ *   differences: import('./contrast.js').Difference[] }} Run
  */
 
 /** Why messages die, by number. */
@@ -64,7 +68,7 @@ export const TAG = {};
  */
 export function readDocument(document) {
     document.tags.forEach((/** @type {string} */ name, /** @type {number} */ index) => (TAG[name] = index + 1));
-    return document.runs.map((/** @type {any} */ run) => readRun(run, document.tags));
+    return document.runs.map((/** @type {any} */ run) => ({ ...readRun(run, document.tags), differences: document.differences }));
 }
 
 /**
@@ -79,6 +83,8 @@ function readRun(data, tags) {
     const callEvents = gatherCalls(events, data.events.dropped_calls);
     const end = Math.max(Number(data.end), events.count > 0 ? events.t[events.count - 1] : 0, 1);
     const faults = data.faults.map((/** @type {any} */ fault) => readFault(fault, data.nodes, end));
+    /** @type {Requested[]} */
+    const requests = data.requests.map((/** @type {any} */ request) => readRequest(request, text));
     return {
         ...data,
         warmUp: Number(data.warm_up),
@@ -91,7 +97,8 @@ function readRun(data, tags) {
         messages,
         kinds,
         operations: readOperations(data.operations, data.nodes, data.clients, callEvents, events),
-        requests: data.requests.map((/** @type {any} */ request) => readRequest(request, text)),
+        requests: requests.filter(({ why }) => why !== 'sampled'),
+        sampled: requests.filter(({ why }) => why === 'sampled'),
         callEvents,
         effects: gatherEffects(events),
         text,
@@ -319,6 +326,7 @@ function readFault(fault, nodes, end) {
         to: fault.end === null ? end : Number(fault.end),
         isOpen: fault.end === null,
         cuts: fault.kind === 'partition' || fault.kind === 'flapping' ? cuts : [],
+        holds: fault.kind === 'clog' ? cuts : [],
     };
 }
 
