@@ -1,9 +1,12 @@
 // @ts-check
 // What a hand does to a system, as changes of its file. An act that cannot be says why.
 
+import { stepsOf } from '../../report/page/web/picture/parts.js';
 import { GUARDS } from './guards.js';
-import { CAPTURED } from './kinds.js';
-import { stepsOf, valueAt } from './system.js';
+import { valueAt } from './system.js';
+
+/** The operations that a queue captures. */
+const CAPTURED = ['write', 'append', 'insert', 'add'];
 
 /**
  * @typedef {import('./desk.js').Change} Change

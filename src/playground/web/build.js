@@ -3,12 +3,13 @@
 
 import { element } from '../../report/page/web/bus.js';
 import { ADDED, BLANK, add } from './acts.js';
+import { ChallengeBar } from './challenges/bar.js';
 import { detailsOfCall, detailsOfPart } from './details.js';
 import { deed } from './fields.js';
 import { Hand } from './hand.js';
 import { outcome } from './outcome.js';
 import { Schema } from './schema.js';
-import { sketch } from './sketch.js';
+import { Sketch } from './sketch.js';
 
 /** Does something to the system as it is then. @typedef {(act: (system: import('./system.js').System) => import('./acts.js').Act) => void} Do */
 
@@ -23,11 +24,13 @@ export function build(desk) {
     /** The parts of the last picture, so that new ones can be told, and whose they were. @type {Set<string>} */
     let known = new Set();
     let owner = '';
-    const paper = element('div', { class: 'paper', tabindex: -1 });
+    const sketch = new Sketch(desk, choose, () => enter());
+    const { paper } = sketch;
     const details = element('section', { class: 'chosen-part', 'aria-label': 'What is chosen' });
     const says = element('p', { class: 'says-of-build', role: 'status' });
     const tools = element('p', { class: 'deeds' }, 'Add ', ...ADDED.map((what) => deed(`add-${what}`, what, () => act((system) => add(system, what)))), element('span', { class: 'room' }), fresh(desk));
-    const place = element('div', { class: 'build' }, element('div', { class: 'bench' }, tools, paper, says), details);
+    const bar = new ChallengeBar(desk, hand);
+    const place = element('div', { class: 'build' }, bar.element, element('div', { class: 'bench' }, tools, paper, sketch.controls, says), details);
 
     /** @type {Do} */
     const act = async (wanted) => {
@@ -60,7 +63,6 @@ export function build(desk) {
         if (place.hidden || !system) return;
         const focused = place.contains(document.activeElement) ? document.activeElement : null;
         const [key, at] = ['data-key', 'data-at'].map((name) => focused?.getAttribute(name));
-        const { scrollLeft, scrollTop } = paper;
         const folds = () => /** @type {NodeListOf<HTMLDetailsElement>} */ (details.querySelectorAll('details'));
         const folded = chosen === drawn ? [...folds()].map(({ open }) => open) : [];
         drawn = chosen;
@@ -68,11 +70,10 @@ export function build(desk) {
         const call = system.calls.find((call) => call.at === chosen && !part);
         const all = new Set(system.parts.map(({ at }) => at));
         if (owner !== desk.held.name) [owner, known] = [desk.held.name, all];
-        paper.replaceChildren(system.parts.length > 0 ? sketch(system, { chosen, known, choose, enter }) : element('p', { class: 'quiet' }, 'An empty sheet. Add a store.'));
+        sketch.draw(system, chosen, known);
         known = all;
-        details.replaceChildren(...(part ? detailsOfPart(system, part, answers, act) : call ? detailsOfCall(system, call, act) : [hint()]).filter((child) => child instanceof Node));
+        details.replaceChildren(...(part ? detailsOfPart(system, part, answers, act, bar.challenge) : call ? detailsOfCall(system, call, act, bar.challenge) : [hint()]).filter((child) => child instanceof Node));
         folds().forEach((fold, place) => (fold.open = folded[place] ?? fold.open));
-        Object.assign(paper, { scrollLeft, scrollTop });
         const again = key ? `[data-key="${CSS.escape(key)}"]` : at ? `[data-at="${CSS.escape(at)}"]` : null;
         // What had the focus may be gone.
         if (again) /** @type {HTMLElement} */ (place.querySelector(again) ?? paper).focus({ preventScroll: true });
@@ -91,6 +92,13 @@ export function build(desk) {
     hand.addEventListener('system', () => {
         draw();
         tell();
+    });
+    // A new run changes only the picture: a form that is being filled in stays.
+    desk.on(['page'], () => {
+        if (place.hidden || !hand.system) return;
+        const at = paper.contains(document.activeElement) ? document.activeElement?.getAttribute('data-at') : null;
+        sketch.draw(hand.system, chosen, known);
+        if (at) /** @type {SVGElement | null} */ (paper.querySelector(`[data-at="${CSS.escape(at)}"]`))?.focus({ preventScroll: true });
     });
     hand.addEventListener('says', tell);
     desk.on(['problems', 'page'], tell);

@@ -2,6 +2,7 @@
 // The guards of a call or an entry: each with its most important value, and those that could be added.
 
 import { element } from '../../report/page/web/bus.js';
+import { guardSign } from '../../report/page/web/picture/signs.js';
 import { svg } from '../../report/page/web/plot.js';
 import { addGuard, moveOut, removeGuard, set } from './acts.js';
 import { turned } from './fields.js';
@@ -10,7 +11,7 @@ import { GUARDS, spoken } from './guards.js';
 /** @typedef {import('./system.js').Guard} Guard */
 
 /** @param {string} kind */
-export const signOf = (kind) => svg('svg', { class: 'sign', width: 16, height: 16, viewBox: '0 0 16 16', 'aria-hidden': 'true' }, svg('path', { d: GUARDS[kind]?.mark ?? 'M4 8h8' }));
+export const signOf = (kind) => svg('svg', { class: 'sign', width: 16, height: 16, viewBox: '0 0 16 16', 'aria-hidden': 'true' }, svg('path', { d: guardSign(kind) }));
 
 /**
  * @param {Guard[]} guards

@@ -5,13 +5,16 @@
 //! with `export`, each on one line, and its top-level names are its own: so the modules, joined without these words, are
 //! one script.
 //!
-//! The diagram is a canvas, because it has up to 10^5 elements in a frame. Charts and the topology have a few hundred and are
+//! The diagram is a canvas, because it has up to 10^5 elements in a frame. Charts and the picture have a few hundred and are
 //! SVG: sharp in print, with titles, and easy to test.
 
+mod differences;
 mod events;
+mod levels;
 mod model;
 mod moments;
 mod replicas;
+mod sampled;
 mod texts;
 mod turns;
 
@@ -21,11 +24,12 @@ pub(crate) use model::document as page_document;
 use super::side_by_side::Side;
 
 /// The modules, each after those that it imports.
-const MODULES: [&str; 33] = [
+const MODULES: &[&str] = &[
     include_str!("web/model.js"),
     include_str!("web/bus.js"),
     include_str!("web/wrong.js"),
     include_str!("web/speed.js"),
+    include_str!("web/partitions.js"),
     include_str!("web/verdict.js"),
     include_str!("web/head.js"),
     include_str!("web/contradiction.js"),
@@ -33,7 +37,6 @@ const MODULES: [&str; 33] = [
     include_str!("web/timeline.js"),
     include_str!("web/anomaly.js"),
     include_str!("web/ink.js"),
-    include_str!("web/partitions.js"),
     include_str!("web/scene.js"),
     include_str!("web/light.js"),
     include_str!("web/bands.js"),
@@ -51,14 +54,38 @@ const MODULES: [&str; 33] = [
     include_str!("web/charts.js"),
     include_str!("web/topology.js"),
     include_str!("web/requests.js"),
+    include_str!("web/picture/signs.js"),
+    include_str!("web/picture/parts.js"),
+    include_str!("web/picture/layers.js"),
+    include_str!("web/picture/plan.js"),
+    include_str!("web/picture/seats.js"),
+    include_str!("web/picture/marks.js"),
+    include_str!("web/picture/tally.js"),
+    include_str!("web/picture/conditions.js"),
+    include_str!("web/picture/journeys.js"),
+    include_str!("web/picture/pace.js"),
+    include_str!("web/picture/clock.js"),
+    include_str!("web/picture/stations.js"),
+    include_str!("web/picture/arrows.js"),
+    include_str!("web/picture/drawing.js"),
+    include_str!("web/picture/traffic.js"),
+    include_str!("web/picture/captions.js"),
+    include_str!("web/picture/picture.js"),
+    include_str!("web/picture/transport.js"),
+    include_str!("web/picture/view.js"),
+    include_str!("web/contrast.js"),
     include_str!("web/both.js"),
     include_str!("web/address.js"),
     include_str!("web/page.js"),
     include_str!("web/main.js"),
 ];
 
-pub(super) const STYLE: &str =
-    concat!(include_str!("web/head.css"), include_str!("web/page.css"), include_str!("web/views.css"));
+pub(super) const STYLE: &str = concat!(
+    include_str!("web/head.css"),
+    include_str!("web/page.css"),
+    include_str!("web/views.css"),
+    include_str!("web/picture/picture.css"),
+);
 
 const FRAME: &str = include_str!("web/page.html");
 

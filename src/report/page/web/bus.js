@@ -9,7 +9,8 @@
  * @typedef {object} Shared
  * @property {{ from: number, to: number }} window the part of the run that is shown, in nanoseconds
  * @property {Selection | null} selection what is looked at
- * @property {number} playhead the instant that is played, in nanoseconds
+ * @property {number} instant the time of the picture, in nanoseconds
+ * @property {number} playhead the instant that the diagram plays, in nanoseconds
  * @property {boolean} playing whether the play head moves
  * @property {'light' | 'dark'} theme
  * @property {string} query what is searched for

@@ -7,14 +7,14 @@ import { Both } from './both.js';
 import { Bus, element } from './bus.js';
 import { CHARTS } from './charts.js';
 import { DIAGRAM } from './diagram.js';
-import { answer, head, question } from './head.js';
+import { head, question } from './head.js';
+import { SYSTEM } from './picture/view.js';
 import { REQUESTS } from './requests.js';
 import { STEPS } from './steps.js';
-import { TOPOLOGY } from './topology.js';
 import { VERDICT } from './verdict.js';
 
 /** The views of a run, in the order of the page. @type {import('./bus.js').View[]} */
-const VIEWS = [VERDICT, ANOMALY, STEPS, DIAGRAM, TOPOLOGY, CHARTS, REQUESTS];
+const VIEWS = [SYSTEM, VERDICT, ANOMALY, STEPS, DIAGRAM, CHARTS, REQUESTS];
 
 /**
  * @param {import('./model.js').Run} run
@@ -22,7 +22,7 @@ const VIEWS = [VERDICT, ANOMALY, STEPS, DIAGRAM, TOPOLOGY, CHARTS, REQUESTS];
  */
 function newBus(run, theme) {
     const window = { from: 0, to: run.end };
-    return new Bus({ window, selection: null, playhead: 0, playing: false, theme, query: '', told: true, presenting: isPresenting(), step: -1, printing: false });
+    return new Bus({ window, selection: null, instant: 0, playhead: 0, playing: false, theme, query: '', told: true, presenting: isPresenting(), step: -1, printing: false });
 }
 
 /** Whether the page is shown to a room. */
@@ -61,16 +61,6 @@ function isInput(target) {
  */
 function isThere(run, { kind, index }) {
     return index < { event: run.events.count, operation: run.operations.count, node: run.nodes.length, fault: run.faults.length }[kind];
-}
-
-/**
- * What two runs ask or answer, told apart where it differs. With `isOfItsRun`, a text that only one of them has gets its letter too.
- * @param {string[]} texts
- */
-function bothWords(texts, isOfItsRun = false) {
-    const said = texts.map((text, side) => ({ text, letter: 'AB'[side] })).filter(({ text }) => text);
-    const isOne = new Set(isOfItsRun ? texts : said.map(({ text }) => text)).size < 2;
-    return isOne ? (said[0]?.text ?? '') : said.map(({ text, letter }) => `${letter}: ${text}`).join(' ');
 }
 
 export class Page {
@@ -115,6 +105,11 @@ export class Page {
         window.addEventListener('afterprint', () => this.print(false), { signal });
         if (moment && this.runs[moment.run]) this.showMoment(moment);
         else this.show(this.runs.length > 1 ? this.runs.length : 0);
+    }
+
+    /** The clock of the picture, or of both pictures of a comparison. */
+    get clock() {
+        return (this.shown < this.runs.length ? SYSTEM.clock : this.both?.clock) ?? null;
     }
 
     /** Ends all that the page does, so that another can take its place. */
@@ -173,7 +168,8 @@ export class Page {
     showOne(index) {
         const [run, bus] = [this.runs[index], this.buses[index]];
         const sections = VIEWS.filter((view) => view.isWanted(run)).map((view) => ({ view, ...section(view, run, bus) }));
-        this.main.replaceChildren(head(run, () => this.reveal()), ...sections.map(({ whole }) => whole));
+        const [picture, ...others] = sections.map(({ whole }) => whole);
+        this.main.replaceChildren(element('div', { class: 'first-screen' }, picture, head(run, () => this.reveal())), ...others);
         this.links?.replaceChildren(...sections.map(({ view }) => element('a', { href: `#${view.id}` }, view.title)));
         // A view measures its place, so it is mounted when that is in the page.
         this.takeDown = sections.map(({ mount }) => mount()).filter((end) => end !== undefined);
@@ -183,10 +179,11 @@ export class Page {
     /** Both runs beside each other, on a clock of their own. */
     showBoth() {
         const place = element('div', { class: 'view' });
-        const title = element('h1', { id: 'both-title' }, 'Side by side');
-        const lead = element('p', { class: 'lead' }, 'Two runs on one clock: where the sides of a partition stand, what each run has answered so far, and what differs in the end.');
-        const [asked, answered] = [bothWords(this.runs.map((run) => run.question)), bothWords(this.runs.map((run) => run.answer), true)];
-        this.main.replaceChildren(element('section', { id: 'both', 'aria-labelledby': 'both-title' }, title, lead, ...(asked ? [question(asked, answered, () => this.reveal()), answer(answered)] : []), place));
+        const [first, second] = this.runs;
+        const title = element('h1', { id: 'both-title' }, first.title === second.title ? 'One scenario, two runs' : 'Two designs on one clock');
+        // The second run is the news, so its question comes first.
+        const asked = second.question || first.question;
+        this.main.replaceChildren(element('section', { id: 'both', 'aria-labelledby': 'both-title' }, title, asked && question(asked, second.answer, () => this.reveal()), place));
         this.links?.replaceChildren();
         const both = new Both(place, this.runs, this.bothBus);
         this.both = both;
@@ -196,7 +193,7 @@ export class Page {
     /** Shows the verdict, which a question had kept back. */
     reveal() {
         this.tell(true);
-        const told = /** @type {HTMLElement | null} */ (this.main.querySelector('.answer') ?? this.main.querySelector('.judgement'));
+        const told = /** @type {HTMLElement | null} */ (this.main.querySelector('.answer, .lead-figures') ?? this.main.querySelector('.judgement'));
         told?.scrollIntoView({ block: 'nearest' });
         told?.focus();
     }

@@ -38,7 +38,7 @@ const WAITS = {
  * @param {import('./model.js').Run} run
  * @param {import('./model.js').Leg} leg
  */
-function legWords(run, leg) {
+export function legWords(run, leg) {
     const [node, peer] = [nodeName(run, leg.node), nodeName(run, leg.peer)];
     switch (leg.kind) {
         case 'call':

@@ -15,10 +15,10 @@
  */
 
 /** The room between two items of a layer. */
-const GAP = 22;
+const ITEM_GAP = 18;
 
 /** The height of an arrow's way. */
-const WAY = 26;
+const WAY = 10;
 
 /** How often the order and the places of a layer follow its neighbours. */
 const SWEEPS = 12;
@@ -92,7 +92,7 @@ function arrange(layers, pairs) {
         beside.get(from)?.after.push(to);
         beside.get(to)?.before.push(from);
     }
-    layers.forEach((layer) => place(layer, layer.map((_, index) => index)));
+    layers.forEach((layer) => spread(layer, layer.map((_, index) => index)));
     const mean = (/** @type {Item[]} */ others, /** @type {number} */ otherwise) => (others.length > 0 ? others.reduce((sum, { y }) => sum + y, 0) / others.length : otherwise);
     const crossings = () => layers.reduce((sum, _, layer) => sum + crossed(pairs.filter(([from]) => from.layer === layer)), 0);
     let best = { crossings: Infinity, orders: layers.map((layer) => [...layer]) };
@@ -101,7 +101,7 @@ function arrange(layers, pairs) {
         for (const layer of isOnward ? layers : layers.toReversed()) {
             const wanted = new Map(layer.map((item) => [item, mean((isOnward ? beside.get(item)?.before : beside.get(item)?.after) ?? [], item.y)]));
             layer.sort((a, b) => (wanted.get(a) ?? 0) - (wanted.get(b) ?? 0));
-            place(layer, layer.map((item) => wanted.get(item) ?? 0));
+            spread(layer, layer.map((item) => wanted.get(item) ?? 0));
         }
         const found = crossings();
         if (found < best.crossings) best = { crossings: found, orders: layers.map((layer) => [...layer]) };
@@ -109,7 +109,7 @@ function arrange(layers, pairs) {
     layers.forEach((layer, index) => layer.splice(0, layer.length, ...best.orders[index]));
     for (let sweep = 0; sweep < SWEEPS; sweep++) {
         for (const layer of sweep % 2 === 0 ? layers.toReversed() : layers) {
-            place(layer, layer.map((item) => {
+            spread(layer, layer.map((item) => {
                 const { before = [], after = [] } = beside.get(item) ?? {};
                 return mean([...before, ...after], item.y);
             }));
@@ -125,11 +125,11 @@ function crossed(pairs) {
 }
 
 /** Places the items of a layer as near as possible to where they want to be, in their order and apart. @param {Item[]} layer @param {number[]} wanted */
-function place(layer, wanted) {
+function spread(layer, wanted) {
     // Without its distance from the first, each item wants a place for the whole row: neighbours that disagree share the mean.
     let top = 0;
     const offsets = layer.map((item, index) => {
-        if (index > 0) top += (layer[index - 1].tall + item.tall) / 2 + GAP;
+        if (index > 0) top += (layer[index - 1].tall + item.tall) / 2 + ITEM_GAP;
         return top;
     });
     /** @type {{ sum: number, count: number }[]} */

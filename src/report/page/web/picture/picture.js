@@ -1,0 +1,202 @@
+// @ts-check
+// The picture of a system at the time of a clock. It fills its parent, and can be clicked and used with the keys.
+
+import { element } from '../bus.js';
+import { prefersStillness, svg } from '../plot.js';
+import { ornamentWidth, wordsOfCall } from './arrows.js';
+import { faultCaption, journeyCaption } from './captions.js';
+import { faultsAt } from './conditions.js';
+import { Drawing } from './drawing.js';
+import { put, putText } from './marks.js';
+import { partAt, structureOfRun } from './parts.js';
+import { planned } from './plan.js';
+import { seatingOf } from './seats.js';
+import { CLIENT_SIZE, ServiceShape, wordsOfPart } from './stations.js';
+import { Traffic } from './traffic.js';
+
+/**
+ * What makes the picture that of an editor: it shows a structure that need not have run yet, with each call as an arrow of its own.
+ * @typedef {object} Editing
+ * @property {import('./parts.js').Structure} structure
+ * @property {import('./arrows.js').Worth} worth
+ * @property {(shape: SVGElement, at: string) => void} adopt receives each part and call, to make it a control
+ */
+
+/** The room between two layers: the least, left to right and top to bottom, and the most that is added to fill the space. */
+const LAYER_GAP = { right: 104, down: 76, extra: 130 };
+
+/** A small system is enlarged by no more than this; an editor scrolls before it shrinks below the other. */
+const SCALES = { largest: 1.9, smallestEdited: 0.72 };
+
+/** With more replicas than this, the Tab key stops only at the service. */
+const MOST_TAB_STOPS = 9;
+
+/** The stream on the arrows moves by this much in a millisecond. */
+const STREAM_SPEED = 0.16;
+
+export class Picture {
+    /** @param {import('../model.js').Run | null} run @param {import('./clock.js').Clock | null} clock @param {Editing} [editing] */
+    constructor(run, clock, editing) {
+        this.run = run;
+        this.clock = clock;
+        this.editing = editing;
+        this.structure = editing?.structure ?? (run ? structureOfRun(run) : { parts: [], calls: [] });
+        this.worth = editing?.worth ?? (() => '');
+        const { parts } = this.structure;
+        const size = editing || parts.length > 7 ? 17 : parts.length > 3 ? 23 : 30;
+        this.members = new Map(parts.map((part) => [part.at, this.membersOf(part, size)]));
+        /** @type {Drawing | null} */
+        this.drawing = null;
+        /** @type {Traffic | null} */
+        this.traffic = null;
+        this.svg = svg('svg', { class: editing ? 'sketch' : null, role: 'group', 'aria-label': 'The system' });
+        this.faults = element('div', { class: 'active-faults' });
+        this.caption = element('p', { class: 'following', role: 'status' });
+        this.element = element('div', { class: `picture${editing ? ' edited' : ''}` }, this.svg, ...(editing ? [] : [this.faults, this.caption]));
+        this.isVisible = false;
+        this.ended = new AbortController();
+        clock?.addEventListener('time', () => this.update(), { signal: this.ended.signal });
+        clock?.addEventListener('state', () => this.update(), { signal: this.ended.signal });
+        this.observers = [
+            new IntersectionObserver((entries) => {
+                this.isVisible = entries[entries.length - 1].isIntersecting;
+                clock?.setViewer(this, this.isVisible);
+                this.update();
+            }),
+            ...(editing ? [] : [new ResizeObserver(() => this.fit())]),
+        ];
+        this.observers.forEach((observer) => observer.observe(this.element));
+        if (editing) this.showAtFullSize();
+        else this.listen();
+    }
+
+    /** Returns the nodes of a part and their places. @param {import('./parts.js').Part} part @param {number} size */
+    membersOf(part, size) {
+        const own = (this.run?.nodes ?? []).flatMap((node, number) => (partAt(node) === part.at ? [number] : []));
+        const count = Math.max(1, this.editing ? Math.min(part.replicas * Math.max(1, part.shards), 1000) || 1 : own.length);
+        const nodes = Array.from({ length: count }, (_, place) => own[place] ?? -1);
+        return { nodes, seating: part.role === 'client' ? null : seatingOf(part, count, size) };
+    }
+
+    /** @param {boolean} isDown @param {number} gap */
+    plan(isDown, gap) {
+        const sizeOf = (/** @type {import('./parts.js').Part} */ { at }) => this.members.get(at)?.seating ?? CLIENT_SIZE;
+        return planned(this.structure, { sizeOf, ornament: (call) => ornamentWidth(call, this.worth), gap, isDown });
+    }
+
+    showAtFullSize() {
+        const plan = this.plan(false, LAYER_GAP.down);
+        this.draw(plan);
+        put(this.svg, 'viewBox', `0 0 ${plan.width} ${plan.height}`);
+        put(this.element, 'style', `width: ${plan.width}px; min-width: ${Math.round(plan.width * SCALES.smallestEdited)}px`);
+    }
+
+    /** Chooses the direction in which the system is larger, and spreads the layers over the room that is left. */
+    fit() {
+        const { clientWidth: width, clientHeight: height } = this.svg;
+        if (width === 0 || height === 0 || this.structure.parts.length === 0) return;
+        const scaleOf = (/** @type {import('./plan.js').Plan} */ plan) => Math.min(width / plan.width, height / plan.height, SCALES.largest);
+        const [right, down] = [this.plan(false, LAYER_GAP.right), this.plan(true, LAYER_GAP.down)];
+        const tight = scaleOf(down) > scaleOf(right) * 1.1 ? down : right;
+        const scale = scaleOf(tight);
+        const gaps = Math.max(1, new Set(tight.boxes.map((box) => (tight.isDown ? box.y : box.x))).size - 1);
+        const spare = (tight.isDown ? height / scale - tight.height : width / scale - tight.width) / gaps;
+        const gap = tight.gap + Math.floor(Math.max(0, Math.min(spare, LAYER_GAP.extra)) / 10) * 10;
+        const known = this.drawing?.plan;
+        const plan = known?.isDown === tight.isDown && known.gap === gap ? known : this.plan(tight.isDown, gap);
+        if (plan !== known) this.draw(plan);
+        const [wide, tall] = [width / scale, height / scale];
+        put(this.svg, 'viewBox', [(plan.width - wide) / 2, (plan.height - tall) / 2, wide, tall].map((length) => length.toFixed(1)).join(' '));
+    }
+
+    /** @param {import('./plan.js').Plan} plan */
+    draw(plan) {
+        const { run, clock, editing } = this;
+        const drawing = (this.drawing = new Drawing(plan, run, this.members, this.worth));
+        this.traffic = run && clock && new Traffic(drawing, run, clock);
+        const names = (/** @type {number[]} */ nodes) => nodes.map((node) => run?.nodes[node]?.name ?? '');
+        const nameOf = (/** @type {string} */ at) => this.structure.parts.find((part) => part.at === at)?.name ?? '';
+        /** @param {SVGElement} shape @param {string} label @param {Record<string, string | number>} more */
+        const control = (shape, label, more) => Object.entries({ role: 'button', tabindex: 0, 'aria-label': label, ...more }).forEach(([name, value]) => put(shape, name, value));
+        /** What a click on a shape breaks. @type {Map<Element, object>} */
+        const targets = (this.targets = new Map());
+        for (const station of drawing.stations) {
+            const { box: { part }, nodes, handle } = station;
+            const label = `${part.name}: ${wordsOfPart(part)}`;
+            if (editing) {
+                control(station.element, label, {});
+                editing.adopt(station.element, part.at);
+                continue;
+            }
+            const isService = station instanceof ServiceShape;
+            control(handle, label, isService ? { 'data-part': part.name, tabindex: nodes.length > 1 ? 0 : -1 } : { 'data-node': nodes[0] });
+            targets.set(handle, { nodes: names(nodes) });
+            if (!isService) continue;
+            station.replicas.forEach(({ element }, place) => {
+                control(element, names(nodes)[place], { 'data-node': nodes[place], tabindex: nodes.length > MOST_TAB_STOPS ? -1 : 0 });
+                element.prepend(svg('title', {}, names(nodes)[place]));
+                targets.set(element, { nodes: names([nodes[place]]) });
+            });
+            for (const { a, b, element } of station.links) {
+                const ends = names([nodes[a], nodes[b]]);
+                control(element, `link between ${ends.join(' and ')}`, { 'data-edge': ends.join(' '), tabindex: -1 });
+                targets.set(element, { between: ends.map((name) => [name]) });
+            }
+        }
+        for (const { element, from, to, route: { call } } of drawing.arrows) {
+            const ends = [nameOf(call.from), nameOf(call.to)];
+            control(element, wordsOfCall(call, ends[0], ends[1]), editing ? {} : { 'data-edge': ends.join(' ') });
+            targets.set(element, { between: [names(from), names(to)] });
+            editing?.adopt(element, call.at);
+        }
+        this.svg.replaceChildren(drawing.element, ...(this.traffic ? [this.traffic.element] : []));
+        this.paint();
+    }
+
+    listen() {
+        const { run, clock } = this;
+        if (!run || !clock) return;
+        const activate = (/** @type {Event} */ event) => {
+            const shape = event.target instanceof Element ? event.target.closest('[role="button"]') : null;
+            const target = shape && this.targets?.get(shape);
+            if (!target) return;
+            const asked = new CustomEvent('break', { bubbles: true, cancelable: true, detail: { ...target, at: clock.time } });
+            if (!shape.dispatchEvent(asked)) clock.pause();
+        };
+        // A request has moved on by the time of the click.
+        this.svg.addEventListener('pointerdown', (event) => {
+            const operation = event.target instanceof Element ? event.target.closest('.token')?.getAttribute('data-operation') : null;
+            if (operation) clock.follow(run, Number(operation));
+        });
+        this.svg.addEventListener('click', activate);
+        this.svg.addEventListener('keydown', (event) => {
+            if (event.key !== 'Enter' && event.key !== ' ') return;
+            event.preventDefault();
+            event.stopPropagation();
+            activate(event);
+        });
+    }
+
+    update() {
+        if (this.isVisible) this.paint();
+    }
+
+    paint() {
+        const { run, clock, drawing, traffic } = this;
+        const time = Math.min(clock?.time ?? 0, run?.end ?? 0);
+        const streams = clock?.isPlaying && clock.isSkipping() && !prefersStillness();
+        drawing?.update(time, streams ? clock.position * STREAM_SPEED : null);
+        traffic?.update(time);
+        if (!run || this.editing) return;
+        const faults = [...new Set(faultsAt(run, time).map((fault) => faultCaption(run, fault)))];
+        const shown = faults.length > 3 ? [...faults.slice(0, 2), `${faults.length - 2} more`] : faults;
+        if (this.faults.textContent !== shown.join('')) this.faults.replaceChildren(...shown.map((words) => element('span', {}, words)));
+        putText(this.caption, clock?.followed?.run === run ? journeyCaption(run, clock.followed.journey, time) : '');
+    }
+
+    end() {
+        this.ended.abort();
+        this.observers.forEach((observer) => observer.disconnect());
+        this.clock?.setViewer(this, false);
+    }
+}

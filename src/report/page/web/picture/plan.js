@@ -1,0 +1,123 @@
+// @ts-check
+// The layout of a picture: the boxes of the parts in layers, and the paths of the arrows between them.
+// It is computed along the direction of the calls and across it, so the same code serves left to right and top to bottom.
+
+import { layered } from './layers.js';
+
+/**
+ * @typedef {{ x: number, y: number }} Spot
+ * @typedef {Spot & { part: import('./parts.js').Part, width: number, height: number, calls: Route[] }} Box
+ *   The position is that of its upper left corner.
+ * @typedef {{ call: import('./parts.js').Call, lead: number, points: (arrival?: number) => Spot[] }} Route
+ *   `lead` is the length of the straight beginning that carries the guards; `arrival` moves the end along the side of its box.
+ * @typedef {{ boxes: Box[], width: number, height: number, isDown: boolean, gap: number }} Plan
+ */
+
+/** The distance between arrows at a box: those that carry guards or labels, and the others. */
+const LADEN_APART = 28;
+const BARE_APART = 10;
+
+/** The room that an arrow needs before its guards. */
+export const LEAD = 10;
+
+/** The room around the drawing. */
+const BORDER = 18;
+
+/**
+ * @param {import('./parts.js').Structure} structure
+ * @param {object} options
+ * @param {(part: import('./parts.js').Part) => { width: number, height: number }} options.sizeOf
+ * @param {(call: import('./parts.js').Call) => number} options.ornament the width of the guards and labels on an arrow
+ * @param {number} options.gap the free room between two layers
+ * @param {boolean} options.isDown whether calls lead downwards
+ * @returns {Plan} with the boxes in reading order
+ */
+export function planned({ parts, calls }, { sizeOf, ornament, gap, isDown }) {
+    const spot = (/** @type {number} */ along, /** @type {number} */ across) => (isDown ? { x: across, y: along } : { x: along, y: across });
+    const leaving = (/** @type {string} */ at) => calls.filter(({ from }) => from === at);
+    const widest = (/** @type {string} */ at) => Math.max(0, ...leaving(at).map(ornament));
+    const apart = (/** @type {string} */ at) => (widest(at) === 0 ? BARE_APART : isDown ? widest(at) : LADEN_APART);
+    const lead = (/** @type {string} */ at) => (widest(at) === 0 ? 0 : LEAD + (isDown ? 24 : widest(at)));
+    const depth = new Map(parts.map((part) => [part.at, sizeOf(part)[isDown ? 'height' : 'width']]));
+    const breadth = (/** @type {import('./parts.js').Part} */ part) =>
+        Math.max(sizeOf(part)[isDown ? 'width' : 'height'], leaving(part.at).length * apart(part.at) + 8, calls.filter(({ to }) => to === part.at).length * BARE_APART + 8);
+    const { arrows, layers } = layered(
+        parts.map((part) => ({ id: part.at, tall: breadth(part), isFirst: part.role === 'client' })),
+        calls.map(({ at, from, to }) => ({ id: at, from, to })),
+    );
+    const depths = layers.map((layer) => Math.max(0, ...layer.map(({ id }) => depth.get(id) ?? 0)));
+    const starts = [BORDER];
+    layers.forEach((layer, i) => starts.push(starts[i] + (layer.length > 0 ? depths[i] + Math.max(...layer.map(({ id }) => lead(id))) + gap : 0)));
+    const every = layers.flat();
+    const top = Math.min(...every.map(({ y, tall }) => y - tall / 2)) - BORDER;
+    const bottom = Math.max(...every.map(({ y, tall }) => y + tall / 2)) + BORDER;
+
+    /** Arrows leave and arrive in the order of their other ends, so that they do not cross at a box. @typedef {import('./layers.js').Arrow} Arrow */
+    const sorted = (/** @type {Arrow[]} */ all, /** @type {number} */ beside) => all.toSorted((a, b) => (a.way.at(beside)?.y ?? 0) - (b.way.at(beside)?.y ?? 0));
+    const port = (/** @type {Arrow[]} */ all, /** @type {Arrow} */ arrow, /** @type {number} */ apart) => (all.indexOf(arrow) - (all.length - 1) / 2) * apart;
+    /** @param {Arrow} arrow @param {Arrow[]} beside @returns {Route} */
+    const route = (arrow, beside) => {
+        const call = /** @type {import('./parts.js').Call} */ (calls.find(({ at }) => at === arrow.id));
+        const [first, last] = [arrow.way[0], arrow.way[arrow.way.length - 1]];
+        const arriving = port(sorted(arrows.filter(({ to }) => to === arrow.to), -2), arrow, BARE_APART);
+        const start = [starts[first.layer] + (depth.get(arrow.from) ?? 0), first.y + port(beside, arrow, apart(arrow.from)) - top];
+        const straight = [Math.max(start[0] + lead(arrow.from), starts[first.layer] + depths[first.layer]), start[1]];
+        const passed = arrow.way.slice(1, -1).flatMap(({ layer, y }) => [[starts[layer], y - top], [starts[layer] + depths[layer], y - top]]);
+        const points = (arrival = last.y - top) => {
+            const end = [starts[last.layer], arrival + arriving];
+            const back = [[straight[0] + 14, start[1]], [straight[0] + 14, 6], [end[0] - 14, 6], [end[0] - 14, end[1]]];
+            const line = arrow.isBack ? [start, ...back] : curved([start, straight, ...passed, [end[0] - 10, end[1]]]);
+            return [...line, end].map(([along, across]) => spot(along, across));
+        };
+        return { call, lead: lead(arrow.from), points };
+    };
+    const boxes = every.flatMap(({ id, layer, y, tall }) => {
+        const part = parts.find(({ at }) => at === id);
+        if (!part) return [];
+        const beside = sorted(arrows.filter(({ from }) => from === id), 1);
+        const size = spot(depth.get(id) ?? 0, tall);
+        return [{ part, ...spot(starts[layer], y - tall / 2 - top), width: size.x, height: size.y, calls: beside.map((arrow) => route(arrow, beside)) }];
+    });
+    const whole = spot(starts[layers.length - 1] + depths[layers.length - 1] + BORDER, bottom - top);
+    return { boxes, width: whole.x, height: whole.y, isDown, gap };
+}
+
+/** Joins corners by S-curves, as points. @param {number[][]} corners */
+function curved(corners) {
+    const steps = 16;
+    return corners.flatMap(([along, across], i) => {
+        const [fromAlong, fromAcross] = corners[i - 1] ?? corners[0];
+        if (fromAcross === across) return [[along, across]];
+        return Array.from({ length: steps }, (_, step) => {
+            const t = (step + 1) / steps;
+            return [fromAlong + (along - fromAlong) * (1.5 * t * (1 - t) + t ** 3), fromAcross + (across - fromAcross) * t * t * (3 - 2 * t)];
+        });
+    });
+}
+
+/** A line through points, measured by its length. */
+export class Polyline {
+    /** @param {Spot[]} points */
+    constructor(points) {
+        this.points = points;
+        let length = 0;
+        /** The distance of each point from the start. */
+        this.distances = points.map((point, i) => (length += i > 0 ? Math.hypot(point.x - points[i - 1].x, point.y - points[i - 1].y) : 0));
+        this.length = length;
+    }
+
+    /** Returns the point at a distance from the start, and the direction there in degrees. @param {number} distance */
+    at(distance) {
+        const { points, distances } = this;
+        const found = distances.findIndex((reached) => reached >= distance && reached > 0);
+        const i = found < 0 ? points.length - 1 : found;
+        const [a, b] = [points[i - 1], points[i]];
+        const share = Math.min(1, (distance - distances[i - 1]) / (distances[i] - distances[i - 1] || 1));
+        return { x: a.x + (b.x - a.x) * share, y: a.y + (b.y - a.y) * share, angle: (Math.atan2(b.y - a.y, b.x - a.x) * 180) / Math.PI };
+    }
+
+    /** Returns the line as the `d` of a path. */
+    path() {
+        return `M${this.points.map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`).join('L')}`;
+    }
+}
