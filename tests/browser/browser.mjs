@@ -94,8 +94,8 @@ export class Browser {
     }
 
     /** Opens a page from its file, and reveals the verdict that a question keeps back; all that it complains of or asks a network for is kept. */
-    async open(file, { theme = 'light', width = 1440, height = 900, reveal = true, hash = '' } = {}) {
-        const page = await this.chromium.newPage({ viewport: { width, height }, colorScheme: theme });
+    async open(file, { theme = 'light', width = 1440, height = 900, reveal = true, hash = '', motion = 'no-preference' } = {}) {
+        const page = await this.chromium.newPage({ viewport: { width, height }, colorScheme: theme, reducedMotion: motion });
         const complaints = [];
         // That pixels are read back is our own doing.
         const isOurs = (text) => text.includes('willReadFrequently');
@@ -106,7 +106,7 @@ export class Browser {
             if (!request.url().startsWith('blob:') && request.url().split('#')[0] !== pathToFileURL(file).href) complaints.push(`it asks for ${request.url().slice(0, 100)}`);
         });
         await page.goto(pathToFileURL(file).href + hash);
-        await page.waitForFunction(() => 'partita' in window);
+        await page.waitForFunction(() => 'partita' in window || window.course?.position);
         if (reveal) await page.evaluate(() => window.partita.reveal());
         // Drawings that were hidden get their width in the next frame.
         await drawn(page);

@@ -5,9 +5,17 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { Browser, GOLDEN, ROOT, drawn, withFolder } from './browser.mjs';
+import { breaking } from './breaking.mjs';
 import { build, buildPage } from './build.mjs';
+import { challenges } from './challenges.mjs';
+import { course } from './course.mjs';
 import { editor, editorPage } from './editor.mjs';
 import { runTests } from './suite.mjs';
+import { truth } from './truth.mjs';
+import { runInWorkbench, showPanel } from './workbench.mjs';
+
+/** Without an address the playground opens the course. */
+const DESK = '#play=first/majority-register';
 
 /** What the desk shows, once it has nothing to do. */
 async function settled(page) {
@@ -32,11 +40,6 @@ async function after(page, act) {
 const open = (page, name) => after(page, () => page.evaluate((name) => void window.playground.open({ name, seed: null, text: null }), name));
 
 const offer = (page, name) => page.locator(`.offer[data-name="${name}"]`).last();
-
-async function showPanel(page, name) {
-    const button = page.locator(`[data-panel="${name}"]`);
-    if ((await button.getAttribute('aria-expanded')) !== 'true') await button.click();
-}
 
 /** Runs in a worker: its module ends at the first request as one that panics does. No bundled kind has a known panic. */
 function trapping(panic) {
@@ -163,14 +166,28 @@ const tests = {
         assert.equal(loaded.verdict, 'refuted');
     },
 
-    async 'a lesson is a guide through its runs'({ page }) {
-        await page.locator('.pick').click();
-        await after(page, () => page.locator('.offer').first().click());
-        const [whole, tried] = [await settled(page), await after(page, () => page.locator('[data-lesson="Compare"]').first().click())];
-        assert.equal(await page.evaluate(() => window.partita.runs.length), 2);
-        assert.notEqual(tried.text, whole.text);
-        const next = await after(page, () => page.locator('[data-lesson="Next lesson"]').click());
-        assert.equal(next.name, 'first/unsynced');
+    async 'a control shows before and after, and the page stays where it is'({ page }) {
+        await open(page, 'first/majority-register');
+        await showPanel(page, 'Change');
+        await page.locator('.reveal').click();
+        await page.evaluate(() => window.scrollTo({ top: 30, behavior: 'instant' }));
+        await after(page, () => page.getByRole('button', { name: 'a majority' }).click());
+        assert.equal(await page.evaluate(() => window.scrollY), 30);
+        // Without a majority almost nothing is served.
+        assert.match(await page.locator('.status-line').innerText(), /(100|99(\.\d)?)% → \d(\.\d)?% served during faults/);
+        await after(page, () => page.locator('[data-dock="Undo"]').click());
+        await after(page, () => page.getByRole('button', { name: '7', exact: true }).click());
+        await after(page, () => page.getByRole('button', { name: 'Compare' }).click());
+        assert.deepEqual(await page.locator('#both h3').allInnerTexts(), ['replicas: 5', 'replicas: 7']);
+    },
+
+    async 'a link to a changed scenario does not show the written answer of the original'({ browser, file, page }) {
+        await open(page, 'first/majority-register');
+        await after(page, () => page.evaluate(() => void window.playground.change([{ at: '/faults/0/crash/where', value: { all: { of: 'store' } } }])));
+        const { page: other } = await browser.open(file, { hash: await page.evaluate(() => window.playground.address()) });
+        assert.doesNotMatch(await other.locator('.answer').innerText(), /Almost nothing/);
+        assert.ok(await other.locator('[data-course="return"]').isHidden(), 'no lesson uses this scenario');
+        await other.close();
     },
 
     async 'a mistake in the file is told with its line, and the last run stays'({ page }) {
@@ -184,7 +201,7 @@ const tests = {
     },
 
     async 'the work before is a step back away, and a draft outlives a reload'({ browser, file }) {
-        const { page, complaints } = await browser.open(file, { reveal: false });
+        const { page, complaints } = await browser.open(file, { hash: DESK, reveal: false });
         await settled(page);
         const changed = await after(page, () => page.getByRole('button', { name: 'a majority' }).click());
         await open(page, 'first/one-node');
@@ -202,7 +219,7 @@ const tests = {
     },
 
     async 'what is no scenario is told, and nothing breaks'({ browser, file }) {
-        const { page, complaints } = await browser.open(file, { reveal: false });
+        const { page, complaints } = await browser.open(file, { hash: DESK, reveal: false });
         await settled(page);
         const choose = (name, buffer) => page.locator('.picker input[type="file"]').setInputFiles({ name, mimeType: '', buffer });
         await choose('huge.json', Buffer.alloc(3 << 20, ' '));
@@ -226,7 +243,7 @@ const tests = {
 
     async 'a phone and a projector have room for every tool'({ browser, file }) {
         for (const [width, height, isPresented] of [[390, 844, false], [1024, 768, true]]) {
-            const { page } = await browser.open(file, { width, height, reveal: false });
+            const { page } = await browser.open(file, { hash: DESK, width, height, reveal: false });
             await settled(page);
             if (isPresented) await page.keyboard.press('p');
             await after(page, () => page.getByRole('button', { name: 'a majority' }).click());
@@ -241,7 +258,7 @@ const tests = {
     },
 
     async 'keys alone reach the panels and the menu of a replica'({ browser, file }) {
-        const { page } = await browser.open(file, { reveal: false });
+        const { page } = await browser.open(file, { hash: DESK, reveal: false });
         await settled(page);
         await page.emulateMedia({ reducedMotion: 'reduce' });
         const focused = () => page.evaluate(() => document.activeElement.textContent);
@@ -300,7 +317,7 @@ const [file, only] = process.argv.slice(2);
 
 /** Renews docs/images/playground.png: a replica that was crashed by hand. */
 async function picture(browser, file) {
-    const { page } = await browser.open(file, { reveal: false, width: 1240, height: 920 });
+    const { page } = await browser.open(file, { hash: DESK, reveal: false, width: 1240, height: 920 });
     await open(page, 'cap/partition-raft');
     await showPanel(page, 'Break');
     await page.evaluate(() => window.partita.buses[0].set('playhead', 5e9));
@@ -320,7 +337,7 @@ async function picture(browser, file) {
 async function times(browser, file) {
     const pictured = (page) => page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => setTimeout(() => resolve(performance.now())))));
     for (const rest of [0, 300, 0, 300, 0, 300, 0, 300, 0, 300]) {
-        const { page } = await browser.open(file, { reveal: false });
+        const { page } = await browser.open(file, { hash: DESK, reveal: false });
         const first = await pictured(page);
         await page.locator('.pick').click();
         const raft = offer(page, 'cap/partition-raft');
@@ -346,13 +363,16 @@ if (task) {
     process.exit();
 }
 const failed = await withFolder(async (folder) => {
-    const { page, complaints } = await browser.open(file);
+    const { page, complaints } = await browser.open(file, { hash: DESK });
     const failed = await runTests('the playground', tests, { browser, file, folder, page }, complaints, only);
     const building = await buildPage(browser, file);
     const unbuilt = await runTests('building by hand', build, { browser, file, page: building.page }, building.complaints, only);
     const alone = await browser.open(await editorPage(folder));
     const unwritten = await runTests('the editor', editor, { browser, folder, page: alone.page }, alone.complaints, only);
-    return failed + unbuilt + unwritten;
+    await Promise.all([page, building.page, alone.page].map((done) => done.close()));
+    const untaught = await runTests('the course', course, { browser, file }, [], only);
+    const untrue = await runInWorkbench(browser, file, 'Break, the tiles and the challenges', { ...breaking, ...truth, ...challenges }, only);
+    return failed + untaught + unbuilt + unwritten + untrue;
 });
 await browser.stop();
 process.exitCode = failed ? 1 : 0;

@@ -5,17 +5,18 @@ import { element } from '../../report/page/web/bus.js';
 
 /** @typedef {import('./desk.js').Control} Control */
 
-/** @param {import('./desk.js').Desk} desk */
-export function controls(desk) {
+/** @param {import('./desk.js').Desk} desk @param {() => string[]} [only] the names of the controls to show; by default all */
+export function controls(desk, only) {
     const place = element('div', { class: 'controls' });
     let shown = '';
     const draw = () => {
         // What is held by a hand is not taken from it.
-        const now = JSON.stringify(desk.controls);
+        const offered = desk.controls.filter(({ name }) => only?.().includes(name) ?? true);
+        const now = JSON.stringify(offered);
         if (now === shown) return;
         shown = now;
         const focused = place.contains(document.activeElement) ? document.activeElement?.getAttribute('data-control') : null;
-        place.replaceChildren(...(desk.controls.length > 0 ? desk.controls.map((control) => drawn(desk, control)) : [element('p', { class: 'quiet' }, 'This scenario names no controls. Break something, or change the file.')]));
+        place.replaceChildren(...(offered.length > 0 ? offered.map((control) => drawn(desk, control)) : [element('p', { class: 'quiet' }, 'This scenario names no controls. Break something, or change the file.')]));
         if (focused) /** @type {HTMLElement | null} */ (place.querySelector(`[data-control="${CSS.escape(focused)}"]`))?.focus();
     };
     desk.on(['text'], draw);

@@ -2,11 +2,15 @@
 // What lies on the desk: a scenario, its changes, and the page of its last run. Its panels hear of changes.
 
 import { element } from '../../report/page/web/bus.js';
+import { summaryOf } from '../../report/page/web/contrast.js';
 import { readDocument } from '../../report/page/web/model.js';
 import { Page } from '../../report/page/web/page.js';
+import { beforeOutcome } from '../../report/page/web/picture/clock.js';
+import { challengeOf } from './challenges/list.js';
 import { Stopped } from './engine.js';
+import { clockOf } from './faults.js';
 import { outcome } from './outcome.js';
-import { addressOf } from './share.js';
+import { LESSON_PARAMETER, addressOf } from './share.js';
 
 /**
  * A change of the file: a value at a JSON Pointer, or without one the place taken out.
@@ -32,7 +36,7 @@ import { addressOf } from './share.js';
 /** As many steps can be undone. */
 const MOST_STEPS = 200;
 
-/** Tells `text`, `page`, `busy` and `problems`; `lesson`, when one was chosen. */
+/** Dispatches `text`, `page`, `busy` and `problems`; `opened` when it takes the screen for a scenario, and `hidden` when it gives it up. */
 export class Desk extends EventTarget {
     /**
      * @param {import('./engine.js').Engine} engine
@@ -66,7 +70,14 @@ export class Desk extends EventTarget {
         this.verdictCame = '';
         this.isBundled = false;
         this.digest = '';
-        this.took = 0;
+        /** The texts of the bundled scenarios that have run, by name. @type {Map<string, string>} */
+        this.originals = new Map();
+        /** The figures of the run before the last change, and of the current one. @type {import('../../report/page/web/contrast.js').Summary[]} */
+        this.summaries = [];
+        /** The address of the lesson screen that led here, if one did. */
+        this.lesson = '';
+        /** False while the course has the screen and the address. */
+        this.isShown = false;
         this.busy = false;
         /** @type {Page | null} */
         this.page = null;
@@ -87,13 +98,25 @@ export class Desk extends EventTarget {
      * @param {import('./share.js').Held} held
      * @param {boolean} [isLinked] by the address, which may name a moment, too
      */
-    async open({ name, seed, text }, isLinked = false) {
-        const side = { name, ...(text === null ? {} : { text }), ...(seed === null ? {} : { seed }) };
+    async open(held, isLinked = false) {
+        const sideOf = (/** @type {import('./share.js').Held} */ { name, seed, text }) => ({ name, text: text ?? challengeOf(name)?.text, seed: seed ?? undefined });
+        await this.openSides(sideOf(held), held.before ? sideOf(held.before) : null, held.lesson, isLinked);
+    }
+
+    /**
+     * Opens a scenario, alone or beside another one.
+     * @param {Side} side
+     * @param {Side | null} before
+     * @param {string} [lesson] the address of the lesson screen to return to
+     * @param {boolean} [isLinked]
+     */
+    async openSides(side, before, lesson = '', isLinked = false) {
         await this.clear(isLinked);
-        this.held = { name, text: text ?? '', seed: seed ?? '' };
-        this.isBundled = text === null;
+        this.held = { name: side.name, text: side.text ?? '', seed: side.seed ?? '' };
+        Object.assign(this, { before, lesson, isBundled: side.text === undefined, isShown: true });
+        this.tell('opened');
         await this.play(side);
-        if (!this.page && !this.busy) this.showNone();
+        if (this.isShown && !this.page && !this.busy) this.showNone();
         this.tell('text');
         await this.keepAddress();
     }
@@ -103,23 +126,28 @@ export class Desk extends EventTarget {
         if (!this.busy) this.engine.expect({ run: { sides: [{ name }] } });
     }
 
-    /** Takes two bundled scenarios, the second as a change of the first. @param {Side} first @param {Side} second */
-    async beside(first, second) {
-        await this.clear();
-        this.before = first;
-        this.isBundled = false;
-        await this.play(second);
-        this.tell('text');
-        await this.keepAddress();
-    }
-
     /** Makes room for another scenario. The browser's Back returns to this one. @param {boolean} [isLinked] the address is that of the other one */
     async clear(isLinked = false) {
         if (!isLinked) {
             await this.keepAddress();
             history.pushState(null, '', location.pathname + location.search);
         }
-        [this.before, this.past, this.future, this.controls] = [null, [], [], []];
+        this.reset();
+    }
+
+    /** Gives the screen to the course. */
+    hide() {
+        if (!this.isShown) return;
+        this.isShown = false;
+        this.stop();
+        this.reset();
+        this.place.replaceChildren();
+        this.tell('hidden');
+    }
+
+    /** Forgets the scenario and its changes. */
+    reset() {
+        [this.before, this.past, this.future, this.controls, this.summaries] = [null, [], [], [], []];
         this.page?.end();
         this.page = null;
         this.came = { name: '', text: '', seed: '' };
@@ -137,11 +165,11 @@ export class Desk extends EventTarget {
         return isRun;
     }
 
-    /** Another text, from the editor. @param {string} text */
-    async write(text) {
-        if (text === this.held.text) return;
+    /** Replaces the text, and the seed if one is given. @param {string} text @param {string} [seed] */
+    async write(text, seed = this.held.seed) {
+        if (text === this.held.text && seed === this.held.seed) return;
         const before = this.held;
-        this.held = { ...before, text };
+        this.held = { ...before, text, seed };
         this.remember(before);
         await this.play(this.held);
     }
@@ -190,11 +218,9 @@ export class Desk extends EventTarget {
      */
     async play(side, touched = null) {
         this.setBusy(true);
-        const begin = performance.now();
         try {
             const sides = this.before ? [this.before, side] : [side];
             const reply = await this.engine.ask({ run: { sides: sides.map(({ seed, ...rest }) => (seed ? { ...rest, seed } : rest)) } });
-            this.took = performance.now() - begin;
             this.failure = '';
             if (reply.problems) {
                 // Positions are those of the changed text, which is not here: a refused change is told in words.
@@ -217,8 +243,12 @@ export class Desk extends EventTarget {
                 this.verdictCame = first.verdict;
             }
             if (!this.came.text) [this.came, this.verdictCame] = [this.held, this.verdict];
-            const isAsCame = ran.text === this.came.text && ran.verdict === this.verdictCame && this.held.seed === this.came.seed;
-            if (!isAsCame) Object.assign(runs[runs.length - 1], { question: '', answer: outcome(runs[runs.length - 1]) });
+            sides.forEach(({ name, text, changes }, index) => text === undefined && !changes?.length && this.originals.set(name, reply.sides[index].text));
+            const isAsCame = side.name !== this.came.name || (ran.text === this.came.text && ran.verdict === this.verdictCame && this.held.seed === this.came.seed);
+            runs.forEach((run, index) => {
+                const isChanged = this.isVariant(sides[index].name, reply.sides[index].text) || (index === runs.length - 1 && !isAsCame);
+                if (isChanged) Object.assign(run, { question: '', answer: outcome(run) });
+            });
             this.show(runs, touched);
             this.setBusy(false);
             this.tell('problems');
@@ -234,6 +264,11 @@ export class Desk extends EventTarget {
         }
     }
 
+    /** Whether a text is a changed copy of a bundled scenario, whose written answer is then about another run. @param {string} name @param {string} text */
+    isVariant(name, text) {
+        return name.includes('/') && !name.startsWith('challenges/') && text !== this.originals.get(name);
+    }
+
     /**
      * Puts the page of runs into its place; what was looked at stays in view.
      * @param {import('../../report/page/web/model.js').Run[]} runs
@@ -243,8 +278,11 @@ export class Desk extends EventTarget {
         const old = this.page;
         const shown = old ? old.buses[Math.min(old.shown, old.buses.length - 1)] : null;
         const kept = shown ? { told: shown.get('told'), window: shown.get('window'), selection: shown.get('selection'), playhead: shown.get('playhead') } : null;
-        // Who is at the head of the page wants to see the outcome there; what a hand did is to be seen in the picture.
-        const anchor = old && (touched || window.scrollY > 0) ? section() : null;
+        // While the head of the page is in view the page stays where it is; further down, the section that is being read stays.
+        const isAtHead = (this.place.querySelector('.hero, #both')?.getBoundingClientRect().bottom ?? 1) > 0;
+        const [anchor, scrolled] = [old && !isAtHead ? section() : null, old ? window.scrollY : 0];
+        const instant = clockOf(this)?.time;
+        this.summaries = [...this.summaries.slice(-1), summaryOf(runs[runs.length - 1])];
         old?.end();
         const page = new Page(runs, this.lead);
         this.page = page;
@@ -257,12 +295,18 @@ export class Desk extends EventTarget {
             const margin = touched ? (touched.to - touched.at) / 4 : 0;
             bus.set('window', touched ? { from: Math.max(touched.at - margin, 0), to: touched.to + 2 * margin } : kept.window);
             bus.set('playhead', touched?.at ?? kept.playhead);
-            if (touched) bus.set('playing', true);
         }
         // A comparison that was asked for is what is to be seen.
         if (runs.length > (old?.runs.length ?? 1)) page.show(runs.length);
+        const clock = clockOf(this);
+        if (clock && instant !== undefined && isSame) {
+            // A change is seen from where it starts to matter.
+            clock.seek(touched?.at ?? Math.min(instant, ...runs.map(beforeOutcome)));
+            clock.start();
+        }
         const now = anchor && document.getElementById(anchor.id);
         if (now) window.scrollBy({ top: now.getBoundingClientRect().top - anchor.top, behavior: 'instant' });
+        else window.scrollTo({ top: scrolled, behavior: 'instant' });
         document.title = `${runs[runs.length - 1].title} · Partita`;
         Object.assign(window, { partita: page });
         this.tell('page');
@@ -317,13 +361,17 @@ export class Desk extends EventTarget {
 
     /** The address of what lies here. */
     async address() {
-        const isBundled = this.isBundled && this.held.text === this.came.text;
-        return addressOf({ name: this.held.name, seed: this.held.seed, text: isBundled ? null : this.held.text });
+        const linked = (/** @type {Side} */ { name, seed = '', text = '' }, /** @type {boolean} */ isUnread) => ({ name, seed, text: isUnread || text === this.originals.get(name) ? null : text });
+        const before = this.before ? linked(this.before, this.before.text === undefined) : undefined;
+        return addressOf({ ...linked(this.held, this.isBundled && !this.held.text), before, lesson: this.lesson });
     }
 
     async keepAddress() {
-        const rest = location.hash.replace(/^#/, '').split('&').filter((part) => part && !part.startsWith('play='));
-        history.replaceState(null, '', [await this.address(), ...rest].join('&'));
+        const address = this.isShown && (await this.address());
+        // The course may have taken the screen in the meantime.
+        if (!address || !this.isShown) return;
+        const rest = location.hash.replace(/^#/, '').split('&').filter((part) => part && !part.startsWith('play=') && !LESSON_PARAMETER.test(part));
+        history.replaceState(null, '', [address, ...rest].join('&'));
     }
 }
 

@@ -2,6 +2,7 @@
 // The dock at the foot of the page: what can be done with a scenario, one panel at a time, and how the last run came out.
 
 import { element } from '../../report/page/web/bus.js';
+import { contrast, contrastsOf } from '../../report/page/web/contrast.js';
 
 /** @typedef {(desk: import('./desk.js').Desk) => HTMLElement & { know?: (catalogue: import('./picker.js').Catalogue) => void }} Panel */
 
@@ -24,7 +25,7 @@ export class Dock {
         this.stop = tool('Stop', 'Stop the run', () => desk.stop());
         this.element = element(
             'aside',
-            { class: 'dock', 'aria-label': 'Change the scenario' },
+            { class: 'dock', 'aria-label': 'Change the scenario', hidden: true },
             this.drawer,
             element(
                 'div',
@@ -35,11 +36,15 @@ export class Dock {
             ),
         );
         desk.on(['busy', 'text', 'problems', 'page'], () => this.draw());
-        desk.on(['lesson'], () => this.show('Lesson'));
+        desk.on(['opened', 'hidden'], () => (this.element.hidden = !desk.isShown));
+        desk.on(['build'], () => this.show('Build'));
         this.show('Change');
         this.draw();
-        // The end of the page is to be seen above the dock.
-        new ResizeObserver(() => (document.body.style.paddingBottom = `${this.element.offsetHeight}px`)).observe(this.element);
+        // Neither the end of the page nor an element that gets the focus may lie behind the dock.
+        new ResizeObserver(() => {
+            document.body.style.paddingBottom = document.documentElement.style.scrollPaddingBottom = `${this.element.offsetHeight}px`;
+            document.documentElement.style.setProperty('--below', `${this.element.offsetHeight}px`);
+        }).observe(this.element);
         this.element.addEventListener('keydown', (event) => {
             const tab = this.tabs[this.opened];
             if (event.key !== 'Escape' || event.defaultPrevented || !tab) return;
@@ -94,10 +99,8 @@ export class Dock {
             // A file that was opened has no run to look at yet.
             if (!desk.page) this.show('File');
         } else if (!desk.page) this.status.replaceChildren();
-        else {
-            const verdict = element('span', { class: `verdict-of ${desk.verdict}` }, `${desk.verdict}, `);
-            this.status.replaceChildren(verdict, `seed ${desk.held.seed}, digest ${desk.digest}, ${Math.round(desk.took)} ms`);
-        }
+        else if (desk.summaries.length > 1) this.status.replaceChildren(contrast(contrastsOf(desk.summaries)));
+        else this.status.replaceChildren(element('span', { title: `digest ${desk.digest}` }, `seed ${desk.held.seed}`));
     }
 
     async share() {

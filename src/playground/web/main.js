@@ -1,13 +1,14 @@
 // @ts-check
-// The playground: scenarios that run in the page.
+// The playground: a course, and a desk on which any scenario runs. The address decides which of the two is shown.
 
 import { element } from '../../report/page/web/bus.js';
 import { build } from './build.js';
 import { controls } from './controls.js';
+import { Course } from './course/course.js';
+import { LESSONS, lessonWith, positionIn, startOf } from './course/syllabus.js';
 import { Desk } from './desk.js';
 import { Dock } from './dock.js';
 import { Engine } from './engine.js';
-import { lesson } from './lesson.js';
 import { menu } from './menu.js';
 import { Picker } from './picker.js';
 import { seeds } from './seeds.js';
@@ -15,7 +16,7 @@ import { heldBy } from './share.js';
 import { sheet } from './sheet.js';
 import { touch } from './touch.js';
 
-/** The scenario that a newcomer sees first. */
+/** The scenario that is shown in place of one whose link is damaged. */
 const FIRST = 'first/majority-register';
 
 const DAMAGED = 'The link is damaged: perhaps its end was cut off.';
@@ -27,17 +28,24 @@ async function start() {
     const place = element('div', { id: 'page' });
     const lead = element('span', { class: 'lead-in' }, element('span', { class: 'wordmark' }, 'partita'));
     const desk = new Desk(engine, place, lead);
-    const picker = new Picker(desk);
-    lead.append(picker.button);
-    const dock = new Dock(desk, { Lesson: lesson, Change: controls, Break: touch, Build: build, Seeds: seeds, File: sheet });
+    const course = new Course(desk, () => picker.open());
+    const picker = new Picker(desk, (position) => void course.go(position));
+    lead.append(picker.button, lessonButton(desk, course));
+    const dock = new Dock(desk, { Change: controls, Break: touch, Build: build, Seeds: seeds, File: sheet });
     // For a hand on the keys; else everything on the page comes first.
-    lead.prepend(element('button', { class: 'tool skip', onclick: () => (dock.tabs[dock.opened] ?? dock.tabs[1]).focus() }, 'To the controls'));
-    document.body.replaceChildren(place, dock.element, menu(desk), picker.dialog);
-    window.addEventListener('hashchange', async () => {
+    lead.prepend(element('button', { class: 'tool skip', onclick: () => (dock.tabs[dock.opened] ?? dock.tabs[0]).focus() }, 'To the controls'));
+    document.body.replaceChildren(course.element, place, dock.element, menu(desk), picker.dialog);
+    const route = async () => {
+        if (!/[#&]play=/.test(location.hash)) {
+            const position = positionIn(location.hash);
+            return course.show(position ?? startOf(LESSONS[0]), position ? '' : 'The link names a lesson that does not exist. This is the first one instead.');
+        }
         const held = await heldBy(location.hash);
-        if (!held && location.hash.includes('play=')) desk.fail(DAMAGED);
-        if (held && location.hash !== (await desk.address())) await desk.open(held, true);
-    });
+        if (held && (!desk.isShown || location.hash !== (await desk.address()))) await desk.open(held, true);
+        else if (!held && desk.isShown) desk.fail(DAMAGED);
+        else if (!held) await desk.open({ name: FIRST, seed: null, text: null }, true).then(() => desk.fail(`${DAMAGED} This is the first scenario instead.`));
+    };
+    window.addEventListener('hashchange', route);
     // Links of the page lead to its sections; the address belongs to the scenario.
     document.addEventListener('click', (event) => {
         const link = event.target instanceof Element ? event.target.closest('a[href^="#"]') : null;
@@ -45,17 +53,22 @@ async function start() {
         event.preventDefault();
         document.getElementById(link.getAttribute('href')?.slice(1) ?? '')?.scrollIntoView();
     });
-    Object.assign(window, { playground: desk });
+    Object.assign(window, { playground: desk, course });
+    const routed = route();
+    // The first screen of a lesson needs no catalogue, and comes sooner without it.
+    if (course.position) await routed;
     const beside = engine.twin();
-    const catalogue = beside.ask({ catalogue: {} }).then((catalogue) => {
-        beside.end();
-        picker.fill(catalogue);
-        dock.know(catalogue);
-    });
-    const [held, isNamed] = [await heldBy(location.hash), location.hash.includes('play=')];
-    await desk.open(held ?? { name: FIRST, seed: null, text: null }, true);
-    if (isNamed && !held) desk.fail(`${DAMAGED} This is the first scenario instead.`);
-    await catalogue;
+    const catalogue = await beside.ask({ catalogue: {} }).finally(() => beside.end());
+    picker.fill(catalogue);
+    dock.know(catalogue);
+}
+
+/** Returns the button that leads from the desk to the lesson that its scenario belongs to. @param {Desk} desk @param {Course} course */
+function lessonButton(desk, course) {
+    const target = () => (desk.lesson ? positionIn(desk.lesson) : lessonWith(desk.held.name));
+    const button = element('button', { class: 'tool', 'data-course': 'return', onclick: () => void course.go(target() ?? startOf(LESSONS[0])) }, '← Lesson');
+    desk.on(['opened'], () => (button.hidden = !target()));
+    return button;
 }
 
 void start();

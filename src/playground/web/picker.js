@@ -2,10 +2,11 @@
 // The choice of a lesson, a scenario or a file from disk.
 
 import { element } from '../../report/page/web/bus.js';
+import { openChallenges } from './challenges/picker.js';
+import { HALVES, startOf } from './course/syllabus.js';
 
 /** @typedef {{ name: string, title: string, text: string }} Scenario */
-/** @typedef {{ title: string, minutes: number, about: string, scenario: string, tries: { says: string, command: string[] }[], discuss: string }} Lesson */
-/** @typedef {{ version: string, scenarios: Scenario[], lessons: Lesson[], schema: any, answers: Record<string, string[]> }} Catalogue */
+/** @typedef {{ version: string, scenarios: Scenario[], schema: any, answers: Record<string, string[]> }} Catalogue */
 
 /** Larger files are no scenarios, in bytes. */
 const MOST_BYTES = 2 << 20;
@@ -31,15 +32,16 @@ const GROUPS = {
 };
 
 export class Picker {
-    /** @param {import('./desk.js').Desk} desk */
-    constructor(desk) {
+    /** @param {import('./desk.js').Desk} desk @param {(position: import('./course/syllabus.js').Position) => void} learn shows a screen of the course */
+    constructor(desk, learn) {
         this.desk = desk;
+        this.learn = learn;
         this.search = /** @type {HTMLInputElement} */ (element('input', { type: 'search', placeholder: 'Search: cache, raft, retry, partition …', 'aria-label': 'Search scenarios', oninput: () => this.sift() }));
-        this.list = element('div', { class: 'offers' });
+        this.list = element('div', { class: 'offers' }, ...this.course());
         this.file = /** @type {HTMLInputElement} */ (element('input', { type: 'file', accept: '.json,application/json', hidden: true, onchange: () => this.read(this.file.files?.[0]) }));
         const close = element('button', { class: 'tool', 'aria-label': 'Close', onclick: () => this.dialog.close() }, '✕');
         const open = element('button', { class: 'tool', onclick: () => this.file.click() }, 'Open a file …');
-        this.dialog = /** @type {HTMLDialogElement} */ (element('dialog', { class: 'picker', 'aria-label': 'Scenarios' }, element('div', { class: 'search' }, this.search, open, this.file, close), this.list));
+        this.dialog = /** @type {HTMLDialogElement} */ (element('dialog', { class: 'picker', 'aria-label': 'Lessons and scenarios' }, element('div', { class: 'search' }, this.search, open, this.file, close), this.list));
         this.dialog.addEventListener('click', (event) => event.target === this.dialog && this.dialog.close());
         document.body.append(this.dialog);
         this.button = element('button', { class: 'tool pick', onclick: () => this.open() }, 'Scenarios');
@@ -51,27 +53,38 @@ export class Picker {
         });
     }
 
+    /** Returns the groups of the course: each half with its lessons, and the challenges. */
+    course() {
+        const entry = (/** @type {string} */ title, /** @type {string} */ note, /** @type {() => void} */ choose) =>
+            element('button', { class: 'offer', onclick: () => (this.dialog.close(), choose()) }, element('span', {}, title), element('span', { class: 'quiet' }, note));
+        const halves = HALVES.map((half) => {
+            const minutes = half.lessons.reduce((sum, { minutes }) => sum + minutes, 0);
+            const alone = entry('Start this half alone', `${minutes} min`, () => this.learn(startOf(half.lessons[0], half)));
+            alone.dataset.half = half.name;
+            return group(`Course: ${half.title}`, [alone, ...half.lessons.map((lesson) => entry(`${lesson.number}. ${lesson.title}`, `${lesson.minutes} min`, () => this.learn(startOf(lesson))))]);
+        });
+        return [...halves, group('After the course', [entry('Challenges', 'in Build', () => openChallenges(this.desk))])];
+    }
+
     /** @param {Catalogue} catalogue */
-    fill({ scenarios, lessons }) {
-        const lesson = (/** @type {Lesson} */ { title, minutes, scenario }, /** @type {number} */ number) => this.offer(scenario, `${number + 1}. ${title}`, `${minutes} min`, 'lesson');
+    fill({ scenarios }) {
         const groups = [...new Set(scenarios.map(({ name }) => name.split('/')[0]))];
         const order = Object.keys(GROUPS);
         groups.sort((a, b) => (order.indexOf(a) + 1 || 99) - (order.indexOf(b) + 1 || 99));
-        this.list.replaceChildren(
-            group('A course of ninety minutes', lessons.map(lesson)),
+        this.list.append(
             ...groups.map((name) => {
                 const own = scenarios.filter((scenario) => scenario.name.startsWith(`${name}/`));
                 return group(GROUPS[name] ?? name, own.map((scenario) => this.offer(scenario.name, scenario.title, scenario.name.slice(name.length + 1))));
             }),
         );
+        this.sift();
     }
 
-    /** @param {string} name @param {string} title @param {string} note @param {string} [event] what the desk tells then */
-    offer(name, title, note, event = 'chosen') {
+    /** @param {string} name @param {string} title @param {string} note */
+    offer(name, title, note) {
         const choose = async () => {
             this.dialog.close();
             await this.desk.open({ name, seed: null, text: null });
-            this.desk.tell(event);
         };
         const consider = () => {
             clearTimeout(this.resting);
@@ -91,7 +104,7 @@ export class Picker {
     sift() {
         const words = this.search.value.toLowerCase().split(/\s+/).filter(Boolean);
         for (const offer of /** @type {NodeListOf<HTMLElement>} */ (this.list.querySelectorAll('.offer'))) {
-            const text = `${offer.textContent} ${offer.dataset.name}`.toLowerCase();
+            const text = `${offer.textContent} ${offer.dataset.name ?? ''}`.toLowerCase();
             offer.hidden = !words.every((word) => text.includes(word));
         }
         for (const group of /** @type {NodeListOf<HTMLElement>} */ (this.list.querySelectorAll('.group'))) group.hidden = !group.querySelector('.offer:not([hidden])');

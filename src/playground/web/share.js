@@ -3,13 +3,18 @@
 
 /**
  * What the playground holds: a scenario with its name and seed, and its text unless it is that of the bundled one.
- * @typedef {{ name: string, seed: string | null, text: string | null }} Held
+ * `before` is shown beside it, and `lesson` is the address of the lesson screen that led here.
+ * @typedef {{ name: string, seed: string | null, text: string | null, before?: Held, lesson?: string }} Held
  */
 
-/** @param {Held} held */
-export async function addressOf({ name, seed, text }) {
-    const packed = text === null ? [] : [await packedText(text)];
-    return `#play=${[encodeURIComponent(name).replaceAll('%2F', '/'), seed ?? '', ...packed].join('~')}`;
+/** The parameters of an address that belong to the course. */
+export const LESSON_PARAMETER = /^(lesson|half|picks)=/;
+
+/** Returns `#play=NAME~SEED~TEXT`, with three more fields in a comparison. @param {Held} held */
+export async function addressOf(held) {
+    const fields = async (/** @type {Held} */ { name, seed, text }) => [encodeURIComponent(name).replaceAll('%2F', '/').replaceAll('~', '%7E'), seed ?? '', text === null ? '' : await packedText(text)];
+    const all = [...(await fields(held)), ...(held.before ? await fields(held.before) : [])];
+    return `#play=${all.join('~').replace(/~$/, '')}${held.lesson ? `&${held.lesson}` : ''}`;
 }
 
 /** Whether a text is a seed: a number of 64 bits. @param {string} text */
@@ -21,9 +26,11 @@ export function isSeed(text) {
 export async function heldBy(hash) {
     const [, said] = /[#&]play=([^&]*)/.exec(hash) ?? [];
     if (!said) return null;
-    const [name, seed = '', packed] = said.split('~');
+    const fields = said.split('~');
+    const side = async (/** @type {string[]} */ [name, seed = '', packed]) => ({ name: decodeURIComponent(name), seed: isSeed(seed) ? seed : null, text: packed ? await unpackedText(packed) : null });
+    const lesson = hash.slice(1).split('&').filter((part) => LESSON_PARAMETER.test(part)).join('&');
     try {
-        return { name: decodeURIComponent(name), seed: isSeed(seed) ? seed : null, text: packed ? await unpackedText(packed) : null };
+        return { ...(await side(fields)), before: fields[3] ? await side(fields.slice(3)) : undefined, lesson };
     } catch {
         return null;
     }

@@ -5,8 +5,8 @@
 
 const KINDS = ['event', 'operation', 'node', 'fault'];
 
-/** The scenario of the playground in its address: it stays, whatever else changes. */
-const SCENARIO = /[#&](play=[^&]*)/;
+/** The playground's scenario and lesson in its address: they stay, whatever else changes. */
+const SCENARIO = /[#&](play=[^&]*(?:&(?:lesson|half|picks)=[^&]*)*)/;
 
 /** The address follows when nothing has changed for this long, in milliseconds. */
 const REST = 300;

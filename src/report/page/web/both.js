@@ -1,15 +1,14 @@
 // @ts-check
-// Two runs beside each other on one clock: their topologies, what each has answered so far, and where they differ in the end.
+// Two runs side by side on one clock: the numbers that tell them apart, their pictures, and then the details.
 
 import { element, foldedTable, table } from './bus.js';
+import { contrast, contrastsOf, sideLabels, summaryOf } from './contrast.js';
 import { lowerBound, timeWords } from './model.js';
+import { Clock, beforeOutcome } from './picture/clock.js';
+import { Picture } from './picture/picture.js';
+import { transport } from './picture/transport.js';
 import { faultBandsOf, numberWords, svg, ticksUpTo } from './plot.js';
-import { Map2D } from './topology.js';
-import { HEADLINES, badge } from './verdict.js';
-import { speedChoice } from './speed.js';
-
-/** How long both runs take to play, in milliseconds. */
-const BOTH_PLAY = 40_000;
+import { HEADLINES } from './verdict.js';
 
 /** What is counted on the way: its name, and the instants at which it happens. @typedef {{ name: string, at: Float64Array }} Count */
 
@@ -45,89 +44,70 @@ export class Both {
         this.bus = bus;
         this.end_ = Math.max(...runs.map((run) => run.end));
         this.counts = runs.map(countsOf);
-        this.maps = runs.map((run) => new Map2D(run, null));
-        /** As a part of real time; 0 plays the run in the same time, whatever its length. */
-        this.speed = 0;
-        this.slider = /** @type {HTMLInputElement} */ (element('input', { type: 'range', min: 0, max: 2000, step: 1, 'aria-label': 'Instant of both runs' }));
-        this.slider.addEventListener('input', () => bus.set('playhead', (Number(this.slider.value) / 2000) * this.end_));
-        this.when = element('output', { class: 'when' });
-        this.button = element('button', { class: 'tool', 'data-tool': 'play-both', onclick: () => bus.set('playing', !bus.get('playing')) }, '▶ play both');
-        const speed = speedChoice(`run in ${BOTH_PLAY / 1000} s`, (speed) => (this.speed = speed));
-        this.cells = runs.map((_, side) => this.counts[side].map(() => element('output', {})));
+        this.labels = sideLabels(runs);
+        this.clock = new Clock(runs);
+        this.pictures = runs.map((run) => new Picture(run, this.clock));
+        this.raceWidth = 0;
         this.race = element('div', { class: 'charts races' });
-        this.twin = /** @type {HTMLDetailsElement} */ (element('details', { class: 'twin' }, element('summary', {}, 'Both at this instant, and the counts so far, as tables'), element('div', { class: 'beside' })));
-        this.twin.addEventListener('toggle', () => this.tell());
         place.append(
-            element('div', { class: 'tools' }, this.button, speed, this.slider, this.when),
-            element('div', { class: 'beside' }, ...runs.map((run, side) => this.side(run, side))),
+            element('div', { class: 'lead-figures verdict-of', tabindex: '-1' }, contrast(contrastsOf(runs.map(summaryOf)))),
+            element('div', { class: 'beside' }, ...runs.map((_, side) => this.card(side))),
+            transport(this.clock),
+            element('div', { class: 'beside verdict-of' }, ...runs.map((run, side) => element('p', {}, run.answer && this.letter(side), ` ${run.answer}`))),
             this.race,
-            this.twin,
-            this.differences(),
+            element('details', { class: 'twin verdict-of' }, element('summary', {}, 'Verdicts, figures and counts, as tables'), this.differences(), this.countTables()),
         );
         const resize = new ResizeObserver(() => this.draw());
         resize.observe(this.race);
-        this.ends = [() => resize.disconnect(), bus.on('printing', () => this.draw()), bus.on('playhead', () => this.goTo()), bus.on('playing', (playing) => this.play(playing)), ...this.maps.map((map) => () => map.end())];
-        if (bus.get('playhead') === 0) bus.set('playhead', this.opening());
+        this.clock.addEventListener('time', () => this.goTo());
+        this.ends = [() => resize.disconnect(), bus.on('printing', () => this.draw()), bus.on('told', () => this.start()), ...[...this.pictures, this.clock].map((part) => () => part.end())];
         this.draw();
-        this.goTo();
+        this.start();
     }
 
-    /** In the middle of the first fault. */
-    opening() {
-        const fault = this.runs[0].faults.find((fault) => fault.started && fault.from > 0);
-        return fault ? (fault.from + Math.min(fault.to, this.end_)) / 2 : this.end_ / 2;
+    /** Plays both runs; until the question is answered, only up to the fault. */
+    start() {
+        this.clock.limit(this.bus.get('told') ? null : Math.min(...this.runs.map(beforeOutcome)));
+        this.clock.start();
     }
 
-    /**
-     * @param {import('./model.js').Run} run
-     * @param {number} side
-     */
-    side(run, side) {
-        const counters = this.counts[side].map(({ name }, i) => element('div', { class: 'counter', 'data-count': name }, this.cells[side][i], element('span', {}, name)));
-        const title = element('header', {}, element('span', { class: `letter letter${side}` }, 'AB'[side]), element('h3', {}, run.title));
-        return element('article', { class: 'card' }, title, element('p', { class: 'quiet' }, `${run.services.map((service) => service.kind).join(', ')} · seed ${run.seed} `, element('span', { class: 'verdict-of' }, badge(run.verdict))), this.maps[side].picture, element('div', { class: 'counters' }, ...counters));
+    /** @param {number} side */
+    letter(side) {
+        return element('span', { class: `letter letter${side}` }, 'AB'[side]);
+    }
+
+    /** @param {number} side */
+    card(side) {
+        const title = element('header', {}, this.letter(side), element('h3', {}, this.labels[side]));
+        return element('article', { class: 'card' }, title, element('div', { class: 'side-picture' }, this.pictures[side].element));
     }
 
     goTo() {
-        const time = this.bus.get('playhead');
-        this.maps.forEach((map, side) => {
-            map.goTo(Math.min(time, this.runs[side].end));
-            this.counts[side].forEach(({ at }, i) => (this.cells[side][i].textContent = String(lowerBound(at, time))));
-        });
-        this.slider.value = String(Math.round((time / this.end_) * 2000));
-        this.slider.setAttribute('aria-valuetext', timeWords(time, 1e6));
-        this.when.textContent = timeWords(time, 1e6);
-        this.tell();
+        const x = String(this.x(this.clock.time));
         for (const line of this.race.querySelectorAll('.playhead')) {
-            const x = String(this.x(time));
             line.setAttribute('x1', x);
             line.setAttribute('x2', x);
         }
     }
 
-    /** All of it as tables, while they are visible. */
-    tell() {
-        if (!this.twin.open) return;
-        const instants = [...Array.from({ length: 21 }, (_, i) => (i / 20) * this.end_), this.bus.get('playhead')].sort((a, b) => a - b);
-        const sides = this.maps.map((map, side) => {
-            const counts = this.counts[side];
-            const rows = instants.map((time) => [timeWords(time, 1e6), ...counts.map(({ at }) => String(lowerBound(at, time)))]);
-            return element('div', {}, map.table(), table(`${'AB'[side]}, so far`, ['until', ...counts.map(({ name }) => name)], rows));
+    /** The charts as tables. */
+    countTables() {
+        const instants = Array.from({ length: 21 }, (_, i) => (i / 20) * this.end_);
+        const tables = this.counts.map((counts, side) => {
+            const rows = instants.map((time) => [timeWords(time, 1e6), ...counts.map(({ at }) => String(lowerBound(at, time + 1)))]);
+            return table(`${'AB'[side]}, so far`, ['until', ...counts.map(({ name }) => name)], rows);
         });
-        this.twin.lastElementChild?.replaceChildren(...sides);
+        return element('div', { class: 'beside counts' }, ...tables);
     }
 
     /** @param {number} time */
     x(time) {
-        return 60 + (time / this.end_) * (this.width() - 74);
-    }
-
-    width() {
-        return Math.max(this.race.clientWidth, 320);
+        return 60 + (time / this.end_) * (this.raceWidth - 74);
     }
 
     /** What was counted so far, of both, over time. */
     draw() {
+        this.raceWidth = Math.max(this.race.clientWidth, 320);
         const names = this.counts[0].map(({ name }) => name).filter((_, i) => this.counts.some((counts) => counts[i].at.length > 0));
         this.race.replaceChildren(...names.map((name, number) => this.figure(name, number === 0, number === names.length - 1)));
         this.goTo();
@@ -141,7 +121,7 @@ export class Both {
     figure(name, isFirst, isLast) {
         const tall = 96;
         const above = isFirst && this.runs[0].faults.some((fault) => fault.started) ? 16 : 0;
-        const [width, height] = [this.width(), tall + (isLast ? 22 : 8) + above];
+        const [width, height] = [this.raceWidth, tall + (isLast ? 22 : 8) + above];
         const series = this.counts.map((counts) => counts.find((count) => count.name === name)?.at ?? new Float64Array());
         const ticks = ticksUpTo(Math.max(...series.map((at) => at.length), 1), 2);
         const y = (/** @type {number} */ count) => tall - (count / ticks[ticks.length - 1]) * (tall - 10);
@@ -159,7 +139,7 @@ export class Both {
         });
         if (isLast) for (const tick of ticksUpTo(this.end_, Math.max(3, Math.floor(width / 130))).filter((tick) => tick <= this.end_)) picture.append(svg('text', { class: 'tick', x: this.x(tick), y: tall + 16, 'text-anchor': tick === 0 ? 'start' : 'middle' }, timeWords(tick, 1e6)));
         picture.append(svg('line', { class: 'playhead', y1: 6, y2: tall }));
-        const key = this.runs.map((_, side) => element('span', { class: 'key' }, element('span', { class: `letter letter${side}` }, 'AB'[side]), ` ${series[side].length}`));
+        const key = this.runs.map((_, side) => element('span', { class: 'key' }, this.letter(side), ` ${series[side].length}`));
         return element('figure', { class: 'chart' }, element('figcaption', {}, element('strong', {}, `${name}, so far`), ...key), picture);
     }
 
@@ -174,29 +154,11 @@ export class Both {
         const figures = differing(this.runs.map((run) => run.figures));
         const isHeadline = (/** @type {string[]} */ [name]) => HEADLINES.includes(name);
         const first = [...checks, ...counts, ...figures.filter(isHeadline)];
-        const head = ['', `A  ${this.runs[0].name}`, `B  ${this.runs[1].name}`];
-        return element('div', { class: 'verdict-of' }, foldedTable('What differs when all is over', head, [...first, ...figures.filter((row) => !isHeadline(row))], first.length));
-    }
-
-    /** @param {boolean} playing */
-    play(playing) {
-        this.button.textContent = playing ? '❚❚ pause' : '▶ play both';
-        if (!playing) return;
-        if (this.bus.get('playhead') >= this.end_) this.bus.set('playhead', 0);
-        let last = performance.now();
-        const tick = (/** @type {number} */ now) => {
-            if (!this.bus.get('playing')) return;
-            const next = this.bus.get('playhead') + (this.speed > 0 ? this.speed * 1e6 : this.end_ / BOTH_PLAY) * Math.min(now - last, 100);
-            last = now;
-            this.bus.set('playhead', Math.min(next, this.end_));
-            if (next >= this.end_) this.bus.set('playing', false);
-            else requestAnimationFrame(tick);
-        };
-        requestAnimationFrame(tick);
+        const head = ['', ...this.labels.map((label, side) => `${'AB'[side]}  ${label}`)];
+        return foldedTable('What differs at the end', head, [...first, ...figures.filter((row) => !isHeadline(row))], first.length);
     }
 
     end() {
-        this.bus.set('playing', false);
         this.ends.forEach((end) => end());
     }
 }

@@ -1,0 +1,81 @@
+// @ts-check
+// Runs the scenarios of the course one at a time, and keeps the latest runs so that the next screen is ready.
+
+import { readDocument } from '../../../report/page/web/model.js';
+
+/**
+ * @typedef {import('./syllabus.js').Variant} Variant
+ * A run with its scenario file.
+ * @typedef {{ run: import('../../../report/page/web/model.js').Run, file: any }} Played
+ */
+
+/** The number of results to keep: those of the previous, the current and the next screen. */
+const KEPT = 6;
+
+/** Returns a variant as the engine and the desk take it. @param {Variant} variant @returns {import('../desk.js').Side} */
+export function sideOf({ scenario, set = {} }) {
+    return { name: scenario, changes: Object.entries(set).map(([at, value]) => ({ at, value })) };
+}
+
+export class Runner {
+    /** @param {import('../engine.js').Engine} engine */
+    constructor(engine) {
+        this.engine = engine;
+        /** @type {Map<string, Promise<any>>} */
+        this.results = new Map();
+        /** The engine cancels a request when it gets another, so requests wait here. @type {Promise<unknown>} */
+        this.queue = Promise.resolve();
+    }
+
+    /** @param {Variant} variant @param {Record<string, string>} [aliases] @returns {Promise<Played>} */
+    play(variant, aliases) {
+        return this.cached(['run', sideOf(variant)], async () => {
+            const side = aliases ? { name: variant.scenario, text: await this.renamed(variant, aliases) } : sideOf(variant);
+            const reply = await this.ask({ run: { sides: [side] } });
+            return { run: readDocument(reply.page)[0], file: JSON.parse(reply.sides[0].text) };
+        });
+    }
+
+    /** Returns the verdict for each of the first seeds. @param {Variant} variant @param {number} count @returns {Promise<string[]>} */
+    sweep(variant, count) {
+        return this.cached(['sweep', sideOf(variant), count], async () => {
+            /** @type {string[]} */
+            const verdicts = [];
+            await this.ask({ sweep: { of: sideOf(variant), first: '0', count } }, ({ verdict }) => verdicts.push(verdict));
+            return verdicts;
+        });
+    }
+
+    /** Returns the text of a scenario. @param {Variant} variant @param {Record<string, string>} [aliases] @returns {Promise<string>} */
+    text(variant, aliases = {}) {
+        return this.cached(['text', sideOf(variant)], () => this.renamed(variant, aliases));
+    }
+
+    /** @private @param {Variant} variant @param {Record<string, string>} aliases */
+    async renamed(variant, aliases) {
+        const { text } = await this.ask({ read: sideOf(variant) });
+        return Object.entries(aliases).reduce((text, [name, alias]) => text.replaceAll(`"${name}`, `"${alias}`), /** @type {string} */ (text));
+    }
+
+    /** @private @param {object} request @param {(progress: any) => void} [onProgress] */
+    async ask(request, onProgress) {
+        const reply = await this.engine.ask(request, onProgress);
+        if (reply.problems) throw new Error(reply.problems[0].says);
+        return reply;
+    }
+
+    /** @private @template T @param {unknown} identity @param {() => Promise<T>} compute @returns {Promise<T>} */
+    cached(identity, compute) {
+        const key = JSON.stringify(identity);
+        let result = this.results.get(key);
+        if (!result) {
+            result = this.queue.then(compute);
+            // A failure is not kept, so that the next attempt runs again.
+            this.queue = result.catch(() => this.results.delete(key));
+        }
+        this.results.delete(key);
+        this.results.set(key, result);
+        [...this.results.keys()].slice(0, -KEPT).forEach((oldest) => this.results.delete(oldest));
+        return result;
+    }
+}

@@ -1,0 +1,214 @@
+// The course of the playground, as a learner and a teacher use it.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { GOLDEN, ROOT, drawn, elapsed } from './browser.mjs';
+
+const HALVES = ['cap', 'resilience'].map((name) => JSON.parse(readFileSync(join(ROOT, `src/course/${name}.json`), 'utf8')));
+
+const LESSONS = HALVES.flatMap(({ lessons }) => lessons);
+
+/** A phone, a laptop and a projector. */
+const SIZES = [[390, 844], [1366, 650], [1920, 1080]];
+
+/** The least height of a picture that can still be read, in pixels. */
+const LEAST_PICTURE = 140;
+
+const ready = (page) => page.locator('.course[aria-busy="false"]:not(.is-running)').waitFor({ timeout: 90_000 });
+
+const hashOf = (page) => page.evaluate(() => location.hash);
+
+/** Returns the text of elements, with every kind of space as one blank. */
+const textsOf = async (page, selector) => (await page.locator(selector).allTextContents()).map((text) => text.replace(/\s+/g, ' ').trim());
+
+/** Does something that leads to another screen, and waits for it. */
+async function turn(page, act = () => page.locator('.lesson-next').dispatchEvent('click')) {
+    const before = await page.evaluate(() => window.course.turn);
+    await act();
+    await page.waitForFunction((before) => window.course.turn > before, before);
+    await ready(page);
+}
+
+/** Gives `act` a page with this address, and checks afterwards that the page complained of nothing. */
+async function withCourse({ browser, file }, hash, act, options = {}) {
+    const { page, complaints } = await browser.open(file, { hash, reveal: false, ...options });
+    try {
+        await ready(page);
+        await act(page);
+        assert.deepEqual(complaints, []);
+    } finally {
+        await page.close();
+    }
+}
+
+/** Checks that at each size all parts of the screen are inside the window, none covers another, and the pictures have room. */
+async function assertFits(page) {
+    // Starting with the current size saves a resize.
+    for (const [width, height] of page.viewportSize().width === SIZES[0][0] ? SIZES : SIZES.toReversed()) {
+        await page.setViewportSize({ width, height });
+        const faults = await page.evaluate((least) => {
+            const box = (part) => part.getBoundingClientRect();
+            const all = (selector) => [...document.querySelectorAll(selector)].filter((part) => part.checkVisibility());
+            const isOutside = ({ left, top, right, bottom }) => left < 0 || top < 0 || right > innerWidth || bottom > innerHeight;
+            const rows = ['header', '.lesson-text', '.lesson-stage', 'footer'].flatMap((row) => all(`.course > ${row}`));
+            const { scrollWidth, scrollHeight } = document.documentElement;
+            return [
+                ...(scrollWidth > innerWidth || scrollHeight > innerHeight ? ['the page scrolls'] : []),
+                ...all('.course :is(header, footer) button, .lesson-sentence, .contrast p, .feedback, .control').filter((part) => isOutside(box(part))).map((part) => `outside: ${part.textContent}`),
+                ...rows.filter((row, index) => index > 0 && box(row).top < box(rows[index - 1]).bottom).map((row) => `covered: ${row.className}`),
+                ...all('.lesson-side figcaption').filter((part) => part.scrollWidth > part.clientWidth).map((part) => `cut off: ${part.textContent}`),
+                ...all('.lesson-picture').filter((part) => box(part).height < least).map((part) => `a picture of ${box(part).height} px`),
+                ...(all('.lesson-picture').length === 0 ? ['no picture'] : []),
+            ];
+        }, LEAST_PICTURE);
+        assert.deepEqual(faults, [], `${await hashOf(page)} at ${width}x${height}`);
+    }
+    const [words] = await textsOf(page, '.lesson-text');
+    assert.doesNotMatch(`${words} ${await textsOf(page, '.lesson-side figcaption, .lesson-input')}`, /undefined|NaN|[{}≈–]|\d{13}|refuted|digest/, await hashOf(page));
+}
+
+/** Predicts what the teacher's notes say, and checks that the run agrees. */
+async function walkExperiment(page, { choices, run, versus }) {
+    await assertFits(page);
+    const right = choices.findIndex(({ right }) => right);
+    assert.equal(choices.filter(({ right }) => right).length, 1);
+    await page.locator('.prediction').nth(right).dispatchEvent('click');
+    await turn(page);
+    await assertFits(page);
+    assert.equal(await page.locator('[data-answer]').getAttribute('data-answer'), String(right), `${await hashOf(page)}: ${await textsOf(page, '.contrast')}`);
+    const labels = await textsOf(page, '.lesson-side figcaption > strong');
+    assert.equal(new Set(labels).size, versus ? 2 : 0, `the sides have different labels: ${labels}`);
+    // Aliases do not change a run.
+    if (!run.set) assert.equal(await page.evaluate(() => window.course.results[0].run.digest), GOLDEN.get(run.scenario).digest);
+    await turn(page);
+}
+
+async function walkLesson(page, { experiments, play }) {
+    await assertFits(page);
+    await turn(page);
+    for (const experiment of experiments) await walkExperiment(page, experiment);
+    assert.deepEqual((await textsOf(page, '.course .control .name')).sort(), [...play.controls].sort());
+    await assertFits(page);
+    await turn(page);
+    await assertFits(page);
+    await turn(page);
+}
+
+/** A test for each lesson. Those of a half share a page, in which each leads to the next and the last to the challenges. */
+const walks = HALVES.flatMap(({ name, lessons }) => {
+    let opened = null;
+    const walk = async ({ browser, file }, lesson, next) => {
+        const hash = `#lesson=${lesson.number}.1&half=${name}`;
+        const { page, complaints } = (opened ??= await browser.open(file, { hash, reveal: false, motion: 'reduce' }));
+        // After a lesson that failed or was left out.
+        if ((await hashOf(page)) !== hash) await turn(page, () => page.evaluate((hash) => (location.hash = hash), hash));
+        await ready(page);
+        await walkLesson(page, lesson);
+        assert.deepEqual(complaints.splice(0), []);
+        if (next) return assert.equal(await hashOf(page), `#lesson=${next.number}.1&half=${name}`);
+        await assertFits(page);
+        await page.getByRole('button', { name: 'Challenges' }).click();
+        await page.locator('dialog[open]').waitFor();
+        await page.close();
+    };
+    return lessons.map((lesson, index) => [`lesson ${lesson.number} fits every screen, and its runs show the right choices`, (context) => walk(context, lesson, lessons[index + 1])]);
+});
+
+export const course = {
+    ...Object.fromEntries(walks),
+
+    async 'the texts of a lesson are single sentences without typed numbers'() {
+        for (const { about, experiments, play, discuss } of LESSONS) {
+            const labels = experiments.flatMap(({ run, versus, measures }) => [run.label, versus?.label, ...measures.map(({ label }) => label)]);
+            for (const text of [about, play.says, discuss, ...experiments.flatMap(({ ask, explain }) => [ask, explain]), ...labels.filter(Boolean)]) {
+                assert.doesNotMatch(text.replaceAll(/\{.+?\}|p99/g, ''), /\d|[.?!] /, text);
+            }
+        }
+    },
+
+    'the first screen plays up to the fault, and a prediction comes before the result': (context) =>
+        withCourse(context, '', async (page) => {
+            const time = () => page.evaluate(() => window.course.stage.clock.time);
+            const first = await time();
+            await page.waitForFunction((first) => window.course.stage.clock.time > first, first);
+            await turn(page, () => page.keyboard.press('ArrowRight'));
+            await page.evaluate(() => window.course.stage.clock.seek(9e9));
+            // The crash is at 2.9 s, and the first request after it at 3 s.
+            assert.ok((await time()) < 3.2e9, `it shows ${await time()}`);
+            await page.keyboard.press('ArrowRight');
+            await elapsed(page, 50);
+            assert.equal(await hashOf(page), '#lesson=1.2');
+            assert.equal(await page.evaluate(() => document.activeElement.textContent), 'All of them');
+            await page.keyboard.press('3');
+            await turn(page, () => page.keyboard.press('PageDown'));
+            assert.deepEqual(await textsOf(page, '.feedback'), ['You predicted “None after the crash”. The run shows: All of them']);
+            assert.deepEqual(await textsOf(page, '.lesson-figures'), ['10 of 10 requests served']);
+            await turn(page, () => page.goBack());
+            assert.equal(await page.locator('.prediction[aria-pressed="true"]').innerText(), 'None after the crash');
+        }),
+
+    'the CAP comparison has four numbers in one colour, and they are those of the engine': (context) =>
+        withCourse(context, '#lesson=4.5', async (page) => {
+            const expected = await page.evaluate(() => window.course.results.flatMap(({ run }) => {
+                const figure = (name) => Number(new Map(run.figures).get(name));
+                return [`${figure('stale reads of store')} stale reads`, `${figure('fail') + figure('info')} unanswered`];
+            }));
+            assert.deepEqual(await textsOf(page, '.contrast p'), expected);
+            assert.deepEqual(expected.map((text) => text.startsWith('0 ')), [true, false, false, true]);
+            const colours = await page.locator('.contrast b').evaluateAll((all) => all.map((number) => getComputedStyle(number).color));
+            assert.equal(new Set(colours).size, 1);
+        }),
+
+    'a reload keeps the screen, also on the way through the desk': (context) =>
+        withCourse(context, '#lesson=7.7&half=resilience&picks=--0', async (page) => {
+            const shown = () => textsOf(page, '.lesson-figures, .lesson-side figcaption, .feedback');
+            const shares = await page.evaluate(() => window.course.results.map(({ run }) => Math.round(parseFloat(new Map(run.figures).get('availability of shoppers during faults')))));
+            const expected = [`${shares[0]}% → ${shares[1]}% served`, '✓ You predicted it: Almost all', 'No circuit breaker', 'Circuit breaker'];
+            assert.deepEqual(await shown(), expected);
+            await page.reload();
+            await ready(page);
+            assert.deepEqual(await shown(), expected);
+            await page.locator('[data-course="explore"]').click();
+            await page.waitForFunction(() => location.hash.includes('play=patterns/circuit-breaker'));
+            await page.reload();
+            await page.locator('#both').waitFor();
+            assert.deepEqual(await page.evaluate(() => window.partita.runs.map(({ digest }) => digest)), ['hanging-dependency', 'circuit-breaker'].map((name) => GOLDEN.get(`patterns/${name}`).digest));
+            await turn(page, () => page.locator('[data-course="return"]').click());
+            assert.deepEqual([await shown(), await hashOf(page)], [expected, '#lesson=7.7&half=resilience&picks=--0']);
+        }),
+
+    'a control and the Break menu show before and after in place': (context) =>
+        withCourse(context, '#lesson=1.8', async (page) => {
+            const figures = async (expected) => {
+                await page.locator('.lesson-figures').getByText(expected).waitFor();
+                await assertFits(page);
+            };
+            // Three requests come before the crash.
+            await page.locator('[data-control="Replicas:0"]').click();
+            await figures('10 of 10 → 3 of 10');
+            await page.locator('[data-control="Replicas:2"]').click();
+            await figures('3 of 10 → 10 of 10');
+            // Of six replicas two are down. While a third is down, at least the requests at 5 s and 6 s find no majority.
+            await page.evaluate(() => window.course.stage.clock.seek(4.7e9));
+            await drawn(page);
+            await page.locator('.course [data-node="4"][tabindex]').press('Enter');
+            await page.locator('.course [data-deed="Crash"]').click();
+            await figures(/10 of 10 → [5-8] of 10/);
+            assert.equal(await hashOf(page), '#lesson=1.8');
+        }, { motion: 'reduce' }),
+
+    'a teacher chooses a half, and a wrong link is reported': (context) =>
+        withCourse(context, '#lesson=99', async (page) => {
+            assert.match(await page.locator('.lesson-notice').innerText(), /does not exist/);
+            await page.locator('.lesson-title').click();
+            await turn(page, () => page.locator('[data-half="resilience"]').click());
+            assert.equal(await hashOf(page), '#lesson=6.1&half=resilience');
+            assert.ok(await page.locator('.lesson-back').isDisabled());
+            assert.equal(await page.locator('.lesson-notice').isVisible(), false);
+            // Without a half, the last lesson on CAP leads to the first on resilience.
+            await turn(page, () => page.evaluate(() => (location.hash = '#lesson=14.7')));
+            await turn(page);
+            assert.equal(await hashOf(page), '#lesson=6.1');
+        }),
+};
