@@ -305,12 +305,12 @@ function scaleFor(chart) {
     const place = (/** @type {number} */ share) => TALL - share * room;
     if (chart.isLog) {
         const all = known.flat().filter((value) => value !== null && value > 0).map(Number);
-        const ticks = powersAround(all.reduce((least, value) => Math.min(least, value), Infinity), all.reduce((most, value) => Math.max(most, value), 1));
+        const ticks = powersAround(all.reduce((least, value) => Math.min(least, value), all[0] ?? 1), all.reduce((most, value) => Math.max(most, value), 1));
         const [low, high] = [Math.log10(ticks[0]), Math.log10(ticks[ticks.length - 1])];
         return { ticks, at: (value) => place((Math.log10(Math.max(value, ticks[0])) - low) / (high - low)) };
     }
     const sums = (known[0] ?? []).map((_, slice) => known.reduce((sum, values) => (chart.form === 'layers' ? sum + (values[slice] ?? 0) : Math.max(sum, values[slice] ?? 0)), 0));
-    const ticks = ticksUpTo(chart.top ?? sums.reduce((most, sum) => Math.max(most, sum), 0), chart.top ? 2 : 3);
+    const ticks = ticksUpTo(chart.top ?? (sums.reduce((most, sum) => Math.max(most, sum), 0) || 1), chart.top ? 2 : 3);
     return { ticks, at: (value) => place(value / ticks[ticks.length - 1]) };
 }
 
