@@ -6,14 +6,15 @@ import { join } from 'node:path';
 import { ADDED, BLANK, add, addGuard, changeKind, putCacheBefore, putQueueBefore, putServiceBefore, remove, removeGuard } from '../../src/playground/web/acts.js';
 import { Form } from '../../src/playground/web/form.js';
 import { AT_ENTRY, GUARDS } from '../../src/playground/web/guards.js';
-import { roleOf } from '../../src/playground/web/kinds.js';
-import { layered } from '../../src/playground/web/layers.js';
 import { mended } from '../../src/playground/web/mend.js';
 import { Schema } from '../../src/playground/web/schema.js';
 import { systemOf as systemWith, valueAt } from '../../src/playground/web/system.js';
 import { stepped } from '../../src/playground/web/values.js';
+import { layered } from '../../src/report/page/web/picture/layers.js';
+import { roleOf } from '../../src/report/page/web/picture/signs.js';
 import { Browser, ROOT } from './browser.mjs';
 import { runTests } from './suite.mjs';
+import { after, open, settled } from './workbench.mjs';
 
 const SCHEMA = new Schema(JSON.parse(readFileSync(join(ROOT, 'docs/scenario.schema.json'), 'utf8')));
 
@@ -91,34 +92,12 @@ const ACTS = [
     ...Object.keys(GUARDS).map((kind) => ['/clients/users/calls', `add-${kind}`, ({ clients }) => clients.users.guards.some((guard) => kind in guard)]),
 ];
 
-/** Waits until the desk has run what was done, and tells what it holds. */
-async function settled(page) {
-    await page.waitForFunction(() => window.playground && !window.playground.busy);
-    return page.evaluate(() => {
-        const { held, verdict, failure, problems, past } = window.playground;
-        return { text: held.text, verdict, failure, problems, steps: past.length };
-    });
-}
-
 /** Takes the last step back; answers the text, whose run goes on. */
 const undone = (page) =>
     page.evaluate(() => {
         window.playground.undo();
         return window.playground.held.text;
     });
-
-/** Does something that changes the file. */
-async function after(page, act) {
-    const text = await page.evaluate(() => window.playground.held.text);
-    await act();
-    await page.waitForFunction((text) => window.playground.held.text !== text && !window.playground.busy, text);
-    return settled(page);
-}
-
-async function open(page, { name, text }) {
-    await page.evaluate((held) => window.playground.open(held), { name, text, seed: null });
-    await settled(page);
-}
 
 const choose = (page, at) => page.locator(`.sketch [data-at="${at}"]`).press('Enter');
 
@@ -219,7 +198,7 @@ export const build = {
     async 'each control of each kind writes a value that the engine reads'({ page }) {
         const engine = { ask: (request) => page.evaluate((request) => (window.reader ??= window.playground.engine.twin()).ask(request), request) };
         const { answers } = await engine.ask({ catalogue: {} });
-        for (const kind of STORES) assert.ok(answers[kind].includes('read'), `${kind} is no store: give it a role in src/playground/web/kinds.js`);
+        for (const kind of STORES) assert.ok(answers[kind].includes('read'), `${kind} is no store: give it a role in src/report/page/web/picture/signs.js`);
         const [seen, refused] = [new Set(), []];
         // A change uncovers further controls, such as the settings of a failover.
         const visit = async (text, at, omit) => {

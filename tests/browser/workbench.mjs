@@ -33,8 +33,7 @@ export async function showPanel(page, title) {
 
 /** Runs tests in a workbench of their own, and returns how many failed. Its picture does not play, which saves processor time. */
 export async function runInWorkbench(browser, file, title, tests, only) {
-    const { page, complaints } = await browser.open(file, { reveal: false, hash: '#play=first/one-node' });
-    await page.emulateMedia({ reducedMotion: 'reduce' });
+    const { page, complaints } = await browser.open(file, { reveal: false, hash: '#play=first/one-node', motion: 'reduce' });
     const failed = await runTests(title, tests, { browser, file, page }, complaints, only);
     await page.close();
     return failed;

@@ -9,15 +9,17 @@ import { checkLabel, measuredValue } from '../../report/page/web/head.js';
 export function outcome(run) {
     const named = (/** @type {string} */ name) => run.checks.filter(({ verdict }) => verdict.name === name);
     const [refuted] = named('refuted');
-    if (refuted) return `${finding(refuted)} Expected: ${refuted.expected}. ${cause(refuted)}`;
+    if (refuted) return `${finding(refuted)}${refuted.observed.includes(refuted.expected) ? '' : ` Expected: ${refuted.expected}.`} ${cause(refuted)}`;
     if (run.verdict.name === 'holds') {
         const served = run.checks.filter(({ name }) => name.startsWith('availability'));
         const lead = served.find(({ phase }) => phase === 'during') ?? served.find(({ phase }) => phase !== 'before') ?? run.checks.find(measuredValue);
-        return `${lead ? `${finding(lead)} ` : ''}${run.checks.length === 1 ? 'The expectation is' : 'All expectations are'} met.`;
+        // An outage that the hypothesis permits is still the news.
+        const [, during] = run.asked.find(([name]) => name === 'availability during faults') ?? [];
+        const first = during ? `${during} of the requests were answered during the faults. ` : lead ? `${finding(lead)} ` : '';
+        return `${first}${run.checks.length === 1 ? 'The expectation is' : 'All expectations are'} met.`;
     }
-    const open = named('inconclusive');
-    const [why] = open.map(({ explanation, observed }) => explanation || observed);
-    return `This run cannot decide ${open.map(checkLabel).join(', ') || 'the hypothesis'}. ${capital(why ?? run.notes[0] ?? '')}`;
+    const [why] = named('inconclusive').map(({ explanation, observed }) => explanation || observed);
+    return `This run is inconclusive. ${capital(why ?? run.notes[0] ?? '')}`;
 }
 
 /** Returns what a check observed, as a sentence. @param {Check} check */
@@ -33,7 +35,7 @@ function finding(check) {
 }
 
 /** Returns the first paragraph of a check's explanation. Generated values have thirteen digits, so letters stand for them. @param {Check} check */
-export function cause({ explanation }) {
+function cause({ explanation }) {
     const [first] = explanation.split('\n');
     const values = [...new Set(first.match(/\b\d{13}\b/g))].slice(0, 26);
     return values.reduce((text, value, place) => text.replaceAll(value, `“${String.fromCharCode(65 + place)}”`), first);

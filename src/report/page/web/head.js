@@ -53,10 +53,13 @@ export function answer(said, verdict) {
 /** Labels for the checks whose name does not say what the number is. @type {Record<string, string>} */
 const CHECK_LABELS = {
     age: 'age of the oldest answer',
+    agree: 'incomplete operations',
     attempts: 'attempts per request',
     busy: 'processor use',
     degraded: 'degraded answers',
+    doubled: 'duplicates',
     hits: 'cache hits',
+    invariants: 'violations of invariants',
     liveness: 'recovery time',
     waited: 'longest wait',
     waiting: 'longest queue',
@@ -113,7 +116,7 @@ export function tilesOf(run) {
     const checks = run.checks.filter(measuredValue).sort((a, b) => Number(a.verdict.name === 'holds') - Number(b.verdict.name === 'holds'));
     // The label has the quantile of a latency already.
     const checked = checks.map((check) => ({ value: measuredValue(check), says: checkLabel(check), expected: check.expected.replace(/^[\d.]+% within /, 'at most '), tone: check.verdict.name }));
-    const asked = run.asked.map((figure) => checked[checks.findIndex((check) => isMeasuredBy(figure, check))] ?? { value: figure[1], says: figure[0], expected: '', tone: '' });
+    const asked = run.asked.map((figure) => checked[checks.findIndex((check) => isMeasuredBy(figure, check))] ?? { value: figure[1], says: figure[0].replace(/^degraded/, CHECK_LABELS.degraded), expected: '', tone: '' });
     const all = [...asked, ...checked];
     return all.filter((tile, place) => all.findIndex(({ says }) => says === tile.says) === place).slice(0, FIGURES);
 }
