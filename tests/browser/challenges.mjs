@@ -41,7 +41,7 @@ const unmet = (page) => page.locator('.challenge .goals .unmet').evaluateAll((go
 async function judged(page) {
     await tool(page, 'judge').click();
     await page.locator('.challenge .trials[aria-valuenow="20"]').waitFor({ timeout: 120_000 });
-    return page.locator('.challenge .result:has(strong)').innerText();
+    return page.locator('.challenge .result:has(strong)').textContent();
 }
 
 const write = (page, file) => after(page, () => page.evaluate((text) => window.playground.write(text), JSON.stringify(file)));
@@ -61,8 +61,9 @@ export const challenges = {
         await click(page, 'replicas-');
         assert.equal(await page.locator('.challenge .trials .met').count(), 0, 'a change needs a new judgement');
         assert.match(await judged(page), /^You win, at \$110 a month/);
+        await after(page, () => tool(page, 'next').click());
         await page.reload();
-        await settled(page);
+        assert.match(await page.locator('.challenge h2').innerText(), /recommendations/);
         await tool(page, 'all').click();
         assert.deepEqual(await page.locator('.challenge-card .stake').allInnerTexts(), ['Won at $110', 'Budget $90', 'Budget $160']);
         await page.keyboard.press('Escape');
@@ -82,12 +83,10 @@ export const challenges = {
         await places.fill('15');
         await after(page, () => places.press('Enter'));
         assert.match(await judged(page), /^You win, at \$80 a month/);
-        await after(page, () => tool(page, 'next').click());
-        assert.match(await page.locator('.challenge h2').innerText(), /primary/);
     },
 
     async 'an asynchronous failover passes one run and fails others, and waiting for a replica wins'({ page }) {
-        await open(page, FAILOVER);
+        await after(page, () => page.evaluate((name) => (location.hash = `#play=${name}`), FAILOVER.name));
         assert.deepEqual(await unmet(page), ['served']);
         await choose(page, '/services/ledger');
         await click(page, 'replicas+');
@@ -172,6 +171,10 @@ export const challenges = {
             [FAILOVER, { '/services/payments': undefined, '/clients/customers/calls': 'ledger' }, /has to stay/],
         ]) {
             assert.match(brokenRule(challenge, design(challenge, changes)), rule, JSON.stringify(changes));
+        }
+        // The rules also see a file that is being written.
+        for (const at of ['/services', '/clients', '/clients/buyers', SHOP, `${SHOP}/steps`, `${SHOP}/steps/1`, `${SHOP}/steps/1/by_request/reads`, ADVICE, '/services/new']) {
+            for (const draft of [null, 3, 'text', {}, [], [null]]) assert.notEqual(brokenRule(RECOMMENDATIONS, design(RECOMMENDATIONS, { [at]: draft })), '', at);
         }
         for (const challenge of CHALLENGES) assert.equal(brokenRule(challenge, design(challenge, { '/seed': 7, '/note': 'mine', '/network/note': 'as given' })), '');
     },

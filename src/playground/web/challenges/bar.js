@@ -1,5 +1,5 @@
 // @ts-check
-// The head of the Build panel in a challenge: the task, the goals, the price, and the judgement.
+// The first column of the Build panel in a challenge: the task, the goals, the price, and the judgement.
 
 import { element } from '../../../report/page/web/bus.js';
 import { measuredValue } from '../../../report/page/web/head.js';
@@ -48,7 +48,7 @@ export class ChallengeBar {
         this.judgeButton = element('button', { class: 'judge', 'data-challenge-tool': 'judge', onclick: () => void this.judge() }, `Test ${SEEDS} runs`);
         this.result = element('p', { class: 'result', role: 'status' });
         const tools = [barButton('hint', 'Hint', () => this.toggleHint()), barButton('reset', 'Start over', () => void desk.write(this.challenge?.text ?? desk.held.text)), barButton('all', 'All challenges', () => openChallenges(desk))];
-        this.element = element('section', { class: 'challenge', 'aria-label': 'The challenge', hidden: true }, this.task, element('div', { class: 'judging' }, this.judgeButton, this.seeds), this.goals, element('div', { class: 'helps' }, ...tools), this.result);
+        this.element = element('section', { class: 'challenge', 'aria-label': 'The challenge', hidden: true }, this.task, this.goals, element('div', { class: 'judging' }, this.judgeButton, this.seeds), this.result, element('div', { class: 'helps' }, ...tools));
         hand.addEventListener('system', () => this.draw());
         desk.on(['busy', 'text', 'problems'], () => this.draw());
         desk.on(['page'], () => {
@@ -85,6 +85,7 @@ export class ChallengeBar {
         }
         this.isJudging = false;
         this.draw();
+        this.result.scrollIntoView({ block: 'nearest' });
     }
 
     /** Returns why the design cannot be judged, or an empty text. @param {Challenge} challenge @param {System} system */
@@ -100,6 +101,7 @@ export class ChallengeBar {
             Object.assign(this, { text: hand.text, trials: [], isJudging: false, wantsHint: false, failure: '' });
         }
         this.element.hidden = !challenge || !hand.system;
+        this.element.parentElement?.classList.toggle('in-challenge', !this.element.hidden);
         if (!challenge || !hand.system) return;
         const { title, story } = taskOf(challenge);
         const obstacle = this.obstacle(challenge, hand.system);
@@ -127,7 +129,7 @@ export class ChallengeBar {
     goal(goal, isVoid) {
         const { trials, checks } = this;
         const met = trials.filter(({ unmet }) => !unmet.includes(goal.id)).length;
-        if (trials.length > 0) return goalChip(goal.id, met === trials.length, goal.says, `${met} of ${trials.length} runs`);
+        if (trials.length > 0) return goalChip(goal.id, met === trials.length, goal.says, `${met}/${trials.length}`);
         const check = checks && !isVoid ? checkOf(goal, checks) : undefined;
         return goalChip(goal.id, check && check.verdict.name === 'holds', goal.says, check ? measuredValue(check) : '');
     }

@@ -7,7 +7,7 @@ import { CHALLENGES, taskOf } from './list.js';
 import { bestPrice } from './wins.js';
 
 /** Opens a challenge with its starting design. @param {import('../desk.js').Desk} desk @param {import('./list.js').Challenge} challenge */
-export const startChallenge = (desk, { name, text }) => desk.open({ name, seed: null, text });
+export const startChallenge = (desk, { name }) => desk.open({ name, seed: null, text: null });
 
 /** @param {import('../desk.js').Desk} desk */
 export function openChallenges(desk) {

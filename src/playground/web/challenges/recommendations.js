@@ -47,7 +47,7 @@ export const RECOMMENDATIONS = {
     goals: [
         { id: 'orders', says: '99% of orders during the hang', check: 'availability:buyers', phase: 'during' },
         { id: 'pages', says: '99% of pages during the hang', check: 'availability:visitors', phase: 'during' },
-        { id: 'complete', says: 'At most 3% incomplete afterwards', check: 'degraded:visitors', phase: 'after' },
+        { id: 'complete', says: 'At most 3% fallbacks later', check: 'degraded:visitors', phase: 'after' },
         { id: 'kept', says: 'No order is lost', check: 'lost_writes', phase: 'always' },
     ],
     budget: 90,
@@ -56,7 +56,7 @@ export const RECOMMENDATIONS = {
     hint({ calls }, unmet) {
         const kinds = calls.filter(({ to }) => to === '/services/recommendations').flatMap(({ guards }) => guards.map(({ kind }) => kind));
         const isLimited = ['bulkhead', 'circuit_breaker', 'adaptive_limit', 'throttle'].some((kind) => kinds.includes(kind));
-        if (kinds.length === 0) return 'All 20 threads wait for recommendations, so orders fail too. Choose the arrow to recommendations, and guard that call.';
+        if (kinds.length === 0) return 'All 20 threads wait for recommendations, so orders fail too. Choose that arrow, and guard the call.';
         if (!kinds.includes('fallback')) return 'A page without recommendations is better than an error. Which guard answers in place of a failure?';
         if (!kinds.includes('timeout')) return 'A fallback answers only after a call has failed, and a call that hangs does not fail by itself.';
         if (unmet.includes('complete')) return 'The guards also reject healthy calls. One in a hundred of those takes over 200 ms, about six are under way at a time, and an open breaker has to close soon.';

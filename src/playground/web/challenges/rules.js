@@ -32,13 +32,13 @@ function difference(given, own, except) {
 /**
  * Returns the first rule that a design breaks, as a sentence; an empty text if it breaks none.
  * @param {Challenge} challenge
- * @param {any} file a valid scenario
+ * @param {any} file a scenario, which the engine may not have checked yet
  */
 export function brokenRule(challenge, file) {
     const given = JSON.parse(challenge.text);
     const field = difference(given, file, FREE);
     if (field) return `${FIXED[field] ?? `The setting “${field}” is`} fixed in a challenge.`;
-    const routes = new Routes(given.services, file.services);
+    const routes = new Routes(given.services, file.services ?? {});
     for (const name of [...fieldsOf(given.clients), ...fieldsOf(file.clients)]) {
         const [theirs, own] = [given.clients[name], file.clients?.[name]];
         if (!theirs || !own || difference(theirs, own, ['calls'])) return 'The clients and their load are fixed in a challenge.';
@@ -92,13 +92,13 @@ class Routes {
         if (cache) return Boolean(cache.of) && this.leads(cache.of, target, further);
         if (handler) return this.passOn(handler.steps, target, further);
         const takesFromIt = (/** @type {any} */ from) => (from?.queue ?? from) === name;
-        const workers = queue ? fieldsOf(this.services).filter((other) => takesFromIt(this.services[other].handler?.from)) : [];
+        const workers = queue ? fieldsOf(this.services).filter((other) => takesFromIt(this.services[other]?.handler?.from)) : [];
         return workers.length > 0 && workers.every((worker) => this.leads(worker, target, further));
     }
 
     /** Whether steps take time and then pass each request on to the target, once. @param {any[] | undefined} steps @param {string} target @param {string[]} path @returns {boolean} */
     passOn(steps, target, path) {
-        const [step, ...others] = (steps ?? []).filter(({ work, wait }) => work === undefined && wait === undefined);
+        const [step, ...others] = (Array.isArray(steps) ? steps : []).filter((step) => step?.work === undefined && step?.wait === undefined);
         if (!step || others.length > 0) return false;
         if (step.by_request) return [step.by_request.reads, step.by_request.writes].every((branch) => this.passOn(branch, target, path));
         return Boolean(step.call) && !difference({}, step, ['call', ...CALL_SETTINGS]) && this.leads(step.call, target, path);
@@ -108,9 +108,9 @@ class Routes {
     follow(given = [], own = []) {
         const matches = (/** @type {any} */ step, /** @type {number} */ place) => {
             if (step.call) return this.passOn([own[place]], step.call, []);
-            if (step.by_request) return ['reads', 'writes'].every((branch) => this.follow(step.by_request[branch], own[place].by_request?.[branch]));
+            if (step.by_request) return ['reads', 'writes'].every((branch) => this.follow(step.by_request[branch], own[place]?.by_request?.[branch]));
             return canonical(step) === canonical(own[place]);
         };
-        return given.length === own.length && given.every(matches);
+        return given.length === own?.length && given.every(matches);
     }
 }
