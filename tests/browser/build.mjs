@@ -312,7 +312,7 @@ export const build = {
 
 /** Opens the panel in a playground, for the tests. */
 export async function buildPage(browser, file) {
-    const opened = await browser.open(file, { reveal: false });
+    const opened = await browser.open(file, { reveal: false, hash: '#play=first/one-node', motion: 'reduce' });
     await opened.page.locator('[data-panel="Build"]').click();
     return opened;
 }

@@ -10,6 +10,7 @@ import { looks } from './looks.mjs';
 import { frames, images } from './pictures.mjs';
 import { room } from './room.mjs';
 import { runTests } from './suite.mjs';
+import { system } from './system.mjs';
 import { views } from './views.mjs';
 
 const BUNDLED = ['cap/partition-raft', 'cap/partition-quorum', 'first/read-write-back', 'first/unsynced', 'raft/forgotten-vote', 'transactions/lost-update'];
@@ -424,6 +425,7 @@ const tests = {
     },
 
     ...learner,
+    ...system,
     ...views,
     ...room,
     ...anomalies,

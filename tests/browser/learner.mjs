@@ -15,17 +15,17 @@ const placesOf = (page, ...selectors) =>
     }), selectors);
 
 export const learner = {
-    async 'title, setting, question and picture are on the first screen'({ browser, folder }) {
+    async 'picture, title and question are on the first screen'({ browser, folder }) {
         // The last two have the longest texts.
         for (const name of ['first/read-write-back', 'patterns/stampede', 'clocks/lease-and-drift', 'cap/partition-quorum']) {
             const { file } = pageOf(folder, name);
             for (const [width, height] of SCREENS) {
-                const { page, complaints } = await browser.open(file, { width, height, reveal: false });
+                const { page, complaints } = await browser.open(file, { width, height, reveal: false, motion: 'reduce' });
                 await drawn(page);
-                const [title, story, question, button, stage] = await placesOf(page, 'h1', '.story', '.question', '.reveal', '.stage');
-                const says = `${name}, ${width}x${height}: ${JSON.stringify({ title, story, question, stage })}`;
-                assert.ok([title, story, question, button].every(([top, bottom]) => top >= 0 && bottom <= height), says);
-                assert.ok(height - stage[0] >= (width < 500 ? 160 : 330), says);
+                const [title, story, question, button, picture] = await placesOf(page, 'h1', '.story', '.question', '.reveal', '.picture');
+                const says = `${name}, ${width}x${height}: ${JSON.stringify({ title, story, question, picture })}`;
+                assert.ok([picture, title, question, button, ...(width < 500 ? [] : [story])].every(([top, bottom]) => top >= 0 && bottom <= height), says);
+                assert.ok(picture[0] < 100 && picture[1] - picture[0] >= height / 3, says);
                 assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= window.innerWidth), says);
                 assert.deepEqual(complaints, []);
                 await page.close();
@@ -33,7 +33,7 @@ export const learner = {
         }
     },
 
-    async 'the picture keeps the outcome back'({ browser, folder }) {
+    async 'the diagram keeps the outcome back'({ browser, folder }) {
         // All that fails in this run does so after the question's instant.
         const { file } = pageOf(folder, 'patterns/metastable');
         const { page } = await browser.open(file, { reveal: false });
@@ -65,7 +65,7 @@ export const learner = {
     },
 
     async 'the answer comes first, with the figures that were asked for'({ browser, folder }) {
-        for (const [name, first, figure] of [['patterns/metastable', /^No, and it does not recover/, /^0%\s*availability after the faults/], ['patterns/circuit-breaker', /^9\d(\.\d)?%\.$/, /^9\d(\.\d)?%\s*availability during faults/]]) {
+        for (const [name, first, figure] of [['patterns/metastable', /^No, and it does not recover/, /^0%\s*availability after the faults/], ['patterns/circuit-breaker', /^9\d(\.\d)?%\.$/, /^9\d(\.\d)?%\s*availability during the faults/]]) {
             const { file } = pageOf(folder, name);
             const { page } = await browser.open(file, { reveal: false, width: 390, height: 844 });
             assert.equal(await page.locator('.figure').first().isVisible(), false);

@@ -4,6 +4,15 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, drawn, pageOf } from './browser.mjs';
 
+/** Stops the picture at an instant, and waits until the replicas are at their places. */
+async function still(page, time) {
+    await page.evaluate((time) => {
+        partita.clock.pause();
+        partita.clock.seek(time);
+    }, time);
+    await page.waitForTimeout(800);
+}
+
 /** Renews docs/images/page-*.png. */
 export async function images(browser, folder) {
     const save = async (page, name, selector) => {
@@ -36,9 +45,11 @@ export async function images(browser, folder) {
     await told.close();
     const overload = pageOf(folder, 'patterns/metastable').file;
     const { page: asked } = await browser.open(overload, { height: 620, reveal: false });
-    await drawn(asked);
+    await still(asked, 10e9);
     await asked.screenshot({ path: join(ROOT, 'docs/images/page-question.png') });
     await asked.locator('.reveal').click();
+    await still(asked, 80e9);
+    await save(asked, 'saturated', '.picture-card');
     await asked.setViewportSize({ width: 1440, height: 1000 });
     const last = asked.locator('.stop').filter({ hasText: '7' });
     await last.click();
@@ -52,19 +63,18 @@ async function viewImages(browser, folder, parted, save) {
     const { page } = await browser.open(parted, { height: 1400 });
     await page.evaluate(() => {
         partita.buses[0].set('window', { from: 0, to: partita.runs[0].end });
-        partita.buses[0].set('playhead', 15.0123e9);
     });
-    // Nodes take a while to their new places.
-    await page.waitForTimeout(800);
+    await still(page, 15e9);
+    await save(page, 'system', '.picture-card');
     // The bar at the top would stand across whatever is taller than the window.
     await page.addStyleTag({ content: '.bar { position: static !important; }' });
-    for (const id of ['topology', 'charts']) await save(page, id, `#${id} .view`);
+    await save(page, 'charts', '#charts .view');
     await page.locator('[data-request]').first().click();
     await save(page, 'requests', '#requests .view');
     await page.close();
     const both = pageOf(folder, 'cap/partition-raft cap/partition-quorum').file;
     const { page: two } = await browser.open(both, { height: 1400 });
-    await two.waitForTimeout(800);
+    await still(two, 15e9);
     // Without the table, which is long.
     await two.addStyleTag({ content: '.verdict-of:has(table), #both > .view > .twin { display: none !important; }' });
     await save(two, 'both', '#both .view');
@@ -118,6 +128,25 @@ export async function frames(browser, folder) {
         });
         const times = measured.times.map(({ median, worst }) => `${median.toFixed(1)} (${worst.toFixed(1)})`);
         console.log(`| ${measured.messages} | ${(statSync(file).size / 1e6).toFixed(2)} MB | ${times.join(' | ')} |`);
+        await page.close();
+    }
+    await pictureFrames(browser, folder);
+}
+
+/** Prints how soon the picture of the Online Boutique appears, and its frames in each second of its playback. */
+async function pictureFrames(browser, folder) {
+    for (const [width, height] of [[1366, 650], [1920, 1080]]) {
+        const { page } = await browser.open(pageOf(folder, 'systems/online-boutique').file, { width, height });
+        const { first, rates } = await page.evaluate(async () => {
+            const [first, { clock }, rates] = [performance.now(), partita, []];
+            clock.addEventListener('time', () => {
+                const second = Math.floor((performance.now() - first) / 1000);
+                rates[second] = (rates[second] ?? 0) + 1;
+            });
+            await new Promise((done) => clock.addEventListener('rest', done));
+            return { first, rates: Array.from(rates.slice(0, -1), (rate) => rate ?? 0).sort((a, b) => a - b) };
+        });
+        console.log(`picture at ${width}x${height}: after ${first.toFixed(0)} ms; frames a second: median ${rates[rates.length >> 1]}, least ${rates[0]}`);
         await page.close();
     }
 }

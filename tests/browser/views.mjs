@@ -1,17 +1,9 @@
-// Tests of the charts, the topology, single requests, and two runs on one clock.
+// Tests of the charts, single requests, and two runs on one clock.
 
 import assert from 'node:assert/strict';
-import { drawn, oddPage, pageOf } from './browser.mjs';
+import { drawn, pageOf } from './browser.mjs';
 
 const window_ = (page) => page.evaluate(() => window.partita.buses[0].get('window'));
-
-/** Waits until the nodes are at their places. */
-const settled = (page) => page.waitForFunction(() => window.partita.views.topology.topology.map.moving === 0);
-
-const playTo = async (page, time) => {
-    await page.evaluate((time) => window.partita.buses[0].set('playhead', time), time);
-    await settled(page);
-};
 
 /** The classes of what is drawn at a point of a chart: a share of its width, and pixels from its top. */
 const drawnAt = (page, chart, share, y) =>
@@ -57,60 +49,6 @@ export const views = {
         assert.ok((await window_(page)).to >= model.end, 'escape shows everything');
         await page.locator('#charts .twin summary').last().press('Enter');
         assert.equal(await page.locator('#charts .twin tbody tr').count() >= model.availability.length, true);
-    },
-
-    async 'the sides of a partition move apart, and what is cut is dashed'({ parted: page }) {
-        const state = () =>
-            page.evaluate(() => {
-                const { map } = window.partita.views.topology.topology;
-                const cut = [...document.querySelectorAll('#topology .wire.cut')];
-                return { sides: map.sides, spots: map.spots.map(({ x }) => x), cut: cut.length, dashes: cut.map((link) => getComputedStyle(link).strokeDasharray), hulls: document.querySelectorAll('#topology .hull.side').length };
-            });
-        await playTo(page, 5e9);
-        const before = await state();
-        assert.deepEqual([before.sides, before.cut, before.hulls], [null, 0, 0]);
-        await page.locator('[data-jump=split]').click();
-        await settled(page);
-        const parted = await state();
-        assert.equal(parted.sides.length, 2);
-        assert.ok(parted.cut >= 6 && parted.dashes.every((dash) => dash !== 'none'), `${parted.cut}`);
-        const [one, other] = parted.sides.map((side) => side.map((node) => parted.spots[node]));
-        assert.ok(Math.max(...one) + 60 < Math.min(...other), `${one}; ${other}`);
-        const node = page.locator('#topology [data-node="0"]');
-        await node.focus();
-        await page.keyboard.press('Enter');
-        assert.deepEqual(await page.evaluate(() => window.partita.buses[0].get('selection')), { kind: 'node', index: 0 });
-        await page.locator('#topology .twin summary').press('Enter');
-        assert.match(await page.locator('#topology tbody tr').first().innerText(), /store-2, store-3, store-4/);
-        await playTo(page, 25e9);
-        const after = await state();
-        assert.deepEqual([after.sides, after.cut], [null, 0]);
-        assert.deepEqual(after.spots.map(Math.round), before.spots.map(Math.round));
-        await page.evaluate(() => window.partita.buses[0].set('selection', null));
-    },
-
-    async 'partitions by links and links that flap part the nodes too'({ browser, folder }) {
-        const { page, complaints } = await browser.open(oddPage(folder).file);
-        const to = async (time) => {
-            await playTo(page, time);
-            return page.evaluate(() => ({
-                sides: window.partita.views.topology.topology.map.sides?.map((side) => side.map((node) => window.partita.runs[0].nodes[node].name)) ?? null,
-                cut: document.querySelectorAll('#topology .wire.cut').length,
-            }));
-        };
-        const byLinks = await to(5.5e9);
-        assert.deepEqual(byLinks.sides, [['store-0'], ['store-1', 'store-2']]);
-        assert.equal(byLinks.cut, 2);
-        assert.equal((await to(7.5e9)).sides, null);
-        const flapping = await to(8.1e9);
-        assert.ok(flapping.sides.some((side) => side.join() === 'store-3') && flapping.cut >= 3, JSON.stringify(flapping));
-        assert.deepEqual(await to(8.3e9), { sides: null, cut: 0 }, 'between two cuts');
-        assert.ok((await to(8.5e9)).cut >= 3, 'and again');
-        await page.locator('[data-jump=flap]').click();
-        await settled(page);
-        assert.ok(await page.locator('#topology .wire.cut').count() >= 3, 'the jump goes to where it is cut');
-        assert.deepEqual(complaints, []);
-        await page.close();
     },
 
     async 'latencies that never ended are told apart, and names of faults stand free'({ parted: page }) {
@@ -187,40 +125,24 @@ export const views = {
     async 'two runs play on one clock'({ browser, folder }) {
         const { file } = pageOf(folder, 'cap/partition-raft cap/partition-quorum', '--set', '/duration="12s"');
         const { page, complaints } = await browser.open(file);
-        const count = (side, name) => page.locator(`.beside article >> nth=${side} >> [data-count="${name}"] output`).innerText().then(Number);
-        const to = (time) => page.evaluate((time) => window.partita.bothBus.set('playhead', time), time);
-        await to(1);
-        assert.equal(await count(0, 'answered'), 0);
-        await to(1e12);
         const totals = await page.evaluate(() => window.partita.runs.map(({ operations, figures }) => {
             const figure = (name) => Number(figures.find(([own]) => own === name)?.[1] ?? 0);
             return { stale: operations.stale.length, missing: figure('fail') + figure('info'), answered: figure('ok') + figure('no') };
         }));
-        for (const side of [0, 1]) {
-            assert.equal(await count(side, 'answered'), totals[side].answered, 'what the figures count');
-            assert.equal(await count(side, 'stale reads'), totals[side].stale);
-            assert.equal(await count(side, 'not answered'), totals[side].missing);
-        }
         assert.ok(totals[0].stale === 0 && totals[1].stale > 0 && totals[0].missing > totals[1].missing, 'one refuses, the other is stale');
-        const differing = page.locator('#both .verdict-of table').first();
-        assert.match(await differing.locator('tbody tr').first().innerText(), /holds|refuted|inconclusive/, 'checks first');
-        assert.match(await differing.innerText(), /stale reads/);
-        assert.equal(await page.locator('#both [role=button]').count(), 0, 'nodes that do nothing are no buttons');
-        await page.locator('#both > .view > .twin summary').press('Enter');
-        await to(10.5e9);
-        const tables = page.locator('#both > .view > .twin table');
-        assert.equal(await tables.count(), 4, 'topology and counts of each');
-        assert.match(await tables.first().innerText(), /store-0[^]*store-2, store-3, store-4/);
-        assert.match(await tables.nth(1).innerText(), /10.5 s\t\d+/);
-        await page.locator('#both > .view > .twin summary').press('Enter');
-        await to(10.5e9);
-        await page.locator('#both .wire.cut').nth(11).waitFor({ state: 'attached' });
-        assert.equal(await page.locator('#both .topology').count(), 2);
-        assert.ok(await page.locator('#both .wire.cut').count() >= 12);
-        await page.locator('[data-tool=play-both]').press('Enter');
-        await page.waitForFunction(() => window.partita.bothBus.get('playhead') > 10.5e9);
-        await page.locator('[data-tool=play-both]').press('Enter');
-        assert.ok((await page.evaluate(() => window.partita.bothBus.get('playhead'))) > 10.5e9);
+        const [served, stale] = await page.locator('.lead-figures p').allTextContents();
+        assert.deepEqual([served, stale], ['0% → 100% served to left during faults', `0 → ${totals[1].stale} stale reads of store`]);
+        assert.doesNotMatch(await page.locator('#both').innerText(), /refuted|\d{13}/, 'verdicts are folded away');
+        await page.locator('#both > .view > .twin > summary').press('Enter');
+        for (const [side, { answered, missing, stale }] of totals.entries()) {
+            const last = await page.locator('.counts table').nth(side).locator('tr:last-child td').allTextContents();
+            assert.deepEqual(last.slice(1, 4).map(Number), [answered, missing, stale], 'what the figures count');
+        }
+        assert.match(await page.locator('#both .twin tbody tr').first().innerText(), /holds|refuted|inconclusive/, 'checks first');
+        await page.locator('#both .transport').scrollIntoViewIfNeeded();
+        await page.evaluate(() => window.partita.both.clock.seek(10.5e9));
+        await page.waitForFunction(() => window.partita.both.clock.time > 10.5e9);
+        assert.equal(await page.locator('#both .picture').getByText('network partition').count(), 2);
         const ink = () => page.evaluate(() => getComputedStyle(document.querySelector('#both .strand')).stroke);
         const light = await ink();
         await page.locator('.theme').click();

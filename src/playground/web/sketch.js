@@ -45,8 +45,10 @@ export class Sketch {
         };
         const { scrollLeft, scrollTop } = paper;
         this.picture?.end();
+        this.picture?.faults.remove();
         this.picture = system.parts.length > 0 ? new Picture(desk.run, clock, { structure: system, worth, adopt }) : null;
         paper.replaceChildren(this.picture?.element ?? element('p', { class: 'quiet' }, 'An empty sheet. Add a store.'));
+        if (this.picture) this.controls.append(this.picture.faults);
         Object.assign(paper, { scrollLeft, scrollTop });
     }
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Map, Value, json};
 
+use crate::check::LEADER;
 use crate::host::{
     CONNECTIONS, FOR_CORE, GROUP_LAG, GuardAccount, Key, MESSAGES, NodeId, REQUESTS, RUN_QUEUE, Simulation, WAITING,
 };
@@ -169,14 +170,21 @@ impl CopyGroup {
         for &(key, version) in held.iter().flatten() {
             newest.entry(key).and_modify(|known| *known = version.max(*known)).or_insert(version);
         }
+        // What a former leader holds beyond the log of the present one is lost, and no lag of the others.
+        let leader = |(place, &node): (usize, &NodeId)| {
+            simulation.role(node).filter(|&(role, _)| role == LEADER).map(|(_, epoch)| (epoch, place))
+        };
+        let leaders: Vec<_> = self.nodes.iter().enumerate().filter_map(leader).collect();
+        newest.extend(leaders.iter().max().into_iter().flat_map(|&(_, place)| held[place].iter().copied()));
         let distance = |&(key, version): &(Option<Key>, u64)| match self.newest[0].get(&key) {
             Some(&earlier) if version < earlier => {
-                let gap = newest[&key] - version;
+                let gap = newest[&key].saturating_sub(version);
                 if key.is_some() { gap.min(1) } else { gap }
             }
             _ => 0,
         };
         self.behind = held.iter().map(|held| held.iter().map(distance).sum()).collect();
+        leaders.iter().for_each(|&(_, place)| self.behind[place] = 0);
         if is_mark {
             self.newest[0] = std::mem::replace(&mut self.newest[1], newest);
         }

@@ -17,6 +17,7 @@ mod replicas;
 mod sampled;
 mod texts;
 mod turns;
+mod wrong;
 
 #[cfg(feature = "playground")]
 pub(crate) use model::document as page_document;
@@ -52,7 +53,6 @@ const MODULES: &[&str] = &[
     include_str!("web/opening.js"),
     include_str!("web/diagram.js"),
     include_str!("web/charts.js"),
-    include_str!("web/topology.js"),
     include_str!("web/requests.js"),
     include_str!("web/picture/signs.js"),
     include_str!("web/picture/parts.js"),

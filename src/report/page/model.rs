@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use serde_json::{Map, Value, json};
 
-use crate::check::{Check, Edge, Slice, Verdict, greatest, histogram, series, stale_reads, traffic};
+use crate::check::{Check, Edge, Slice, Verdict, greatest, histogram, series, traffic};
 use crate::host::Tag;
 use crate::kernel::{Arrange, Gather, Span, Time, stable_hash_str};
 use crate::load::{Operation, Outcome};
@@ -24,6 +24,7 @@ use super::levels::ReplicaLevels;
 use super::moments::moments;
 use super::sampled::sampled;
 use super::texts::TextPool;
+use super::wrong;
 
 /// The version of the document's form.
 const VERSION: u32 = 1;
@@ -51,7 +52,8 @@ fn run(side: &Side<'_>) -> Value {
     let shown = shown(run, &evidence);
     let hosts: Vec<u64> = run.faults.iter().map(|fault| stable_hash_str(&fault.id)).collect();
     let events = events(&run.trace, &hosts, &calls_of(&run.recording, &evidence), &mut texts);
-    let operations = operations(run, &shown, &mut texts);
+    let stale = wrong::stale(run);
+    let operations = operations(run, &shown, &stale, &mut texts);
     let mut levels = ReplicaLevels::new(scenario, run);
     let moments = moments(scenario, run, &shown, &mut levels);
     let sampled = sampled(run, scenario.warm_up.as_nanos(), &shown, &moments);
@@ -86,7 +88,7 @@ fn run(side: &Side<'_>) -> Value {
         "nodes": nodes(scenario, run),
         "clients": run.history().clients,
         "faults": faults(run),
-        "series": slices(run, scenario),
+        "series": slices(run, scenario, &stale),
         "moments": moments,
         "levels": levels.json(),
         "described": { "services": run.resolved["services"], "clients": run.resolved["clients"] },
@@ -144,8 +146,9 @@ fn check(check: &Check, shown: &[usize]) -> Value {
 /// The columns of the operations: `client`, `number`, `session`; `request`, `answer` and `kind` in the table of texts;
 /// `key`, or null; `outcome` (0 ok, 1 no, 2 fail, 3 info); `intended`, `invoked` and `completed`, in nanoseconds, the first
 /// since the operation before, the others since the one named before; `calls` by which it asked; `by_design` lists those
-/// that could not have been served, `stale` the reads that were stale, `total` says how many operations there were.
-fn operations(run: &Run, shown: &[usize], texts: &mut TextPool) -> Value {
+/// that could not have been served, `stale` the reads that were stale, `lost` the lost writes if they are all known, and
+/// `total` and `lost_total` say how many operations and lost writes there were.
+fn operations(run: &Run, shown: &[usize], stale: &BTreeSet<usize>, texts: &mut TextPool) -> Value {
     let history = run.history();
     let all = || shown.iter().map(|&index| &history.operations[index]);
     let column = |of: &dyn Fn(&Operation) -> Value| all().map(of).collect::<Value>();
@@ -155,13 +158,10 @@ fn operations(run: &Run, shown: &[usize], texts: &mut TextPool) -> Value {
     let calls = |&index: &usize| -> Vec<Value> {
         run.recording.calls.get(index).into_iter().flatten().map(|call| integer(call.number())).collect()
     };
-    let numbers = json!({ "total": history.operations.len(), "final_reads": run.final_reads });
+    let lost = wrong::total(run, "lost_writes");
+    let numbers = json!({ "total": history.operations.len(), "final_reads": run.final_reads, "lost_total": lost });
     let by_design = |place: &usize| run.unavailable_by_design.get(shown[*place]) == Some(&true);
-    let stale: Vec<_> = stale_reads(history)
-        .iter()
-        .filter(|_| has_objects(run))
-        .filter_map(|stale| shown.binary_search(&stale.read).ok())
-        .collect();
+    let places = |some: &BTreeSet<usize>| some.iter().filter_map(|index| shown.binary_search(index).ok()).collect();
     let columns = [
         ("client", column(&|o| json!(o.client))),
         ("number", column(&|o| integer(o.number))),
@@ -176,14 +176,10 @@ fn operations(run: &Run, shown: &[usize], texts: &mut TextPool) -> Value {
         ("took", column(&|o| integer(o.completed.since(o.invoked).as_nanos()))),
         ("calls", shown.iter().map(calls).collect()),
         ("by_design", (0..shown.len()).filter(by_design).collect()),
-        ("stale", stale.into()),
+        ("stale", places(stale)),
+        ("lost", places(&wrong::lost(run))),
     ];
     with(numbers, columns)
-}
-
-/// Whether some service has objects, so that a read can be stale.
-fn has_objects(run: &Run) -> bool {
-    run.figures.iter().any(|figure| figure.name == "stale_reads")
 }
 
 const fn outcome(operation: &Operation) -> u8 {
@@ -295,9 +291,13 @@ fn leg(leg: &Leg<'_>, texts: &mut TextPool) -> Value {
 
 /// The run in slices: for each how many operations were meant to start in it and their outcomes, the share that was
 /// answered, and latencies; null where there was none, `"never"` where that rank was never answered.
-fn slices(run: &Run, scenario: &Scenario) -> Value {
+fn slices(run: &Run, scenario: &Scenario, stale: &BTreeSet<usize>) -> Value {
     let width = rounded(scenario.duration.as_nanos() / SLICES);
     let slices = series(run.history(), width);
+    let mut stale_counts = vec![0_u64; slices.len()];
+    for &read in stale {
+        stale_counts[(run.history().operations[read].intended.as_nanos() / width.as_nanos()) as usize] += 1;
+    }
     let traffic = traffic(&run.trace, width);
     let latencies = histogram(&run.metrics);
     let counts = |counts: &[u64]| counts.iter().map(|&count| integer(count)).collect::<Vec<_>>();
@@ -321,7 +321,7 @@ fn slices(run: &Run, scenario: &Scenario) -> Value {
         "p99": latency(&|slice| slice.metrics.quantiles().p99),
         "max": latency(&|slice| slice.metrics.quantiles().max),
         "reads": count(&|slice| slice.reads),
-        "stale": count(&|slice| if has_objects(run) { slice.stale_reads } else { 0 }),
+        "stale": stale_counts,
         "delivered": counts(&traffic.delivered),
         "dropped": dropped.collect::<Map<_, _>>(),
         "gauges": gauges.collect::<Vec<_>>(),

@@ -1,5 +1,7 @@
 //! The choice of the requests that the picture of a run shows in motion.
 
+use std::collections::BTreeSet;
+
 use serde_json::Value;
 
 use crate::kernel::Gather;
@@ -41,7 +43,7 @@ pub(super) fn sampled(run: &Run, warm_up: u64, shown: &[usize], moments: &[Value
             }
         }
     }
-    let mut left: std::collections::BTreeSet<usize> = places.iter().copied().gather();
+    let mut left: BTreeSet<usize> = places.iter().copied().gather();
     places.retain(|place| left.remove(place));
     places
 }

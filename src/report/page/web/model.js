@@ -24,7 +24,7 @@
  * @typedef {{ count: number, client: Int32Array, node: Int32Array, session: Float64Array, outcome: Uint8Array,
  *   intended: Float64Array, invoked: Float64Array, completed: Float64Array, row: Uint16Array, key: (number | string | null)[],
  *   kind: number[], request: number[], answer: number[], number: (number | string)[], calls: (number | string)[][],
- *   byDesign: Set<number>, stale: number[], total: number, finalReads: number }} Operations
+ *   byDesign: Set<number>, stale: number[], lost: number[], lostTotal: number, total: number, finalReads: number }} Operations
  *   `row`: operations of one client that overlap are in different rows.
  * @typedef {{ width: number, invoked: number[], ok: number[], no: number[], fail: number[], info: number[],
  *   availability: (number | null)[], p50: Latency[], p90: Latency[], p99: Latency[], max: Latency[],
@@ -370,6 +370,8 @@ function readOperations(data, nodes, clients, callEvents, events) {
         calls: data.calls,
         byDesign: new Set(data.by_design),
         stale: data.stale,
+        lost: data.lost ?? [],
+        lostTotal: data.lost_total ?? 0,
         total: data.total,
         finalReads: data.final_reads,
     };

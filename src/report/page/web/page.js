@@ -88,7 +88,7 @@ export class Page {
     start(place) {
         this.links = element('nav', { 'aria-label': 'Sections' });
         const theme = element('button', { class: 'theme', onclick: () => this.setTheme(this.theme() === 'dark' ? 'light' : 'dark') }, 'Light / dark');
-        const present = element('button', { class: 'present', title: 'One drawing, large (p)', 'aria-pressed': String(isPresenting()), onclick: () => this.present() }, 'Present');
+        const present = element('button', { class: 'present', title: 'The picture and a sentence, large (p)', 'aria-pressed': String(isPresenting()), onclick: () => this.present() }, 'Present');
         const bar = element('div', { class: 'bar' }, this.lead, this.links, this.choice(), present, theme);
         place.replaceChildren(bar, this.main);
         this.setTheme(this.theme());
@@ -135,12 +135,13 @@ export class Page {
         [...this.buses, this.bothBus].forEach((bus) => bus.set('told', told));
     }
 
-    /** One drawing, large enough for a room; or the whole page again. */
+    /** The picture and a sentence, large enough for a room; or the whole page again. */
     present() {
         const presenting = document.documentElement.classList.toggle('presenting');
         document.querySelector('.present')?.setAttribute('aria-pressed', String(presenting));
         [...this.buses, this.bothBus].forEach((bus) => bus.set('presenting', presenting));
-        if (this.buses.some((bus) => bus.get('step') >= 0)) document.getElementById('steps')?.scrollIntoView({ block: 'start', behavior: 'instant' });
+        if (presenting) window.scrollTo({ top: 0, behavior: 'instant' });
+        else if (this.buses.some((bus) => bus.get('step') >= 0)) document.getElementById('steps')?.scrollIntoView({ block: 'start', behavior: 'instant' });
     }
 
     /** The choice between two runs. */

@@ -1,5 +1,5 @@
 // @ts-check
-// The run told in steps: each has a sentence, and shows its part of the diagram below.
+// The run told in steps: each has a sentence, and shows its part of the diagram and of the picture.
 
 import { element, table } from './bus.js';
 import { nodeName, timeWords } from './model.js';
@@ -26,7 +26,8 @@ export const STEPS = {
             bus.set('step', step);
             bus.set('window', { from, to: Math.min(to, run.end) });
             bus.set('selection', chosen);
-            place.closest('section')?.scrollIntoView({ block: 'start' });
+            if (bus.get('presenting')) window.scrollTo({ top: 0 });
+            else place.closest('section')?.scrollIntoView({ block: 'start' });
         };
         const line = new Storyline(run, go);
         const back = element('button', { class: 'tool', 'data-step': 'back', onclick: () => go(bus.get('step') - 1) }, '← back');

@@ -28,6 +28,7 @@ export function wrongOf(run) {
         const are = operations.filter((operation) => run.text(run.operations.kind[operation]) !== 'read');
         if (word) are.forEach((operation) => wrong?.set(operation, word));
     }
+    for (const operation of run.operations.lost) wrong.set(operation, 'lost');
     for (const operation of run.operations.stale) wrong.set(operation, 'stale');
     KNOWN.set(run, wrong);
     return wrong;

@@ -31,7 +31,7 @@ export function beforeOutcome(run) {
     const { wrong } = wrongAnswers(run);
     let limit = Math.min(first, run.warmUp + (Math.min(run.duration, run.end) - run.warmUp) / 3);
     for (let i = 0; i < count && invoked[i] < limit; i++) {
-        if (invoked[i] >= run.warmUp && (outcome[i] > 1 || wrong.has(i))) limit = Math.min(limit, invoked[i] + (completed[i] - invoked[i]) / 4);
+        if (invoked[i] >= run.warmUp && (outcome[i] > 1 || wrong.get(i) === completed[i])) limit = Math.min(limit, invoked[i] + (completed[i] - invoked[i]) / 4);
     }
     const troubled = run.levels.at.findIndex((at) => at > run.warmUp && at <= limit && troubleAt(run, at) > 0);
     return troubled < 0 ? limit : run.levels.at[troubled] - 1;

@@ -23,7 +23,7 @@ export function journeysOf(run) {
     let known = JOURNEYS.get(run);
     if (known) return known;
     const [{ wrong }, latency] = [wrongAnswers(run), usualLatency(run)];
-    JOURNEYS.set(run, (known = run.sampled.map((request) => journeyOf(run, request, wrong.has(request.operation), latency))));
+    JOURNEYS.set(run, (known = run.sampled.map((request) => journeyOf(run, request, wrong.get(request.operation) === run.operations.completed[request.operation], latency))));
     return known;
 }
 

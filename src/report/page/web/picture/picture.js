@@ -25,8 +25,8 @@ import { Traffic } from './traffic.js';
 /** The room between two layers: the least, left to right and top to bottom, and the most that is added to fill the space. */
 const LAYER_GAP = { right: 104, down: 76, extra: 130 };
 
-/** A small system is enlarged by no more than this; an editor scrolls before it shrinks below the other. */
-const SCALES = { largest: 1.9, smallestEdited: 0.72 };
+/** A small system is enlarged by no more than this. */
+const LARGEST_SCALE = 1.9;
 
 /** With more replicas than this, the Tab key stops only at the service. */
 const MOST_TAB_STOPS = 9;
@@ -85,17 +85,17 @@ export class Picture {
     }
 
     showAtFullSize() {
-        const plan = this.plan(false, LAYER_GAP.down);
+        const plan = this.plan(false, LAYER_GAP.right);
         this.draw(plan);
         put(this.svg, 'viewBox', `0 0 ${plan.width} ${plan.height}`);
-        put(this.element, 'style', `width: ${plan.width}px; min-width: ${Math.round(plan.width * SCALES.smallestEdited)}px`);
+        put(this.element, 'style', `--full-width: ${Math.round(plan.width)}px; --aspect: ${(plan.width / plan.height).toFixed(3)}`);
     }
 
     /** Chooses the direction in which the system is larger, and spreads the layers over the room that is left. */
     fit() {
         const { clientWidth: width, clientHeight: height } = this.svg;
         if (width === 0 || height === 0 || this.structure.parts.length === 0) return;
-        const scaleOf = (/** @type {import('./plan.js').Plan} */ plan) => Math.min(width / plan.width, height / plan.height, SCALES.largest);
+        const scaleOf = (/** @type {import('./plan.js').Plan} */ plan) => Math.min(width / plan.width, height / plan.height, LARGEST_SCALE);
         const [right, down] = [this.plan(false, LAYER_GAP.right), this.plan(true, LAYER_GAP.down)];
         const tight = scaleOf(down) > scaleOf(right) * 1.1 ? down : right;
         const scale = scaleOf(tight);
@@ -187,7 +187,7 @@ export class Picture {
         const streams = clock?.isPlaying && clock.isSkipping() && !prefersStillness();
         drawing?.update(time, streams ? clock.position * STREAM_SPEED : null);
         traffic?.update(time);
-        if (!run || this.editing) return;
+        if (!run) return;
         const faults = [...new Set(faultsAt(run, time).map((fault) => faultCaption(run, fault)))];
         const shown = faults.length > 3 ? [...faults.slice(0, 2), `${faults.length - 2} more`] : faults;
         if (this.faults.textContent !== shown.join('')) this.faults.replaceChildren(...shown.map((words) => element('span', {}, words)));

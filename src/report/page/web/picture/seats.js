@@ -26,7 +26,7 @@ const WORDS_TALL = 17;
  */
 export function seatingOf({ role, shards, name }, count, size) {
     const head = size < 20 ? 27 : 42;
-    const least = Math.min(name.length, 18) * 8.6 + 46;
+    const least = Math.min(name.length, 18) * 9 + 46;
     if (role !== 'handler' && role !== 'cache' && shards < 2 && count >= 3 && count <= 7) {
         const radius = Math.min(size, count > 5 ? 20 : 23);
         const ring = radius * (count > 5 ? 4.5 : count > 3 ? 3.6 : 2.9);
@@ -41,7 +41,7 @@ export function seatingOf({ role, shards, name }, count, size) {
     const rows = Math.ceil(count / columns);
     const radius = count === 1 ? size : Math.min(size, count <= 4 ? 19 : count <= 18 ? 14 : 7);
     const hasWords = radius >= 14;
-    const pile = { width: radius * (columns === 1 ? 3.6 : 2), height: radius * (count === 1 ? 2.5 : 2) };
+    const pile = { width: radius * (columns === 1 ? 3.6 : 2), height: radius * (count === 1 ? 2.3 : 2) };
     const cell = { width: pile.width + 2 * radius + (hasWords ? 12 : 4), height: 2 * radius + (hasWords ? WORDS_TALL + (count > 1 ? 8 : 0) : 5) };
     const spots = Array.from({ length: count }, (_, i) => ({
         x: ((i % columns) - (columns - 1) / 2) * cell.width + pile.width / 2,

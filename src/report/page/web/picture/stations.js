@@ -35,7 +35,7 @@ function shellOf({ part, width, height }, says) {
         svg('title', {}, `${part.name}: ${wordsOfPart(part)}`),
         svg('rect', { class: 'shell', width, height, rx: 12 }),
         svg('path', { class: 'sign', d: SIGNS[part.role], transform: 'translate(11 8)' }),
-        svg('text', { class: 'title', x: 33, y: 21 }, clipped(part.name, Math.floor((width - 40) / 8.4))),
+        svg('text', { class: 'title', x: 33, y: 21 }, clipped(part.name, Math.floor((width - 42) / 9))),
         svg('text', { class: 'subtitle', x: 33, y: 35 }, clipped(says, Math.floor((width - 38) / 6.2))),
         ...signs,
     ];
@@ -50,7 +50,7 @@ export class ClientShape {
         const kinds = /** @type {const} */ (['answered', 'failed', 'wrong']);
         const top = (box.height - CLIENT_SIZE.height) / 2;
         this.rows = kinds.map((kind, row) => {
-            const count = svg('tspan', { class: 'count', 'data-count': kind }, '0');
+            const count = svg('tspan', { class: 'tally-count', 'data-count': kind }, '0');
             const mark = svg('path', { d: GLYPHS[kind], transform: 'translate(0 -4.5) scale(0.9)' });
             return { kind, count, row: svg('g', { class: `tally is-${kind} none`, transform: moved({ x: 19, y: top + 57 + 19 * row }) }, mark, svg('text', { x: 14 }, count, ` ${kind}`)) };
         });
@@ -91,7 +91,7 @@ export class ClientShape {
             // A few failures must be visible beside many answers.
             const unit = (26 * Math.max(0.3, Math.sqrt((answered + failed) / this.most))) / Math.max(1, answered + failed);
             let top = 0;
-            [answered - wrong, failed, wrong].forEach((count, kind) => {
+            [answered - wrong, failed, Math.min(wrong, answered + failed)].forEach((count, kind) => {
                 if (count <= 0) return;
                 const tall = Math.max(1.5, count * unit);
                 top = Math.min(26, top + tall);
@@ -108,10 +108,12 @@ class ReplicaShape {
         this.radius = radius;
         this.heap = heap;
         this.zone = zone;
+        /** How far the text below it may reach to the right of its centre. */
+        this.reach = isRing ? Infinity : radius + 2;
         this.isTight = !isRing && pile.width + 2 * radius < 90;
         this.level = svg('path', { class: 'level' });
         this.pile = svg('path', { class: 'pile', transform: `translate(${-radius - 1} 0)`, 'stroke-width': heap.size });
-        this.words = svg('text', { class: 'words', x: isRing || !hasWords ? 0 : -pile.width / 2, y: radius + 14, display: hasWords ? null : 'none' });
+        this.words = svg('text', { class: 'words', y: radius + 14, display: hasWords ? null : 'none' });
         this.sign = svg('path', { class: 'life', transform: `scale(${radius / 11})` });
         this.body = svg(
             'g',
@@ -147,8 +149,10 @@ class ReplicaShape {
         put(this.body, 'style', behind > 0 ? `translate: ${(-radius * Math.min(1.15, 0.4 + 0.3 * Math.log10(behind))).toFixed(0)}px` : '');
         const counted = (/** @type {number} */ count, /** @type {string} */ what) => (this.isTight && count > 99 ? thousands(count) : `${thousands(count)} ${what}`);
         const usual = /^(leader|primary|candidate|fenced|witness)$/.test(role) ? role : '';
-        const state = { up: '', absent: '', down: 'down', paused: 'paused', unready: 'not ready' }[life];
-        putText(this.words, waiting > 2 ? counted(waiting, 'waiting') : state || (behind > 0 ? counted(behind, 'behind') : [usual, this.zone].filter(Boolean).join(' · ')));
+        const state = { up: isSaturated ? 'full' : '', absent: '', down: 'down', paused: 'paused', unready: 'not ready' }[life];
+        const words = waiting > 2 ? counted(waiting, 'waiting') : state || (behind > 0 ? counted(behind, 'behind') : [usual, this.zone].filter(Boolean).join(' · '));
+        putText(this.words, words);
+        put(this.words, 'x', Math.min(0, this.reach - textWidth(words, 12) / 2).toFixed(0));
     }
 }
 
@@ -172,7 +176,7 @@ export class ServiceShape {
         /** The nodes that are cut off without being on a side. @type {Set<number>} */
         this.fenced = new Set();
         this.lag = svg('text', { class: 'lag', x: box.width / 2, y: -6 });
-        const says = seating.head > 30 ? `${spoken(part.kind)}${part.shards > 1 ? `, ${part.shards} shards` : ''}` : '';
+        const says = seating.head < 30 ? '' : part.shards > 1 ? `${part.shards} shards` : spoken(part.kind);
         this.handle = svg('g', {}, ...shellOf(box, says));
         const inside = svg('g', { transform: moved(this.middle) }, ...this.shardBands(), ...this.links.map(({ element }) => element), this.walls, ...this.replicas.map(({ element }) => element));
         this.element = svg('g', { class: `station ${part.role}`, transform: moved(box) }, this.handle, inside, this.lag);
@@ -234,7 +238,9 @@ export class ServiceShape {
     update(time, struck) {
         const { run, nodes } = this;
         const conditions = nodes.map((node) => (run && node >= 0 ? conditionOf(run, node, time) : IDLE));
-        this.replicas.forEach((replica, place) => replica.update(conditions[place], struck.has(nodes[place]), this.fenced.has(nodes[place])));
+        // A replica without peers leads nobody.
+        const hasPeers = nodes.length > Math.max(1, this.box.part.shards);
+        this.replicas.forEach((replica, place) => replica.update(hasPeers ? conditions[place] : { ...conditions[place], role: '', leads: false }, struck.has(nodes[place]), this.fenced.has(nodes[place])));
         for (const { a, b, element } of this.links) put(element, 'data-state', conditions[a].life === 'down' || conditions[b].life === 'down' ? 'dead' : '');
         const present = conditions.filter(({ life }) => life !== 'absent');
         const isAll = (/** @type {(condition: import('./conditions.js').Condition) => boolean} */ is) => present.length > 0 && present.every(is);

@@ -6,28 +6,32 @@ import { wrongOf } from '../wrong.js';
 
 /** @typedef {{ answered: number, failed: number, wrong: number }} Counts The wrong ones are among the answered. */
 
-/** A check names at most this many operations. */
-const MOST_NAMED = 100;
-
 /** @type {WeakMap<import('../model.js').Run, Map<number, ClientTally>>} */
 const TALLIES = new WeakMap();
 
 /**
- * Returns the operations with a wrong answer, and whether that is all of them. An anomaly without a stale, lost or doubled
- * operation, such as write skew, counts once: as the last of its operations.
+ * Returns the operations with a wrong answer, each with the instant from which it is wrong, and whether that is all of them. A
+ * write is lost no sooner than the fault begins. An anomaly without a stale, lost or doubled operation, such as write skew,
+ * counts once: as the last of its operations.
  * @param {import('../model.js').Run} run
  */
 export function wrongAnswers(run) {
-    const { completed, outcome } = run.operations;
-    const wrong = new Set([...wrongOf(run).keys()].filter((operation) => outcome[operation] <= 1));
-    const violated = run.checks.filter(({ verdict }) => verdict.name === 'refuted' && verdict.class === 'safety');
-    const unnamed = wrong.size === 0 ? violated : [];
+    const { completed, outcome, lostTotal } = run.operations;
+    const lostAt = (/** @type {number} */ acknowledged) => {
+        const starts = run.faults.filter(({ started, from, to }) => started && Math.max(from, to) >= acknowledged).map(({ from }) => from + 1);
+        return starts.length > 0 ? Math.max(acknowledged, Math.min(...starts)) : acknowledged;
+    };
+    const named = [...wrongOf(run)].filter(([operation]) => outcome[operation] <= 1);
+    const wrong = new Map(named.map(([operation, word]) => [operation, word === 'lost' ? lostAt(completed[operation]) : completed[operation]]));
+    const unnamed = wrong.size === 0 ? run.checks.filter(({ verdict }) => verdict.name === 'refuted' && verdict.class === 'safety') : [];
     for (const { operations } of unnamed) {
-        const answered = operations.filter((operation) => outcome[operation] <= 1);
-        if (answered.length > 0) wrong.add(answered.reduce((a, b) => (completed[b] > completed[a] ? b : a)));
+        const [last] = operations.filter((operation) => outcome[operation] <= 1).sort((a, b) => completed[b] - completed[a]);
+        if (last !== undefined) wrong.set(last, completed[last]);
     }
-    const isCapped = violated.some(({ operations }) => operations.length >= MOST_NAMED) && run.operations.stale.length === 0;
-    return { wrong, isComplete: unnamed.length === 0 && !isCapped };
+    // A check names only the first few of its operations.
+    const count = (/** @type {string} */ word) => named.filter(([, own]) => own === word).length;
+    const doubled = Math.max(0, ...run.checks.filter(({ name }) => name.startsWith('doubled')).map(({ observed }) => parseInt(observed) || 0));
+    return { wrong, isComplete: unnamed.length === 0 && count('lost') >= lostTotal && count('doubled') >= doubled };
 }
 
 /** The warm-up and the final reads are left out, as in the figures of the run. */
@@ -43,7 +47,7 @@ class ClientTally {
         const ends = (/** @type {(operation: number) => boolean} */ counts) => Float64Array.from(own.filter(counts), (i) => completed[i]).sort();
         this.answered = ends((i) => outcome[i] <= 1);
         this.failed = ends((i) => outcome[i] > 1);
-        this.wrong = ends((i) => wrong.has(i));
+        this.wrong = Float64Array.from(own.flatMap((i) => wrong.get(i) ?? [])).sort();
         /** The page of a very long run has only every n-th operation; this is n. */
         this.weight = Math.max(1, Math.round(total / Math.max(count, 1)));
         this.isWrongComplete = isComplete && this.weight === 1;

@@ -17,7 +17,7 @@ const LINGERS = 900;
 
 /** Other messages are drawn if they take this long on the screen, in milliseconds; and at most this many of them. */
 const NOTICEABLE = 200;
-const MOST_OTHERS = 40;
+const MOST_OTHERS = 24;
 
 /** Returns the message or the stay in which a request is at an instant. @param {Journey} journey @param {number} time */
 export function whereabouts({ hops, stays }, time) {

@@ -95,9 +95,16 @@ export const SYSTEM = {
                 if (told && wasWaiting) clock.start();
             }),
             bus.on('step', (step) => {
-                if (!run.moments[step]) return;
-                clock.pause();
-                clock.seek(run.moments[step].at);
+                const { from, at, chosen } = run.moments[step] ?? {};
+                if (at === undefined) return;
+                // The last step is about the whole run.
+                const plays = bus.get('presenting') && step < run.moments.length - 1;
+                if (plays && chosen?.kind === 'operation') clock.follow(run, chosen.index);
+                else if (plays) clock.playPart(from, at);
+                else {
+                    clock.pause();
+                    clock.seek(at);
+                }
             }),
             bus.on('printing', (printing) => {
                 if (!printing) return;
