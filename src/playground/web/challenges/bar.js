@@ -103,6 +103,7 @@ export class ChallengeBar {
         this.element.hidden = !challenge || !hand.system;
         this.element.parentElement?.classList.toggle('in-challenge', !this.element.hidden);
         if (!challenge || !hand.system) return;
+        this.element.parentElement?.style.setProperty('--parts', String(hand.system.parts.length));
         const { title, story } = taskOf(challenge);
         const obstacle = this.obstacle(challenge, hand.system);
         const price = priceOf(hand.system);

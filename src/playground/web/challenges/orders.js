@@ -32,7 +32,7 @@ export const ORDERS = {
     name: 'challenges/orders',
     text,
     goals: [
-        { id: 'confirmed', says: '99% confirmed during the outage', check: 'availability', phase: 'during' },
+        { id: 'confirmed', says: '99% confirmed in the outage', check: 'availability', phase: 'during' },
         { id: 'kept', says: 'No confirmed order is lost', check: 'lost_writes', phase: 'always' },
     ],
     budget: 110,
@@ -50,5 +50,5 @@ export const ORDERS = {
         if (parts.some(({ role }) => role === 'cache')) return `A cache helps with reads, and an order is a write. ${need}`;
         return `No number of shop machines helps while each order needs the database. ${need}`;
     },
-    moral: 'A queue lets you confirm now and store later. In return, an order is not in the database yet when the shopper is told that it was accepted.',
+    moral: 'A queue lets you confirm now and store later. In return, a confirmed order may not be in the database yet.',
 };

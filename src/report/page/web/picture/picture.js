@@ -19,6 +19,7 @@ import { Traffic } from './traffic.js';
  * @typedef {object} Editing
  * @property {import('./parts.js').Structure} structure
  * @property {import('./arrows.js').Worth} worth
+ * @property {boolean} fills whether it fits the size of its parent, as other pictures do; otherwise it has a size of its own
  * @property {(shape: SVGElement, at: string) => void} adopt receives each part and call, to make it a control
  */
 
@@ -49,10 +50,11 @@ export class Picture {
         this.drawing = null;
         /** @type {Traffic | null} */
         this.traffic = null;
+        const hasOwnSize = editing && !editing.fills;
         this.svg = svg('svg', { class: editing ? 'sketch' : null, role: 'group', 'aria-label': 'The system' });
         this.faults = element('div', { class: 'active-faults' });
         this.caption = element('p', { class: 'following', role: 'status' });
-        this.element = element('div', { class: `picture${editing ? ' edited' : ''}` }, this.svg, ...(editing ? [] : [this.faults, this.caption]));
+        this.element = element('div', { class: `picture${hasOwnSize ? ' edited' : ''}` }, this.svg, ...(editing ? [] : [this.faults, this.caption]));
         this.isVisible = false;
         this.ended = new AbortController();
         clock?.addEventListener('time', () => this.update(), { signal: this.ended.signal });
@@ -63,11 +65,11 @@ export class Picture {
                 clock?.setViewer(this, this.isVisible);
                 this.update();
             }),
-            ...(editing ? [] : [new ResizeObserver(() => this.fit())]),
+            ...(hasOwnSize ? [] : [new ResizeObserver(() => this.fit())]),
         ];
         this.observers.forEach((observer) => observer.observe(this.element));
-        if (editing) this.showAtFullSize();
-        else this.listen();
+        if (hasOwnSize) this.showAtFullSize();
+        if (!editing) this.listen();
     }
 
     /** Returns the nodes of a part and their places. @param {import('./parts.js').Part} part @param {number} size */
@@ -88,7 +90,7 @@ export class Picture {
         const plan = this.plan(false, LAYER_GAP.right);
         this.draw(plan);
         put(this.svg, 'viewBox', `0 0 ${plan.width} ${plan.height}`);
-        put(this.element, 'style', `--full-width: ${Math.round(plan.width)}px; --aspect: ${(plan.width / plan.height).toFixed(3)}`);
+        put(this.element, 'style', `--full-width: ${Math.round(plan.width)}px`);
     }
 
     /** Chooses the direction in which the system is larger, and spreads the layers over the room that is left. */
