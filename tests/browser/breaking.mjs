@@ -140,6 +140,9 @@ export const breaking = {
         assert.deepEqual(await choose('[data-node="0"]', ['ArrowDown']), { kind: 'pause', from: FROM, isFelt: true });
         assert.deepEqual(await choose('[data-part="it"]', []), { kind: 'crash', from: FROM, isFelt: true });
         assert.deepEqual(await page.evaluate(() => window.partita.runs[0].lanes.map(({ down }) => down.length)), [1, 1, 0, 0]);
+        await page.locator('#system [data-node="2"]').press('Enter');
+        await page.locator('.menu [data-deed="Details"]').click();
+        assert.deepEqual(await page.evaluate(() => window.playground.bus.get('selection')), { kind: 'node', index: 2 });
     },
 
     async 'in a comparison a fault starts at the time of the shared clock'({ page }) {

@@ -53,8 +53,10 @@ export const truth = {
         const shrunk = await after(page, () => page.locator('[data-seeds="Shrink"]').click());
         assert.notEqual(shrunk.seed, before.seed);
         assert.deepEqual([shrunk.verdict, shrunk.seed], ['refuted', String(JSON.parse(shrunk.text).seed)]);
+        await page.locator('.seeds .found pre').waitFor();
         const undone = await after(page, () => page.locator('[data-dock="Undo"]').click());
         assert.deepEqual([undone.text, undone.seed], [before.text, before.seed]);
+        assert.equal(await page.locator('.seeds .found').innerText(), '', 'the result was about another scenario');
     },
 
     async 'a step about waiting requests agrees with its table'({ page }) {

@@ -25,11 +25,19 @@ export function seeds(desk) {
     const place = element(
         'div',
         { class: 'seeds' },
-        element('p', { class: 'line' }, 'Seed ', seed, ' ', button('Next seed', 'The same scenario with other chances', next), ' ', button(`Run ${MANY}`, 'The share of seeds that hold', () => sweep(false)), ' ', button('Find a failing seed', `Tries up to ${MOST} seeds`, () => sweep(true)), ' ', button('Shrink', 'The smallest scenario that fails as this run does', () => shrink())),
+        element('p', { class: 'line' }, 'Seed ', seed, ' ', button('Next seed', 'The same scenario with other random draws', next), ' ', button(`Run ${MANY}`, 'The share of seeds that hold', () => sweep(false)), ' ', button('Find a failing seed', `Tries up to ${MOST} seeds`, () => sweep(true)), ' ', button('Shrink', 'The smallest scenario that fails as this run does', () => shrink())),
         says,
         squares,
     );
-    const show = () => (seed.value = desk.held.seed);
+    /** The text that the results are about. */
+    let about = desk.held.text;
+    function show() {
+        seed.value = desk.held.seed;
+        if (desk.held.text === about) return;
+        about = desk.held.text;
+        says.replaceChildren();
+        squares.replaceChildren();
+    }
     desk.on(['text'], show);
     show();
 
