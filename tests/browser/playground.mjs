@@ -39,6 +39,14 @@ async function after(page, act) {
 
 const open = (page, name) => after(page, () => page.evaluate((name) => void window.playground.open({ name, seed: null, text: null }), name));
 
+/** Reveals the whole run, and stops its picture at an instant. */
+const stopAt = (page, time) =>
+    page.evaluate((time) => {
+        window.partita.tell(true);
+        window.partita.clock.pause();
+        window.partita.clock.seek(time);
+    }, time);
+
 const offer = (page, name) => page.locator(`.offer[data-name="${name}"]`).last();
 
 /** Runs in a worker: its module ends at the first request as one that panics does. No bundled kind has a known panic. */
@@ -92,9 +100,7 @@ const tests = {
         const column = (place) => page.locator(`.held tbody td:nth-child(${place})`).allTextContents();
         assert.deepEqual([await column(1), await column(2)], [['0', '', '1', '', '2', ''], ['db-0', 'db-1', 'db-2', 'db-3', 'db-4', 'db-5']]);
         assert.ok((await page.locator('.held th').allTextContents()).includes('log end'));
-        await page.locator('#topology').scrollIntoViewIfNeeded();
-        await page.locator('.shard-band').nth(2).waitFor({ state: 'attached' });
-        assert.equal(await page.locator('.shard-band').count(), 3);
+        assert.equal(await page.locator('#system .shard').count(), 3);
     },
 
     async 'a control changes the verdict, and its link shows the same elsewhere'({ browser, file, page }) {
@@ -144,9 +150,8 @@ const tests = {
         const before = await open(page, 'first/majority-register');
         const sentBy = (instant) => page.evaluate((instant) => window.partita.runs[0].messages.sent.filter((sent) => sent < instant).join(), instant);
         const past = await sentBy(12e9);
-        await page.evaluate(() => window.partita.buses[0].set('playhead', 12e9));
-        await page.locator('#topology').scrollIntoViewIfNeeded();
-        await page.locator('#topology [data-node="1"] .name').click();
+        await stopAt(page, 12e9);
+        await page.locator('#system [data-node="1"]').click();
         const broken = await after(page, () => page.locator('.menu [data-deed="Crash"]').click());
         assert.equal(broken.verdict, 'refuted', 'three of five replicas are down');
         assert.equal(await sentBy(12e9), past, 'the past stays what it was');
@@ -157,10 +162,12 @@ const tests = {
     async 'more load overloads a service, and a feature that is turned off saves it'({ page }) {
         const before = await open(page, 'patterns/rush');
         await showPanel(page, 'Break');
+        await stopAt(page, 5e9);
         await page.getByLabel('What to break').selectOption('shop-0');
         await page.getByLabel('For how long').selectOption('30s');
         const saved = await after(page, () => page.locator('[data-touch="Turn off advice"]').click());
         assert.deepEqual([before.verdict, saved.verdict], ['refuted', 'holds']);
+        await stopAt(page, 5e9);
         await page.getByLabel('What to break').selectOption('shoppers');
         const loaded = await after(page, () => page.locator('[data-touch="Triple the load"]').click());
         assert.equal(loaded.verdict, 'refuted');
@@ -171,7 +178,7 @@ const tests = {
         await showPanel(page, 'Change');
         await page.locator('.reveal').click();
         await page.evaluate(() => window.scrollTo({ top: 30, behavior: 'instant' }));
-        await after(page, () => page.getByRole('button', { name: 'a majority' }).click());
+        await after(page, () => page.getByRole('button', { name: 'a majority', exact: true }).click());
         assert.equal(await page.evaluate(() => window.scrollY), 30);
         // Without a majority almost nothing is served.
         assert.match(await page.locator('.status-line').innerText(), /(100|99(\.\d)?)% → \d(\.\d)?% served during faults/);
@@ -203,7 +210,7 @@ const tests = {
     async 'the work before is a step back away, and a draft outlives a reload'({ browser, file }) {
         const { page, complaints } = await browser.open(file, { hash: DESK, reveal: false });
         await settled(page);
-        const changed = await after(page, () => page.getByRole('button', { name: 'a majority' }).click());
+        const changed = await after(page, () => page.getByRole('button', { name: 'a majority', exact: true }).click());
         await open(page, 'first/one-node');
         const again = await after(page, () => page.goBack());
         assert.deepEqual([again.name, again.text, again.digest], [changed.name, changed.text, changed.digest]);
@@ -246,7 +253,7 @@ const tests = {
             const { page } = await browser.open(file, { hash: DESK, width, height, reveal: false });
             await settled(page);
             if (isPresented) await page.keyboard.press('p');
-            await after(page, () => page.getByRole('button', { name: 'a majority' }).click());
+            await after(page, () => page.getByRole('button', { name: 'a majority', exact: true }).click());
             const cut = await page.locator('.bar button, .dock button').evaluateAll((all) => all.filter((button) => button.checkVisibility() && !button.matches('.skip') && button.getBoundingClientRect().right > innerWidth).map((button) => button.textContent));
             assert.deepEqual(cut, []);
             const taken = await page.locator('.dock').evaluate((dock) => dock.offsetHeight / innerHeight);
@@ -265,9 +272,14 @@ const tests = {
         await page.keyboard.press('Tab');
         await page.keyboard.press('Enter');
         assert.equal(await focused(), 'Change');
-        await page.keyboard.press('Escape');
+        const hidden = await page.evaluate(() => [...document.querySelectorAll('main :is(button, summary, input, select)')].filter((stop) => {
+            stop.focus();
+            return document.activeElement === stop && stop.getBoundingClientRect().top >= document.querySelector('.dock').getBoundingClientRect().top;
+        }).map((stop) => stop.textContent));
+        assert.deepEqual(hidden, [], 'no tab stop lies behind the dock');
+        await page.locator('[data-panel="Change"]').press('Escape');
         assert.equal(await page.locator('.drawer').isVisible(), false);
-        await page.locator('#topology [data-node="1"]').press('Enter');
+        await page.locator('#system [data-node="1"]').press('Enter');
         assert.equal(await focused(), 'Crash');
         const place = await page.evaluate(() => window.scrollY);
         await page.keyboard.press('Escape');
@@ -320,15 +332,9 @@ async function picture(browser, file) {
     const { page } = await browser.open(file, { hash: DESK, reveal: false, width: 1240, height: 920 });
     await open(page, 'cap/partition-raft');
     await showPanel(page, 'Break');
-    await page.evaluate(() => window.partita.buses[0].set('playhead', 5e9));
+    await stopAt(page, 5e9);
     await after(page, () => page.locator('[data-touch="Crash"]').click());
-    await page.evaluate(() => {
-        const [bus] = window.partita.buses;
-        bus.set('playing', false);
-        bus.set('window', { from: 4.97e9, to: 5.1e9 });
-        bus.set('playhead', 5.06e9);
-        window.scrollBy({ top: 350, behavior: 'instant' });
-    });
+    await stopAt(page, 6e9);
     await drawn(page);
     await page.screenshot({ path: join(ROOT, 'docs/images/playground.png') });
 }
@@ -337,9 +343,10 @@ async function picture(browser, file) {
 async function times(browser, file) {
     const pictured = (page) => page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => setTimeout(() => resolve(performance.now())))));
     for (const rest of [0, 300, 0, 300, 0, 300, 0, 300, 0, 300]) {
-        const { page } = await browser.open(file, { hash: DESK, reveal: false });
+        const { page } = await browser.open(file, { reveal: false });
+        await page.locator('.lesson-picture [data-node]').first().waitFor();
         const first = await pictured(page);
-        await page.locator('.pick').click();
+        await page.locator('.lesson-title').click();
         const raft = offer(page, 'cap/partition-raft');
         await raft.scrollIntoViewIfNeeded();
         // The time to read the list.
@@ -363,7 +370,8 @@ if (task) {
     process.exit();
 }
 const failed = await withFolder(async (folder) => {
-    const { page, complaints } = await browser.open(file, { hash: DESK });
+    // A picture that plays would take the processor from the runs.
+    const { page, complaints } = await browser.open(file, { hash: DESK, motion: 'reduce' });
     const failed = await runTests('the playground', tests, { browser, file, folder, page }, complaints, only);
     const building = await buildPage(browser, file);
     const unbuilt = await runTests('building by hand', build, { browser, file, page: building.page }, building.complaints, only);

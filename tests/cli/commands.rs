@@ -169,7 +169,12 @@ fn the_course_has_numbered_lessons() {
     let folder = Folder::new("learn");
     folder.check("learn", 0, "\n  3  Two reads during a write ", "begin: partita learn 1");
     folder.check("learn 3", 0, "\n  partita run first/read-write-back\n", "next: partita learn 4");
-    folder.check("learn 1", 0, "If 2 of the 5 replicas crash, how many requests are served?", "next: partita learn 2");
+    folder.check(
+        "learn 1",
+        0,
+        "If 2 of the 5 replicas crash, how many requests are served?",
+        "next: partita learn 2",
+    );
     folder.check("learn 5", 0, "median latency in Singapore", "next: partita learn 13");
     folder.check("learn --words", 0, "\nmajority: more than half of the replicas", "");
     for wrong in ["0", "99"] {

@@ -131,6 +131,7 @@ export class Desk extends EventTarget {
         if (!isLinked) {
             await this.keepAddress();
             history.pushState(null, '', location.pathname + location.search);
+            window.scrollTo({ top: 0, behavior: 'instant' });
         }
         this.reset();
     }
@@ -280,7 +281,7 @@ export class Desk extends EventTarget {
         const kept = shown ? { told: shown.get('told'), window: shown.get('window'), selection: shown.get('selection'), playhead: shown.get('playhead') } : null;
         // While the head of the page is in view the page stays where it is; further down, the section that is being read stays.
         const isAtHead = (this.place.querySelector('.hero, #both')?.getBoundingClientRect().bottom ?? 1) > 0;
-        const [anchor, scrolled] = [old && !isAtHead ? section() : null, old ? window.scrollY : 0];
+        const [anchor, scrolled] = [old && !isAtHead ? section() : null, window.scrollY];
         const instant = clockOf(this)?.time;
         this.summaries = [...this.summaries.slice(-1), summaryOf(runs[runs.length - 1])];
         old?.end();
@@ -306,7 +307,7 @@ export class Desk extends EventTarget {
         }
         const now = anchor && document.getElementById(anchor.id);
         if (now) window.scrollBy({ top: now.getBoundingClientRect().top - anchor.top, behavior: 'instant' });
-        else window.scrollTo({ top: scrolled, behavior: 'instant' });
+        else if (old) window.scrollTo({ top: scrolled, behavior: 'instant' });
         document.title = `${runs[runs.length - 1].title} · Partita`;
         Object.assign(window, { partita: page });
         this.tell('page');

@@ -82,9 +82,6 @@ export class Dock {
 
     draw() {
         const { desk } = this;
-        // A panel that has nothing to show for this scenario.
-        this.panels.forEach(({ panel }, index) => (this.tabs[index].hidden = panel.classList.contains('idle')));
-        if (this.tabs[this.opened]?.hidden) this.show('Change');
         this.undo.toggleAttribute('disabled', desk.past.length === 0);
         this.redo.toggleAttribute('disabled', desk.future.length === 0);
         this.compare.hidden = !desk.isChanged && !desk.before;

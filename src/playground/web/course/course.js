@@ -62,9 +62,9 @@ export class Course {
             element('div', { class: 'lesson-text', 'aria-live': 'polite' }, this.notice, this.figures, this.sentence),
             element('footer', {}, this.back, this.input, this.next),
             this.stage.element,
-            menu(this.bench),
         );
         setTheme(window.matchMedia('(prefers-color-scheme: dark)').matches);
+        this.menu = menu(this.bench);
         this.controls = controls(this.bench, () => this.position?.lesson.play.controls ?? []);
         this.bench.on(['page'], () => this.showPlayed());
         this.bench.on(['busy'], () => this.element.classList.toggle('is-running', this.bench.busy));
@@ -121,6 +121,8 @@ export class Course {
         this.position = null;
         this.bench.unload();
         this.stage.clear();
+        this.input.replaceChildren();
+        this.results = [];
         this.element.hidden = true;
     }
 
@@ -166,7 +168,7 @@ export class Course {
             if (turn !== this.turn) return;
             this.sentence.textContent = lesson.play.says;
             this.stage.clear();
-            if (await this.bench.load(lesson.play.scenario, text)) this.input.replaceChildren(this.controls);
+            if (await this.bench.load(lesson.play.scenario, text)) this.input.replaceChildren(this.controls, this.menu);
             else if (this.bench.failure) throw new Error(this.bench.failure);
             return;
         }
