@@ -21,7 +21,7 @@ import { recordWin } from './wins.js';
 const barButton = (key, label, onclick) => element('button', { class: 'tool', 'data-challenge-tool': key, onclick }, label);
 
 /** @param {string} id @param {boolean | undefined} isMet undefined while unknown @param {string} says @param {string} value */
-function goalChip(id, isMet, says, value) {
+function goalRow(id, isMet, says, value) {
     const [state, mark] = isMet === undefined ? ['open', '·'] : isMet ? ['met', '✓'] : ['unmet', '✕'];
     return element('li', { class: state, 'data-goal': id }, element('span', { class: 'mark', role: 'img', 'aria-label': state }, mark), says, value && element('b', {}, value));
 }
@@ -40,8 +40,6 @@ export class ChallengeBar {
         this.isJudging = false;
         this.wantsHint = false;
         this.failure = '';
-        /** The challenge of the last page. @type {Challenge | undefined} */
-        this.shown = undefined;
         this.task = element('div', { class: 'task' });
         this.goals = element('ul', { class: 'goals', 'aria-label': 'Goals' });
         this.seeds = element('div', { class: 'trials', role: 'progressbar', 'aria-label': 'Runs judged', 'aria-valuemax': SEEDS });
@@ -52,10 +50,9 @@ export class ChallengeBar {
         hand.addEventListener('system', () => this.draw());
         desk.on(['busy', 'text', 'problems'], () => this.draw());
         desk.on(['page'], () => {
-            const isNew = this.challenge && (this.challenge !== this.shown || desk.past.length + desk.future.length === 0) && !desk.isChanged;
-            this.shown = this.challenge;
             this.draw();
-            if (isNew) desk.tell('build');
+            // A challenge that was just opened has nothing to undo or redo.
+            if (this.challenge && !desk.isChanged && desk.past.length + desk.future.length === 0) desk.tell('build');
         });
     }
 
@@ -108,7 +105,7 @@ export class ChallengeBar {
         const obstacle = this.obstacle(challenge, hand.system);
         const price = priceOf(hand.system);
         this.task.replaceChildren(element('h2', {}, title), element('p', {}, story));
-        this.goals.replaceChildren(...challenge.goals.map((goal) => this.goal(goal, obstacle !== '')), goalChip('budget', price <= challenge.budget, `At most $${challenge.budget} a month`, `$${price}`));
+        this.goals.replaceChildren(...challenge.goals.map((goal) => this.goal(goal, obstacle !== '')), goalRow('budget', price <= challenge.budget, `At most $${challenge.budget} a month`, `$${price}`));
         this.goals.lastElementChild?.setAttribute('title', PRICE_LIST);
         this.seeds.setAttribute('aria-valuenow', String(this.trials.length));
         this.seeds.replaceChildren(...Array.from({ length: SEEDS }, (_, place) => element('span', { class: this.trials[place] ? (this.trials[place].isPassed ? 'met' : 'unmet') : 'open' })));
@@ -130,9 +127,9 @@ export class ChallengeBar {
     goal(goal, isVoid) {
         const { trials, checks } = this;
         const met = trials.filter(({ unmet }) => !unmet.includes(goal.id)).length;
-        if (trials.length > 0) return goalChip(goal.id, met === trials.length, goal.says, `${met}/${trials.length}`);
+        if (trials.length > 0) return goalRow(goal.id, met === trials.length, goal.says, `${met}/${trials.length}`);
         const check = checks && !isVoid ? checkOf(goal, checks) : undefined;
-        return goalChip(goal.id, check && check.verdict.name === 'holds', goal.says, check ? measuredValue(check) : '');
+        return goalRow(goal.id, check && check.verdict.name === 'holds', goal.says, check ? measuredValue(check) : '');
     }
 
     /** Returns the line below the goals. @param {Challenge} challenge @param {System} system @returns {(Node | string)[]} */
@@ -143,14 +140,14 @@ export class ChallengeBar {
         const price = priceOf(system);
         const failed = trials.filter(({ isPassed }) => !isPassed);
         const unmet = trials.length > 0 ? failed.flatMap((trial) => trial.unmet) : unmetGoals(challenge, checks ?? []);
-        const tooDear = price > challenge.budget ? `The design costs $${price - challenge.budget} too much. ${PRICE_LIST} Which machine can it do without?` : '';
-        const hint = unmet.length > 0 ? challenge.hint(system, unmet) : tooDear;
-        if (trials.length === 0) return this.wantsHint ? [hint || `This run meets the goals. Test whether all ${SEEDS} do.`] : [];
+        const overBudget = price > challenge.budget ? `The design costs $${price - challenge.budget} too much. ${PRICE_LIST} Which machine can it do without?` : '';
+        const hint = unmet.length > 0 ? challenge.hint(system, unmet) : overBudget;
+        if (trials.length === 0) return this.wantsHint && checks ? [hint || `This run meets the goals. Test whether all ${SEEDS} do.`] : [];
         if (failed.length > 0) {
             const watch = barButton('watch', `Watch seed ${failed[0].seed}`, () => void desk.reseed(failed[0].seed));
             return [element('strong', {}, `${failed.length} of ${SEEDS} runs ${failed.length === 1 ? 'fails' : 'fail'}.`), ` ${hint} `, watch];
         }
-        if (tooDear) return [element('strong', {}, `All ${SEEDS} runs pass.`), ` ${tooDear}`];
+        if (overBudget) return [element('strong', {}, `All ${SEEDS} runs pass.`), ` ${overBudget}`];
         const next = CHALLENGES[CHALLENGES.indexOf(challenge) + 1];
         const cheaper = price > challenge.cheapest ? ` It can be done for $${challenge.cheapest}.` : '';
         return [element('strong', {}, `You win, at $${price} a month.`), ` ${challenge.moral}${cheaper} `, next ? barButton('next', 'Next challenge', () => void startChallenge(desk, next)) : ''];
