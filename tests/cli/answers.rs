@@ -32,3 +32,20 @@ fn a_changed_run_has_no_written_answer() {
     folder.run("compare asked.json --set-b /duration=\"2s\" --report both.html", 0);
     assert_eq!(folder.read("both.html").matches(&format!("\"answer\":\"{ANSWER}\"")).count(), 1);
 }
+
+#[test]
+fn an_answer_names_the_measured_latency_and_a_cut_has_sides() {
+    let file = json!({
+        "version": 1, "title": "Slow", "duration": "2s", "question": "How long?", "answer": "It takes {latency}.",
+        "network": { "latency": "1ms" },
+        "services": { "api": { "handler": { "replicas": 1, "steps": [{ "wait": "300ms" }] } }, "idle": { "single": {} } },
+        "clients": { "c": { "calls": "api", "arrivals": { "constant": "50/s" }, "operations": { "read": 1 } } },
+        "faults": [{ "may_miss": true, "partition": { "links": { "of": ["idle-0"] }, "at": "1s", "for": "500ms" } }],
+        "hypothesis": { "always": [{ "latency": { "quantile": 0.5, "at_most": "1s" } }] },
+    });
+    let folder = Folder::new("measured-answers");
+    folder.write("slow.json", file.to_string());
+    let printed = folder.run("run slow.json", 0).stdout;
+    assert!(printed.contains("It takes 302ms."), "{printed}");
+    assert!(printed.contains("idle-0 | api-0, c"), "{printed}");
+}
