@@ -7,7 +7,7 @@ import { drawn, pageOf } from './browser.mjs';
 /** What the drawings of anomalies consist of: texts and bars as boxes, arrows as points along them. */
 const drawings = (page) =>
     page.evaluate(() =>
-        [...document.querySelectorAll('#anomaly .picture svg')].map((picture) => {
+        [...document.querySelectorAll('#anomaly .anomaly-drawing svg')].map((picture) => {
             const origin = picture.getBoundingClientRect();
             const box = (shape) => {
                 const { left, top, right, bottom } = shape.getBoundingClientRect();

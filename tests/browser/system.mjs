@@ -103,6 +103,15 @@ export const system = {
             assert.equal((await shownAt(page, 99)).users.wrong, await figure(page, 'stale reads of mysql'));
         }),
 
+    'the writes that a failover loses are wrong, and the new leader is not behind': (context) =>
+        withPage(context, ['cap/replication-async'], {}, async (page) => {
+            const { from, to } = await page.evaluate(() => window.partita.runs[0].faults[0]);
+            assert.equal((await shownAt(page, from / 1e9)).east.wrong, 0);
+            const late = await shownAt(page, to / 1e9 - 0.1);
+            assert.ok(those(late, 'leads').some((name) => name !== 'db-0') && those(late, 'leads').every((name) => !late[name].is.includes('behind')));
+            assert.equal((await shownAt(page, 99)).east.wrong, await figure(page, 'lost writes of db'));
+        }),
+
     'only the bottleneck of an application is saturated, and no answer of it is wrong': (context) =>
         withPage(context, ['systems/online-boutique'], {}, async (page) => {
             assert.deepEqual(those(await shownAt(page, 3), 'saturated'), []);
@@ -134,7 +143,7 @@ export const system = {
                 return { operation, middle: (hops[0].start + hops[0].end) / 2e9 };
             });
             await shownAt(page, middle);
-            await page.locator(`#system .token.request[data-operation="${operation}"]`).first().click();
+            await page.locator(`#system .token.is-request[data-operation="${operation}"]`).first().click();
             assert.equal((await clock(page)).operation, operation);
             assert.match(await page.locator('.following').innerText(), /(left|right) asks store-\d/);
             await page.locator('[data-tool="diagram"]').click();
@@ -160,8 +169,7 @@ export const system = {
             await page.keyboard.press('Tab');
             await page.keyboard.press('Enter');
             assert.deepEqual(await page.evaluate(() => window.broken), [['users'], ['api-0']]);
-            await page.keyboard.press('Tab');
-            await page.keyboard.press('Enter');
+            await page.locator('#system [data-node="0"]').press('Enter');
             assert.deepEqual(await page.evaluate(() => window.partita.buses[0].get('selection')), { kind: 'node', index: 0 });
         }),
 

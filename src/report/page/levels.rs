@@ -6,7 +6,8 @@ use serde_json::{Map, Value, json};
 
 use crate::check::LEADER;
 use crate::host::{
-    CONNECTIONS, FOR_CORE, GROUP_LAG, GuardAccount, Key, MESSAGES, NodeId, REQUESTS, RUN_QUEUE, Simulation, WAITING,
+    CONNECTIONS, DiscardedWrite, FOR_CORE, GROUP_LAG, GuardAccount, Key, MESSAGES, NodeId, REQUESTS, RUN_QUEUE,
+    Simulation, WAITING,
 };
 use crate::kernel::{Span, Time};
 use crate::scenario::{Run, Scenario};
@@ -40,6 +41,8 @@ pub(super) struct ReplicaLevels {
     marks: [(Time, Vec<u128>); 2],
     /// By caller and a replica of the callee: how long its breakers had been open at each sample.
     open: BTreeMap<(NodeId, NodeId), Vec<u64>>,
+    /// The writes that failovers have discarded by the end of the run.
+    pub(super) discarded: Vec<DiscardedWrite>,
 }
 
 /// The replicas of one service or shard, which hold copies of the same data.
@@ -75,6 +78,7 @@ impl ReplicaLevels {
             groups,
             marks: [mark(), mark()],
             open: BTreeMap::new(),
+            discarded: Vec::new(),
         }
     }
 

@@ -52,10 +52,10 @@ fn run(side: &Side<'_>) -> Value {
     let shown = shown(run, &evidence);
     let hosts: Vec<u64> = run.faults.iter().map(|fault| stable_hash_str(&fault.id)).collect();
     let events = events(&run.trace, &hosts, &calls_of(&run.recording, &evidence), &mut texts);
-    let stale = wrong::stale(run);
-    let operations = operations(run, &shown, &stale, &mut texts);
     let mut levels = ReplicaLevels::new(scenario, run);
     let moments = moments(scenario, run, &shown, &mut levels);
+    let (stale, lost) = (wrong::stale(run), wrong::lost(run, &levels.discarded));
+    let operations = operations(run, &shown, [&stale, &lost], &mut texts);
     let sampled = sampled(run, scenario.warm_up.as_nanos(), &shown, &moments);
     let requests = requests(name, run, &shown, &sampled, &mut texts);
     let census = &run.census;
@@ -148,7 +148,7 @@ fn check(check: &Check, shown: &[usize]) -> Value {
 /// since the operation before, the others since the one named before; `calls` by which it asked; `by_design` lists those
 /// that could not have been served, `stale` the reads that were stale, `lost` the lost writes if they are all known, and
 /// `total` and `lost_total` say how many operations and lost writes there were.
-fn operations(run: &Run, shown: &[usize], stale: &BTreeSet<usize>, texts: &mut TextPool) -> Value {
+fn operations(run: &Run, shown: &[usize], [stale, lost]: [&BTreeSet<usize>; 2], texts: &mut TextPool) -> Value {
     let history = run.history();
     let all = || shown.iter().map(|&index| &history.operations[index]);
     let column = |of: &dyn Fn(&Operation) -> Value| all().map(of).collect::<Value>();
@@ -158,8 +158,9 @@ fn operations(run: &Run, shown: &[usize], stale: &BTreeSet<usize>, texts: &mut T
     let calls = |&index: &usize| -> Vec<Value> {
         run.recording.calls.get(index).into_iter().flatten().map(|call| integer(call.number())).collect()
     };
-    let lost = wrong::total(run, "lost_writes");
-    let numbers = json!({ "total": history.operations.len(), "final_reads": run.final_reads, "lost_total": lost });
+    let lost_total = wrong::total(run, "lost_writes");
+    let numbers =
+        json!({ "total": history.operations.len(), "final_reads": run.final_reads, "lost_total": lost_total });
     let by_design = |place: &usize| run.unavailable_by_design.get(shown[*place]) == Some(&true);
     let places = |some: &BTreeSet<usize>| some.iter().filter_map(|index| shown.binary_search(index).ok()).collect();
     let columns = [
@@ -177,7 +178,7 @@ fn operations(run: &Run, shown: &[usize], stale: &BTreeSet<usize>, texts: &mut T
         ("calls", shown.iter().map(calls).collect()),
         ("by_design", (0..shown.len()).filter(by_design).collect()),
         ("stale", places(stale)),
-        ("lost", places(&wrong::lost(run))),
+        ("lost", places(lost)),
     ];
     with(numbers, columns)
 }

@@ -42,6 +42,9 @@ pub(super) fn replicas(
     // The scenario has run before, so it can be built.
     let _ = scenario.replay_to(run.seed, &instants, |at, simulation, guards| {
         levels.look(at, simulation, guards);
+        if Some(&at) == instants.last() {
+            levels.discarded = scenario.services().flat_map(|(name, _)| simulation.discarded_by(name)).collect();
+        }
         if !shown.is_empty() && moments.iter().any(|moment| moment.0 == at) {
             states.insert(at, states_now(scenario, simulation));
         }

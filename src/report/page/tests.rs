@@ -99,15 +99,39 @@ fn modules_share_no_name() {
     assert!(!script.contains("\nimport ") && !script.contains("\nexport "), "an import or export is not on one line");
 }
 
+/// Runs a scenario, and returns its part of the page's document and the run.
+fn document_of(text: &[u8]) -> (Value, crate::scenario::Run) {
+    let scenario = Scenario::parse("test", text, &Registry::standard()).expect("a scenario");
+    let run = scenario.run(RunOptions { seed: scenario.seed, keep_trace: true }).expect("a run");
+    (model::document(&[Side { name: "test", scenario: &scenario, run: &run }])["runs"][0].take(), run)
+}
+
+/// Two stores have the same keys, and only one of them is written to.
+#[test]
+fn a_write_to_another_store_makes_no_read_stale() {
+    let client =
+        |store, operations| json!({ "calls": store, "arrivals": { "constant": "50/s" }, "operations": operations });
+    let file = json!({
+        "version": 1, "title": "Two stores", "duration": "1s", "network": { "latency": "1ms" },
+        "services": { "kept": { "single": {} }, "lagging": { "primary_replica": { "replicas": 2, "apply": "100ms" } } },
+        "clients": {
+            "reader": client("kept", json!({ "read": 1 })),
+            "writer": client("lagging", json!({ "write": 1 })),
+            "late": { "calls": "lagging", "reads": "replicas", "arrivals": { "constant": "10/s" }, "operations": { "read": 1 } },
+        },
+    });
+    let (data, run) = document_of(file.to_string().as_bytes());
+    let stale = data["operations"]["stale"].as_array().expect("stale reads");
+    let client_of = |read: &Value| &data["operations"]["client"][read.as_u64().expect("a place") as usize];
+    assert!(!stale.is_empty() && stale.iter().all(|read| client_of(read) == 2), "{stale:?}");
+    assert_eq!(stale.len() as u64, wrong::total(&run, "stale_reads"));
+}
+
 /// Figure 8 of the Raft paper: an entry that a majority holds is overwritten.
 #[test]
 fn the_steps_show_what_the_replicas_hold() {
-    let text = include_bytes!("../../../scenarios/raft/figure-8.json");
-    let document = Document::parse("figure-8", text).expect("a scenario");
-    let scenario = Scenario::read(&document, &Registry::standard()).expect("a scenario");
-    let run = scenario.run(RunOptions { seed: scenario.seed, keep_trace: true }).expect("a run");
-    let data = data(&page(&[Side { name: "test", scenario: &scenario, run: &run }]));
-    let steps = data["runs"][0]["moments"].as_array().expect("steps");
+    let (data, _) = document_of(include_bytes!("../../../scenarios/raft/figure-8.json"));
+    let steps = data["moments"].as_array().expect("steps");
     let holding = |entry: &str| {
         let holds = |replica: &&Value| replica[1]["log"].as_str().is_some_and(|log| log.contains(entry));
         let count = |step: &Value| step["replicas"].as_array().expect("replicas").iter().filter(holds).count();

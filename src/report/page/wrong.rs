@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::check::{FinalState, Quantity, lost_writes, stale_reads};
-use crate::kernel::Gather;
-use crate::load::History;
+use crate::host::DiscardedWrite;
+use crate::kernel::{Gather, stable_hash};
+use crate::load::{History, Operation, Outcome};
 use crate::scenario::Run;
 
 /// Returns the sum of a figure over the services.
@@ -21,25 +22,37 @@ pub(super) fn stale(run: &Run) -> BTreeSet<usize> {
     found(run, |history| stale_reads(history).iter().map(|stale| stale.read).collect())
 }
 
-/// Returns the lost writes, as indices into the history. They are found from the last reads, whereas the figure comes from the final
-/// state of the replicas; so there are none if the two disagree.
-pub(super) fn lost(run: &Run) -> BTreeSet<usize> {
+/// Returns the lost writes, as indices into the history: those that failovers have `discarded`, and those that the last reads miss.
+/// The figure has further evidence, the final state of the replicas; if its count is another, no writes are returned.
+pub(super) fn lost(run: &Run, discarded: &[DiscardedWrite]) -> BTreeSet<usize> {
     let counted = total(run, "lost_writes");
     if counted == 0 {
         return BTreeSet::new();
     }
     let by_reads = |history: &History| lost_writes(history, &FinalState::default()).lost;
-    let lost = found(run, |history| by_reads(history).iter().map(|lost| lost.write).collect());
+    let mut lost = found(run, |history| by_reads(history).iter().map(|lost| lost.write).collect());
+    let gone = discarded.iter().filter(|write| !write.has_copy).map(|write| stable_hash(&write.request));
+    let gone: BTreeSet<u64> = gone.gather();
+    let is_gone = |it: &Operation| matches!(it.outcome, Outcome::Ok(_)) && gone.contains(&stable_hash(&it.request));
+    lost.extend(run.history().operations.iter().enumerate().filter(|(_, it)| is_gone(it)).map(|(index, _)| index));
     if lost.len() as u64 == counted { lost } else { BTreeSet::new() }
 }
 
-/// Searches the histories that the data checks judge. Those of an application leave out the requests that reach no store.
+/// Searches the histories that the data checks judge: one for each service, since the same key is another object in another service.
+/// Those of an application leave out the requests that reach no store.
 fn found(run: &Run, search: impl Fn(&History) -> Vec<usize>) -> BTreeSet<usize> {
     let (whole, judged) = (run.history(), run.recording.judged_histories());
-    if judged.is_empty() {
-        return search(whole).into_iter().gather();
+    let mut by_service: BTreeMap<&str, History> = BTreeMap::new();
+    for (operation, contacts) in whole.operations.iter().zip(&run.recording.contacts).filter(|_| judged.is_empty()) {
+        let Some(service) = contacts.first().and_then(|node| run.homes.get(node.0 as usize)?.service.as_deref())
+        else {
+            continue;
+        };
+        let empty = || History { clients: whole.clients.clone(), operations: Vec::new() };
+        by_service.entry(service).or_insert_with(empty).operations.push(operation.clone());
     }
     let indices: BTreeMap<_, _> = whole.operations.iter().map(|operation| whole.id(operation)).zip(0..).gather();
-    let ids = judged.iter().flat_map(|(.., part)| search(part).into_iter().map(|it| part.id(&part.operations[it])));
+    let parts = judged.iter().map(|(.., part)| part).chain(by_service.values());
+    let ids = parts.flat_map(|part| search(part).into_iter().map(|index| part.id(&part.operations[index])));
     ids.filter_map(|id| indices.get(&id).copied()).gather()
 }

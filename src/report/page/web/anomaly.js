@@ -14,7 +14,7 @@ import { badge } from './verdict.js';
 function figure(run, bus, check) {
     const stories = storiesOf(run, check);
     const isCircle = stories.some(({ arrows }) => arrows.some(({ kind }) => kind === 'order' || kind === 'dependency'));
-    const places = stories.map(() => element('div', { class: 'picture' }));
+    const places = stories.map(() => element('div', { class: 'anomaly-drawing' }));
     const remark = element('p', { class: 'quiet' });
     const parts = stories.map((story, i) => {
         const told = story.sentences.map((words) => element(isCircle ? 'li' : 'p', {}, words));

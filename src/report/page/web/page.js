@@ -188,7 +188,15 @@ export class Page {
         this.links?.replaceChildren();
         const both = new Both(place, this.runs, this.bothBus);
         this.both = both;
-        this.takeDown = [() => both.end()];
+        // Where nothing can be broken, a click in a picture leads to its run.
+        const open = (/** @type {Event} */ event) => {
+            const side = both.pictures.findIndex((picture) => event.target instanceof Node && picture.element.contains(event.target));
+            if (event.defaultPrevented || side < 0) return;
+            this.buses[side].set('instant', both.clock.time);
+            this.show(side);
+        };
+        document.addEventListener('break', open);
+        this.takeDown = [() => both.end(), () => document.removeEventListener('break', open)];
     }
 
     /** Shows the verdict, which a question had kept back. */

@@ -115,7 +115,7 @@ export class ArrowShape {
         const beside = (/** @type {import('./plan.js').Spot} */ { x, y }, /** @type {number} */ far, /** @type {number} */ back) => moved(this.isDown ? { x: x + far + 34, y: y + 4 } : { x: x - back, y: y + far });
         const [gap, wall] = [line.at(this.along(0.45)), line.at(this.wallAt())];
         put(this.lever, 'transform', moved(gap));
-        put(this.breakerWords, 'transform', beside(gap, 24, 0));
+        put(this.breakerWords, 'transform', beside(gap, this.isDown ? -88 : 24, 0));
         this.wall.replaceChildren(...(blocked ? [brickWall(wall, blocked === 'all' ? 96 : 36, blocked === 'all' ? 16 : 10)] : []));
         put(this.held, 'transform', `${moved(wall)} translate(-9 0)`);
         put(this.heldWords, 'transform', beside(wall, this.isDown ? 58 : 62, 16));

@@ -138,7 +138,9 @@ export class Clock extends EventTarget {
 
     /** Returns the instant within the limit at which the most trouble is visible. */
     worst() {
-        const instants = [...this.runs[0].levels.at.filter((at) => at >= this.first && at < this.bound), ...(this.bound < this.last ? [this.bound] : [])];
+        // Trouble before the fault, such as a first election, is not what a whole run is about.
+        const from = this.bound < this.last ? this.first : Math.min(...this.runs.map(beforeOutcome));
+        const instants = [...this.runs[0].levels.at.filter((at) => at >= from && at < this.bound), ...(this.bound < this.last ? [this.bound] : [])];
         const scores = instants.map((at) => {
             const troubles = this.runs.map((run) => troubleAt(run, at) + Math.min(1, faultsAt(run, at).length));
             // Of two runs, the instant at which they differ tells most.

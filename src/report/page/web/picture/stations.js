@@ -114,14 +114,14 @@ class ReplicaShape {
         this.level = svg('path', { class: 'level' });
         this.pile = svg('path', { class: 'pile', transform: `translate(${-radius - 1} 0)`, 'stroke-width': heap.size });
         this.words = svg('text', { class: 'words', y: radius + 14, display: hasWords ? null : 'none' });
-        this.sign = svg('path', { class: 'life', transform: `scale(${radius / 11})` });
+        this.sign = svg('path', { class: 'life-sign', transform: `scale(${radius / 11})` });
         this.body = svg(
             'g',
             { class: 'body' },
             svg('circle', { class: 'disc', r: radius }),
             this.level,
             svg('circle', { class: 'rim', r: radius }),
-            svg('text', { class: 'number', y: radius * 0.24, 'font-size': radius * 0.68 }, hasWords ? number : ''),
+            svg('text', { class: 'digit', y: radius * 0.24, 'font-size': radius * 0.68 }, hasWords ? number : ''),
             this.sign,
             svg('path', { class: 'crown', d: GLYPHS.crown, transform: `translate(0 ${-radius * 1.18}) scale(${radius / 12})` }),
         );
@@ -169,7 +169,7 @@ export class ServiceShape {
         const heap = new Heap(seating.pile);
         this.replicas = nodes.map((node, place) => new ReplicaShape(seating, heap, nodes.length > 1 ? String(place) : '', run?.nodes[node]?.zone ?? ''));
         /** The links between the replicas of a ring. */
-        this.links = (seating.isRing ? nodes : []).flatMap((_, a) => nodes.slice(0, a).map((_, b) => ({ a: b, b: a, element: svg('g', { class: 'link' }, svg('path', { class: 'reach' }), svg('path', { class: 'track' })) })));
+        this.links = (seating.isRing ? nodes : []).flatMap((_, a) => nodes.slice(0, a).map((_, b) => ({ a: b, b: a, element: svg('g', { class: 'peer-link' }, svg('path', { class: 'reach' }), svg('path', { class: 'track' })) })));
         this.walls = svg('g', {});
         /** The walls between the sides, across the direction of the calls and in the coordinates of the picture. @type {number[]} */
         this.dividers = [];

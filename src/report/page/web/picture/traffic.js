@@ -73,7 +73,7 @@ export class Traffic {
         }
         if (tokens.length === 0 && time < answered) add(at(client), 'request');
         /** @param {number} since @param {() => import('./plan.js').Spot | null} spot @param {'answered' | 'failed' | 'wrong'} mark */
-        const linger = (since, spot, mark, kind = `outcome ${mark}`) => {
+        const linger = (since, spot, mark, kind = `ending ${mark}`) => {
             const age = (clock.position - clock.pace.positionOf(since)) / LINGERS;
             if (since <= time && age < 1) add(spot(), kind, { mark: GLYPHS[mark], fade: Math.min(1, 3 * (1 - age)) });
         };
@@ -107,7 +107,7 @@ export class Traffic {
         while (this.tokens.childElementCount < tokens.length) this.tokens.append(svg('g', {}, svg('circle', { class: 'grip', r: 20 }), svg('circle', { class: 'bead', r: 8 }), svg('path', {})));
         [...this.tokens.children].forEach((shape, i) => {
             const token = tokens[i];
-            put(shape, 'class', token ? `token ${token.kind.replace(/answered|failed|wrong/, 'is-$&')}` : 'unused');
+            put(shape, 'class', token ? `token ${token.kind.replace(/request|copy|answered|failed|wrong/, 'is-$&')}` : 'unused');
             if (!token) return;
             put(shape, 'transform', moved(token));
             put(shape, 'data-operation', token.operation);

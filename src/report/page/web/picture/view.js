@@ -80,11 +80,11 @@ export const SYSTEM = {
         });
         clock.addEventListener('state', tabulate);
         clock.start();
-        // Where nothing can be broken, a node leads to its details.
+        // Where nothing can be broken, a click leads to the diagram.
         const inspect = (/** @type {Event} */ event) => {
             const { nodes } = /** @type {CustomEvent} */ (event).detail;
-            if (event.defaultPrevented || !nodes || !(event.target instanceof Node && place.contains(event.target))) return;
-            inDiagram({ kind: 'node', index: run.nodes.findIndex(({ name }) => name === nodes[0]) });
+            if (event.defaultPrevented || !(event.target instanceof Node && place.contains(event.target))) return;
+            inDiagram(nodes ? { kind: 'node', index: run.nodes.findIndex(({ name }) => name === nodes[0]) } : null);
         };
         document.addEventListener('break', inspect);
         const ends = [
