@@ -22,12 +22,10 @@ export async function images(browser, folder) {
         console.log(path);
     };
     const parted = pageOf(folder, 'cap/partition-raft').file;
-    for (const [theme, name, window] of [['light', 'partition', { from: 9.96e9, to: 10.11e9 }], ['dark', 'whole-run', { from: 0, to: 31e9 }]]) {
-        const { page } = await browser.open(parted, { theme, height: 1100 });
-        await page.evaluate((window) => partita.buses[0].set('window', window), window);
-        await save(page, name, '#diagram');
-        await page.close();
-    }
+    const { page: dark } = await browser.open(parted, { theme: 'dark', height: 1100 });
+    await dark.evaluate(() => partita.buses[0].set('window', { from: 0, to: 31e9 }));
+    await save(dark, 'whole-run', '#diagram');
+    await dark.close();
     const refuted = pageOf(folder, 'first/read-write-back').file;
     const { page } = await browser.open(refuted, { height: 1300 });
     await save(page, 'anomaly', '#anomaly');

@@ -23,8 +23,8 @@ import { Traffic } from './traffic.js';
  * @property {(shape: SVGElement, at: string) => void} adopt receives each part and call, to make it a control
  */
 
-/** The room between two layers: the least, left to right and top to bottom, and the most that is added to fill the space. */
-const LAYER_GAP = { right: 104, down: 76, extra: 130 };
+/** The room between two layers: the least, the least with a breaker or a clog between them, and the most that is added to fill the space. */
+const LAYER_GAP = { least: 60, laden: 104, extra: 170 };
 
 /** A small system is enlarged by no more than this. */
 const LARGEST_SCALE = 1.9;
@@ -86,8 +86,13 @@ export class Picture {
         return planned(this.structure, { sizeOf, ornament: (call) => ornamentWidth(call, this.worth), gap, isDown });
     }
 
+    leastGap() {
+        const hasBreaker = this.structure.calls.some(({ guards }) => guards.some(({ kind }) => kind === 'circuit_breaker'));
+        return hasBreaker || this.run?.faults.some(({ holds }) => holds.length > 0) ? LAYER_GAP.laden : LAYER_GAP.least;
+    }
+
     showAtFullSize() {
-        const plan = this.plan(false, LAYER_GAP.right);
+        const plan = this.plan(false, this.leastGap());
         this.draw(plan);
         put(this.svg, 'viewBox', `0 0 ${plan.width} ${plan.height}`);
         put(this.element, 'style', `--full-width: ${Math.round(plan.width)}px`);
@@ -98,7 +103,7 @@ export class Picture {
         const { clientWidth: width, clientHeight: height } = this.svg;
         if (width === 0 || height === 0 || this.structure.parts.length === 0) return;
         const scaleOf = (/** @type {import('./plan.js').Plan} */ plan) => Math.min(width / plan.width, height / plan.height, LARGEST_SCALE);
-        const [right, down] = [this.plan(false, LAYER_GAP.right), this.plan(true, LAYER_GAP.down)];
+        const [right, down] = [this.plan(false, this.leastGap()), this.plan(true, Math.min(this.leastGap(), LAYER_GAP.laden * 0.75))];
         const tight = scaleOf(down) > scaleOf(right) * 1.1 ? down : right;
         const scale = scaleOf(tight);
         const gaps = Math.max(1, new Set(tight.boxes.map((box) => (tight.isDown ? box.y : box.x))).size - 1);
