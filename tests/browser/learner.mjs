@@ -113,8 +113,9 @@ export const learner = {
         assert.deepEqual(await current(), ['3']);
         // The sentence and its picture are on one screen.
         await drawn(page);
-        const [says, stage] = await placesOf(page, '.says', '.stage');
-        assert.ok(says[0] >= 0 && stage[0] < 800, JSON.stringify({ says, stage }));
+        const [says, picture] = await placesOf(page, '.says', '.picture');
+        assert.ok(picture[0] > 0 && picture[1] - picture[0] > 600 && picture[1] < says[0] && says[1] <= 1080, JSON.stringify({ says, picture }));
+        assert.ok(await page.evaluate(() => partita.clock.time >= partita.runs[0].moments[2].from), 'the picture is at the step');
         await page.close();
     },
 

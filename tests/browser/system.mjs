@@ -172,14 +172,4 @@ export const system = {
             await page.locator('#system [data-node="0"]').press('Enter');
             assert.deepEqual(await page.evaluate(() => window.partita.buses[0].get('selection')), { kind: 'node', index: 0 });
         }),
-
-    'presented, the sentence of a step and the whole picture fit the screen': (context) =>
-        withPage(context, ['cap/partition-raft'], { width: 1920, height: 1080 }, async (page) => {
-            await page.keyboard.press('p');
-            for (let step = 0; step < 4; step++) await page.keyboard.press('ArrowRight');
-            await drawn(page);
-            const [picture, says] = [await page.locator('#system .picture').boundingBox(), await page.locator('.says').boundingBox()];
-            assert.ok(picture.y > 0 && picture.height > 600 && says.y > picture.y + picture.height && says.y + says.height <= 1080, JSON.stringify([picture, says]));
-            assert.ok((await clock(page)).time >= 10e9);
-        }),
 };
