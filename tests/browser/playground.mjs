@@ -155,6 +155,8 @@ const tests = {
         const broken = await after(page, () => page.locator('.menu [data-deed="Crash"]').click());
         assert.equal(broken.verdict, 'refuted', 'three of five replicas are down');
         assert.equal(await sentBy(12e9), past, 'the past stays what it was');
+        // The faults of the two runs differ in their times, so the whole runs are compared: about 2 of 28 seconds are lost.
+        assert.match(await page.locator('.status-line p').first().innerText(), /→ 9\d% served$/);
         const back = await after(page, () => page.locator('[data-dock="Undo"]').click());
         assert.deepEqual([back.digest, back.text], [before.digest, before.text]);
     },

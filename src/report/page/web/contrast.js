@@ -11,7 +11,7 @@ import { element } from './bus.js';
  * @typedef {{ path: string[], values: any[] }} Difference
  *
  * The figures of a run by name, and the names that its question asks for. It is small, so it can outlive the run.
- * @typedef {{ values: Map<string, string>, asked: string[], candidates: string[] }} Summary
+ * @typedef {{ values: Map<string, string>, asked: string[], candidates: string[], faultTimes: string }} Summary
  */
 
 /** The most figures that lead a comparison. */
@@ -52,7 +52,8 @@ export function summaryOf(run) {
     if (order) values.set(order.name, order.verdict.name === 'holds' ? 'yes' : 'no');
     const named = (/** @type {RegExp} */ pattern) => [...values.keys()].filter((name) => pattern.test(name));
     const candidates = [...named(/^(stale reads|lost writes) of /), ...named(/^availability.* during faults$/), 'availability', 'doubled', 'agree', 'linearizable', 'latency p99', 'latency p50'];
-    return { values, asked: run.asked.map(([name]) => plain(name)), candidates };
+    const faultTimes = [...new Set(run.faults.filter(({ started }) => started).map(({ from, to }) => `${from}..${to}`))].sort().join();
+    return { values, asked: run.asked.map(([name]) => plain(name)), candidates, faultTimes };
 }
 
 /** Returns the name of a figure in everyday words. @param {string} name */
@@ -68,8 +69,10 @@ function figureLabel(name) {
  */
 export function contrastsOf(both) {
     const valuesOf = (/** @type {string} */ name) => both.map(({ values }) => values.get(name) ?? '');
-    const asked = both.flatMap(({ asked }) => asked);
-    const differing = both.flatMap(({ candidates }) => candidates).filter((name) => new Set(valuesOf(name)).size > 1);
+    // Figures of different periods cannot be compared: a further, harmless fault would raise the share that is served.
+    const comparable = (/** @type {string} */ name) => (both[0].faultTimes === both[1].faultTimes ? name : name.replace(' during faults', ''));
+    const asked = both.flatMap(({ asked }) => asked.map(comparable));
+    const differing = both.flatMap(({ candidates }) => candidates.map(comparable)).filter((name) => new Set(valuesOf(name)).size > 1);
     const names = [...new Set([...asked, ...differing])].filter((name) => valuesOf(name).every(Boolean));
     // The share of the whole run only dilutes the share during the faults.
     const isDiluted = (/** @type {string} */ name) => name === 'availability' && names.some((other) => other.endsWith('during faults') && other.startsWith(name));
