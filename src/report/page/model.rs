@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use serde_json::{Map, Value, json};
 
-use crate::check::{Check, Edge, Slice, Verdict, greatest, histogram, series, stale_reads, traffic};
+use crate::check::{Check, Edge, Slice, Verdict, greatest, histogram, series, traffic};
 use crate::host::Tag;
 use crate::kernel::{Arrange, Gather, Span, Time, stable_hash_str};
 use crate::load::{Operation, Outcome};
@@ -15,12 +15,16 @@ use crate::scenario::{Home, Run, Scenario};
 
 use super::super::figures::{label, words_of};
 use super::super::json::{digest, integer, ratio, with};
-use super::super::prose::{answered, asked, shortened};
+use super::super::prose::{answered, asked, measured, shortened};
 use super::super::side_by_side::Side;
 use super::super::trace::{Leg, TraceFile};
+use super::differences::differences;
 use super::events::{calls_of, events};
+use super::levels::ReplicaLevels;
 use super::moments::moments;
+use super::sampled::sampled;
 use super::texts::TextPool;
+use super::wrong;
 
 /// The version of the document's form.
 const VERSION: u32 = 1;
@@ -31,10 +35,14 @@ const MOST_OPERATIONS: usize = 60_000;
 /// Into how many slices a run is cut for charts, about.
 const SLICES: u64 = 120;
 
-/// The document of a page: `{ "version", "tags": [name by number - 1], "runs": [...] }`.
+/// The document of a page: `{ "version", "tags": [name by number - 1], "differences": [...], "runs": [...] }`.
 pub(crate) fn document(sides: &[Side<'_>]) -> Value {
     let runs = sides.iter().map(run).collect();
-    with(json!({ "version": VERSION, "tags": Tag::ALL.map(Tag::name) }), [("runs", runs)])
+    let differences = match sides {
+        [first, second] => differences(&first.scenario.resolved, &second.scenario.resolved),
+        _ => Vec::new(),
+    };
+    with(json!({ "version": VERSION, "tags": Tag::ALL.map(Tag::name), "differences": differences }), [("runs", runs)])
 }
 
 fn run(side: &Side<'_>) -> Value {
@@ -44,8 +52,12 @@ fn run(side: &Side<'_>) -> Value {
     let shown = shown(run, &evidence);
     let hosts: Vec<u64> = run.faults.iter().map(|fault| stable_hash_str(&fault.id)).collect();
     let events = events(&run.trace, &hosts, &calls_of(&run.recording, &evidence), &mut texts);
-    let operations = operations(run, &shown, &mut texts);
-    let requests = requests(name, run, &shown, &mut texts);
+    let mut levels = ReplicaLevels::new(scenario, run);
+    let moments = moments(scenario, run, &shown, &mut levels);
+    let (stale, lost) = (wrong::stale(run), wrong::lost(run, &levels.discarded));
+    let operations = operations(run, &shown, [&stale, &lost], &mut texts);
+    let sampled = sampled(run, scenario.warm_up.as_nanos(), &shown, &moments);
+    let requests = requests(name, run, &shown, &sampled, &mut texts);
     let census = &run.census;
     let small = json!({
         "name": name,
@@ -76,8 +88,10 @@ fn run(side: &Side<'_>) -> Value {
         "nodes": nodes(scenario, run),
         "clients": run.history().clients,
         "faults": faults(run),
-        "series": slices(run, scenario),
-        "moments": moments(scenario, run, &shown),
+        "series": slices(run, scenario, &stale),
+        "moments": moments,
+        "levels": levels.json(),
+        "described": { "services": run.resolved["services"], "clients": run.resolved["clients"] },
     });
     with(
         small,
@@ -121,6 +135,7 @@ fn check(check: &Check, shown: &[usize]) -> Value {
         "phase": check.phase.name(),
         "verdict": verdict(check.verdict),
         "observed": shortened(&check.observed),
+        "measured": measured(check),
         "expected": check.expected,
         "explanation": shortened(&check.explanation),
         "operations": operations.collect::<Vec<_>>(),
@@ -131,8 +146,9 @@ fn check(check: &Check, shown: &[usize]) -> Value {
 /// The columns of the operations: `client`, `number`, `session`; `request`, `answer` and `kind` in the table of texts;
 /// `key`, or null; `outcome` (0 ok, 1 no, 2 fail, 3 info); `intended`, `invoked` and `completed`, in nanoseconds, the first
 /// since the operation before, the others since the one named before; `calls` by which it asked; `by_design` lists those
-/// that could not have been served, `stale` the reads that were stale, `total` says how many operations there were.
-fn operations(run: &Run, shown: &[usize], texts: &mut TextPool) -> Value {
+/// that could not have been served, `stale` the reads that were stale, `lost` the lost writes if they are all known, and
+/// `total` and `lost_total` say how many operations and lost writes there were.
+fn operations(run: &Run, shown: &[usize], [stale, lost]: [&BTreeSet<usize>; 2], texts: &mut TextPool) -> Value {
     let history = run.history();
     let all = || shown.iter().map(|&index| &history.operations[index]);
     let column = |of: &dyn Fn(&Operation) -> Value| all().map(of).collect::<Value>();
@@ -142,13 +158,11 @@ fn operations(run: &Run, shown: &[usize], texts: &mut TextPool) -> Value {
     let calls = |&index: &usize| -> Vec<Value> {
         run.recording.calls.get(index).into_iter().flatten().map(|call| integer(call.number())).collect()
     };
-    let numbers = json!({ "total": history.operations.len(), "final_reads": run.final_reads });
+    let lost_total = wrong::total(run, "lost_writes");
+    let numbers =
+        json!({ "total": history.operations.len(), "final_reads": run.final_reads, "lost_total": lost_total });
     let by_design = |place: &usize| run.unavailable_by_design.get(shown[*place]) == Some(&true);
-    let stale: Vec<_> = stale_reads(history)
-        .iter()
-        .filter(|_| has_objects(run))
-        .filter_map(|stale| shown.binary_search(&stale.read).ok())
-        .collect();
+    let places = |some: &BTreeSet<usize>| some.iter().filter_map(|index| shown.binary_search(index).ok()).collect();
     let columns = [
         ("client", column(&|o| json!(o.client))),
         ("number", column(&|o| integer(o.number))),
@@ -163,14 +177,10 @@ fn operations(run: &Run, shown: &[usize], texts: &mut TextPool) -> Value {
         ("took", column(&|o| integer(o.completed.since(o.invoked).as_nanos()))),
         ("calls", shown.iter().map(calls).collect()),
         ("by_design", (0..shown.len()).filter(by_design).collect()),
-        ("stale", stale.into()),
+        ("stale", places(stale)),
+        ("lost", places(lost)),
     ];
     with(numbers, columns)
-}
-
-/// Whether some service has objects, so that a read can be stale.
-fn has_objects(run: &Run) -> bool {
-    run.figures.iter().any(|figure| figure.name == "stale_reads")
 }
 
 const fn outcome(operation: &Operation) -> u8 {
@@ -237,9 +247,12 @@ fn faults(run: &Run) -> Vec<Value> {
 /// How many of the slowest operations are shown with their legs, and of those that were not answered.
 const MOST_REQUESTS: usize = 12;
 
-/// The operations that are shown with their legs: the slowest, and the first that were not answered. A leg is `[kind, node,
-/// peer, start, end, parent, said, failure]`; `parent` is a place in the same list, `said` and `failure` are texts.
-fn requests(name: &str, run: &Run, shown: &[usize], texts: &mut TextPool) -> Vec<Value> {
+/// About how many legs the requests have at most; sampled requests beyond that are left out.
+const MOST_LEGS: usize = 20_000;
+
+/// The operations that are shown with their legs: the slowest, the first that were not answered, and the `sampled` ones. A leg is
+/// `[kind, node, peer, start, end, parent, said, failure]`; `parent` is a place in the same list, `said` and `failure` are texts.
+fn requests(name: &str, run: &Run, shown: &[usize], sampled: &[usize], texts: &mut TextPool) -> Vec<Value> {
     let Some(trace) = TraceFile::of(name, run) else { return Vec::new() };
     let operations = &run.history().operations;
     let (mut slow, mut unanswered): (Vec<_>, Vec<_>) =
@@ -249,13 +262,19 @@ fn requests(name: &str, run: &Run, shown: &[usize], texts: &mut TextPool) -> Vec
     slow.truncate(MOST_REQUESTS);
     unanswered.truncate(MOST_REQUESTS);
     let all = slow.into_iter().map(|place| (place, "slow"));
-    let all: Vec<_> = all.chain(unanswered.into_iter().map(|place| (place, "unanswered"))).collect();
+    let all = all.chain(unanswered.into_iter().map(|place| (place, "unanswered")));
+    let all: Vec<_> = all.chain(sampled.iter().map(|&place| (place, "sampled"))).collect();
     let wanted: Vec<_> = all.iter().map(|&(place, _)| shown[place]).collect();
     let mut request = |((place, why), legs): ((usize, &str), Vec<Leg<'_>>)| {
         let legs: Vec<_> = legs.iter().map(|leg| self::leg(leg, texts)).collect();
         json!({ "operation": place, "why": why, "legs": legs })
     };
-    all.into_iter().zip(trace.legs_of(&wanted)).map(&mut request).collect()
+    let mut count = 0;
+    let fits = |((place, why), legs): &((usize, &str), Vec<Leg<'_>>)| {
+        count += if *why == "sampled" { legs.len() } else { 0 };
+        count <= MOST_LEGS || sampled.first() == Some(place)
+    };
+    all.into_iter().zip(trace.legs_of(&wanted)).filter(fits).map(&mut request).collect()
 }
 
 fn leg(leg: &Leg<'_>, texts: &mut TextPool) -> Value {
@@ -273,9 +292,13 @@ fn leg(leg: &Leg<'_>, texts: &mut TextPool) -> Value {
 
 /// The run in slices: for each how many operations were meant to start in it and their outcomes, the share that was
 /// answered, and latencies; null where there was none, `"never"` where that rank was never answered.
-fn slices(run: &Run, scenario: &Scenario) -> Value {
+fn slices(run: &Run, scenario: &Scenario, stale: &BTreeSet<usize>) -> Value {
     let width = rounded(scenario.duration.as_nanos() / SLICES);
     let slices = series(run.history(), width);
+    let mut stale_counts = vec![0_u64; slices.len()];
+    for &read in stale {
+        stale_counts[(run.history().operations[read].intended.as_nanos() / width.as_nanos()) as usize] += 1;
+    }
     let traffic = traffic(&run.trace, width);
     let latencies = histogram(&run.metrics);
     let counts = |counts: &[u64]| counts.iter().map(|&count| integer(count)).collect::<Vec<_>>();
@@ -299,7 +322,7 @@ fn slices(run: &Run, scenario: &Scenario) -> Value {
         "p99": latency(&|slice| slice.metrics.quantiles().p99),
         "max": latency(&|slice| slice.metrics.quantiles().max),
         "reads": count(&|slice| slice.reads),
-        "stale": count(&|slice| if has_objects(run) { slice.stale_reads } else { 0 }),
+        "stale": stale_counts,
         "delivered": counts(&traffic.delivered),
         "dropped": dropped.collect::<Map<_, _>>(),
         "gauges": gauges.collect::<Vec<_>>(),
