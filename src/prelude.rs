@@ -3,7 +3,7 @@
 //! ```
 //! use partita::prelude::*;
 //!
-//! /// A service that says no to everything, and all that a kind of service has to be.
+//! /// The smallest possible kind of service: it replies "no" to every request.
 //! #[derive(Clone)]
 //! struct Refuser;
 //!
@@ -28,8 +28,8 @@
 //! assert!(registry.names().any(|(name, _)| name == "refuser"));
 //! ```
 //!
-//! Not here are the shapes that settings are read with ([`scenario::input`](crate::scenario::input)), and what drives
-//! a simulation by hand ([`host`](crate::host)).
+//! The readers for a kind's settings are in [`scenario::input`](crate::scenario::input), and the types for driving a simulation
+//! directly are in [`host`](crate::host).
 
 pub use crate::host::{
     Birth, Breach, CallError, CallId, CausalContext, ComputationId, Context, DiskError, DiskId, DiskOperation,

@@ -29,12 +29,12 @@ pub struct StaleRead {
 pub struct Freshness {
     /// The read, as an index into the history.
     pub read: usize,
-    /// For how long a write of the object had been acknowledged when the read was invoked, the first one; `None` if none
-    /// had been, so that the read could not be stale.
+    /// The time from the first acknowledged write of the object to the invocation of the read; `None` if there was none, so that
+    /// the read could not be stale.
     pub first_write: Option<Span>,
-    /// The same of the last one: how old what the read was to see was, if nothing else is being written.
+    /// The time since the latest acknowledged write.
     pub last_write: Option<Span>,
-    /// In what the read is stale, if it is.
+    /// How the read is stale, if it is.
     pub stale: Option<StaleRead>,
     /// How many acknowledged writes that precede the read are certainly newer than what it returned (k-staleness; Bailis et
     /// al., VLDB 2012); of siblings, than the newest of them; of a log or a set, how many of its elements are

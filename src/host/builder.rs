@@ -32,32 +32,31 @@ use crate::{ClockSync, DEFAULT_CAPACITY, Drift, Node, NodeId, Watch};
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct ZoneId(pub u32);
 
-/// What every host of a service is like.
+/// The settings that all hosts of a service share.
 #[derive(Clone, Debug, PartialEq)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct HostSettings {
-    /// How many handlers may be at work at once; at least 1.
+    /// The number of handlers that may run at once; at least 1.
     pub cores: u32,
-    /// What every event costs before its handler adds to it.
+    /// The processor time of every event, before the work that its handler adds.
     pub cpu: Span,
-    /// What every message and every part of a call costs that its handler sends to another node.
+    /// The processor time for each message, request or reply that a handler sends to another node.
     pub send_cpu: Span,
-    /// Work takes this many billionths of its time: 2 * 10^9 is half the speed.
+    /// The factor on all processor time, in parts per billion: 2 * 10^9 is half the speed.
     pub slowness_ppb: u64,
-    /// How many messages may wait while a node is busy; more are dropped.
+    /// The number of messages that may wait while a node is busy; further ones are dropped.
     pub queue: u32,
     /// How long disk operations take.
     pub disk: DiskTiming,
-    /// How many bytes the disk holds.
+    /// The capacity of the disk in bytes.
     pub disk_capacity: u64,
-    /// By how much the wall clock believes to be wrong at most.
+    /// The error bound that the wall clock reports.
     pub clock_error_bound: Span,
-    /// By how much the oscillator of a host is wrong at most: each has a drift of its own, drawn once. Below 100%, and not
-    /// negative.
+    /// The maximum drift of a host's oscillator; each host draws its own once. Below 100%, and not negative.
     pub clock_drift: Drift,
-    /// How it keeps its clocks right; `None`: not at all.
+    /// Clock synchronisation; `None` disables it.
     pub clock_sync: Option<ClockSync>,
-    /// After how long a process that has ended itself ([`crate::Context::exit`]) is started again.
+    /// The delay before a process that has exited ([`crate::Context::exit`]) is restarted.
     pub restart_after: Span,
 }
 
@@ -86,9 +85,9 @@ impl Default for HostSettings {
 pub enum BuildError {
     /// Two nodes or services have this name.
     NameTaken(String),
-    /// Two names have one random stream: rename one.
+    /// Two names hash to the same random stream: rename one.
     StreamClash(String, String),
-    /// There are more nodes than numbers.
+    /// There are more nodes than node ids.
     TooManyNodes,
     /// There are more than [`MOST_ZONES`].
     TooManyZones,
@@ -112,10 +111,10 @@ impl std::error::Error for BuildError {}
 /// More nodes than this could not even all have one pending event.
 const MOST_NODES: usize = 1 << 24;
 
-/// How many zones a simulation has at most: every pair of them has its settings in a table.
+/// The maximum number of zones. Link settings are stored for every pair of zones.
 pub const MOST_ZONES: usize = 1_024;
 
-/// Collects hosts, services, clients and links; [`Self::finish`] makes a simulation of them.
+/// Collects hosts, services, clients and links; [`Self::finish`] builds the simulation.
 pub struct Builder {
     seed: u64,
     /// Zones, and the links from one to another that have settings of their own.
@@ -136,7 +135,7 @@ pub struct Builder {
 }
 
 impl Builder {
-    /// Nothing yet but one zone, [`ZoneId`] 0.
+    /// Returns an empty builder with one zone, [`ZoneId`] 0.
     #[must_use]
     pub fn new(seed: u64) -> Self {
         Self {
@@ -163,25 +162,25 @@ impl Builder {
         ZoneId(u32::try_from(self.topology.add_node(()).index()).unwrap_or(u32::MAX))
     }
 
-    /// How every link behaves that has no settings of its own.
+    /// Sets the default behaviour of links.
     pub fn links(&mut self, link: Link) -> &mut Self {
         self.link = link;
         self
     }
 
-    /// How links from one zone to another behave, in that direction. The last word counts.
+    /// Sets the behaviour of the links from one zone to another, in that direction. A later call overrides an earlier one.
     pub fn zone_link(&mut self, from: ZoneId, to: ZoneId, link: Link) -> &mut Self {
         self.topology.update_edge(NodeIndex::new(from.0 as usize), NodeIndex::new(to.0 as usize), link);
         self
     }
 
-    /// How one link behaves, in one direction.
+    /// Sets the behaviour of one link, in one direction.
     pub fn link(&mut self, from: NodeId, to: NodeId, link: Link) -> &mut Self {
         self.node_links.push((from, to, link));
         self
     }
 
-    /// How much the run may do.
+    /// Sets the limits of the run.
     pub const fn limits(&mut self, limits: Limits) -> &mut Self {
         self.limits = limits;
         self
@@ -193,30 +192,30 @@ impl Builder {
         self
     }
 
-    /// Keeps every call, for [`Simulation::exchanges`], and what nodes measure of themselves, for [`Simulation::readings`].
+    /// Keeps every call, for [`Simulation::exchanges`], and the nodes' metrics, for [`Simulation::readings`].
     pub const fn keep_calls(&mut self) -> &mut Self {
         self.keep_calls = true;
         self
     }
 
-    /// Lets events of one instant and class happen in a random order, not first-in first-out.
+    /// Processes events of the same instant and class in random order instead of first-in first-out.
     pub const fn shuffle_ties(&mut self) -> &mut Self {
         self.shuffle_ties = true;
         self
     }
 
-    /// Holds messages back by priorities that are drawn for the links.
+    /// Delays messages according to random priorities of the links.
     pub const fn prioritize(&mut self, settings: PrioritySettings) -> &mut Self {
         self.priorities = Some(settings);
         self
     }
 
-    /// Switches a point of [`crate::Context::maybe`] on, to be taken this many of 10^9 times.
+    /// Enables a point of [`crate::Context::maybe`], with a probability in parts per billion.
     pub fn switch_on(&mut self, name: &str, ppb: u64) -> &mut Self {
         self.switch_on_between(name, ppb, Time::ZERO, Time::MAX)
     }
 
-    /// Switches a point of [`crate::Context::maybe`] on from `start` to `stop`, which is no part of it.
+    /// Enables a point of [`crate::Context::maybe`] from `start` (inclusive) to `stop` (exclusive).
     pub fn switch_on_between(&mut self, name: &str, ppb: u64, start: Time, stop: Time) -> &mut Self {
         self.maybes.insert(name.to_owned(), Point { start, stop, ..Point::always(ppb) });
         self
@@ -234,7 +233,7 @@ impl Builder {
         self.watched_service(name, placement, settings, factory, None)
     }
 
-    /// As [`Self::service`], with invariants that are looked at after every event of the service.
+    /// As [`Self::service`], with invariants that are checked after every event of the service.
     pub fn watched_service<N: Node>(
         &mut self,
         name: &str,
@@ -296,15 +295,15 @@ impl Builder {
         node
     }
 
-    /// Lets the hosts of some nodes step their wall clocks only when a difference above the threshold of their
-    /// [`ClockSync`] has lasted so long; by default at once. `ntpd` waits 300 s (its stepout threshold).
+    /// Makes the hosts of these nodes step their wall clocks only after an offset above the threshold of their [`ClockSync`] has
+    /// lasted this long; by default they step at once. `ntpd` waits 300 s (its stepout threshold).
     pub fn clock_stepout(&mut self, nodes: std::ops::Range<u32>, after: Span) -> &mut Self {
         let nodes = nodes.start as usize..nodes.end as usize;
         self.parts.get_mut(nodes).into_iter().flatten().for_each(|part| part.clock_stepout = after);
         self
     }
 
-    /// Makes the simulation.
+    /// Builds the simulation.
     ///
     /// # Errors
     /// If names clash or there are too many nodes.

@@ -10,7 +10,7 @@ use crate::event::{Event, Packet};
 use crate::telemetry::tally::Touch;
 use crate::{FaultId, NodeId, Passage, SentMessage, Simulation};
 
-/// A message that arrives next, and could arrive later.
+/// The next message to arrive, which could be delayed.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Delivery {
@@ -18,9 +18,9 @@ pub struct Delivery {
     pub from: NodeId,
     /// Its receiver.
     pub to: NodeId,
-    /// What it is, as [`crate::MessageFault::kind`] has it.
+    /// Its kind, as in [`crate::MessageFault::kind`].
     pub kind: &'static str,
-    /// Which one of its kind on this link, as [`crate::MessageFault::nth`] counts.
+    /// Its ordinal among the messages of its kind on this link, as in [`crate::MessageFault::nth`].
     pub nth: u64,
     /// When it was sent.
     pub sent: Time,
@@ -29,17 +29,17 @@ pub struct Delivery {
 }
 
 impl Simulation {
-    /// Keeps a list of the messages that are sent from now on. It changes nothing; [`Self::next_delivery`] needs it.
+    /// Logs all messages sent from now on, for [`Self::next_delivery`]. It does not change the run.
     pub fn keep_messages(&mut self) {
         self.core.network.faults.keep_log();
     }
 
-    /// When the next event happens; nothing if none is pending or the run is over.
+    /// Returns the time of the next event; `None` if none is pending or the run is over.
     pub fn next_event(&mut self) -> Option<Time> {
         if self.core.ended.is_some() { None } else { self.core.agenda.peek_time() }
     }
 
-    /// The nodes at which something is known to happen at an instant, ascending.
+    /// Returns the nodes with a known event at an instant, in ascending order.
     pub fn active_at(&mut self, instant: Time) -> Vec<NodeId> {
         let mut events = Vec::new();
         self.core.agenda.look_through(|_, at, _, event| {
@@ -53,9 +53,9 @@ impl Simulation {
         nodes
     }
 
-    /// The next event, if it is a delivery that could come later. No such delivery: copies, what was led astray, held by a
-    /// clog or sent together with copies, and messages on first-in first-out links, where later ones would wait for it.
-    /// Needs [`Self::keep_messages`] from the start.
+    /// Returns the next event if it is a delivery that can be delayed. That excludes duplicates and their originals, misrouted
+    /// messages, messages held by a clog, and messages on first-in first-out links, where later ones would have to wait.
+    /// Requires [`Self::keep_messages`] from the start of the run.
     pub fn next_delivery(&mut self) -> Option<Delivery> {
         let (at, _, event) = self.core.agenda.peek()?;
         let &Event::Arrive(Packet { from, to, number, .. }) = event else { return None };
@@ -82,8 +82,7 @@ impl Simulation {
         events.iter().filter(|event| self.node_of(event) == Some(next.to)).count() > 1
     }
 
-    /// Holds the message back that is to arrive next, as a fault of this single message would have from the start. May be
-    /// asked for again when its new time has come.
+    /// Delays the next message to arrive, as a fault of this single message would have. It can be delayed again at its new time.
     pub fn hold_back(&mut self, fault: FaultId, name: &str, delivery: &Delivery, by: Span) {
         let Some((_, _, &Event::Arrive(Packet { from, to, number, body, .. }))) = self.core.agenda.peek() else {
             return;
@@ -99,8 +98,7 @@ impl Simulation {
         self.core.agenda.postpone_next(by);
     }
 
-    /// Takes back a wish to be told of an instant ([`Self::schedule_token`]). Wishes of one class and token for one instant are
-    /// alike; one of them goes.
+    /// Cancels a token ([`Self::schedule_token`]). Of several with the same class, token and instant, one is cancelled.
     pub fn do_not_tell(&mut self, at: Time, class: EventClass, token: u64) {
         let mut wish = None;
         self.core.agenda.look_through(|id, when, of, event| {

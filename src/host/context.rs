@@ -16,7 +16,7 @@ use crate::{
     Reply, ReplyTo, Request, RequestId, RoleTaken, Terms, Trail, WallTime,
 };
 
-/// The actions available to a handler. Its messages, calls, replies and writes leave when its work ends; timers are set
+/// The API that a node's handlers use. Messages, calls, replies and writes are sent when the handler's work ends; timers are set
 /// at once.
 pub struct Context<'a, N: Node> {
     pub(crate) core: &'a mut Core,
@@ -33,13 +33,14 @@ pub struct Context<'a, N: Node> {
 }
 
 impl<'a, N: Node> Context<'a, N> {
-    /// This node.
+    /// Returns this node's id.
     #[must_use]
     pub const fn me(&self) -> NodeId {
         self.me
     }
 
-    /// Every replica of this service, this one included, in ascending order. In a service with shards, these are the replicas of one shard.
+    /// Returns all replicas of this service, including this one, in ascending order. In a service with shards, these are the
+    /// replicas of one shard.
     pub fn replicas(&self) -> impl DoubleEndedIterator<Item = NodeId> + ExactSizeIterator + Clone + use<N> {
         (0..self.count as usize).map({
             let first = self.first;
@@ -47,31 +48,31 @@ impl<'a, N: Node> Context<'a, N> {
         })
     }
 
-    /// Every other replica of this service.
+    /// Returns the other replicas of this service.
     pub fn others(&self) -> impl DoubleEndedIterator<Item = NodeId> + Clone + use<N> {
         let me = self.me;
         self.replicas().filter(move |&node| node != me)
     }
 
-    /// The size of the smallest majority of the replicas.
+    /// Returns the size of the smallest majority of the replicas.
     #[must_use]
     pub const fn majority(&self) -> usize {
         self.count as usize / 2 + 1
     }
 
-    /// The name of a node, such as `api-0`.
+    /// Returns the name of a node, such as `api-0`.
     #[must_use]
     pub fn name_of(&self, node: NodeId) -> &str {
         self.core.parts.get(node.0 as usize).map_or("?", |part| &part.name)
     }
 
-    /// The replicas of another service, if there is one of this name.
+    /// Returns the replicas of another service, if one has this name.
     pub fn service(&self, name: &str) -> Option<impl ExactSizeIterator<Item = NodeId> + Clone + use<N>> {
         let &(first, count) = self.core.services.get(name)?;
         Some((0..count as usize).map(move |index| NodeId(first + u32::try_from(index).unwrap_or(u32::MAX))))
     }
 
-    /// Sends a message to a replica of this service; to itself it arrives at once, after this handler.
+    /// Sends a message to a replica of this service. A message to the node itself arrives right after this handler.
     ///
     /// # Panics
     /// If `to` is not a replica of this service: messages stay inside one service.
@@ -116,7 +117,7 @@ impl<'a, N: Node> Context<'a, N> {
         call
     }
 
-    /// The format version of a request.
+    /// Returns the format version of a request.
     #[must_use]
     pub fn version(&self, id: RequestId) -> u32 {
         self.core.calls.version(id.call)
@@ -170,7 +171,7 @@ impl<'a, N: Node> Context<'a, N> {
         self.answer(id, reply, self.terms().seen.clone());
     }
 
-    /// The trail of a request. A request straight from a client has no hops, and names that client as the one to notify.
+    /// Returns the trail of a request. A request straight from a client has no hops, and names that client as the one to notify.
     #[must_use]
     pub fn trail(&self, id: RequestId) -> Trail {
         let reply_to = || self.terms.idempotency.map(|key| ReplyTo { client: id.from, key });
@@ -188,7 +189,8 @@ impl<'a, N: Node> Context<'a, N> {
         self.core.outbox.push(Outgoing::Send { to: client, body });
     }
 
-    /// Whether the caller of a request may still wait. A process that ends closes its connections, unless its machine falls silent.
+    /// Whether the caller of a request may still be waiting. A process that exits closes its connections, unless its machine
+    /// crashes silently.
     pub fn is_awaited(&mut self, id: RequestId) -> bool {
         self.core.calls.is_open(id.call) || self.core.state(id.from).is_silent
     }
@@ -234,7 +236,7 @@ impl<'a, N: Node> Context<'a, N> {
         }
     }
 
-    /// Nanoseconds on this node's monotonic clock, which never goes back but may run fast or slow.
+    /// Returns this node's monotonic clock in nanoseconds. It never goes back, but may run fast or slow.
     pub fn monotonic_now(&mut self) -> u64 {
         self.monotonic(ClockInfluence::Both)
     }
@@ -251,14 +253,14 @@ impl<'a, N: Node> Context<'a, N> {
         shown
     }
 
-    /// This node's wall-clock time, with the error bound that the clock claims.
+    /// Returns this node's wall-clock time, with the error bound that the clock reports.
     pub fn wall_now(&mut self) -> WallTime {
         self.core.touch_clocks(self.me, ClockInfluence::Wall, Touch::ClockReadings, 1);
         self.core.touch_bound(self.me);
         self.core.wall_at(self.me)
     }
 
-    /// This incarnation's random numbers.
+    /// Returns the random number generator of this incarnation.
     pub fn random(&mut self) -> &mut Stream {
         self.core.stream(self.me)
     }
@@ -299,15 +301,15 @@ impl<'a, N: Node> Context<'a, N> {
         self.core.take_back(self.me, computation)
     }
 
-    /// Random numbers tied to one operation, such as its computing time. `purpose` names the use, and `place`
-    /// (below 2^32) separates draws of one purpose. They depend on the run's seed, on this service, on the operation's key, and
-    /// on how often the service was asked before to do this for the operation; not on what else happens. So two scenarios that
-    /// differ in a guard have the same operations, and an operation that is retried gets new numbers.
+    /// Returns random numbers tied to one operation, for example for its computing time. `purpose` names the use, and `place`
+    /// (below 2^32) separates draws of one purpose. They depend only on the run's seed, this service, the operation's key, and
+    /// the number of earlier such draws for the operation. So two scenarios that differ in a guard have the same operations, and
+    /// a retried operation gets new numbers.
     pub fn chance(&mut self, purpose: Purpose, key: Option<IdempotencyKey>, place: u64) -> impl Draw + use<N> {
         self.core.chance(self.first, purpose, key, place)
     }
 
-    /// Charges work to this handler: the node is busy for it, and what the handler sends leaves at its end.
+    /// Charges processor time to this handler. The node is busy for that time, and the handler's output is sent at its end.
     pub fn work(&mut self, duration: Span) {
         self.core.moment.work = self.core.moment.work + duration;
     }
@@ -318,14 +320,14 @@ impl<'a, N: Node> Context<'a, N> {
         self.core.hold(self.me, bytes);
     }
 
-    /// Ends this process when the handler ends: what the handler sends does not leave. A supervisor starts it again after a
-    /// while, as its host's settings say; its disk keeps everything.
+    /// Exits this process when the handler returns, and discards the handler's output. A supervisor restarts the process after
+    /// the delay in its host's settings; the disk keeps everything.
     pub fn exit(&mut self, why: &str) {
         self.core.exit(self.me, why);
     }
 
-    /// Says that this node can serve. Until then its host refuses requests; messages of replicas arrive.
-    /// A refused request had no effect, so a store that never calls this is unavailable, but not wrong.
+    /// Marks this node as ready. Until then its host refuses requests, but delivers messages from replicas. A refused request
+    /// has no effect, so a store that never calls this is unavailable, but not incorrect.
     pub fn ready(&mut self) {
         if !self.core.state(self.me).is_ready {
             self.core.state(self.me).is_ready = true;
@@ -333,8 +335,8 @@ impl<'a, N: Node> Context<'a, N> {
         }
     }
 
-    /// Says that this node takes on a role in an epoch (term, view, ballot). The leader of a service is its
-    /// live replica with the role `"leader"` and the highest epoch.
+    /// Declares this node's role in an epoch (term, view, ballot). The leader of a service is its live replica with the role
+    /// `"leader"` and the highest epoch.
     pub fn role(&mut self, role: &'static str, epoch: u64) {
         if self.core.part(self.me).role != Some((role, epoch)) {
             self.core.end_role(self.me);
@@ -348,7 +350,7 @@ impl<'a, N: Node> Context<'a, N> {
         }
     }
 
-    /// Puts a remark into the trace. It must depend on nothing but what this node knows.
+    /// Adds a note to the trace. It must depend only on this node's state.
     pub fn note(&mut self, text: &str) {
         self.core.annotate(Tag::Note, self.me, 0, text);
         self.core.show(self.me, SeenSign::Note(text));
@@ -361,8 +363,8 @@ impl<'a, N: Node> Context<'a, N> {
         self.core.show(self.me, SeenSign::Reached(name));
     }
 
-    /// Whether to do the rare thing of this name now (as `FoundationDB`'s BUGGIFY): never, unless the run has
-    /// switched the name on.
+    /// Whether to take the rare path of this name now (like `FoundationDB`'s BUGGIFY). It is always `false` unless the run
+    /// enables that name.
     #[inline]
     pub fn maybe(&mut self, name: &str) -> bool {
         self.core.maybe(self.me, name)

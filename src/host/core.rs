@@ -48,11 +48,11 @@ pub(crate) struct CurrentEvent {
     pub(crate) tag: Tag,
 }
 
-/// Why a simulation cannot go on.
+/// The reason why a simulation has ended.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum End {
-    /// Nothing is pending any more.
+    /// No events are pending.
     Quiet,
     /// More events happened at one instant than allowed.
     EndlessLoop {
@@ -61,9 +61,9 @@ pub enum End {
     },
     /// More events happened than allowed.
     BudgetSpent,
-    /// The numbers of the pending events ran out: 2^36 events, or 2^24 pending at once.
+    /// The event ids ran out: 2^36 events, or 2^24 pending at once.
     NumbersExhausted,
-    /// The flag was set by which the run can be called off ([`Simulation::cancelled_by`](crate::Simulation::cancelled_by)).
+    /// The run was cancelled ([`Simulation::cancelled_by`](crate::Simulation::cancelled_by)).
     Cancelled,
     /// A node's code panicked.
     Panic {
@@ -71,7 +71,7 @@ pub enum End {
         node: NodeId,
         /// The record of the event that it was handling.
         record: u64,
-        /// What the panic said.
+        /// The panic message.
         message: String,
     },
     /// The run would need more memory than its limit allows.

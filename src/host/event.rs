@@ -14,7 +14,7 @@ pub mod class {
     pub const FAULT_START: EventClass = EventClass::new(1);
     /// A clock is adjusted.
     pub const CLOCK: EventClass = EventClass::new(2);
-    /// A node starts, restarts or goes on after a pause.
+    /// A node starts, restarts or resumes after a pause.
     pub const START: EventClass = EventClass::new(3);
     /// A disk operation completes.
     pub const DISK: EventClass = EventClass::new(4);
@@ -22,11 +22,11 @@ pub mod class {
     pub const WORK: EventClass = EventClass::new(5);
     /// A message arrives.
     pub const DELIVERY: EventClass = EventClass::new(6);
-    /// A timer fires, or a call is given up.
+    /// A timer fires, or a call times out.
     pub const TIMER: EventClass = EventClass::new(7);
     /// A client acts.
     pub const CLIENT: EventClass = EventClass::new(8);
-    /// Something looks at the run.
+    /// An observer inspects the run.
     pub const CHECK: EventClass = EventClass::new(9);
 }
 

@@ -1,16 +1,16 @@
 //! Layer 1: the environment of a node: run queue, network, clock, disk, crash and restart; the [`Node`] trait.
 //!
-//! What a node's author may rely on:
+//! To write a protocol, implement [`Node`] and use the [`Context`] that its handlers get. To drive a simulation without a scenario
+//! file, start with [`Builder`]. A node can rely on these guarantees:
 //!
-//! 1. Handlers run one at a time and to their end. What happens at one instant happens in the order of
-//!    [`class`]: faults end, faults start, clocks change, nodes start, disks complete, work ends, messages
-//!    arrive, timers fire, clients act. Within a class, first in is first out (or shuffled, on request).
-//! 2. What a handler sends leaves when its work ends. A crash before that takes it back; a crash after that does
-//!    not: messages fly on.
-//! 3. A message ends once: delivered, dropped for one cause, or in flight at the end of the run.
-//! 4. A crash drops everything but the disk, and of the disk what was not synced, in part. Timers and calls die
-//!    with the incarnation. A pause drops nothing.
-//! 5. A node can learn the time only from its own clocks, and chance only from its own stream.
+//! 1. Handlers run one at a time, to completion. Events of one instant happen in the order of [`class`]: faults end, faults start,
+//!    clocks change, nodes start, disk operations complete, work ends, messages arrive, timers fire, clients act. Within a class
+//!    the order is first-in first-out, or shuffled on request.
+//! 2. A handler's output is sent when its work ends. A crash before that discards it; messages in flight survive a crash.
+//! 3. Every message has one outcome: delivered, dropped for one cause, or in flight at the end of the run.
+//! 4. A crash loses everything except the disk, and may lose unsynced writes. Timers and calls end with the incarnation. A pause
+//!    loses nothing.
+//! 5. A node gets the time only from its own clocks, and random numbers only from its own stream.
 //!
 //! # The path of a message
 //!
@@ -19,14 +19,14 @@
 //!    the outbox becomes a job (`run_queue.rs`) and leaves when the job ends.
 //! 3. `network.rs`: `Core::send` asks `Network::mere_delay` for the latency. A message that is only delayed becomes an
 //!    `Event::Arrive` at the time of its arrival.
-//! 4. `disturb.rs`: the other fates: loss, copies, damage, and the faults at work on the link (`link_faults.rs`).
+//! 4. `disturb.rs`: loss, duplication, corruption, and the active faults of the link (`link_faults.rs`).
 //! 5. `simulation.rs`: `Simulation::advance` takes the next event; `arrive` drops the message if its link is cut or
 //!    its receiver is down, and holds it while the link is clogged.
 //! 6. `run_queue.rs`: the message waits while its receiver is busy or paused.
 //! 7. `service.rs`: `ReplicaGroup::receive` takes the message out of the pool, records the delivery and calls
 //!    `Node::receive`.
 //!
-//! Absent here: JSON, scenarios, checkers, and any kind of store. Clients are ends of links without a process;
+//! This layer knows nothing of JSON, scenarios, checkers or stores. Clients are ends of links without a process;
 //! layer 4 decides what they do.
 
 mod builder;

@@ -14,7 +14,7 @@ pub struct NodeSet {
 }
 
 impl NodeSet {
-    /// Puts a node in; answers whether it was new.
+    /// Inserts a node, and returns whether it was new.
     #[inline]
     pub fn insert(&mut self, node: NodeId) -> bool {
         let (word, bit) = place(node);
@@ -27,7 +27,7 @@ impl NodeSet {
         new
     }
 
-    /// Takes a node out; answers whether it was in.
+    /// Removes a node, and returns whether it was present.
     pub fn remove(&mut self, node: NodeId) -> bool {
         let was_in = self.contains(node);
         if was_in {
@@ -50,7 +50,7 @@ impl NodeSet {
         (!self.is_empty()).then_some(&self.first).into_iter().chain(&self.others)
     }
 
-    /// Whether a node is in.
+    /// Whether the set contains a node.
     #[inline]
     #[must_use]
     pub fn contains(&self, node: NodeId) -> bool {
@@ -60,19 +60,19 @@ impl NodeSet {
         }
     }
 
-    /// How many nodes are in.
+    /// Returns the number of nodes.
     #[must_use]
     pub fn len(&self) -> usize {
         self.words().map(|word| word.count_ones() as usize).sum()
     }
 
-    /// Whether none is in.
+    /// Whether the set is empty.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.first == 0 && self.others.is_empty()
     }
 
-    /// Whether more than half of `nodes`, which are different nodes, are in.
+    /// Whether the set contains more than half of `nodes`, which must be distinct.
     #[must_use]
     pub fn majority_of(&self, nodes: &[NodeId]) -> bool {
         nodes.iter().filter(|&&node| self.contains(node)).count() > nodes.len() / 2

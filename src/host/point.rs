@@ -11,24 +11,24 @@ use crate::core::Core;
 use crate::telemetry::record::Tag;
 use crate::{NodeId, Simulation};
 
-/// A point of [`crate::Context::maybe`] that is switched on.
+/// An enabled point of [`crate::Context::maybe`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Point {
-    /// How many of 10^9 passes do the rare thing.
+    /// The probability of the rare path, in parts per billion.
     pub ppb: u64,
-    /// From here on it is switched on.
+    /// The time from which it is enabled.
     pub start: Time,
-    /// From here on it is not any more.
+    /// The time from which it is disabled again.
     pub stop: Time,
-    /// How often nodes passed it while it was.
+    /// How often nodes passed it while it was enabled.
     pub passed: u64,
-    /// How often they did the rare thing.
+    /// How often they took the rare path.
     pub taken: u64,
 }
 
 impl Point {
-    /// Switched on from the beginning to the end of a run, and not passed yet.
+    /// Returns a point that is enabled for the whole run, with counts of zero.
     #[must_use]
     pub const fn always(ppb: u64) -> Self {
         Self { ppb, start: Time::ZERO, stop: Time::MAX, passed: 0, taken: 0 }

@@ -27,7 +27,7 @@ use crate::{
 /// The terms of everything that is no request.
 static NO_TERMS: Terms = Terms::NONE;
 
-/// What a factory is told about the replica that it is to build.
+/// The parameters with which a factory builds a replica, at each start.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Birth {
@@ -35,11 +35,11 @@ pub struct Birth {
     pub id: NodeId,
     /// Its number in its service or shard, from 0.
     pub replica: u32,
-    /// How many replicas that service or shard has.
+    /// The number of replicas in that service or shard.
     pub replicas: u32,
-    /// How often it was started before.
+    /// The number of its earlier starts.
     pub incarnation: u64,
-    /// Which of its service's settings it has: 0 for its own, others where a fault has changed them.
+    /// The index of its settings: 0 for those of its service, higher where a fault has changed them.
     pub settings: u32,
 }
 

@@ -35,13 +35,13 @@ const BETWEEN_CHECKS: u64 = 1 << 12;
 /// The most events that are read ahead at once.
 const READ_AHEAD: usize = 64;
 
-/// How much a run may do before it is ended.
+/// The limits at which a run is aborted.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Limits {
-    /// Events in all.
+    /// The maximum number of events.
     pub events: u64,
-    /// Events at one instant: more are an endless loop.
+    /// The maximum number of events at one instant; more count as an endless loop.
     pub events_at_one_instant: u64,
 }
 
@@ -63,41 +63,40 @@ impl Limits {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Step {
-    /// An event happened inside.
+    /// An internal event was processed.
     Ran,
-    /// An instant that was asked for has come.
+    /// A token from [`Simulation::schedule_token`] is due.
     Token {
         /// Its class.
         class: EventClass,
-        /// What it was asked for with.
+        /// The value that it was scheduled with.
         token: u64,
     },
     /// A client's call has ended.
     Answer {
         /// The client.
         client: NodeId,
-        /// The node that it had asked.
+        /// The node that was called.
         from: NodeId,
-        /// What it knows the call by.
+        /// The tag that was given with the call.
         tag: u64,
         /// The reply, or why there is none.
         result: Result<Reply, CallError>,
-        /// What the client has seen of the object, if the service told.
+        /// The causal context of the reply, if it has one.
         seen: Option<CausalContext>,
     },
-    /// A process has died of a fault in the midst of what it did, or its host has started it again: who is up has changed, and no
-    /// token tells of it.
+    /// A fault has killed a process during a handler, or its host has restarted it. No token reports this change.
     Turned {
-        /// Whose it is.
+        /// The node.
         node: NodeId,
     },
     /// The run is over.
     Ended(End),
 }
 
-/// A simulation: hosts, nodes, network and what is pending. Built by [`crate::Builder`].
+/// A simulation: hosts, nodes, network and pending events. [`crate::Builder`] builds it.
 ///
-/// A clone goes on as the original would.
+/// A clone continues exactly as the original would.
 #[derive(Clone)]
 pub struct Simulation {
     pub(crate) core: Core,
@@ -117,7 +116,7 @@ pub struct Simulation {
 }
 
 impl Simulation {
-    /// Lets the replicas of a service refuse the requests of all nodes but these.
+    /// Makes the replicas of a service refuse requests from all nodes except these.
     pub fn limit_callers(&mut self, service: &str, callers: &NodeSet) {
         self.core.limits_callers = true;
         for replica in self.replicas(service) {
@@ -125,7 +124,7 @@ impl Simulation {
         }
     }
 
-    /// Back to the start under another seed: the bytes that follow are those of a fresh simulation.
+    /// Resets the simulation with another seed. It then behaves exactly like a new one.
     pub fn reset(&mut self, seed: u64) {
         let core = &mut self.core;
         core.seed = seed;
@@ -172,7 +171,7 @@ impl Simulation {
         self.schedule_starts();
     }
 
-    /// Lets the run end soon after this flag is set, with [`End::Cancelled`]. Until then it changes nothing.
+    /// Ends the run with [`End::Cancelled`] soon after this flag is set. Until then it changes nothing.
     pub const fn cancelled_by(&mut self, flag: &'static AtomicBool) {
         self.cancelled = Some(flag);
     }
@@ -194,7 +193,7 @@ impl Simulation {
         self.core.schedule(self.core.now(), class::START, node, Event::Start { node, incarnation });
     }
 
-    /// Lets one event happen.
+    /// Processes one event.
     #[inline]
     pub fn step(&mut self) -> Step {
         self.advance();
@@ -563,7 +562,7 @@ impl Simulation {
         }
     }
 
-    /// The present instant.
+    /// Returns the current simulated time.
     #[must_use]
     pub fn now(&self) -> Time {
         self.core.agenda.now()
@@ -575,13 +574,13 @@ impl Simulation {
         self.schedule_token(at, class, token);
     }
 
-    /// Asks to be told when an instant has come. An instant that has passed is now.
+    /// Schedules a [`Step::Token`] for an instant, or for now if that instant has passed.
     pub fn schedule_token(&mut self, at: Time, class: EventClass, token: u64) {
         let at = at.max(self.now());
         self.core.schedule_token(at, class, token);
     }
 
-    /// Lets a client ask a node; the answer comes as [`Step::Answer`] with this `tag`.
+    /// Sends a request from a client to a node; the result arrives as [`Step::Answer`] with this `tag`.
     pub fn call(&mut self, client: NodeId, to: NodeId, request: Request, timeout: Span, tag: u64) -> CallId {
         self.call_on_terms(client, to, request, Terms::NONE, timeout, tag)
     }

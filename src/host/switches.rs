@@ -6,7 +6,7 @@ use crate::core::scale;
 use crate::telemetry::tally::Touch;
 use crate::{Context, FaultId, Node, NodeId, Simulation};
 
-/// A switch in the code of nodes, by its name.
+/// The id of a feature switch in the code of nodes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct SwitchId(u64);
 
@@ -29,8 +29,8 @@ pub(crate) struct NodeOverrides {
 const USUAL: u64 = 1_000_000_000;
 
 impl Simulation {
-    /// Multiplies the load of a client by a factor in billionths, from 10^9 on, until [`Self::end_surge`]. Its driver reads
-    /// [`Self::load_ppb`].
+    /// Multiplies the load of a client by a factor in parts per billion, at least 10^9, until [`Self::end_surge`]. Its driver
+    /// reads [`Self::load_ppb`].
     pub fn begin_surge(&mut self, fault: FaultId, client: NodeId, factor_ppb: u64) {
         self.core.part(client).overrides.surges.push((fault, factor_ppb));
     }
@@ -40,7 +40,7 @@ impl Simulation {
         self.core.part(client).overrides.surges.retain(|&(other, _)| other != fault);
     }
 
-    /// The present load of a client in billionths of its usual one.
+    /// Returns the current load of a client, in parts per billion of its usual load.
     #[must_use]
     pub fn load_ppb(&self, client: NodeId) -> u64 {
         let surges = &self.core.parts[client.0 as usize].overrides.surges;
@@ -53,7 +53,7 @@ impl Simulation {
         surges.into_iter().for_each(|(fault, _)| self.core.touch(fault, Touch::Requests, 1));
     }
 
-    /// Turns a switch of a node on or off, until [`Self::end_switch`]. Of several faults the last counts.
+    /// Turns a switch of a node on or off, until [`Self::end_switch`]. Of several faults the latest applies.
     pub fn begin_switch(&mut self, fault: FaultId, node: NodeId, switch: SwitchId, is_on: bool) {
         self.core.part(node).overrides.switches.push((fault, switch, is_on));
     }
@@ -65,14 +65,14 @@ impl Simulation {
 }
 
 impl<N: Node> Context<'_, N> {
-    /// This node's monotonic clock, if what the node shows is drawn, since the trace of the run is kept. Nothing else that it does may depend
-    /// on that.
+    /// Returns this node's monotonic clock if the trace is kept, for values that are only displayed. The node's behaviour must
+    /// not depend on it.
     #[must_use]
     pub fn drawn_at(&self) -> Option<Time> {
         self.core.trace.is_keeping().then(|| self.core.monotonic(self.me))
     }
 
-    /// Whether a switch is on; `usual` if no operator has turned it. It keeps its position when the process starts again.
+    /// Whether a switch is on; `usual` if no operator has set it. A switch keeps its position across restarts.
     pub fn is_on(&mut self, switch: SwitchId, usual: bool) -> bool {
         let switches = &self.core.part(self.me).overrides.switches;
         let mut turned = switches.iter().rev().filter(|&&(_, other, _)| other == switch).copied();

@@ -7,21 +7,19 @@
 //! }
 //! ```
 //!
-//! A test replays the failures that were kept before, then runs its scenario under many seeds, or many scenarios. It
-//! panics at the first that is refuted: the failure is shrunk, kept as a scenario file, and told as a story that ends in
-//! the commands to type next. [`Property`] is for your own protocols.
+//! A test first replays its saved failures, and then runs its scenario under many seeds, or many random scenarios. At the first
+//! refuted run it shrinks the failure, saves it as a scenario file, and panics with a report that ends in the commands to
+//! reproduce it. Use [`Property`] for your own protocols.
 //!
-//! A test's runs depend on its name and these variables, so a retry repeats them:
+//! A test's runs depend only on its name and these environment variables, so a retry repeats them:
 //!
-//! | variable | |
+//! | variable | meaning |
 //! |---|---|
-//! | `PARTITA_SEED` | where the seeds begin: a number, or a commit hash to get new seeds on each commit |
-//! | `PARTITA_CASES` | how many runs |
-//! | `PARTITA_CHECK_DETERMINISM` | `1`: every run is made twice and compared |
-//! | `PARTITA_REGRESSIONS` | the folder of kept failures instead of `tests/regressions`; `none`: none is replayed or kept |
-//! | `PARTITA_TRACE` | where the trace of a failing run is written, as lines of JSON |
-//!
-//! This module has no code of its own to run, judge, shrink or report.
+//! | `PARTITA_SEED` | the first seed: a number, or a commit hash to get new seeds on each commit |
+//! | `PARTITA_CASES` | the number of runs |
+//! | `PARTITA_CHECK_DETERMINISM` | `1` makes every run twice and compares the two |
+//! | `PARTITA_REGRESSIONS` | the folder of saved failures instead of `tests/regressions`; `none` disables replaying and saving |
+//! | `PARTITA_TRACE` | the file for the trace of a failing run, as JSON lines |
 
 mod environment;
 mod regressions;
@@ -48,20 +46,19 @@ pub(crate) use regressions::write_whole;
 #[cfg(feature = "proptest")]
 pub use scenarios::{AnyScenario, any_scenario};
 
-/// Runs a scenario file of built-in kinds under these seeds, and panics if a run is refuted: [`Property::check_file`].
+/// Runs a scenario file of built-in kinds under these seeds: see [`Property::check_file`].
 ///
 /// # Panics
-/// With the story of the failure, shrunk.
+/// If a run is refuted, with a report of the shrunk failure.
 #[track_caller]
 pub fn check_file(file: impl AsRef<Path>, seeds: Range<u64>) {
     Property::new(Registry::standard()).check_file(file, seeds);
 }
 
-/// Runs random scenarios of built-in kinds, and panics if one is refuted or `property` does not hold of it:
-/// [`Property::check`].
+/// Runs random scenarios of built-in kinds: see [`Property::check`].
 ///
 /// # Panics
-/// With the story of the failure, shrunk.
+/// If a run is refuted or violates `property`, with a report of the shrunk failure.
 #[cfg(feature = "proptest")]
 #[track_caller]
 pub fn check(
@@ -71,7 +68,7 @@ pub fn check(
     Property::new(Registry::standard()).check(scenarios, property);
 }
 
-/// How a property is tested.
+/// The configuration of a property test.
 #[derive(Clone)]
 pub struct Property {
     registry: Registry,
@@ -96,7 +93,7 @@ impl Property {
         Self { registry, changes: Vec::new(), name: None, program: None, regressions, cases: CASES, budget: BUDGET }
     }
 
-    /// Names the test, instead of the thread that runs it. The name decides the seeds of random scenarios, and which kept
+    /// Names the test; the default is the name of its thread. The name determines the seeds of random scenarios, and which saved
     /// failures are replayed.
     #[must_use]
     pub fn named(mut self, name: impl Into<String>) -> Self {
@@ -104,7 +101,7 @@ impl Property {
         self
     }
 
-    /// Changes one value of the scenario file, as `run --set` does: a JSON Pointer and a JSON text.
+    /// Overrides one value of the scenario file by JSON Pointer and serialised JSON, as `run --set` does.
     #[must_use]
     pub fn set(mut self, pointer: impl Into<String>, json: impl Into<String>) -> Self {
         self.changes.push((pointer.into(), json.into()));
@@ -119,21 +116,21 @@ impl Property {
         self
     }
 
-    /// The folder of kept failures, from the folder of the package: `tests/regressions` by default.
+    /// Sets the folder of saved failures, relative to the package: `tests/regressions` by default.
     #[must_use]
     pub fn regressions(mut self, folder: impl Into<PathBuf>) -> Self {
         self.regressions = folder.into();
         self
     }
 
-    /// How many random scenarios are run: 64 by default.
+    /// Sets the number of random scenarios: 64 by default.
     #[must_use]
     pub const fn cases(mut self, cases: u64) -> Self {
         self.cases = cases;
         self
     }
 
-    /// How many runs shrinking may take: 2,000 by default.
+    /// Sets the maximum number of runs for shrinking: 2,000 by default.
     #[must_use]
     pub const fn budget(mut self, runs: u64) -> Self {
         self.budget = runs;
@@ -143,8 +140,8 @@ impl Property {
     /// Runs a scenario file under these seeds.
     ///
     /// # Panics
-    /// If a run is refuted, with the story of the failure, shrunk. If no run put the hypothesis to the test. If the file
-    /// cannot be read, or is refused.
+    /// If a run is refuted, with a report of the shrunk failure. Also if every run is inconclusive, or the file is unreadable or
+    /// invalid.
     #[track_caller]
     pub fn check_file(&self, file: impl AsRef<Path>, seeds: Range<u64>) {
         let outcome = Environment::of_process().and_then(|environment| {
@@ -158,12 +155,12 @@ impl Property {
         }
     }
 
-    /// Runs random scenarios: documents in the format of scenario files, as [`any_scenario`] makes them. Besides the
-    /// hypothesis of the scenario, `property` says whether a run is as it should be.
+    /// Runs random scenarios in the format of scenario files, such as those of [`any_scenario`]. Each run has to satisfy
+    /// `property` as well as the scenario's hypothesis.
     ///
     /// # Panics
-    /// If a run is refuted or the property does not hold of it, with the story of the failure, shrunk. If no run put the
-    /// hypothesis to the test, or a scenario is refused.
+    /// If a run is refuted or violates the property, with a report of the shrunk failure. Also if every run is inconclusive, or
+    /// a scenario is invalid.
     #[cfg(feature = "proptest")]
     #[track_caller]
     pub fn check(

@@ -10,8 +10,8 @@ use serde_json::{Map, Value, json};
 use crate::kernel::{Draw, SplitMix64};
 use crate::scenario::{Document, Registry, Scenario, is_fault};
 
-/// A strategy for scenarios: random load and random faults on the services that are given. Without clients and faults
-/// being narrowed down, one or two clients read and write a few keys, and up to three faults hit replicas and links.
+/// Returns a strategy for scenarios with random load and faults on the given services. By default, one or two clients read and
+/// write a few keys, and up to three faults hit replicas and links.
 #[must_use]
 pub fn any_scenario() -> AnyScenario {
     AnyScenario {
@@ -26,7 +26,7 @@ pub fn any_scenario() -> AnyScenario {
     }
 }
 
-/// What [`any_scenario`] draws from.
+/// The strategy that [`any_scenario`] returns.
 #[derive(Clone, Debug)]
 pub struct AnyScenario {
     services: Map<String, Value>,
@@ -44,21 +44,21 @@ impl AnyScenario {
     pub const FAMILIES: [&'static str; 9] =
         ["crash", "restart", "pause", "partition", "loss", "duplication", "reordering", "latency", "clock_step"];
 
-    /// Adds a service, as scenario files have it: `json!({ "raft": { "replicas": 3 } })`. Clients call the first one.
+    /// Adds a service in the format of scenario files: `json!({ "raft": { "replicas": 3 } })`. Clients call the first one.
     #[must_use]
     pub fn service(mut self, name: &str, what: Value) -> Self {
         self.services.insert(name.to_owned(), what);
         self
     }
 
-    /// What is always expected, as scenario files have it; linearizability and no lost write by default.
+    /// Sets the `always` expectations in the format of scenario files; by default linearizability and no lost writes.
     #[must_use]
     pub fn always(mut self, expectations: Value) -> Self {
         self.hypothesis = expectations;
         self
     }
 
-    /// How long clients are active, in milliseconds: 3,000 by default.
+    /// Sets the duration of the load in milliseconds: 3,000 by default.
     ///
     /// # Panics
     /// With less than 10 milliseconds.
@@ -69,31 +69,31 @@ impl AnyScenario {
         self
     }
 
-    /// How many clients there are.
+    /// Sets the number of clients.
     #[must_use]
     pub fn clients(mut self, count: RangeInclusive<usize>) -> Self {
         self.clients = count;
         self
     }
 
-    /// What clients do, with weights, as scenario files have it: `json!({ "read": 9, "write": 1 })`.
+    /// Sets the operations and their weights in the format of scenario files: `json!({ "read": 9, "write": 1 })`.
     #[must_use]
     pub fn operations(mut self, weights: Value) -> Self {
         self.operations = weights;
         self
     }
 
-    /// How many keys clients use.
+    /// Sets the number of keys.
     #[must_use]
     pub fn keys(mut self, count: RangeInclusive<u64>) -> Self {
         self.keys = count;
         self
     }
 
-    /// How many faults there are, and of which of [`Self::FAMILIES`].
+    /// Sets the number of faults, and their families among [`Self::FAMILIES`].
     ///
     /// # Panics
-    /// With a family that is not one of them, or none.
+    /// If a family is unknown, or none is given.
     #[must_use]
     pub fn faults(mut self, count: RangeInclusive<usize>, families: impl IntoIterator<Item = &'static str>) -> Self {
         self.families = families.into_iter().collect();

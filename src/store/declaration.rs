@@ -7,7 +7,7 @@ use crate::health::HealthChecks;
 use crate::protocol::{Dependency, Protocol};
 use crate::queue::QueueReplies;
 
-/// What a service is, as [`Protocol::declaration`] returns it.
+/// The properties of a service, as [`Protocol::declaration`] returns them.
 ///
 /// Partita knows no kind by its name: a kind that declares itself a queue, a cache or a router is treated like the built-in one.
 ///
@@ -92,7 +92,8 @@ enum Function {
 }
 
 impl Declaration {
-    /// Collects what the other methods of a protocol declare. The service counts as a store until a method below says otherwise.
+    /// Builds a declaration from the other methods of a protocol. The service counts as a store unless a method below says
+    /// otherwise.
     #[must_use]
     pub fn of<P: Protocol + ?Sized>(protocol: &P) -> Self {
         Self {
@@ -105,22 +106,22 @@ impl Declaration {
         }
     }
 
-    /// It holds no objects, and passes every request to all services that [`Protocol::needs_at_first`] returns for it. So a cycle
-    /// of routers is an error.
+    /// Declares a router: it holds no objects, and forwards every request to all services that [`Protocol::needs_at_first`]
+    /// returns for it. So a cycle of routers is an error.
     #[must_use]
     pub fn router(self) -> Self {
         Self { function: Function::Router, ..self }
     }
 
-    /// It holds only copies of objects. It stands in front of the service that [`Protocol::passes_on_to`] returns, or else beside
-    /// a service: then its callers fill it.
+    /// Declares a cache, which holds only copies of objects. It reads through to the service that [`Protocol::passes_on_to`]
+    /// returns; without one it is a look-aside cache that its callers fill.
     #[must_use]
     pub fn cache(self) -> Self {
         Self { function: Function::Cache, ..self }
     }
 
-    /// It keeps requests for the services that [take from it](Protocol::takes_from). `replies` is what it tells the senders, and
-    /// `max_deliveries` how often it hands out one message, if there is a limit.
+    /// Declares a queue, which keeps requests for its [consumers](Protocol::takes_from). `replies` is what it tells the senders,
+    /// and `max_deliveries` the limit on deliveries of one message, if there is one.
     #[must_use]
     pub fn queue(self, replies: QueueReplies, max_deliveries: Option<u32>) -> Self {
         Self { function: Function::Queue { replies, max_deliveries }, ..self }
@@ -138,7 +139,7 @@ impl Declaration {
         Self { never_computes: true, ..self }
     }
 
-    /// It reads and fills these services as caches beside those that it calls.
+    /// It uses these services as look-aside caches.
     #[must_use]
     pub fn using_caches(mut self, services: impl IntoIterator<Item = impl Into<String>>) -> Self {
         self.caches.extend(services.into_iter().map(Into::into));
@@ -273,7 +274,7 @@ impl Declaration {
         self.function == Function::Cache
     }
 
-    /// Whether it is a cache without a service behind it.
+    /// Whether it is a look-aside cache.
     pub fn is_cache_beside(&self) -> bool {
         self.is_cache() && self.answers_from.is_empty()
     }
@@ -309,7 +310,7 @@ impl Declaration {
         Self { health, ..self }
     }
 
-    /// As a queue, it gives a message out again after this time.
+    /// As a queue, it redelivers a message after this time.
     #[must_use]
     pub fn with_visibility_timeout(self, timeout: Span) -> Self {
         Self { visibility_timeout: Some(timeout), ..self }
@@ -348,7 +349,7 @@ impl Declaration {
         self.health.as_ref().map_or(&[], |health| &health.calls)
     }
 
-    /// Those without which it ends up with no replica to call.
+    /// The probe calls whose failure leaves it without a ready replica.
     pub fn probe_needs(&self) -> &[crate::OnwardCall] {
         self.health.as_ref().map_or(&[], |health| &health.needs)
     }

@@ -1,6 +1,7 @@
-//! Layer 3: replicated data systems, written against the public `Node` trait alone, as a user's would be.
+//! Layer 3: replicated data systems, and the [`Protocol`] trait that makes a kind of service of your own.
 //!
-//! Absent here: JSON, checkers, and any way to time, chance, disk or network but the `Context`.
+//! The built-in stores use only the public `Node` trait, as yours would. They reach time, randomness, disk and network only
+//! through the `Context`, and know nothing of JSON or checkers.
 
 mod declaration;
 #[cfg(test)]

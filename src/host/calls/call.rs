@@ -11,7 +11,7 @@ use partita_kernel::{EventId, Table, Time};
 use super::connections::CallPool;
 use crate::{Clock, Headers, IdempotencyKey, NodeId, Reply, Request, Terms};
 
-/// A call that a node or a client has open.
+/// The id of an open call of a node or client.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct CallId(pub(crate) u64);
 
@@ -23,7 +23,7 @@ impl CallId {
         Self(number)
     }
 
-    /// Its number in the run, as records of the trace have it.
+    /// Returns its number in the run, as used in trace records.
     #[must_use]
     pub const fn number(self) -> u64 {
         self.0
@@ -44,7 +44,7 @@ impl From<CallId> for u64 {
     }
 }
 
-/// A request that a node has to answer. Hand it to [`crate::Context::reply`], once.
+/// The id of a request that a node has to answer. Pass it to [`crate::Context::reply`] once.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct RequestId {
     pub(crate) call: CallId,
@@ -52,7 +52,7 @@ pub struct RequestId {
 }
 
 impl RequestId {
-    /// Who asks.
+    /// Returns the caller.
     #[must_use]
     pub const fn from(self) -> NodeId {
         self.from
@@ -63,7 +63,7 @@ impl RequestId {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[non_exhaustive]
 pub enum CallError {
-    /// No process listened: the request certainly had no effect.
+    /// No process was listening: the request certainly had no effect.
     Refused,
     /// The process died after it had received the request: it may have had an effect.
     Reset,
@@ -103,9 +103,9 @@ impl fmt::Display for CallError {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct ReplyTo {
-    /// A client.
+    /// The client.
     pub client: NodeId,
-    /// The key of its request.
+    /// The idempotency key of its request.
     pub key: IdempotencyKey,
 }
 
@@ -115,7 +115,7 @@ pub struct ReplyTo {
 pub struct Trail {
     /// The client to notify when the work is done.
     pub reply_to: Option<ReplyTo>,
-    /// How many services have passed it on.
+    /// The number of services that have forwarded it.
     pub hops: u32,
 }
 
@@ -142,29 +142,29 @@ pub(crate) struct OpenCall {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Exchange {
-    /// Who asked.
+    /// The caller.
     pub caller: NodeId,
-    /// The node that was asked.
+    /// The node that was called.
     pub callee: NodeId,
-    /// What was asked, and on which terms.
+    /// The request and its terms.
     pub asked: Arc<(Request, Terms)>,
-    /// When.
+    /// The time of the call.
     pub made: Time,
-    /// When the caller learned the answer, or that there is none; `None` if the call was open at the end or the caller died.
+    /// The time at which the caller got the reply or error; `None` if the call was open at the end or the caller crashed.
     pub ended: Option<(Time, Result<Reply, CallError>)>,
-    /// When the node answered; `None` if it has not, or has only refused.
+    /// The time at which the callee replied; `None` if it has not, or has only refused.
     pub answered: Option<Time>,
-    /// The request for which it was made, if the caller has said so.
+    /// The request for which the call was made, if the caller has set it.
     pub reply_to: Option<ReplyTo>,
 }
 
-/// A notice after an early answer ([`Context::notify`](crate::Context::notify)), as it arrived.
+/// A delivered completion notice ([`Context::notify`](crate::Context::notify)).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Notice {
-    /// Who was told, and of which request.
+    /// The notified client and its request.
     pub to: ReplyTo,
-    /// When.
+    /// The time of arrival.
     pub at: Time,
 }
 

@@ -78,8 +78,8 @@ impl Directory {
         self.0.side_writers.contains(replica)
     }
 
-    /// The score of a replica for an object in rendezvous hashing: the object belongs to the replica with the highest one. It depends
-    /// on the replica's name, and not on the other services of a scenario.
+    /// Returns the score of a replica for an object in rendezvous hashing: the object belongs to the replica with the highest
+    /// score. It depends only on the replica's name, not on the other services of a scenario.
     #[must_use]
     pub fn affinity(&self, key: Option<Key>, replica: NodeId) -> u64 {
         let key = key.map(|key| key.0);
@@ -178,7 +178,7 @@ impl Simulation {
         }
     }
 
-    /// Lets callers know only the first replicas of a service, up to this number.
+    /// Lists only the first replicas of a service for callers, up to this number.
     pub fn list(&mut self, service: &str, count: u32) {
         self.list_replicas(service, &self.replicas(service).take(count as usize).collect());
     }
@@ -191,7 +191,7 @@ impl Simulation {
 }
 
 impl<N: Node> Context<'_, N> {
-    /// What this node knows about the replicas of other services.
+    /// Returns this node's view of the replicas of other services.
     #[must_use]
     pub const fn directory(&self) -> &Directory {
         &self.core.directory

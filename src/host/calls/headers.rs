@@ -22,8 +22,8 @@ impl EndpointId {
     }
 }
 
-/// What travels with a request besides its [`Terms`](crate::Terms), such as its endpoint. [`Context::forward`] copies the headers. A
-/// node that makes its own calls for a request passes them on with [`Context::attach_headers`].
+/// The metadata of a request besides its [`Terms`](crate::Terms), such as its endpoint. [`Context::forward`] copies the headers.
+/// A node that makes its own calls for a request passes them on with [`Context::attach_headers`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Headers {
     endpoint: Option<EndpointId>,
@@ -168,13 +168,13 @@ impl Headers {
         self.fencing_token.map(NonZeroU64::get)
     }
 
-    /// Returns the form for a disk.
+    /// Serialises the headers, for example for a disk.
     pub fn to_numbers(self) -> impl Iterator<Item = u64> {
         let token = self.fencing_token().into_iter().flat_map(|token| [token, AFTER_TOKEN]);
         token.chain([self.endpoint.map_or(0, |endpoint| endpoint.0.get()), self.operation, self.path, self.source])
     }
 
-    /// Reads what [`Self::to_numbers`] has returned; `None` if the numbers end too early.
+    /// Deserialises the result of [`Self::to_numbers`]; returns `None` if the input is truncated.
     pub fn from_numbers(mut next: impl FnMut() -> Option<u64>) -> Option<Self> {
         let (fencing_token, endpoint, operation) = match (next()?, next()?) {
             (token, AFTER_TOKEN) => (NonZeroU64::new(token), next()?, next()?),

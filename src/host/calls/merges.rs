@@ -5,7 +5,7 @@
 
 use crate::{CallId, Context, Exchange, Node, Request, Simulation};
 
-/// What a call that writes a set back stands for: see [`Context::note_merge`].
+/// An insertion that is implemented as a read and a write of the whole set: see [`Context::note_merge`].
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct MergedInsert {
@@ -18,7 +18,7 @@ pub struct MergedInsert {
 }
 
 impl MergedInsert {
-    /// Returns it with these fields.
+    /// Returns a record with these fields.
     #[must_use]
     pub const fn new(insert: Request, read: CallId, acquire: Option<CallId>) -> Self {
         Self { insert, read, acquire }

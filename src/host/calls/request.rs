@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-/// The name of one object of a store. Objects are independent of each other: checkers judge each alone.
+/// The key of one object in a store. Objects are independent of each other, and checkers judge each separately.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Key(pub u64);
@@ -15,7 +15,7 @@ impl Key {
     pub const PROBE: Self = Self(u64::MAX - 0x4ea1);
 }
 
-/// What an object holds. `Nil` is a value like any other and every object's first one.
+/// The value of an object. `Nil` is an ordinary value, and the initial value of every object.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Value {
@@ -26,10 +26,10 @@ pub enum Value {
     Int(i64),
     /// The elements of a set (sorted) or of an append log (in order).
     List(Vec<i64>),
-    /// Several values at once, in ascending order: writes that the store could not put in order (`DeCandia` et al.,
-    /// Dynamo, SOSP 2007, section 4.4).
+    /// Concurrent values in ascending order: writes that the store could not order (`DeCandia` et al., Dynamo, SOSP 2007,
+    /// section 4.4).
     Siblings(Vec<Value>),
-    /// What the reads of a transaction found, in their order: no object holds it.
+    /// The results of the reads of a transaction, in order. No object has this value.
     Answers(Vec<Value>),
 }
 
@@ -38,7 +38,7 @@ pub enum Value {
 #[cfg_attr(not(clippy), non_exhaustive)]
 #[expect(clippy::exhaustive_enums, reason = "exhaustive for clippy only")]
 pub enum Request {
-    /// Answer with the register's value.
+    /// Read an object.
     Read {
         /// The register.
         key: Key,
@@ -50,11 +50,11 @@ pub enum Request {
         /// Its new value.
         value: Value,
     },
-    /// Set the register to `new` if it holds `expected`; otherwise change nothing and answer [`Reply::No`].
+    /// Set the register to `new` if its value is `expected`; otherwise change nothing and reply [`Reply::No`].
     CompareAndSet {
         /// The register.
         key: Key,
-        /// What it must hold.
+        /// The expected value.
         expected: Value,
         /// Its new value.
         new: Value,
@@ -63,60 +63,59 @@ pub enum Request {
     Add {
         /// The counter.
         key: Key,
-        /// What to add; may be negative.
+        /// The increment; may be negative.
         delta: i64,
     },
-    /// Put an element into a set.
+    /// Insert an element into a set.
     Insert {
         /// The set.
         key: Key,
         /// The element.
         element: i64,
     },
-    /// Put an element at the end of a log.
+    /// Append an element to a log.
     Append {
         /// The log.
         key: Key,
         /// The element.
         element: i64,
     },
-    /// Put an element at the end of a queue.
+    /// Append an element to a queue.
     Enqueue {
         /// The queue.
         key: Key,
         /// The element.
         element: i64,
     },
-    /// Take the element at the head of a queue; the answer is the element, nil if there is none.
+    /// Remove the element at the head of a queue; the reply is that element, or nil if the queue is empty.
     Dequeue {
         /// The queue.
         key: Key,
     },
-    /// Take a lock; the answer is its fencing token.
+    /// Acquire a lock; the reply is its fencing token.
     Acquire {
         /// The lock.
         key: Key,
     },
-    /// Give a lock back.
+    /// Release a lock.
     Release {
         /// The lock.
         key: Key,
-        /// The fencing token that [`Request::Acquire`] answered with.
+        /// The fencing token that [`Request::Acquire`] returned.
         token: i64,
     },
-    /// Several requests that take effect together or not at all. The answer has what each read among them found
-    /// ([`Value::Answers`]).
+    /// Several requests that take effect atomically. The reply has the result of each read ([`Value::Answers`]).
     Transaction(Vec<Request>),
     /// A request of a user's own service.
     Custom {
-        /// What is asked.
+        /// The name of the operation.
         name: String,
-        /// With what.
+        /// Its arguments.
         body: String,
     },
     /// Take the next message of a queue; the answer is [`Reply::Message`].
     Take,
-    /// A message that was taken from a queue is done; the answer is a "no" if that comes too late.
+    /// Acknowledge a message that was taken from a queue; the reply is [`Reply::No`] if it is too late.
     Acknowledge {
         /// The receipt of the [`QueuedRequest`].
         receipt: u64,
@@ -126,7 +125,7 @@ pub enum Request {
     Fill {
         /// The object.
         key: Key,
-        /// What the store has answered; `None` if it has not, so that another reader may ask.
+        /// The value that the store returned; `None` if it did not reply, so that another reader may try.
         value: Option<Value>,
         /// The lease.
         lease: i64,
@@ -154,18 +153,18 @@ pub enum Request {
         write: Box<Request>,
         /// Its idempotency key.
         of: crate::IdempotencyKey,
-        /// Whether a write that was applied stays. The answer is then [`Reply::No`].
+        /// Whether a write that was already applied is kept. The reply is then [`Reply::No`].
         unless_applied: bool,
     },
     /// A request of a member of a consumer group to the service that the group reads.
     Group {
         /// The name of the group.
         group: std::sync::Arc<str>,
-        /// A number that tells the member's process from earlier ones on its node.
+        /// A number that distinguishes the member's process from earlier ones on its node.
         member: u64,
         /// The last generation that the member has joined; 0 for none.
         generation: u64,
-        /// What it asks for.
+        /// The requested action.
         action: Box<crate::GroupAction>,
     },
 }
@@ -175,35 +174,34 @@ pub enum Request {
 #[cfg_attr(not(clippy), non_exhaustive)]
 #[expect(clippy::exhaustive_enums, reason = "exhaustive for clippy only")]
 pub enum Reply {
-    /// It took effect. Carries what a read found; [`Value::Nil`] for a write.
+    /// The request took effect. Carries the result of a read, or [`Value::Nil`] for a write.
     Ok(Value),
-    /// Answered with a definite "no" and without effect: compare-and-set found another value (carried here),
-    /// a lock was held by another.
+    /// A definite negative result, without effect: compare-and-set found another value (carried here), or a lock was already
+    /// held.
     No(Value),
-    /// It certainly had no effect, and is not answered.
+    /// The request failed, and certainly had no effect.
     NotDone(NotDone),
-    /// It may take effect, now or later, or never.
+    /// The outcome is unknown: the request may take effect now, later or never.
     Unknown(String),
-    /// A message of a queue: a request that was captured earlier.
+    /// A message from a queue: a request that was enqueued earlier.
     Message(Box<QueuedRequest>),
-    /// Answered in place of something that failed, or without a part of it: it counts as an answer, and says nothing about the
-    /// object.
+    /// A fallback or partial reply. It counts as answered, and says nothing about the object.
     Degraded(Value),
     /// The answer to a [`Request::Group`].
     Group(Box<crate::GroupReply>),
 }
 
-/// A message as a worker gets it.
+/// A message as a worker receives it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct QueuedRequest {
-    /// Names this delivery ([`Request::Acknowledge`]).
+    /// The id of this delivery, for [`Request::Acknowledge`].
     pub receipt: u64,
-    /// What is to be done.
+    /// The original request.
     pub request: Request,
-    /// The terms on which it was asked.
+    /// The terms of the original request.
     pub terms: crate::Terms,
-    /// The version in which it was asked ([`Context::version`](crate::Context::version)).
+    /// The format version of the original request ([`Context::version`](crate::Context::version)).
     pub version: u32,
     /// How often the message was delivered, this delivery included.
     pub deliveries: u32,
@@ -214,7 +212,7 @@ pub struct QueuedRequest {
 #[cfg_attr(not(clippy), non_exhaustive)]
 #[expect(clippy::exhaustive_enums, reason = "exhaustive for clippy only")]
 pub enum NotDone {
-    /// Ask another replica: this one, if it is known.
+    /// Try another replica: this one, if it is known.
     Redirect(Option<crate::NodeId>),
     /// The service cannot serve now (no quorum, not ready).
     Unavailable,
@@ -231,7 +229,7 @@ pub enum NotDone {
 }
 
 impl Request {
-    /// The operation's name in scenario files, histories and reports.
+    /// Returns the operation's name in scenario files, histories and reports.
     #[must_use]
     pub fn kind(&self) -> &str {
         match self {
@@ -258,7 +256,7 @@ impl Request {
         }
     }
 
-    /// The one object that it concerns, if it is one.
+    /// Returns the key of the request, if it has exactly one.
     #[must_use]
     pub const fn key(&self) -> Option<Key> {
         match self {
@@ -304,7 +302,7 @@ impl Request {
         request
     }
 
-    /// Whether it changes nothing, so that a retry is safe.
+    /// Whether the request is read-only, so that a retry is safe.
     #[must_use]
     pub fn is_read(&self) -> bool {
         match self {
@@ -336,7 +334,7 @@ impl Value {
         }
     }
 
-    /// Its size on the wire and on a disk: a byte that says what it is, and 8 bytes for a number.
+    /// Returns its size on the wire and on a disk: one byte for the type, and 8 bytes for each number.
     #[must_use]
     pub fn size_bytes(&self) -> u32 {
         match self {

@@ -10,26 +10,26 @@
 
 use partita_kernel::stable_hash;
 
-/// On which terms a client asks. Everything is optional: a store that knows nothing of it may ignore it.
+/// The options of a request. All are optional, and a store may ignore those that it does not support.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Terms {
-    /// Which operation this is an attempt at. Every attempt at one operation carries the same key, so that a store can
-    /// apply it once however often it arrives.
+    /// The idempotency key. Every attempt at an operation carries the same key, so that a store can apply the operation once
+    /// however often it arrives.
     pub idempotency: Option<IdempotencyKey>,
-    /// How many replicas are to answer, if this one operation wants another number than the service is set up with.
+    /// The number of replicas that have to reply, if this operation overrides the service's setting.
     pub answers: Option<u32>,
-    /// What the client has seen of the object, as an earlier reply told.
+    /// The client's causal context for the object, from an earlier reply.
     pub seen: Option<CausalContext>,
 }
 
 impl Terms {
-    /// No terms at all.
+    /// No options.
     pub const NONE: Self = Self { idempotency: None, answers: None, seen: None };
 
-    /// The terms of a call that serves a request on these. `place` tells apart the calls for one request. Its idempotency key
-    /// follows from both, so every attempt at the call has the same one, on whichever replica, and two calls have two; each
-    /// is a session of its own, since calls of several requests need not arrive in their order.
+    /// Returns the terms of a downstream call for a request with these terms. `place` distinguishes the calls for one request.
+    /// The idempotency key derives from both, so all attempts at a call share one key, on any replica, and different calls have
+    /// different keys. Each call is its own session, since the calls of several requests may arrive out of order.
     #[must_use]
     pub fn for_call(&self, place: u64) -> Self {
         let derived = |IdempotencyKey { session, number }| IdempotencyKey {
@@ -41,8 +41,8 @@ impl Terms {
     }
 }
 
-/// Names an operation for its service: sessions are unique in a run, and number their operations in ascending
-/// order, one at a time. An operation of a higher number says that those below are over.
+/// Identifies an operation. Sessions are unique in a run, and number their operations in ascending order, one at a time. An
+/// operation with a higher number implies that all lower ones have ended.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct IdempotencyKey {
@@ -52,9 +52,8 @@ pub struct IdempotencyKey {
     pub number: u64,
 }
 
-/// What a client has seen of an object: a token that a store hands out with a reply and gets back with the client's next
-/// request on the same object (the context of `get` and `put` in `DeCandia` et al., Dynamo, SOSP 2007, section 4.4).
-/// Clients do not look inside.
+/// An opaque token that a store returns with a reply, and that the client sends with its next request for the same object (the
+/// context of `get` and `put` in `DeCandia` et al., Dynamo, SOSP 2007, section 4.4).
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CausalContext(pub Vec<(u64, u64)>);

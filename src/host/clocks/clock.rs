@@ -10,7 +10,7 @@
 
 use partita_kernel::{Span, Time};
 
-/// What a wall clock without offset shows at [`Time::ZERO`]: 2025-01-01T00:00:00Z, in nanoseconds since
+/// The reading of a wall clock without offset at [`Time::ZERO`]: 2025-01-01T00:00:00Z, in nanoseconds since
 /// 1970-01-01T00:00:00Z.
 pub const WALL_EPOCH_NANOS: u64 = 1_735_689_600_000_000_000;
 
@@ -21,13 +21,13 @@ const BILLION: i128 = 1_000_000_000;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Drift(i64);
 
-/// What a wall clock says: a reading, and how far from true time it believes to be at most.
+/// A reading of a wall clock, with the error bound that the clock reports.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct WallTime {
-    /// Nanoseconds since 1970-01-01T00:00:00Z; stays at 0 and at `u64::MAX` (the year 2554) beyond them.
+    /// Nanoseconds since 1970-01-01T00:00:00Z, saturating at 0 and at `u64::MAX` (the year 2554).
     pub nanos: u64,
-    /// The bound that the clock claims for its error. A fault may make it a lie.
+    /// The reported error bound. Under a fault the true error may exceed it.
     pub error: Span,
 }
 
@@ -89,7 +89,7 @@ impl Clock {
         self.drift == 0 && self.ahead == 0
     }
 
-    /// The monotonic clock at `now`, in nanoseconds since the start of the run; stays at `u64::MAX` beyond it.
+    /// Returns the monotonic clock at `now`, in nanoseconds since the start of the run, saturating at `u64::MAX`.
     #[inline]
     #[must_use]
     pub fn monotonic_at(&self, now: Time) -> u64 {
@@ -120,13 +120,13 @@ impl Clock {
         if target == 0 { now } else { self.earliest(now, i128::from(target) - self.wall_ahead()) }
     }
 
-    /// Adds `drift` to the rate of both clocks from `now` on. Where the sum of drifts would stop the clocks or turn
-    /// them back, they crawl at one part per billion.
+    /// Adds `drift` to the rate of both clocks from `now` on. If the sum of the drifts would stop or reverse the clocks, they
+    /// run at one part per billion.
     pub fn add_drift(&mut self, now: Time, drift: Drift) {
         self.change_rate(now, drift.0);
     }
 
-    /// Takes back a drift that was added: from `now` on the rate is what it would be without it.
+    /// Removes a drift that was added, from `now` on.
     pub fn remove_drift(&mut self, now: Time, drift: Drift) {
         self.change_rate(now, -drift.0);
     }
@@ -136,24 +136,24 @@ impl Clock {
         self.stepped += i128::from(nanoseconds);
     }
 
-    /// Sets the error that the wall clock claims to have at most, whatever its true error.
+    /// Sets the error bound that the wall clock reports, whatever its true error.
     pub fn set_error_bound(&mut self, bound: Span) {
         self.error_bound = bound;
     }
 
-    /// Sets the error that the wall clock claims to have had at most at `now`.
+    /// Sets the error bound that the wall clock reports at `now`.
     pub fn set_error_bound_at(&mut self, now: Time, bound: Span) {
         self.error_bound = bound;
         self.bound_since = now;
     }
 
-    /// Lets the bound of the error grow as it has to for a clock that may drift so much, either way.
+    /// Makes the error bound grow at the rate that this maximum drift requires.
     pub fn set_error_growth(&mut self, most: Drift) {
         self.bound_growth_ppb = most.ppb().unsigned_abs();
     }
 
-    /// How far the wall clock is behind true time at `now`, in nanoseconds; negative if it is ahead. Stays at the ends of
-    /// the range.
+    /// Returns how far the wall clock is behind true time at `now`, in nanoseconds; negative if it is ahead. The result
+    /// saturates.
     #[must_use]
     pub fn wall_behind(&self, now: Time) -> i64 {
         let right = i128::from(WALL_EPOCH_NANOS) + i128::from(now.as_nanos());

@@ -19,17 +19,17 @@ use crate::event::{Event, class};
 use crate::telemetry::tally::Touch;
 use crate::{Drift, FaultId, NodeId, Simulation, WallTime};
 
-/// How a host keeps its clocks right.
+/// The settings of a host's clock synchronisation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct ClockSync {
-    /// How often it polls, on its monotonic clock; above zero. The first poll comes within that time.
+    /// The polling interval on the monotonic clock; above zero. The first poll happens within one interval.
     pub poll: Span,
-    /// By how much a measurement is wrong at most; every error up to that, either way, is equally likely.
+    /// The maximum measurement error; errors are uniformly distributed in both directions.
     pub error: Span,
-    /// How fast a difference is made up, in parts per billion; above zero.
+    /// The slew rate at which an offset is corrected, in parts per billion; above zero.
     pub slew: Drift,
-    /// A difference above this is made up at once.
+    /// An offset above this is corrected in one step.
     pub step_threshold: Span,
 }
 
@@ -166,7 +166,7 @@ impl Simulation {
         self.core.touch_clocks(node, ClockInfluence::Rate, Touch::Timers, moved);
     }
 
-    /// Keeps a host from its time server until [`Self::end_sync_loss`]. One that has none is not touched.
+    /// Disconnects a host from its time server until [`Self::end_sync_loss`]. It has no effect on a host without one.
     pub fn begin_sync_loss(&mut self, fault: FaultId, node: NodeId) {
         self.core.part(node).daemon.losses.push(fault);
     }
@@ -176,8 +176,8 @@ impl Simulation {
         self.core.part(node).daemon.losses.retain(|&other| other != fault);
     }
 
-    /// Lets a node's wall clock claim this bound for its error, true or not, until [`Self::end_bound_lie`]. Of several
-    /// faults the last counts.
+    /// Makes a node's wall clock report this error bound, whatever its true error, until [`Self::end_bound_lie`]. Of several
+    /// faults the latest applies.
     pub fn begin_bound_lie(&mut self, fault: FaultId, node: NodeId, bound: Span) {
         self.core.part(node).daemon.lies.push((fault, bound));
     }

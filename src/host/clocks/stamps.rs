@@ -3,25 +3,25 @@
 use crate::{Context, Key, Node, NodeId, Simulation, Value};
 use partita_kernel::Time;
 
-/// A written value, with the clock reading that puts it before or behind others.
+/// A written value, with the clock reading that orders it among other writes.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Stamp {
-    /// When.
+    /// The true time of the reading.
     pub at: Time,
-    /// The node whose clock it was.
+    /// The node whose clock was read.
     pub node: NodeId,
     /// The object.
     pub key: Key,
     /// The value.
     pub value: Value,
-    /// What the clock showed, in nanoseconds since 1970.
+    /// The reading, in nanoseconds since 1970.
     pub reading: u64,
 }
 
 impl<N: Node> Context<'_, N> {
-    /// Notes the reading of a wall clock by which a value counts as newer or older than others. Where the last writer wins, reports say
-    /// with it why a write has lost.
+    /// Records the wall-clock reading that orders a value among other writes. Under last-writer-wins, reports use it to explain
+    /// why a write was lost.
     pub fn stamped(&mut self, key: Key, value: Value, reading: u64) {
         let (at, node) = (self.core.agenda.now(), self.me);
         self.core.stamps.push(Stamp { at, node, key, value, reading });
@@ -29,7 +29,7 @@ impl<N: Node> Context<'_, N> {
 }
 
 impl Simulation {
-    /// The clock readings by which stores have ordered their writes, in the order of time.
+    /// Returns the clock readings by which stores have ordered their writes, in chronological order.
     #[must_use]
     pub fn stamps(&self) -> &[Stamp] {
         &self.core.stamps

@@ -6,7 +6,7 @@ use super::Disk;
 use super::image::{DiskChange, Image};
 use partita_kernel::Time;
 
-/// What survives on the disk when the machine loses power: of the unsynced changes, unless the disk itself is replaced.
+/// Which unsynced changes survive a crash, or how the disk is replaced.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum CrashKeeps {
@@ -26,17 +26,15 @@ pub enum CrashKeeps {
     Independent,
     /// Nothing at all, synced or not: the disk is replaced by an empty one.
     Wiped,
-    /// What was durable when the disk was backed up ([`Disk::back_up`]): the disk is restored from that copy; from none,
-    /// it is empty.
+    /// The disk is restored from its backup ([`Disk::back_up`]). Without a backup it is empty.
     Backup {
         /// When the copy was made.
         taken: Time,
     },
 }
 
-/// What a crash took. A change counts where the disk does not hold it afterwards, even if a later change had
-/// overwritten it; those to the content of a file that the node had removed do not count. Making a file is a change
-/// of its own.
+/// The data lost in a crash. A change counts if the disk does not have it afterwards, even if a later change had overwritten it.
+/// Changes to a file that the node had removed do not count. Creating a file is a separate change.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CrashLoss {
@@ -46,13 +44,13 @@ pub struct CrashLoss {
     pub writes_torn: u64,
     /// Bytes of writes that did not survive.
     pub bytes_lost: u64,
-    /// Synced files that are gone or set back.
+    /// Synced files that are gone or reverted.
     pub files_replaced: u64,
 }
 
 impl Disk {
-    /// Loses power: what was synced stays, and of the rest what `keeps` says with draws uniform over all of `u64`.
-    /// Equal disks and equal draws give equal disks.
+    /// Simulates a power loss: synced data stays, and `keeps` decides about the rest, with draws that are uniform over all of
+    /// `u64`. Equal disks and equal draws give equal results.
     pub fn crash(&mut self, keeps: CrashKeeps, draws: &mut dyn FnMut() -> u64) -> CrashLoss {
         if keeps == CrashKeeps::Everything {
             return CrashLoss::default();
@@ -75,7 +73,7 @@ impl Disk {
 }
 
 impl CrashKeeps {
-    /// Whether it takes what was synced.
+    /// Whether synced data can be lost.
     #[must_use]
     pub const fn damages(self) -> bool {
         matches!(self, Self::Wiped | Self::Backup { .. })

@@ -50,9 +50,9 @@ impl Disk {
         offset.min(end) / SECTOR_BYTES..end.div_ceil(SECTOR_BYTES)
     }
 
-    /// Syncs a file, but some of the sectors that are to be written land in the place of another sector, of any file,
-    /// and where they should have gone the old content stays. For each sector `draw` says whether, and by a word of
-    /// chance where. Answers how many went astray.
+    /// Syncs a file with misdirected writes: some sectors overwrite another sector, of any file, and their own place keeps its
+    /// old content. For each sector, `draw` returns whether it is misdirected, and a random number that selects the destination.
+    /// Returns the number of misdirected sectors.
     pub fn sync_astray(&mut self, file: &str, draw: &mut dyn FnMut() -> Option<u64>) -> u64 {
         let Ok(file) = self.find(file) else { return 0 };
         let unsynced = self.unsynced_contents.get(&file).into_iter().flatten();
@@ -84,7 +84,7 @@ impl Disk {
         }
     }
 
-    /// Drops the unsynced changes of a file's content, as a page cache does whose write-back failed. Answers how many.
+    /// Drops the unsynced changes of a file's content, as a page cache does after a failed write-back. Returns their number.
     pub fn drop_unsynced(&mut self, file: &str) -> u64 {
         let Ok(file) = self.find(file) else { return 0 };
         let dropped = self.unsynced_contents.remove(&file).unwrap_or_default().len() as u64;
@@ -121,8 +121,8 @@ impl Disk {
         files
     }
 
-    /// The files that the disk holds now otherwise than an ideal disk would that had been told the same. Empty: whatever
-    /// is missing was never synced, or was lost before the process wrote it anew.
+    /// Returns the files that differ from those of an ideal disk after the same operations. If there are none, any missing data
+    /// was never synced, or was lost before the process rewrote it.
     #[must_use]
     pub fn lies(&self) -> Vec<&str> {
         let Some(pristine) = &self.pristine else { return Vec::new() };
@@ -131,8 +131,8 @@ impl Disk {
         names.into_iter().filter(lied).map(String::as_str).collect()
     }
 
-    /// The files about which the disk has ever lied, whatever the process has made of that: a log, say, that was cut where
-    /// it was damaged.
+    /// Returns the files that the disk has ever corrupted, even if the process has since repaired them, for example by
+    /// truncating a log.
     pub fn damaged(&self) -> impl Iterator<Item = &str> {
         self.damaged.iter().map(String::as_str)
     }

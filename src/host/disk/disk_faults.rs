@@ -12,31 +12,30 @@ use crate::processes::parts::NodeParts;
 use crate::telemetry::tally::Touch;
 use crate::{Disk, DiskError, DiskId, DiskOperation, DiskResult, FaultId, NodeId, Simulation};
 
-/// What a fault does to a disk while it is at work. Shares are parts per billion; what is drawn is drawn for each operation
-/// or sector by itself.
+/// A fault of a running disk. Probabilities are in parts per billion, and are drawn independently for each operation or sector.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum DiskFault {
-    /// Of the sectors that are read, this share is found to have rotted: one bit of each is flipped permanently.
+    /// Sectors that are read have one bit flipped permanently.
     BitRot {
-        /// Which share.
+        /// The probability per sector.
         ppb: u64,
     },
-    /// Of the sectors that a sync writes, this share lands in the place of another sector, permanently.
+    /// Sectors that a sync writes overwrite another sector instead.
     Misdirection {
-        /// Which share.
+        /// The probability per sector.
         ppb: u64,
     },
     /// Reads or writes fail, and change nothing.
     Errors {
-        /// Which of them.
+        /// The operations that can fail.
         of: DiskAccess,
-        /// Which share.
+        /// The probability per operation.
         ppb: u64,
     },
     /// Syncs fail.
     FailedSync {
-        /// Which share.
+        /// The probability per sync.
         ppb: u64,
         /// Whether the writes that it should have made durable are dropped from the cache. Otherwise they stay there, and
         /// another sync may make them durable.
@@ -44,21 +43,21 @@ pub enum DiskFault {
         /// Applications Recover from fsync Failures?, USENIX ATC 2020).
         drops: bool,
     },
-    /// There is no room: nothing grows.
+    /// The disk is full: no file can grow.
     Full,
-    /// Operations that are asked for meanwhile take longer.
+    /// Operations that start during the fault take longer.
     Slow {
-        /// This many billionths of their time.
+        /// The factor on their time, in parts per billion.
         factor_ppb: u64,
     },
-    /// Nothing happens until the fault ends.
+    /// No operation completes until the fault ends.
     Stall,
 }
 
 /// The factor of a disk that is as fast as it was.
 const NO_LONGER_PPB: u64 = 1_000_000_000;
 
-/// What is done to a disk, other than syncing.
+/// A class of disk operations other than syncs.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum DiskAccess {
@@ -91,7 +90,7 @@ impl DiskFault {
 }
 
 impl Simulation {
-    /// Lets a fault act on a node's disk until [`Self::end_disk_fault`], beside what other faults do. Has no effect on
+    /// Applies a fault to a node's disk until [`Self::end_disk_fault`], in addition to other faults. It has no effect on
     /// clients.
     pub fn begin_disk_fault(&mut self, fault: FaultId, node: NodeId, what: DiskFault) {
         if self.replica(node).is_none() {
@@ -110,7 +109,7 @@ impl Simulation {
         }
     }
 
-    /// Ends what [`Self::begin_disk_fault`] did for this fault. What it damaged stays damaged.
+    /// Ends what [`Self::begin_disk_fault`] did for this fault. Damaged data stays damaged.
     pub fn end_disk_fault(&mut self, fault: FaultId, node: NodeId) {
         let drive = &mut self.core.part(node).drive;
         let was_stalled = drive.is_stalled();

@@ -40,48 +40,48 @@ pub const LARGEST_FILE: u64 = 1 << 30;
 /// The capacity of a disk unless a scenario says otherwise, in bytes.
 pub const DEFAULT_CAPACITY: u64 = 1 << 30;
 
-/// What a node asks of its disk. Offsets and lengths are in bytes.
+/// A disk operation. Offsets and lengths are in bytes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[non_exhaustive]
 pub enum DiskOperation {
-    /// Writes at the end of a file, which is made if there is none.
+    /// Appends to a file, and creates it if necessary.
     Append {
         /// The file.
         file: String,
-        /// What to write.
+        /// The bytes to write.
         data: Vec<u8>,
     },
-    /// Writes anywhere in a file, which is made if there is none. A gap behind the file's end fills with zeros.
+    /// Writes at an offset, and creates the file if necessary. A gap after the end of the file is filled with zeros.
     WriteAt {
         /// The file.
         file: String,
         /// Where to write.
         offset: u64,
-        /// What to write.
+        /// The bytes to write.
         data: Vec<u8>,
     },
-    /// Sets a file's length: cuts it, or fills it up with zeros.
+    /// Sets a file's length, by truncating it or padding it with zeros.
     Truncate {
         /// The file.
         file: String,
         /// Its new length.
         length: u64,
     },
-    /// Reads up to `length` bytes: fewer at the file's end, none behind it.
+    /// Reads up to `length` bytes; fewer if the file ends first.
     Read {
         /// The file.
         file: String,
         /// Where to begin.
         offset: u64,
-        /// How much to read at most; `u64::MAX` reads to the end.
+        /// The maximum number of bytes; `u64::MAX` reads to the end.
         length: u64,
     },
-    /// Makes a file's content durable, and all changes of names so far.
+    /// Makes a file's content durable, along with all earlier changes of file names.
     Sync {
         /// The file.
         file: String,
     },
-    /// Gives a file another name, atomically replacing the file that has it.
+    /// Renames a file, and atomically replaces any file with the new name.
     Rename {
         /// Its name now.
         from: String,
@@ -97,24 +97,24 @@ pub enum DiskOperation {
     List,
 }
 
-/// What a disk answers.
+/// The output of a successful disk operation.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum DiskOutput {
-    /// Done, and there is nothing to tell: to a write, truncation, sync, rename or removal.
+    /// A write, truncation, sync, rename or removal has completed.
     Done,
-    /// To an append: where the data begins.
+    /// An append has completed.
     Appended {
-        /// The length that the file had before.
+        /// The offset of the appended data.
         offset: u64,
     },
-    /// To a read: what was found.
+    /// The bytes that were read.
     Data(Vec<u8>),
-    /// To a list: all names in byte order.
+    /// The names of all files, in byte order.
     Files(Vec<String>),
 }
 
-/// Why an operation failed. It then changed nothing, but for a failed sync.
+/// Why an operation failed. A failed operation changes nothing, except for a sync.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[non_exhaustive]
 pub enum DiskError {
@@ -124,11 +124,11 @@ pub enum DiskError {
     Full,
     /// The file would be longer than [`LARGEST_FILE`].
     TooLarge,
-    /// The device failed. After a failed sync it is unknown what of the file is durable.
+    /// The device failed. After a failed sync it is unknown which parts of the file are durable.
     Io,
 }
 
-/// How an operation ended.
+/// The result of a disk operation.
 pub type DiskResult = Result<DiskOutput, DiskError>;
 
 /// A disk. A clone is another disk with the same content.
@@ -230,14 +230,14 @@ impl Disk {
         Ok(DiskOutput::Done)
     }
 
-    /// The bytes of all files as the process sees them, holes included. What comes back when a crash undoes a removal
-    /// may take it over the capacity; then nothing grows until room is made.
+    /// Returns the total size of all files as the process sees them, including holes. It can exceed the capacity after a crash
+    /// has undone a removal; no file can grow then until space is freed.
     #[must_use]
     pub const fn bytes_used(&self) -> u64 {
         self.cached.bytes()
     }
 
-    /// The bytes of all writes that a crash may take.
+    /// Returns the size of all writes that a crash could lose.
     #[must_use]
     pub fn unsynced_bytes(&self) -> u64 {
         let written = |(_, change): &(u64, DiskChange)| match change {

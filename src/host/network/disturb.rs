@@ -21,8 +21,8 @@ impl Simulation {
         self.core.network.faults.cut(fault, cut, at);
     }
 
-    /// Disturbs links until [`Self::heal`], beside what other faults do to them. A fault that resets connections begins
-    /// with those that are open.
+    /// Applies a fault to links until [`Self::heal`], in addition to other faults. A fault that resets connections also resets
+    /// those that are open.
     pub fn disturb(&mut self, fault: FaultId, links: Links, what: LinkFault) {
         self.record_external(Tag::Disturb, NodeId(0), fault.0, stable_hash(&links));
         let resets = matches!(what, LinkFault::Connections { how: ConnectionFault::Reset, .. });
@@ -48,27 +48,26 @@ impl Simulation {
         }
     }
 
-    /// Lets a fault wait for a single message. Nothing is recorded before it has come, so this may be asked for
-    /// before the run.
+    /// Arms a fault for a single message. Nothing is recorded until that message is sent, so this may be called before the run.
     pub fn await_message(&mut self, fault: FaultId, what: MessageFault) {
         self.core.network.faults.await_message(fault, what);
     }
 
-    /// When the fault of a single message has met it.
+    /// Returns the time at which the fault of a single message was triggered.
     #[must_use]
     pub fn met(&self, fault: FaultId) -> Option<Time> {
         self.core.network.faults.met(fault)
     }
 
-    /// Heals the links that this fault cut or disturbed, and no other. What it held arrives now, a nanosecond apart on
-    /// each link, so that its order stands however ties are broken.
+    /// Heals the links that this fault has cut or disturbed. Held messages arrive now, a nanosecond apart on each link, so that
+    /// their order does not depend on tie-breaking.
     pub fn heal(&mut self, fault: FaultId) {
         self.record_external(Tag::Heal, NodeId(0), fault.0, 0);
         let released = self.core.network.faults.end(fault);
         self.release(released);
     }
 
-    /// Ends what this fault does to just these links, with which [`Self::disturb`] was called.
+    /// Ends this fault only on these links, for which [`Self::disturb`] was called.
     pub fn calm(&mut self, fault: FaultId, links: &Links) {
         self.record_external(Tag::Heal, NodeId(0), fault.0, stable_hash(links));
         let released = self.core.network.faults.end_on(fault, links);
@@ -86,8 +85,8 @@ impl Simulation {
         }
     }
 
-    /// The nodes that no fault keeps down or pauses, and whose links to and from `contact` let something through now; with
-    /// `contact` itself, if it is one of them.
+    /// Returns the nodes that are neither down nor paused and can exchange messages with `contact` in both directions. It
+    /// includes `contact` if that node is running.
     #[must_use]
     pub fn reachable(&self, contact: NodeId) -> NodeSet {
         let runs = |node: NodeId| !self.is_taken_out(node);

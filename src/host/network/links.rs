@@ -4,7 +4,7 @@ use partita_kernel::{Sampler, Span};
 
 use crate::{NodeId, NodeSet};
 
-/// A set of links, each from a sender to a receiver. A node's way to itself is no link.
+/// A set of directed links. There is no link from a node to itself.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Links(
@@ -13,13 +13,13 @@ pub struct Links(
 );
 
 impl Links {
-    /// Whether the link from `from` to `to` is in.
+    /// Whether the set contains the link from `from` to `to`.
     #[must_use]
     pub fn contain(&self, from: NodeId, to: NodeId) -> bool {
         from != to && self.0.iter().any(|(senders, receivers)| senders.contains(from) && receivers.contains(to))
     }
 
-    /// All nodes at one of their ends.
+    /// Returns all senders and receivers of these links.
     #[must_use]
     pub fn ends(&self) -> NodeSet {
         self.0.iter().flat_map(|(senders, receivers)| senders.iter().chain(receivers.iter())).collect()
@@ -34,16 +34,16 @@ pub enum Cut {
     Groups(Vec<NodeSet>),
     /// Every link from one of these nodes to one of those, in that direction only.
     OneWay {
-        /// Senders that are not heard.
+        /// The senders.
         from: NodeSet,
-        /// Receivers that do not hear them.
+        /// The receivers.
         to: NodeSet,
     },
     /// These links.
     Links(Links),
 }
 
-/// When a cut kills a message.
+/// When a partition drops a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum CutAt {
@@ -81,93 +81,90 @@ impl Cut {
     }
 }
 
-/// What a fault does to the messages of some links, beside what the links do by themselves. Shares are parts per
-/// billion. Except for [`Self::Clog`] and [`Self::Connections`], a message's fate is decided when it is sent.
+/// A fault of some links, in addition to their own behaviour. Probabilities are in parts per billion. Except for [`Self::Clog`]
+/// and [`Self::Connections`], the effect on a message is decided when it is sent.
 #[derive(Clone, Debug, PartialEq)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum LinkFault {
-    /// What would arrive is held until the fault ends, and then arrives at once, on each link in the order of
-    /// sending, a nanosecond apart.
-    /// That includes messages in flight when the fault starts, as in `FoundationDB`. A cut or another clog may stop
-    /// them again.
+    /// Messages are held until the fault ends, and then arrive in the order of sending, a nanosecond apart on each link. That
+    /// includes messages in flight when the fault starts, as in `FoundationDB`. A cut or another clog may stop them again.
     Clog,
     /// Messages are lost, each independently of the others.
     Loss {
-        /// Which share.
+        /// The probability per message.
         ppb: u64,
     },
     /// Messages are lost in bursts.
     BurstLoss(BurstLoss),
-    /// Messages arrive once more. Calls do not: they are connections.
+    /// Messages are duplicated. Calls are not, since they use connections.
     Duplication {
-        /// Which share.
+        /// The probability per message.
         ppb: u64,
-        /// How long after the original.
+        /// The delay of the duplicate after the original.
         after: Sampler,
     },
     /// Messages are held back, so that later ones overtake them; on a first-in first-out link those wait.
     Reordering {
-        /// Which share.
+        /// The probability per message.
         ppb: u64,
-        /// For how long at most; every time up to that is equally likely.
+        /// The maximum delay; delays are uniformly distributed.
         within: Span,
     },
-    /// Messages are damaged on the way.
+    /// Messages are corrupted in transit.
     Corruption {
-        /// Which share.
+        /// The probability per message.
         ppb: u64,
-        /// Whether a checksum finds that: the message is dropped then. Otherwise it arrives damaged.
+        /// Whether a checksum detects the corruption, so that the message is dropped. Otherwise it is delivered corrupted.
         checksums: bool,
     },
     /// Messages take longer.
     Latency {
-        /// Which share.
+        /// The probability per message.
         ppb: u64,
-        /// The latency is this many billionths of what it would be ...
+        /// The factor on the latency, in parts per billion.
         factor_ppb: u64,
-        /// ... and so much more.
+        /// The delay that is added after the factor.
         add: Sampler,
     },
-    /// Each link carries less.
+    /// The bandwidth of each link is limited.
     Bandwidth {
         /// Bytes per second; at least 1.
         rate: u64,
         /// The longest wait; a message that would wait longer is dropped (full queue).
         queue: Span,
     },
-    /// Calls go wrong; messages do not. The link is the one from the caller to the callee.
+    /// Calls fail; messages are not affected. The link is the one from the caller to the callee.
     Connections {
-        /// Which share.
+        /// The probability per call.
         ppb: u64,
-        /// The fate of the call.
+        /// How the call fails.
         how: ConnectionFault,
     },
-    /// An attacker on the way changes what messages say, and knows how: no checksum finds that. Where links are
-    /// authenticated ([`crate::Link::authenticated`]) it is found, and they are dropped.
-    /// Keys are never stolen, and old messages never replayed.
+    /// An attacker modifies messages in transit, in a way that checksums do not detect. Authenticated links
+    /// ([`crate::Link::authenticated`]) detect it and drop the messages. Keys are never stolen, and old messages are never
+    /// replayed.
     Tampering {
-        /// Which share.
+        /// The probability per message.
         ppb: u64,
     },
-    /// The senders reach for the receivers where these were before a move. Answers to calls find their way: they go back
-    /// over the connection that the call has opened.
-    /// The name is looked up when a message is sent. Its latency and number are those of the link to the intended
-    /// receiver, so no other draw shifts.
+    /// The senders use the address that the receivers had before a move. Replies are not affected, since they return over the
+    /// connection of their call. The name is resolved when a message is sent. Its latency and ordinal are those of the link to
+    /// the intended receiver, so no other random draw changes.
     StaleName {
-        /// What they find there.
+        /// What is at the old address.
         old_place: OldPlace,
     },
 }
 
-/// What is where a node was before a move.
+/// What is at the address that a node had before a move.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum OldPlace {
-    /// Nothing: whatever comes is lost.
+    /// Nothing: all traffic is lost.
     Empty,
     /// A host without the process: calls are refused, and messages lost.
     Host,
-    /// Another node, which takes what comes for its own. Messages of a service that it is not part of are lost.
+    /// Another node, which treats the traffic as its own. Messages of a service that it does not belong to are lost.
     Taken(NodeId),
 }
 
@@ -177,18 +174,17 @@ pub enum OldPlace {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct BurstLoss {
-    /// How likely a message starts a burst.
+    /// The probability that a message starts a burst.
     pub starts: u64,
-    /// How likely a message within a burst ends it.
+    /// The probability that a message in a burst ends it.
     pub ends: u64,
-    /// How likely a message within a burst is lost.
+    /// The loss probability in a burst.
     pub within: u64,
-    /// How likely a message outside of a burst is lost.
+    /// The loss probability outside a burst.
     pub between: u64,
 }
 
-/// The fate of a call over a faulty connection.
-/// The ways differ in what the caller may conclude.
+/// How a call over a faulty connection fails. The variants differ in what the caller may conclude.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum ConnectionFault {
@@ -196,11 +192,11 @@ pub enum ConnectionFault {
     Refuse,
     /// The callee does its work, and instead of its reply the caller learns that the connection was reset.
     Reset,
-    /// The callee does its work, and its reply is lost: the caller believes in the connection until it gives up.
+    /// The callee does its work and its reply is lost, so the caller waits until its timeout.
     HalfOpen,
 }
 
-/// A fault that meets exactly one message.
+/// A fault that affects exactly one message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct MessageFault {
@@ -208,24 +204,23 @@ pub struct MessageFault {
     pub from: NodeId,
     /// Its receiver.
     pub to: NodeId,
-    /// What it is: a [`crate::Message::kind`], or for a part of a call `"request"`, `"reply"` or the name of an
-    /// error. `None`: anything.
+    /// A [`crate::Message::kind`], or for a call `"request"`, `"reply"` or the name of an error. `None` matches any message.
     pub kind: Option<String>,
-    /// Which one, from 1: of all of this kind that the sender sends to the receiver in the run, lost ones included
-    /// and the network's copies not.
+    /// The ordinal, from 1, among all messages of this kind from the sender to the receiver. Lost messages count; duplicates
+    /// made by the network do not.
     pub nth: u64,
-    /// Its fate.
+    /// The effect on the message.
     pub deed: MessageDeed,
 }
 
-/// The fate of a single message.
+/// The effect of a fault on a single message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum MessageDeed {
     /// It is lost.
     Drop,
-    /// It takes so much longer.
+    /// It is delayed by this time.
     Delay(Span),
-    /// It arrives once more, so long after the original.
+    /// A duplicate arrives this long after the original.
     Duplicate(Span),
 }

@@ -15,31 +15,31 @@ pub struct SentMessage {
     pub from: NodeId,
     /// Its receiver.
     pub to: NodeId,
-    /// What it is, as [`crate::MessageFault::kind`] has it.
+    /// Its kind, as in [`crate::MessageFault::kind`].
     pub kind: &'static str,
-    /// Which one of its kind on this link, from 1, as [`crate::MessageFault::nth`] counts.
+    /// Its ordinal among the messages of its kind on this link, from 1, as in [`crate::MessageFault::nth`].
     pub nth: u64,
     /// When it was sent.
     pub at: Time,
     /// The number of the record that led to it, if one did.
     pub cause: Option<u64>,
-    /// What its link had for it.
+    /// What the link did with it.
     pub passage: Passage,
 }
 
-/// What a link has for a message. It may die for other reasons: a cut, a receiver that is down.
+/// What a link does with a message. A later cut, or a receiver that is down, may still drop it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Passage {
-    /// It is lost by chance: by loss, or by damage that was found.
+    /// It is lost at random, or corrupted and detected.
     Lost,
-    /// It does not set out: its link is cut, or the queue before it is full.
+    /// It is not sent, because its link is cut or the link's queue is full.
     Barred,
     /// It arrives.
     Takes {
-        /// So long after it was sent.
+        /// The latency.
         time: Span,
-        /// And again, so long after that.
+        /// The delays of its duplicates after the original.
         copies: Vec<Span>,
     },
 }

@@ -20,22 +20,21 @@ use crate::network::ordinals::Ordinals;
 use crate::processes::parts::NodeState;
 use crate::{FaultId, NodeId};
 
-/// How one kind of link behaves.
+/// The behaviour of a link.
 #[derive(Clone, Debug, PartialEq)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Link {
     /// One-way delay of a message, apart from its bandwidth.
     pub latency: Sampler,
-    /// How many of 10^9 messages are lost.
+    /// The loss probability, in parts per billion.
     pub loss_ppb: u64,
-    /// How many of 10^9 messages arrive twice; the copy has a latency of its own.
+    /// The duplication probability, in parts per billion. A duplicate has its own latency.
     pub duplication_ppb: u64,
-    /// How many of 10^9 messages are damaged on the way.
+    /// The corruption probability, in parts per billion.
     pub corruption_ppb: u64,
-    /// Whether a checksum finds damaged messages: they are dropped then. Otherwise they arrive damaged.
+    /// Whether a checksum detects corrupted messages, so that they are dropped. Otherwise they are delivered corrupted.
     pub checksums: bool,
-    /// Whether both ends prove to each other who they are and what they said: what is forged on the way is found, and
-    /// dropped.
+    /// Whether messages are authenticated, so that forged ones are detected and dropped.
     pub authenticated: bool,
     /// Whether messages of one link arrive in the order in which they were sent, as over one connection.
     pub fifo: bool,
@@ -72,18 +71,18 @@ pub enum DropCause {
     Cut(FaultId),
     /// The receiver was down, or went down before it handled the message.
     ReceiverDown,
-    /// The link's or the receiver's queue was full, by itself or because of a fault that narrows the link.
+    /// The link's or the receiver's queue was full, possibly because a fault limits the bandwidth.
     QueueFull(Option<FaultId>),
-    /// The receiver's host refused it: no process listened, or a fault refuses all.
+    /// The receiver's host refused it: no process was listening, or a fault refuses all connections.
     Refused(Option<FaultId>),
-    /// It was damaged, by the link itself or by a fault, or forged, and a checksum or its authentication found that.
+    /// It was corrupted or forged, and a checksum or authentication detected that.
     Corrupted(Option<FaultId>),
-    /// It went to where its receiver was before a move, and no node there could use it.
+    /// It was sent to the receiver's old address, and no node there could use it.
     StaleName(FaultId),
 }
 
 impl DropCause {
-    /// The fault to which it is due by itself; none for a link's own doing, and for a receiver that is down.
+    /// Returns the fault that caused the drop; `None` for the link's own behaviour and for a receiver that is down.
     #[must_use]
     pub const fn fault(self) -> Option<FaultId> {
         match self {

@@ -16,7 +16,7 @@ use crate::{CrashKeeps, CrashSettings, FaultId, NodeId, Simulation, Step};
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum PanicOn {
-    /// Whatever it handles.
+    /// Any event.
     Anything,
     /// Its start.
     Start,
@@ -34,23 +34,23 @@ pub enum PanicOn {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct PlantedPanic {
-    /// What it is doing then.
+    /// The events that trigger it.
     pub on: PanicOn,
-    /// It dies at every n-th of these events, counted from the start of the fault; at least 1.
+    /// The process panics at every n-th such event since the start of the fault; at least 1.
     pub nth: u32,
-    /// How often it dies at most, while the fault lasts.
+    /// The maximum number of panics during the fault.
     pub times: u32,
-    /// After how long it is started again each time.
+    /// The delay before each restart.
     pub after: Span,
 }
 
-/// How much a process may hold.
+/// A limit on the memory of a process.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct MemoryLimit {
-    /// In bytes: a process that says that it holds more ([`crate::Context::holds`]) is killed.
+    /// The limit in bytes. A process that declares more ([`crate::Context::holds`]) is killed.
     pub bytes: u64,
-    /// After how long it is started again each time.
+    /// The delay before each restart.
     pub after: Span,
 }
 
@@ -204,8 +204,8 @@ impl Simulation {
         (self.core.state(node).service != CLIENT).then_some(node)
     }
 
-    /// Makes a node's processor slower: work takes this many billionths of its time, from what begins now on, until
-    /// [`Self::end_slowness`]. Slowness of several faults multiplies.
+    /// Slows a node's processor by a factor in parts per billion, for work that starts from now until [`Self::end_slowness`].
+    /// The factors of several faults multiply.
     pub fn begin_slowness(&mut self, fault: FaultId, node: NodeId, factor_ppb: u64) {
         self.core.part(node).ails.slowdowns.push((fault, factor_ppb));
     }
@@ -215,21 +215,22 @@ impl Simulation {
         self.core.part(node).ails.slowdowns.retain(|&(other, _)| other != fault);
     }
 
-    /// Lets a node's process panic at some of what it handles, until [`Self::end_panics`].
+    /// Makes a node's process panic at some of its events, until [`Self::end_panics`].
     pub fn begin_panics(&mut self, fault: FaultId, node: NodeId, what: PlantedPanic) {
         let Some(node) = self.replica(node) else { return };
         self.core.part(node).ails.panics.push(Planted { fault, what, met: 0, deaths: 0 });
         self.core.refresh(node);
     }
 
-    /// Ends what [`Self::begin_panics`] did for this fault; a process that is down for it starts now.
+    /// Ends what [`Self::begin_panics`] did for this fault; a process that is down because of it restarts now.
     pub fn end_panics(&mut self, fault: FaultId, node: NodeId) {
         self.core.part(node).ails.panics.retain(|planted| planted.fault != fault);
         self.core.refresh(node);
         self.restart(fault, node);
     }
 
-    /// Limits what a node's process may hold, until [`Self::end_memory_limit`]. One that holds more already is killed.
+    /// Limits the memory of a node's process until [`Self::end_memory_limit`]. A process that already exceeds the limit is
+    /// killed.
     pub fn begin_memory_limit(&mut self, fault: FaultId, node: NodeId, limit: MemoryLimit) {
         let Some(node) = self.replica(node) else { return };
         let ails = &mut self.core.part(node).ails;
@@ -239,16 +240,15 @@ impl Simulation {
         }
     }
 
-    /// Ends what [`Self::begin_memory_limit`] did for this fault; a process that is down for it starts now.
+    /// Ends what [`Self::begin_memory_limit`] did for this fault; a process that is down because of it restarts now.
     pub fn end_memory_limit(&mut self, fault: FaultId, node: NodeId) {
         self.core.part(node).ails.memory_limits.retain(|&(other, _)| other != fault);
         self.restart(fault, node);
     }
 
-    /// From its next start on a node's process has other settings of its service ([`crate::Birth::settings`]), until
-    /// [`Self::restore_settings`]. Of several faults the last counts.
-    /// Settings are values of one type, so replicas with old and new ones understand each other. Two releases with different
-    /// messages would be two kinds of service.
+    /// Gives a node's process other settings of its service ([`crate::Birth::settings`]) from its next start until
+    /// [`Self::restore_settings`]. Of several faults the latest applies. Old and new settings have the same type, so their
+    /// replicas understand each other; two releases with different messages would be two kinds of service.
     pub fn change_settings(&mut self, fault: FaultId, node: NodeId, settings: u32) {
         self.core.part(node).ails.settings.push((fault, settings));
     }

@@ -18,7 +18,7 @@ use crate::event::{Event, Task, class};
 use crate::telemetry::readings::{COMPUTED, FOR_CORE, ReadingKind};
 use crate::{NodeId, Simulation};
 
-/// A computation that a node has asked for with [`Context::compute`](crate::Context::compute).
+/// The id of a computation that was started with [`Context::compute`](crate::Context::compute).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct ComputationId(pub(crate) u64);
 
@@ -257,13 +257,13 @@ impl Simulation {
         self.run_or_wait(node, Task::Computed { id, cause });
     }
 
-    /// How many cores a node has for computations.
+    /// Returns the number of cores that a node has for computations.
     #[must_use]
     pub fn cores(&self, node: NodeId) -> u32 {
         self.core.parts[node.0 as usize].computations.cores
     }
 
-    /// For how long the cores of a node have computed so far, all together; computations under way are not in it.
+    /// Returns the total core time of a node's finished computations.
     #[must_use]
     pub fn computed(&self, node: NodeId) -> Span {
         self.core.parts[node.0 as usize].computations.busy

@@ -14,17 +14,17 @@ use crate::telemetry::record::Tag;
 use crate::telemetry::tally::Touch;
 use crate::{CallError, CrashKeeps, Drift, DropCause, NodeId, Simulation};
 
-/// A fault: what touches something is counted by it. It stands in the trace, so it must not depend on which other
-/// faults there are: the stable hash of the fault's name, not its place in a list.
+/// The id of a fault, under which its effects are counted. It appears in the trace and must not depend on the other faults, so
+/// it is the stable hash of the fault's name.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct FaultId(pub u64);
 
-/// How a process dies.
+/// How a process crashes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CrashSettings {
-    /// Loss of power: the host answers nothing. Otherwise it refuses requests and resets open calls.
+    /// Whether the host stops responding, as after a power loss. Otherwise it refuses requests and resets open calls.
     pub silent: bool,
     /// What the disk keeps of the writes that were not synced.
     pub keeps: CrashKeeps,
@@ -45,9 +45,9 @@ const CRASH_STREAM: Purpose = Purpose::new("crash");
 const CRASH_AGAIN_STREAM: Purpose = Purpose::new("crash while down");
 
 impl Simulation {
-    /// Kills a node's process and keeps it down until [`Self::restart`]. What it sent flies on; its volatile
-    /// state, its timers, its calls and what waited for it are gone. Where the process is down already, the disk bears this
-    /// crash too. A client has no disk; its driver learns by [`Self::client_turns`] that it has forgotten everything.
+    /// Kills a node's process and keeps it down until [`Self::restart`]. Messages in flight are still delivered; its volatile
+    /// state, timers, calls and pending input are lost. If the process is already down, the crash still applies to its disk. A
+    /// client has no disk; its driver learns of the crash from [`Self::client_turns`].
     pub fn crash(&mut self, fault: FaultId, node: NodeId, settings: CrashSettings) {
         let was_up = self.core.state(node).is_up;
         self.core.part(node).crashes.push(KeptDown { fault, silent: settings.silent });
@@ -185,13 +185,13 @@ impl Simulation {
         }
     }
 
-    /// The clients that have crashed or started again (`true`) since this was last asked, in that order.
+    /// Returns the clients that have crashed (`false`) or restarted (`true`) since the last call, in order.
     pub fn client_turns(&mut self) -> Vec<(NodeId, bool)> {
         std::mem::take(&mut self.core.client_turns)
     }
 
-    /// Stops a node's processor until [`Self::resume`]: time runs on, what arrives waits, timers fire late. What a client
-    /// asks meanwhile leaves when it goes on.
+    /// Pauses a node's processor until [`Self::resume`]. Time goes on, input waits, and timers fire late. The calls of a paused
+    /// client are sent when it resumes.
     pub fn pause(&mut self, fault: FaultId, node: NodeId) {
         if self.core.part(node).run.pauses.is_empty() {
             let part = self.core.part(node);
@@ -206,7 +206,7 @@ impl Simulation {
         self.record_external(Tag::Pause, node, 0, 0);
     }
 
-    /// Ends what [`Self::pause`] did for this fault; the node goes on if no other fault pauses it.
+    /// Ends what [`Self::pause`] did for this fault; the node resumes unless another fault pauses it.
     pub fn resume(&mut self, fault: FaultId, node: NodeId) {
         let Some(released) = release(&mut self.core.part(node).run.pauses, fault, |&holder| holder) else { return };
         self.core.note_process_state(node);
@@ -285,7 +285,7 @@ impl Simulation {
         }
     }
 
-    /// Lets a node's clocks drift from now on, in addition to what other faults do; pending timers move.
+    /// Adds a drift to a node's clocks from now on, in addition to other faults. Pending timers are rescheduled.
     pub fn begin_drift(&mut self, fault: FaultId, node: NodeId, drift: Drift) {
         let now = self.now();
         let part = self.core.part(node);
@@ -297,7 +297,7 @@ impl Simulation {
         self.core.touch(fault, Touch::Timers, moved);
     }
 
-    /// Ends what [`Self::begin_drift`] did: the rate is what it was, what the clock has gained stays.
+    /// Ends what [`Self::begin_drift`] did. The rate is restored; the accumulated offset stays.
     pub fn end_drift(&mut self, fault: FaultId, node: NodeId, drift: Drift) {
         let now = self.now();
         let part = self.core.part(node);
@@ -317,7 +317,7 @@ impl Simulation {
         self.core.touch(fault, Touch::Timers, moved);
     }
 
-    /// Takes back what [`Self::step_clock`] did; `nanoseconds` are those of the step, above `i64::MIN`.
+    /// Reverts [`Self::step_clock`]. `nanoseconds` is the size of that step, above `i64::MIN`.
     pub fn step_clock_back(&mut self, fault: FaultId, node: NodeId, nanoseconds: i64) {
         let part = self.core.part(node);
         part.clock.step(-nanoseconds);
@@ -352,7 +352,7 @@ impl Simulation {
         deadlines + service.map_or(0, |service| service.reschedule(core, node))
     }
 
-    /// Sets by how much the wall clock of a node believes to be wrong at most; a fault may make that a lie.
+    /// Sets the error bound that a node's wall clock reports. Under a fault the true error may exceed it.
     pub fn set_clock_error_bound(&mut self, node: NodeId, bound: Span) {
         self.core.part(node).clock.set_error_bound(bound);
     }

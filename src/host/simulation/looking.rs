@@ -41,7 +41,7 @@ impl Simulation {
         self.core.services.keys().map(String::as_str)
     }
 
-    /// What a node shows of itself; nothing while it is down, and nothing for a client.
+    /// Returns the state that a node exposes; `None` while it is down, and for a client.
     #[must_use]
     pub fn observe(&self, node: NodeId) -> View {
         self.view(node, View::default())
@@ -60,7 +60,7 @@ impl Simulation {
         view
     }
 
-    /// Whether a node's process runs.
+    /// Whether a node's process is running.
     #[must_use]
     pub fn is_up(&self, node: NodeId) -> bool {
         self.core.nodes[node.0 as usize].is_up
@@ -73,56 +73,56 @@ impl Simulation {
         state.is_up && state.is_ready
     }
 
-    /// The role and epoch that a live node has last taken on.
+    /// Returns the role and epoch that a live node has last declared.
     #[must_use]
     pub fn role(&self, node: NodeId) -> Option<(&'static str, u64)> {
         self.core.parts[node.0 as usize].role.filter(|_| self.is_up(node))
     }
 
-    /// The replica of a service that leads: up, in the role `"leader"`, with the highest epoch.
+    /// Returns the leader of a service: the live replica with the role `"leader"` and the highest epoch.
     #[must_use]
     pub fn leader(&self, service: &str) -> Option<NodeId> {
         let epoch = |node: &NodeId| self.role(*node).and_then(|(role, epoch)| (role == "leader").then_some(epoch));
         self.replicas(service).filter(|node| epoch(node).is_some()).max_by_key(epoch)
     }
 
-    /// How often a fault has touched something: messages dropped, processes killed, tasks delayed, clocks read.
+    /// Returns the number of a fault's effects, such as dropped messages, killed processes, delayed tasks and clock readings.
     #[must_use]
     pub fn touched(&self, fault: FaultId) -> u64 {
         self.tally(fault).total()
     }
 
-    /// The same by kinds of things.
+    /// Returns the effects of a fault by category.
     #[must_use]
     pub fn tally(&self, fault: FaultId) -> Tally {
         self.core.touched.get(&fault).copied().unwrap_or_default()
     }
 
-    /// How many messages died of a fault.
+    /// Returns the number of messages that a fault has dropped.
     #[must_use]
     pub fn killed(&self, fault: FaultId) -> u64 {
         self.core.killed.get(&fault).copied().unwrap_or(0)
     }
 
-    /// Says what a fault is called where the trace tells of it.
+    /// Sets the name of a fault in the trace.
     pub fn name_fault(&mut self, fault: FaultId, name: &str) {
         self.core.fault_names.insert(fault, name.to_owned());
     }
 
-    /// What was seen to break the invariants of watched services ([`crate::Watch`]), in the order of time.
+    /// Returns the violations of the invariants of watched services ([`crate::Watch`]), in chronological order.
     #[must_use]
     pub fn violations(&self) -> &[Violation] {
         &self.core.violations
     }
 
-    /// Every role that a node took on, in the order of time.
+    /// Returns every role that a node has declared, in chronological order.
     #[must_use]
     pub fn roles(&self) -> &[RoleTaken] {
         &self.core.roles
     }
 
-    /// What a watched service let take effect so far, in that order, as its watch says ([`crate::Watch::applied`]); nothing
-    /// of another one.
+    /// Returns the requests that a watched service has applied, in order ([`crate::Watch::applied`]). It is empty for other
+    /// services.
     #[must_use]
     pub fn applied(&self, service: &str) -> Cow<'_, [Request]> {
         match self.hosted_groups(service)[..] {
@@ -147,8 +147,8 @@ impl Simulation {
         self.hosted_groups(service).into_iter().flat_map(|group| group.discarded()).collect()
     }
 
-    /// Every call of a client or a node and what came of it, in the order in which they were made, if the simulation was built to
-    /// [keep them](crate::Builder::keep_calls).
+    /// Returns every call with its result, in the order of the calls, if the simulation [keeps
+    /// them](crate::Builder::keep_calls).
     #[must_use]
     pub fn exchanges(&self) -> &[Exchange] {
         self.core.calls.exchanges()
@@ -171,26 +171,26 @@ impl Simulation {
         &self.core.trace
     }
 
-    /// [`Self::exchanges`], taken out of a simulation that is over.
+    /// Takes [`Self::exchanges`] out of a finished simulation.
     #[must_use]
     pub fn take_exchanges(&mut self) -> Vec<Exchange> {
         self.core.calls.take_exchanges()
     }
 
-    /// The trace, taken out of a simulation that is over; and if it was kept, every message that was sent.
+    /// Returns the trace of a finished simulation and, if it was kept, every message that was sent.
     #[must_use]
     pub fn into_trace(mut self) -> (Trace, Vec<SentMessage>) {
         let messages = self.core.network.faults.log().map(MessageLog::take).unwrap_or_default();
         (self.core.trace, messages)
     }
 
-    /// Events so far.
+    /// Returns the number of events so far.
     #[must_use]
     pub const fn events(&self) -> u64 {
         self.events
     }
 
-    /// Where every message is by now: those neither delivered nor dropped are in flight.
+    /// Returns the message counts so far. Messages that are neither delivered nor dropped are in flight.
     #[must_use]
     pub fn census(&self) -> Census {
         let mut census = self.core.census.clone();
@@ -201,8 +201,7 @@ impl Simulation {
         census
     }
 
-    /// A hash of everything that the nodes show of themselves, and of their disks: two runs that agree in it
-    /// have ended in one state.
+    /// Returns a hash of the exposed state and the disks of all nodes. Two runs with the same hash have ended in the same state.
     #[must_use]
     pub fn final_state(&self) -> u64 {
         let views: Vec<_> = self

@@ -5,7 +5,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use super::{CurrentEvent, End, Simulation, Step, Time};
 
 impl Simulation {
-    /// Runs until there is something to tell. A panic in a node's code ends the run and names the node.
+    /// Runs until there is a step to report. A panic in a node's code ends the run and names the node.
     pub fn run(&mut self) -> Step {
         self.catching(|simulation| {
             loop {
@@ -17,8 +17,8 @@ impl Simulation {
         })
     }
 
-    /// As [`Self::run`], and no further than an instant: `None` if all that happens up to it has happened and there was
-    /// nothing to tell. No event is needed for that, so the run stays what it is.
+    /// As [`Self::run`], up to an instant. Returns `None` if there was nothing to report until then. It adds no event, so it
+    /// does not change the run.
     pub fn run_until(&mut self, until: Time) -> Option<Step> {
         self.catching(|simulation| {
             while simulation.core.agenda.peek_time().is_none_or(|next| next <= until) {
@@ -31,7 +31,7 @@ impl Simulation {
         })
     }
 
-    /// Lets one event happen, as [`Self::step`] does. A panic in a node's code ends the run, as in [`Self::run`].
+    /// Processes one event, as [`Self::step`] does. A panic in a node's code ends the run, as in [`Self::run`].
     pub fn run_one(&mut self) -> Step {
         self.catching(Self::step)
     }

@@ -4,46 +4,46 @@ use partita_kernel::{Span, Time};
 
 use crate::{NodeId, Simulation};
 
-/// The work of one guard of a process.
+/// The statistics of one guard of a process.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct GuardAccount {
     /// Its name in scenario files, such as `retry`.
     pub guard: &'static str,
-    /// A replica of the service that is called through it; `None`: it stands at the entry of the process.
+    /// A replica of the service that is called through it; `None` for a guard at the entry of the process.
     pub to: Option<NodeId>,
     /// The number of the call among those of the process.
     pub call: u32,
     /// Its place in the list of guards, from the outermost.
     pub place: u32,
-    /// The requests that came to it.
+    /// The number of requests that reached it.
     pub requests: u64,
-    /// The requests that it let through and that failed: what a guard within has refused is no failure.
+    /// The number of requests that it let through and that failed. Refusals by inner guards do not count.
     pub failed: u64,
-    /// Its own work, such as `refused`, and how often it did it.
+    /// Its actions, such as `refused`, with their counts.
     pub deeds: (&'static str, u64),
-    /// The states in which it was beside its usual one, such as `open`.
+    /// The time in each state other than its usual one, such as `open`.
     pub states: Vec<StateTime>,
-    /// What it counts, such as places taken, with the lowest and the highest number.
+    /// The name of its level, such as the slots in use, with the minimum and maximum.
     pub level: Option<(&'static str, u64, u64)>,
 }
 
-/// The time in which a guard was in a state.
+/// The time that a guard spent in a state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct StateTime {
     /// The state.
     pub state: &'static str,
-    /// How often it was in it.
+    /// How often it entered the state.
     pub times: u64,
-    /// How long, all in all.
+    /// The total time in the state.
     pub time: Span,
-    /// How many requests it refused meanwhile.
+    /// The number of requests that it refused in the state.
     pub refused: u64,
 }
 
 impl GuardAccount {
-    /// Adds the work of the same guard in another incarnation of the process.
+    /// Adds the statistics of the same guard in another incarnation of the process.
     pub fn add(&mut self, other: &Self) {
         self.requests += other.requests;
         self.failed += other.failed;
@@ -66,7 +66,7 @@ impl GuardAccount {
 }
 
 impl Simulation {
-    /// The work of all guards so far, by process: those of a process that has crashed stand before those of the next.
+    /// Returns the statistics of all guards, by process. Those of a crashed process come before those of its successor.
     #[must_use]
     pub fn guards(&self) -> Vec<(NodeId, GuardAccount)> {
         let mut accounts = self.core.accounts.clone();

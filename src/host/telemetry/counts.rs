@@ -7,7 +7,7 @@ use crate::telemetry::readings::{ReadingKind, WAITED};
 use crate::{Context, Node, NodeId, Simulation};
 
 impl<N: Node> Context<'_, N> {
-    /// Counts something that this node has done, such as an answer from a cache, for the figures of the run.
+    /// Increments a counter of this node, such as cache hits, for the figures of the run.
     pub fn count(&mut self, name: &'static str) {
         self.core.add(self.me, name, 1);
         let now = self.core.agenda.now();
@@ -19,13 +19,13 @@ impl<N: Node> Context<'_, N> {
         self.core.add(self.me, name, amount);
     }
 
-    /// Adds up a time that was spent on something, for the figures of the run. Its name begins with `share_in_`: it is reported as a
-    /// share of the time of all requests.
+    /// Adds to a total time for the figures of the run. Its name begins with `share_in_`, and it is reported as a share of the
+    /// time of all requests.
     pub fn spend(&mut self, name: &'static str, time: Span) {
         self.core.add(self.me, name, time.as_nanos());
     }
 
-    /// Measures how long something has taken that ends now, for the figures of the run: the longest time counts.
+    /// Records a duration that ends now. The figures of the run have the maximum.
     pub fn measure(&mut self, name: &'static str, span: Span) {
         self.core.measure(self.me, name, span);
         if name == WAITED {
@@ -36,7 +36,7 @@ impl<N: Node> Context<'_, N> {
 }
 
 impl Simulation {
-    /// Counts something for a node or client, as [`Context::count`] does.
+    /// Increments a counter of a node or client, as [`Context::count`] does.
     pub fn count(&mut self, node: NodeId, name: &'static str) {
         self.core.add(node, name, 1);
     }
@@ -52,13 +52,13 @@ impl Simulation {
         self.core.add(node, name, time.as_nanos());
     }
 
-    /// The longest time that was measured, by node and name.
+    /// Returns the longest recorded durations, by node and name.
     pub fn measures(&self) -> impl Iterator<Item = (NodeId, &'static str, Span)> + '_ {
         let of = |node| self.longest_in(node, WHOLE_RUN).into_iter().map(move |(name, span)| (node, name, span));
         self.nodes().flat_map(of)
     }
 
-    /// What was counted, by node and name.
+    /// Returns the counters, by node and name.
     pub fn counts(&self) -> impl Iterator<Item = (NodeId, &'static str, u64)> + '_ {
         let of = |node| self.counts_in(node, WHOLE_RUN).into_iter().map(move |(name, count)| (node, name, count));
         self.nodes().flat_map(of)

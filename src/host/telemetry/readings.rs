@@ -54,33 +54,33 @@ impl Readings {
     }
 }
 
-/// The name of a measure: how long a request or a message has waited at one place, until it was its turn.
+/// The name of a measure: the time that a request or message has waited in one queue.
 pub const WAITED: &str = "waited";
 
-/// The name of a count: requests whose callers gave up while they were worked on.
+/// The name of a counter: requests whose callers timed out while they were being processed.
 pub const EXPIRED_AT_WORK: &str = "expired_while_working";
 
-/// The name of a gauge: how many requests a node has.
+/// The name of a gauge: the number of requests at a node.
 pub const REQUESTS: &str = "requests";
 
-/// The name of a gauge: how many requests wait for their turn.
+/// The name of a gauge: the number of waiting requests.
 pub const WAITING: &str = "waiting";
 
-/// The name of a gauge: how many messages are not done.
+/// The name of a gauge: the number of unfinished messages.
 pub const MESSAGES: &str = "messages";
 
 /// The name of a gauge: how many events wait for a node that is busy or paused.
 #[doc(hidden)]
 pub const RUN_QUEUE: &str = "waiting_for_processor";
 
-/// The name of a gauge: how many computations wait for a core.
+/// The name of a gauge: the number of computations that wait for a core.
 pub const FOR_CORE: &str = "waiting_for_core";
 
-/// The name of a reading: for how long a core has computed, at the end of each computation.
+/// The name of a reading: the core time of each computation, recorded at its end.
 pub const COMPUTED: &str = "computed";
 
 impl Simulation {
-    /// The names of the gauges that some of these nodes have shown.
+    /// Returns the names of the gauges that any of these nodes has set.
     #[must_use]
     pub fn gauges(&self, nodes: &[NodeId]) -> BTreeSet<&'static str> {
         let series = self.core.readings.series.iter().flatten();
@@ -88,10 +88,10 @@ impl Simulation {
         gauges.map(|(&(_, name), _)| name).gather()
     }
 
-    /// What a node has measured of itself under a name, in the order of time: each change of a gauge
-    /// ([`Context::gauge`](crate::Context::gauge)), each time that was measured ([`Context::measure`](crate::Context::measure), in
-    /// nanoseconds), each [computation](COMPUTED), or each thing that was counted ([`Context::count`](crate::Context::count)). Empty unless the simulation [keeps its calls](crate::Builder::keep_calls)
-    /// or its trace.
+    /// Returns a node's readings of one name, in chronological order: each change of a gauge
+    /// ([`Context::gauge`](crate::Context::gauge)), each duration ([`Context::measure`](crate::Context::measure), in
+    /// nanoseconds), each [computation](COMPUTED), or each increment of a counter ([`Context::count`](crate::Context::count)).
+    /// It is empty unless the simulation [keeps its calls](crate::Builder::keep_calls) or its trace.
     #[must_use]
     pub fn readings(&self, node: NodeId, name: &'static str) -> &[(Time, u64)] {
         let series = self.core.readings.series.as_ref();

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use crate::{DropCause, FaultId};
 
-/// What a record of the trace tells. `a` and `b` are nodes unless said otherwise.
+/// The type of a trace record. `a` and `b` are nodes unless stated otherwise.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[repr(u8)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
@@ -15,20 +15,20 @@ pub enum Tag {
     /// Node `a` handles a message from `b`; `c` is its ordinal on the link, times two, plus one for a copy. If it was
     /// meant for another node, that is the link, and `c` has 2^35 times one more than that node's number added to it.
     Deliver = 1,
-    /// A message to `a` from `b` dies; `c` as in [`Tag::Deliver`], times 16, plus the [`DropCause`]'s number. Its label
-    /// ends with a tab and the name of the fault that it died of, if it did of one.
+    /// A message to `a` from `b` is dropped; `c` as in [`Tag::Deliver`], times 16, plus the [`DropCause`]'s number. If a fault
+    /// dropped it, the label ends with a tab and the fault's name.
     Drop = 2,
     /// Node `a` handles a request from `b`; `c` is the call.
     Request = 3,
-    /// Caller `a` learns the answer from `b`; `c` is the call.
+    /// Caller `a` receives the reply from `b`; `c` is the call.
     Answer = 4,
     /// A timer of node `a` fires; the payload is the timer's hash.
     Timer = 5,
     /// Disk operation `c` of node `a` completes.
     Disk = 6,
-    /// Work number `c` of node `a` ends, and what it sent leaves; or computation `c` ends, and the node hears of it.
+    /// Work number `c` of node `a` ends and its output is sent; or computation `c` ends and the node is notified.
     WorkDone = 7,
-    /// Something reaches node `a`, which is busy or paused, and waits; `c` says what, as a tag.
+    /// An event reaches node `a`, which is busy or paused, and waits; `c` is the tag of that event.
     Waits = 8,
     /// Node `a` starts; `c` is its incarnation.
     Start = 9,
@@ -36,7 +36,7 @@ pub enum Tag {
     Crash = 10,
     /// Node `a` pauses.
     Pause = 11,
-    /// Node `a` goes on.
+    /// Node `a` resumes.
     Resume = 12,
     /// Links are cut by fault `c`.
     Cut = 13,
@@ -48,19 +48,19 @@ pub enum Tag {
     Ready = 16,
     /// Node `a` takes on a role; `c` is its epoch, the payload the role's hash.
     Role = 17,
-    /// Node `a` notes something; the payload is the note's hash.
+    /// Node `a` adds a note; the payload is the note's hash.
     Note = 18,
     /// Node `a` reaches a named rare path; the payload is the name's hash.
     Reached = 19,
-    /// A call of `a` to `b` is given up: no answer in time; `c` is the call.
+    /// A call of `a` to `b` times out; `c` is the call.
     CallTimeout = 20,
-    /// Something that an upper layer asked to be told: `a` is the class, `c` its token.
+    /// A token of an upper layer is due: `a` is the class, `c` the token.
     Token = 21,
     /// Links are disturbed by fault `c`, until it is healed; the payload is the links' hash.
     Disturb = 22,
     /// A clog holds a message to `a` from `b` that would arrive; `c` as in [`Tag::Deliver`].
     Held = 23,
-    /// Node `a` does the rare thing of a point ([`crate::Context::maybe`]); the payload is the point's hash.
+    /// Node `a` takes the rare path of a point ([`crate::Context::maybe`]); the payload is the point's hash.
     Maybe = 24,
 }
 
@@ -137,7 +137,7 @@ impl Tag {
     }
 }
 
-/// Where every message ended. At the end of a run `sent + duplicated = delivered + dropped + in_flight`.
+/// The counts of messages by outcome. At the end of a run `sent + duplicated = delivered + dropped + in_flight`.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Census {
@@ -147,9 +147,9 @@ pub struct Census {
     pub duplicated: u64,
     /// Messages whose receiver handled them.
     pub delivered: u64,
-    /// Messages that died, by cause; all partitions together.
+    /// Dropped messages, by cause; all partitions count as one cause.
     pub dropped: BTreeMap<&'static str, u64>,
-    /// Messages that were under way, or waited at a busy receiver, when the run ended.
+    /// Messages that were in transit, or waiting at a busy receiver, when the run ended.
     pub in_flight: u64,
 }
 

@@ -5,19 +5,19 @@ use partita_kernel::{EventClass, Span, Time};
 use crate::core::Core;
 use crate::{NodeId, NodeSet, Simulation};
 
-/// Something that can be seen from outside when it happens.
+/// An observable event that can trigger a fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Sign {
-    /// A node takes on this role ([`crate::Context::role`]), in whatever epoch.
+    /// A node declares this role ([`crate::Context::role`]), in any epoch.
     Role(String),
-    /// A node notes this ([`crate::Context::note`]).
+    /// A node adds this note ([`crate::Context::note`]).
     Note(String),
     /// A node reaches the rare path of this name ([`crate::Context::reached`]).
     Reached(String),
     /// A node begins to handle a message of this kind ([`crate::Message::kind`]).
     Message(String),
-    /// A client learns a reply that says yes or a definite no.
+    /// A client receives a positive or a definite negative reply.
     Acknowledgement,
     /// A gauge of a node ([`crate::Context::gauge`]) rises above a value.
     Above {
@@ -28,19 +28,19 @@ pub enum Sign {
     },
 }
 
-/// A sign to look out for.
+/// A trigger: an event to watch for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Lookout {
-    /// What to see.
+    /// The event.
     pub sign: Sign,
-    /// Where: the node that acts, or the client that learns.
+    /// The nodes or clients at which it counts.
     pub at: NodeSet,
-    /// How often it has to be seen: from 1.
+    /// The number of occurrences that fire the trigger; at least 1.
     pub times: u64,
-    /// From here on nothing is seen.
+    /// The time from which events no longer count.
     pub until: Time,
-    /// The class of the token that tells it, a nanosecond after the cause.
+    /// The class of the token that reports it, a nanosecond after the event.
     pub class: EventClass,
 }
 
@@ -83,7 +83,7 @@ pub(crate) struct TriggerWatches {
     fired: Vec<(usize, Time)>,
     /// The kinds of messages among what is still to come, each once: all that a message of another kind costs a look at.
     kinds: Vec<String>,
-    /// Whether it is still waited for a gauge.
+    /// Whether a gauge trigger is pending.
     watches_gauges: bool,
 }
 
@@ -179,18 +179,18 @@ impl Core {
 }
 
 impl Simulation {
-    /// Begins to look out for a sign, and answers the lookout's number. A nanosecond after it has been seen often enough, a
-    /// token 0 of the lookout's class comes, and [`Self::signs`] says so.
+    /// Arms a trigger and returns its number. A nanosecond after it fires, a token 0 of its class is due, and [`Self::signs`]
+    /// reports it.
     pub fn look_out(&mut self, lookout: Lookout) -> usize {
         self.core.lookouts.add(lookout)
     }
 
-    /// What was seen since this was last asked: the number of the lookout, and when its token comes.
+    /// Returns the triggers that have fired since the last call: the number of each, and the time of its token.
     pub fn signs(&mut self) -> Vec<(usize, Time)> {
         self.core.lookouts.collect()
     }
 
-    /// Looks out for nothing any more.
+    /// Disarms all triggers.
     pub fn stop_looking_out(&mut self) {
         self.core.lookouts.clear();
     }

@@ -4,23 +4,23 @@ use std::fmt;
 
 use crate::event::{Body, Task};
 
-/// A kind of thing that a fault can touch.
+/// A category of things that a fault can affect.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Touch {
-    /// Messages between replicas: dropped, held, delayed, copied, changed, led astray.
+    /// Messages between replicas that were dropped, held, delayed, duplicated, modified or misrouted.
     Messages,
-    /// Parts of calls, and calls that were open: the same, and broken.
+    /// Requests and replies that were affected in the same ways, and open calls that were reset.
     Requests,
-    /// Timers and deadlines of calls: moved, or late.
+    /// Timers and deadlines of calls that were moved or late.
     Timers,
-    /// Disk operations, and sectors: delayed, failed, damaged, lost.
+    /// Disk operations and sectors that were delayed, failed, corrupted or lost.
     DiskOperations,
-    /// Readings of a clock that is wrong or lies about its error, and polls of time servers.
+    /// Readings of a clock that is wrong or reports a wrong error bound, and polls of time servers.
     ClockReadings,
-    /// Processes: killed, kept down, started with other settings.
+    /// Processes that were killed, kept down, or started with other settings.
     Processes,
-    /// Work of processors: slow, or held.
+    /// Processor work that was slowed or paused.
     Work,
 }
 
@@ -85,7 +85,7 @@ impl Touch {
     }
 }
 
-/// How often a fault touched something of each kind.
+/// The effects of a fault, by category.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Tally([u64; KINDS]);
 
@@ -94,19 +94,19 @@ impl Tally {
         self.0[what as usize] += times;
     }
 
-    /// How often it touched something of this kind.
+    /// Returns the number of effects in one category.
     #[must_use]
     pub const fn of(&self, what: Touch) -> u64 {
         self.0[what as usize]
     }
 
-    /// How often it touched anything.
+    /// Returns the total number of effects.
     #[must_use]
     pub fn total(&self) -> u64 {
         self.0.iter().sum()
     }
 
-    /// The kinds that it touched, and how often.
+    /// Returns the categories with effects, and their counts.
     pub fn iter(&self) -> impl Iterator<Item = (Touch, u64)> + '_ {
         Touch::ALL.into_iter().map(|what| (what, self.of(what))).filter(|&(_, times)| times > 0)
     }

@@ -7,17 +7,16 @@ use partita_kernel::Time;
 
 use crate::{NodeId, Request};
 
-/// Watches the replicas of one service and knows what must never be true of them.
+/// Checks invariants across the replicas of one service.
 ///
-/// It looks from outside: it draws nothing, sends nothing and changes nothing, so that a watched run is the same run. It
-/// may remember what it saw, of other replicas too (who led in which term, what was ever committed).
+/// It only observes: it draws no random numbers, sends nothing and changes nothing, so a watched run is the same run. It may
+/// keep state across replicas, such as the leader of each term or all committed entries.
 pub trait Watch<N>: Send {
-    /// Looks at a replica after one of its handlers has run. Answers what is wrong now that was not before; each once.
+    /// Inspects a replica after one of its handlers has run, and returns the new violations, each once.
     fn look(&mut self, node: NodeId, replica: &N) -> Vec<Breach>;
 
-    /// The requests that took effect so far, in the order in which the service let them, as far as that is known; by default
-    /// nothing is. What changed nothing may be left out. A checker that finds no order although this one explains everything
-    /// is wrong.
+    /// Returns the requests that the service has applied, in order, as far as that is known; by default none. Requests without
+    /// effect may be left out. If this order explains the history, a checker that finds no linearization is wrong.
     fn applied(&self) -> Cow<'_, [Request]> {
         Cow::Borrowed(&[])
     }
@@ -28,7 +27,7 @@ pub trait Watch<N>: Send {
         Vec::new()
     }
 
-    /// A copy of its own, for a clone of the simulation.
+    /// Returns a copy, for a clone of the simulation.
     fn boxed_clone(&self) -> Box<dyn Watch<N>>;
 }
 
@@ -74,7 +73,7 @@ impl DiscardedWrite {
 ///     let (committed, stored) = (replica.committed, replica.stored);
 ///     (committed > stored).then(|| format!("committed up to {committed}, and stored up to {stored}"))
 /// });
-/// let watch: Option<Box<dyn Watch<Replica>>> = Some(Box::new(invariants)); // What `Protocol::invariants` answers.
+/// let watch: Option<Box<dyn Watch<Replica>>> = Some(Box::new(invariants)); // What `Protocol::invariants` returns.
 /// ```
 pub struct Invariants<N> {
     each: Vec<Box<dyn Watch<N>>>,
@@ -90,15 +89,15 @@ impl<N> Invariants<N> {
         if watches.len() > 1 { Some(Box::new(Self { each: watches })) } else { watches.pop() }
     }
 
-    /// None yet.
+    /// Returns an empty set of invariants.
     #[must_use]
     pub const fn new() -> Self {
         Self { each: Vec::new() }
     }
 
-    /// Adds one: `look` is called with a replica after each of its handlers, and answers what is wrong with it, in a sentence,
-    /// if anything is. As long as that goes on it is one breach. What the closure captures is its memory; each run begins with
-    /// what it was at first.
+    /// Adds an invariant. `look` is called with a replica after each of its handlers, and returns a sentence that describes the
+    /// violation, if there is one. A continuing violation is reported once. The closure may keep state in its captures; each run
+    /// starts from their initial values.
     #[must_use]
     pub fn with(
         mut self,
@@ -158,13 +157,13 @@ impl<N, F: FnMut(NodeId, &N) -> Option<String> + Clone + Send + 'static> Watch<N
     }
 }
 
-/// An invariant that does not hold.
+/// A violated invariant.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Breach {
     /// The invariant's name: `election_safety`.
     pub invariant: &'static str,
-    /// What was seen, in a sentence.
+    /// A sentence that describes the violation.
     pub explanation: String,
 }
 
@@ -172,29 +171,29 @@ pub struct Breach {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Violation {
-    /// When.
+    /// The time of the violation.
     pub at: Time,
-    /// The record of the event after which it was seen.
+    /// The trace record of the event after which it was detected.
     pub record: u64,
-    /// The replica that was looked at.
+    /// The replica that was inspected.
     pub node: NodeId,
-    /// What is wrong.
+    /// The violated invariant.
     pub breach: Breach,
 }
 
-/// A role that a node took on ([`Context::role`](crate::Context::role)).
+/// A role that a node has declared ([`Context::role`](crate::Context::role)).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct RoleTaken {
-    /// When.
+    /// The time of the declaration.
     pub at: Time,
     /// The node.
     pub node: NodeId,
     /// The role.
     pub role: &'static str,
-    /// In which epoch.
+    /// The epoch.
     pub epoch: u64,
-    /// When it took on another one, or its process ended; `None` if it is in it.
+    /// The time at which the node declared another role or its process ended; `None` if it still has this one.
     pub until: Option<Time>,
 }
 

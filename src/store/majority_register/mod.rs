@@ -33,15 +33,15 @@ use message::{MajorityRegisterMessage as Message, Update};
 use order::RegisterOrder;
 use replica::RegisterStorage;
 
-/// A part of the protocol that can be left out, to see what it is there for.
+/// A safeguard of the protocol, which can be removed to see what it prevents.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum MajorityRegisterSafeguard {
-    /// A read lets a majority hold what it has found before it answers.
+    /// A read writes its result back to a majority before it replies.
     ReadWriteBack,
-    /// A replica acknowledges what it stores only when it is durable.
+    /// A replica acknowledges a write only when it is durable.
     SyncBeforeAck,
-    /// A write asks a majority for the newest tag; otherwise its coordinator goes by what it holds itself.
+    /// A write asks a majority for the newest tag; otherwise its coordinator uses its local tag.
     QuorumQuery,
 }
 
@@ -64,11 +64,11 @@ impl MajorityRegisterSafeguard {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct MajorityRegister {
-    /// After how long a coordinator asks those replicas again that have not answered; more than nothing.
+    /// The time after which a coordinator resends to the replicas that have not replied; above zero.
     pub resend_after: Span,
-    /// How long a coordinator tries before it gives an operation up.
+    /// The time after which a coordinator gives up an operation.
     pub timeout: Span,
-    /// What is left out of the protocol. It promises the same without.
+    /// The safeguards that are removed. The declared guarantees stay the same.
     pub without: BTreeSet<MajorityRegisterSafeguard>,
 }
 

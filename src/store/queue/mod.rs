@@ -22,47 +22,47 @@ pub use node::{QueueNode, QueueTimer};
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Queue {
-    /// Whether a message is on the disk before it is acknowledged to its sender. Otherwise a crash loses all.
+    /// Whether a message is on the disk before it is acknowledged to its sender. Otherwise a crash loses all messages.
     pub durable: bool,
-    /// How long a message that was taken is away at most before it is there again.
+    /// The time after which an unacknowledged message is delivered again.
     pub visibility_timeout: Span,
-    /// How often a message is given out; then it is put aside as a dead letter. `None`: for ever.
+    /// The number of deliveries after which a message becomes a dead letter; `None` for no limit.
     pub max_receives: Option<u32>,
-    /// How many messages it holds; further ones are refused. `None`: any number.
+    /// The maximum number of messages; further ones are refused. `None` for no limit.
     pub capacity: Option<u32>,
-    /// Which message is next.
+    /// The delivery order.
     pub order: QueueOrder,
-    /// How long it recognises a message that was sent twice by its idempotency key. Zero: not at all.
+    /// The window in which duplicates are recognised by their idempotency key. Zero disables deduplication.
     pub deduplicate_for: Span,
-    /// When senders are told.
+    /// When senders get a reply.
     pub replies: QueueReplies,
 }
 
-/// What the sender of a message is told, and when.
+/// The reply that the sender of a message gets.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum QueueReplies {
-    /// That it is captured, at once.
+    /// An acknowledgement as soon as the message is enqueued.
     #[default]
     Captured,
-    /// That it is done, once a worker has acknowledged it: the sender waits.
+    /// A reply once a worker has acknowledged the message; the sender waits.
     Done,
-    /// That it is not known yet, until it is done: the sender asks again with the same idempotency key.
+    /// An unknown outcome until the message is done; the sender polls with the same idempotency key.
     Polled,
-    /// That it is captured, at once; and by a notice when it is done.
+    /// An acknowledgement as soon as the message is enqueued, and a notice when it is done.
     Notified,
 }
 
-/// The order in which a queue gives out messages.
+/// The order in which a queue delivers messages.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum QueueOrder {
-    /// The oldest that is there.
+    /// The oldest available message first.
     #[default]
     None,
-    /// The same, but no message while an older one for the same object is away.
+    /// The same, but a message waits while an older one with the same key is in flight.
     ByKey,
-    /// No message while an older one is away.
+    /// A message waits while any older one is in flight.
     Fifo,
 }
 

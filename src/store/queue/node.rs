@@ -55,7 +55,7 @@ pub struct QueueNode {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum QueueTimer {
-    /// The message of this number is there again, if it is still away. A dead letter is sent to its queue again.
+    /// The visibility timeout of the message with this number has expired. A dead letter is sent to its queue again.
     Back(u64),
 }
 

@@ -37,11 +37,11 @@ use replica::QuorumStorage;
 use ring::Ring;
 use version::Versions;
 
-/// How two writes of one object are put in order.
+/// How two writes of one object are ordered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Versioning {
-    /// By what the client had seen; those that had not seen each other are siblings, and reads answer with both.
+    /// By causal context. Concurrent writes become siblings, and reads return all of them.
     #[default]
     VersionVectors,
     /// By the coordinators' wall clocks; the older one is lost.
@@ -52,23 +52,23 @@ pub enum Versioning {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum TooFew {
-    /// It refuses at once, and nothing is done.
+    /// It refuses the request at once, without effect.
     #[default]
     Fail,
-    /// It asks on until its timeout.
+    /// It keeps trying until its timeout.
     Wait,
 }
 
-/// A part of the protocol that can be left out, to see what it is there for. (Others are settings: numbers that overlap,
-/// [`Versioning::VersionVectors`].)
+/// A safeguard of the protocol, which can be removed to see what it prevents. Overlapping quorums and
+/// [`Versioning::VersionVectors`] are ordinary settings.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum QuorumSafeguard {
-    /// A read gives the newest versions to those replicas that it finds behind.
+    /// A read sends the newest versions to the replicas that it finds stale.
     ReadRepair,
-    /// What a replica does not take is kept for it by another.
+    /// Another replica keeps the writes for an unreachable one, and hands them over later.
     HintedHandoff,
-    /// Replicas compare what they hold.
+    /// Replicas periodically compare and exchange their data.
     AntiEntropy,
 }
 
@@ -97,29 +97,29 @@ pub struct Quorum {
     pub r: u32,
     /// How many replicas have to store a write (W); from 1 to N.
     pub w: u32,
-    /// How writes are put in order.
+    /// How writes are ordered.
     pub versions: Versioning,
-    /// Whether the first N replicas *within reach* serve, so that others stand in for those of the preference list; if not,
-    /// none but these count. It needs hinted handoff.
+    /// Whether to use a sloppy quorum: the first N *reachable* replicas, instead of only those of the preference list. It needs
+    /// hinted handoff.
     pub sloppy: bool,
     /// What happens when too few replicas seem to be alive.
     pub too_few: TooFew,
-    /// In how many places of the ring a replica stands; at least 1.
+    /// The number of positions of each replica on the ring; at least 1.
     pub virtual_nodes: u32,
-    /// After how long a coordinator asks those replicas again that have not answered; more than nothing.
+    /// The time after which a coordinator resends to the replicas that have not replied; above zero.
     pub ask_again_after: Span,
-    /// How long a coordinator tries before it gives an operation up.
+    /// The time after which a coordinator gives up an operation.
     pub timeout: Span,
-    /// After how long a replica that does not answer is believed to have failed.
+    /// The time after which a silent replica is suspected to have failed.
     pub suspect_after: Span,
-    /// How often a replica offers what it keeps for others; more than nothing.
+    /// The interval of hinted handoff; above zero.
     pub hand_off_every: Span,
-    /// How often a replica compares what it holds with another one; more than nothing. After a time without faults and load
-    /// of one such span for each other replica, all hold the same.
+    /// The interval at which a replica compares its data with one other replica; above zero. Without faults and load, all
+    /// replicas converge after one interval for each other replica.
     pub anti_entropy_every: Span,
-    /// How long it is remembered that an object was deleted; `None`: for ever.
+    /// How long the tombstone of a deleted object is kept; `None` keeps it for ever.
     pub tombstones_for: Option<Span>,
-    /// What is left out of the protocol. It promises the same without.
+    /// The safeguards that are removed. The declared guarantees stay the same.
     pub without: BTreeSet<QuorumSafeguard>,
 }
 

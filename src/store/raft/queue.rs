@@ -22,7 +22,7 @@ use partita_kernel::{Span, Time};
 use super::entry::{Position, RaftCommand};
 use super::{Cx, Raft, RaftNode, RaftTimer, Role};
 
-/// A [`Queue`] whose messages are on the replicas of a log.
+/// A [`Queue`] whose messages are replicated with Raft.
 #[derive(Clone, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct ReplicatedQueue {

@@ -14,16 +14,16 @@ pub enum RaftReads {
     /// By the leader, from what it has applied, after a round of heartbeats in which a majority still follows it (section
     /// 6.4).
     ReadIndex,
-    /// By the leader, without a round where an earlier one is recent enough (section 6.4.1).
+    /// By the leader, without a round of heartbeats while its lease lasts (section 6.4.1).
     Lease {
-        /// By how much any clock may run fast or slow, in parts per billion.
+        /// The assumed bound on clock drift, in parts per billion.
         clock_drift_bound_ppb: u64,
     },
-    /// By any replica, from what it has applied: what is read may be old.
+    /// By any replica, from what it has applied, so reads may be stale.
     Local,
 }
 
-/// A part of the protocol that can be left out, to see what it is there for.
+/// A safeguard of the protocol, which can be removed to see what it prevents.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum RaftSafeguard {
@@ -78,31 +78,32 @@ impl RaftSafeguard {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Raft {
-    /// The shortest time without a leader after which a replica stands for election.
+    /// The minimum election timeout.
     pub election_timeout_min: Span,
-    /// The longest: each wait is drawn uniformly from between the two. Not shorter than the shortest.
+    /// The maximum election timeout, not below the minimum. Each timeout is drawn uniformly between the two.
     pub election_timeout_max: Span,
-    /// How often a leader speaks up at least; less than the shortest election timeout.
+    /// The heartbeat interval; less than the minimum election timeout.
     pub heartbeat: Span,
-    /// How many entries a message carries at most; more than none.
+    /// The maximum number of entries per message; above zero.
     pub entries_per_append: u32,
     /// How reads are answered.
     pub reads: RaftReads,
-    /// How many client sessions are remembered.
+    /// The maximum number of client sessions that are remembered.
     pub session_limit: u32,
-    /// After how many entries a snapshot takes the place of the log, if at all; more than none.
+    /// The number of entries after which the log is compacted into a snapshot, if ever; above zero.
     pub snapshot_after: Option<u32>,
-    /// How many bytes of a snapshot a message carries at most; more than none.
+    /// The maximum size of a snapshot chunk in bytes; above zero.
     pub snapshot_chunk_bytes: u32,
-    /// How many replicas are members at first, those with the lowest numbers; `None`: all. The others wait to be added.
+    /// The number of initial members, which are the replicas with the lowest numbers; `None` for all. The others wait to be
+    /// added.
     pub members: Option<u32>,
-    /// Whether a replica asks, before it begins a new term for an election, if it could win (section 9.6).
+    /// Whether a replica checks that it could win an election before it starts a new term (section 9.6).
     pub pre_vote: bool,
-    /// Whether a leader steps down that hears from no majority for an election timeout (section 6.2), and no replica votes
-    /// against a leader that was heard within the shortest one (section 4.2.3).
-    /// Without it, elections can be studied as section 3.4 has them.
+    /// Whether a leader steps down when it hears from no majority for an election timeout (section 6.2), and replicas refuse
+    /// votes while they have heard from a leader within the minimum timeout (section 4.2.3). Without it, elections work as in
+    /// section 3.4.
     pub check_quorum: bool,
-    /// What is left out of the protocol. It promises the same without.
+    /// The safeguards that are removed. The declared guarantees stay the same.
     pub without: BTreeSet<RaftSafeguard>,
 }
 

@@ -30,16 +30,16 @@ use order::WriteOrder;
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum SyncPolicy {
-    /// Before they are acknowledged. Those that wait for one sync share it.
+    /// Before they are acknowledged. Concurrent writes share one sync.
     #[default]
     Always,
-    /// At most this long after they were acknowledged: a crash takes the writes since the last sync.
+    /// At most this long after they are acknowledged. A crash loses the writes since the last sync.
     Interval(Span),
-    /// Never: a crash may take every write.
+    /// Never. A crash may lose every write.
     Never,
 }
 
-/// A part of the protocol that can be left out, to see what it is there for.
+/// A safeguard of the protocol, which can be removed to see what it prevents.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum SingleSafeguard {
@@ -66,7 +66,7 @@ impl SingleSafeguard {
 pub struct Single {
     /// When written records are made durable.
     pub sync: SyncPolicy,
-    /// What is left out of the protocol. It promises the same without.
+    /// The safeguards that are removed. The declared guarantees stay the same.
     pub without: BTreeSet<SingleSafeguard>,
 }
 

@@ -41,31 +41,31 @@ use order::CommitOrder;
 use shard::{ShardRead, ShardState};
 use versions::Timestamp;
 
-/// What the transactions of a store may see of each other.
+/// The isolation level of a store's transactions.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Isolation {
-    /// What is committed, and what may never be. Writes of two transactions do not mix.
+    /// Reads may see uncommitted writes. The writes of two transactions do not interleave.
     ReadUncommitted,
-    /// What is committed at the time of each read.
+    /// Each read sees what is committed at its time.
     ReadCommitted,
-    /// What was committed when the transaction began; of two that write one object at a time one is aborted.
+    /// Reads see a snapshot from the start of the transaction. Of two concurrent writers of one object, one is aborted.
     Snapshot,
-    /// The same, and what was read has not changed until the commit.
+    /// As [`Self::Snapshot`], and a transaction commits only if what it has read is unchanged.
     Serializable,
 }
 
-/// A part of the protocol that can be left out, to see what it is there for.
+/// A safeguard of the protocol, which can be removed to see what it prevents.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum TransactionalSafeguard {
-    /// A shard says that it can commit only when what it prepared is durable.
+    /// A shard votes to commit only when its prepared state is durable.
     DurablePrepare,
-    /// A coordinator tells of a decision only when it is durable.
+    /// A coordinator announces a decision only when it is durable.
     DurableDecision,
-    /// A read in a snapshot waits for the fate of what is prepared and may belong to it.
+    /// A snapshot read waits for the outcome of prepared transactions that may belong to its snapshot.
     WaitForPrepared,
-    /// A transaction is aborted that writes what another has written since its snapshot.
+    /// A transaction is aborted if it writes an object that another has written since its snapshot.
     FirstCommitterWins,
     /// A serializable transaction is aborted if what it read has changed.
     ReadValidation,
@@ -98,13 +98,13 @@ impl TransactionalSafeguard {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Transactional {
-    /// What transactions may see of each other.
+    /// The isolation level.
     pub isolation: Isolation,
-    /// After how long is asked again what was not answered; more than nothing.
+    /// The time after which unanswered messages are resent; above zero.
     pub resend_after: Span,
-    /// How long a coordinator tries before it gives a transaction up. What it has decided it delivers for ever.
+    /// The time after which a coordinator gives up a transaction. It resends a decision without limit.
     pub timeout: Span,
-    /// What is left out of the protocol. It promises the same without.
+    /// The safeguards that are removed. The declared guarantees stay the same.
     pub without: BTreeSet<TransactionalSafeguard>,
 }
 

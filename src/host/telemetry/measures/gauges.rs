@@ -76,7 +76,7 @@ impl Simulation {
             .map_or(0, |peak| peak.value)
     }
 
-    /// Says what a client measures of itself, as [`Context::gauge`] does, if the trace of the run is kept.
+    /// Sets a gauge of a client, as [`Context::gauge`] does, if the trace is kept.
     pub fn draw_gauge(&mut self, client: NodeId, name: &'static str, value: u64) {
         if self.core.trace.is_keeping() {
             self.core.readings.add(client, (ReadingKind::Gauge, name), self.core.agenda.now(), value);
@@ -85,8 +85,8 @@ impl Simulation {
 }
 
 impl<N: Node> Context<'_, N> {
-    /// Says what this node measures of itself, such as how many requests wait. Faults can start when it rises above a value. It falls
-    /// to zero when the process ends.
+    /// Sets a gauge of this node, such as the number of waiting requests. A fault can be triggered when it exceeds a value. It
+    /// drops to zero when the process ends.
     pub fn gauge(&mut self, name: &'static str, value: u64) {
         self.core.set_gauge(self.me, name, value);
     }
