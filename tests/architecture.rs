@@ -31,7 +31,7 @@ const NEIGHBOURS: [(&str, &str); 1] = [("property", "report")];
 const STRANGERS: [(&str, &str); 4] = [("load", "store"), ("check", "store"), ("store", "fault"), ("call", "fault")];
 
 /// The modules that may use a crate; `docs/dependencies.md` has the reasons.
-const CRATES: [(&str, &[&str]); 13] = [
+const CRATES: [(&str, &[&str]); 18] = [
     ("libm", &["kernel", "call", "service", "explore", "report"]),
     ("rand_chacha", &["kernel"]),
     ("petgraph", &["host", "check", "scenario"]),
@@ -39,7 +39,12 @@ const CRATES: [(&str, &[&str]); 13] = [
     ("serde_json", &["scenario", "import", "explore", "report", "property", "cli", "playground"]),
     ("proptest", &["property"]),
     ("hdrhistogram", &["explore"]),
+    ("strsim", &["scenario"]),
+    ("tempfile", &["property"]),
     ("clap", &["cli"]),
+    ("clap_complete", &["cli"]),
+    ("clap_mangen", &["cli"]),
+    ("quick_xml", &["cli"]),
     ("csv", &["cli"]),
     ("ctrlc", &["cli"]),
     ("indicatif", &["cli"]),

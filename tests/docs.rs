@@ -51,7 +51,9 @@ fn folder(page: &str, text: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(page);
     std::fs::create_dir_all(&folder).expect("a folder for the page");
     for (name, content) in files {
-        std::fs::write(folder.join(name), content).expect("a file of the page");
+        let file = folder.join(name);
+        std::fs::create_dir_all(file.parent().expect("in the folder")).expect("a folder for the file");
+        std::fs::write(file, content).expect("a file of the page");
     }
     folder
 }
@@ -105,6 +107,8 @@ fn what_the_pages_quote_is_printed() {
         "docs/sweeps.md",
         "docs/exploring.md",
         "docs/health-checks.md",
+        "docs/services.md",
+        "docs/suites.md",
     ] {
         let text = std::fs::read_to_string(root().join(page)).expect("the page");
         let folder = folder(page, &text);

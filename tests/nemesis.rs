@@ -407,8 +407,7 @@ fn every_family_of_chaos_touches_something() {
             }
             let missed: Vec<_> =
                 missed.iter().filter(|(_, touched)| **touched == 0).map(|(family, _)| *family).collect();
-            let note =
-                run.notes.iter().find_map(|note| note.strip_prefix("Faults that were drawn and touched nothing: "));
+            let note = run.notes.iter().find_map(|note| note.strip_prefix("Generated faults that had no effect: "));
             assert_eq!(note.map(str::to_owned), (!missed.is_empty()).then(|| format!("{}.", missed.join(", "))));
             if seed >= 8 && touched.values().all(|&touched| touched > 0) {
                 break;

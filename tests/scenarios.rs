@@ -321,11 +321,10 @@ fn every_scenario_keeps_its_verdict_and_its_digest() {
 #[test]
 fn every_scenario_is_inside_the_binary() {
     let (mut stdout, mut stderr) = (Vec::new(), Vec::new());
-    let arguments = ["partita", "list"].map(Into::into);
+    let arguments = ["partita", "list", "--all"].map(Into::into);
     assert_eq!(partita::cli::run_with(&Registry::standard(), arguments, &mut stdout, &mut stderr, false), 0);
     let stdout = String::from_utf8(stdout).expect("UTF-8");
-    let listed = stdout.lines().skip(1).take_while(|line| !line.is_empty());
-    let mut listed: Vec<_> = listed.filter_map(|line| line.split_whitespace().next()).collect();
+    let mut listed: Vec<_> = stdout.lines().filter_map(|line| line.split_whitespace().next()).collect();
     listed.sort_unstable();
     assert_eq!(listed, names());
 }

@@ -16,14 +16,14 @@ use super::slurm::{self, JobArray, RunCost};
 #[derive(Args)]
 #[command(next_help_heading = "On a cluster")]
 pub(super) struct ClusterOptions {
-    /// Runs the sweep as a Slurm job array, resubmits lost shards, and collects the results. The same command continues it. The nodes
-    /// must share this program and the folder of --out. --jobs is per shard, and 1 by default.
+    /// Runs the sweep as a Slurm job array, resubmits lost shards, and collects the results. Repeat the command to continue. All
+    /// nodes need access to this program and the --out folder. --jobs applies per shard, and is 1 by default.
     #[arg(long, group = "scheduler", requires = "out", conflicts_with_all = ["shard", "until_width", "until_plateau"])]
     pub(super) slurm: bool,
     /// Only writes the plan, for another scheduler: `shard` runs each part, and `collect` combines them.
     #[arg(long, group = "scheduler", requires = "out", conflicts_with_all = ["shard", "until_width", "until_plateau"])]
     pub(super) plan: bool,
-    /// The number of shards; by default a trial run decides, for about ten minutes each.
+    /// The number of shards; by default a trial run sizes them to about ten minutes each.
     #[arg(long, value_name = "N", requires = "scheduler", value_parser = clap::value_parser!(u64).range(1..=MOST_SHARDS))]
     shards: Option<u64>,
     /// An option for sbatch, such as --sbatch=--partition=short. It replaces the time and memory from the trial run.

@@ -21,21 +21,21 @@ use super::sweep::{report, write_results};
 /// Exit code: 4 if a run is in two shards with different results, else that of the whole sweep.
 #[derive(Args)]
 pub(super) struct CollectArguments {
-    /// The folders of the shards, or the one folder of a sweep with a plan.
+    /// The folders of the shards, or the folder of a planned sweep.
     #[arg(value_name = "DIR", required = true)]
     shards: Vec<PathBuf>,
-    /// The folder for the combined results; for a plan, its own folder by default.
+    /// The folder for the combined results; for a planned sweep, its own folder by default.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
-    /// The confidence of the intervals.
+    /// The confidence level of the intervals.
     #[arg(long, value_name = "SHARE", default_value = "0.95", value_parser = share)]
     confidence: f64,
-    /// Lists the whole coverage, each entry with its number of runs and its first seed, and the entries that were never reached.
+    /// Lists all coverage entries with their number of runs and first seed, including those that were never reached.
     #[arg(long)]
     coverage: bool,
     #[command(flatten)]
     precision: Precision,
-    /// The format of the result.
+    /// The output format.
     #[arg(long, value_enum, default_value = "human")]
     format: OutputFormat,
 }

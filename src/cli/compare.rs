@@ -17,40 +17,40 @@ use super::output::{CommandError, Output, OutputFormat};
 use super::paired::{Compared, PairedOptions, paired};
 use super::progress::{how_far, watched};
 
-/// Compares two scenarios, or one before and after a change, under one seed, or statistically under many.
+/// Compares two scenarios, or one scenario before and after a change.
 ///
-/// With --seeds, every seed runs under both scenarios. The result has the mean difference within a seed, with the interval of the
-/// paired t-test, and the difference in the share of runs that hold, with Newcombe's interval and McNemar's exact test. Exit code:
-/// that of the worst verdict; 130 if interrupted, with the results of the seeds that ran under both.
+/// By default both run under one seed. With --seeds, both run under each seed, and the report has the mean paired difference of
+/// each figure with a t interval, and the difference in the share of runs that hold, with Newcombe's interval and McNemar's
+/// exact test. Exit code: that of the worst verdict; 130 if interrupted, with the results of the seeds that both have finished.
 #[derive(Args)]
 pub(super) struct CompareArguments {
-    /// A scenario file, or the name of a bundled scenario.
+    /// A scenario file, the name of a bundled scenario, or - for standard input.
     #[arg(value_name = "FILE|NAME")]
     one: String,
-    /// Another scenario; with --set-b, the same one by default.
+    /// The second scenario; with --set-b it defaults to the first.
     #[arg(value_name = "FILE|NAME", required_unless_present = "changes_b")]
     other: Option<String>,
-    /// The seed of both; by default the first file's.
+    /// The seed for both; by default that of the first scenario.
     #[arg(long, value_name = "N", allow_negative_numbers = true)]
     seed: Option<u64>,
-    /// Many seeds: 0..1000 means 0 to 999.
+    /// Compares under these seeds: 0..1000 means 0 to 999.
     #[arg(long, value_name = "A..B", value_parser = many::seeds, conflicts_with = "seed")]
     seeds: Option<Range<u64>>,
     #[command(flatten)]
     paired: PairedOptions,
-    /// Changes a value of both files, by JSON Pointer and JSON text, such as '/network/loss="5%"'.
+    /// Overrides a value in both scenarios, as for `run`.
     #[arg(long = "set", value_name = "/POINTER=JSON")]
     changes: Vec<String>,
-    /// Changes a value of the second scenario only.
+    /// Overrides a value in the second scenario only.
     #[arg(long = "set-b", value_name = "/POINTER=JSON")]
     changes_b: Vec<String>,
     /// Prints all figures that differ, not only the main ones.
     #[arg(long, conflicts_with = "seeds")]
     details: bool,
-    /// The format of the result.
+    /// The output format.
     #[arg(long, value_enum, default_value = "human")]
     format: OutputFormat,
-    /// Writes an HTML page with both runs on one clock.
+    /// Writes an HTML report with both runs on one timeline.
     #[arg(long, value_name = "PAGE.html", conflicts_with = "seeds")]
     report: Option<PathBuf>,
 }

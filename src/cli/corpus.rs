@@ -19,7 +19,7 @@ use super::many::Rows;
 use super::output::{CommandError, Output, OutputFormat};
 use super::timed::quietly;
 
-/// Keeps runs in a file, and replays them.
+/// Saves runs in a corpus file, and replays them as regression tests.
 ///
 /// A corpus has a line for each run: the scenario, the seed, the failure if there is one, and the digest.
 #[derive(Args)]
@@ -35,28 +35,28 @@ enum CorpusCommand {
     Add(CorpusAddArguments),
 }
 
-/// Replays all runs of corpora and compares the results.
+/// Replays all saved runs, and compares their results with the saved ones.
 ///
-/// Exit code: 0 if every run holds or fails as before; 1 if one does not; 4 if one has another digest although it was kept by this
-/// version; 2 if a line or its scenario is invalid; 130 if interrupted, with the results so far. Digests of other versions are not
-/// compared.
+/// Exit code: 0 if every run holds or fails as before; 1 if one does not; 4 if one has a different digest although this version
+/// saved it; 2 if a line or its scenario is invalid; 130 if interrupted, with the results so far. Digests from other versions
+/// are not compared.
 #[derive(Args)]
 struct CorpusRunArguments {
-    /// The corpora.
+    /// The corpus files.
     #[arg(value_name = "FILE", required = true)]
     files: Vec<PathBuf>,
-    /// The format of the result.
+    /// The output format.
     #[arg(long, value_enum, default_value = "human")]
     format: OutputFormat,
 }
 
-/// Merges corpora, with one run for each scenario and failure: that of the lowest seed.
+/// Merges corpus files, keeping the run with the lowest seed for each scenario and failure.
 #[derive(Args)]
 struct Merge {
-    /// The corpora.
+    /// The corpus files.
     #[arg(value_name = "FILE", required = true)]
     files: Vec<PathBuf>,
-    /// The merged corpus; it may be one of the files.
+    /// The output file; it may be one of the inputs.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
@@ -64,7 +64,7 @@ struct Merge {
 /// Adds a run to a corpus, whatever its verdict.
 #[derive(Args)]
 struct CorpusAddArguments {
-    /// The corpus.
+    /// The corpus file; it is created if necessary.
     #[arg(value_name = "CORPUS")]
     corpus: PathBuf,
     #[command(flatten)]

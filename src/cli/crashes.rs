@@ -16,21 +16,22 @@ use super::files::Chosen;
 use super::ending::INTERRUPTED;
 use super::output::{CommandError, Output, OutputFormat};
 
-/// Crashes a process after every step of a request, one run per step.
+/// Tests crash recovery by crashing a process after each step of one request.
 ///
-/// For every step that the request causes in a process, that process is killed right after it, and starts again a second later. Steps
-/// after the end of `duration` are counted as left out. Exit code: 0 if no crash refutes the hypothesis, 1 if any does, 130 if interrupted.
+/// There is one run for each step that the request causes. The process that took the step is killed right after it, and restarts
+/// after --down. Steps after the end of `duration` are counted but not tested. Exit code: 0 if no crash refutes the hypothesis,
+/// 1 if any does, 130 if interrupted.
 #[derive(Args)]
 pub(super) struct CrashesArguments {
     #[command(flatten)]
     chosen: Chosen,
-    /// The request, such as shoppers-17; by default the first that changes something and is answered after a quarter of the run.
+    /// The request, such as shoppers-17; by default the first write that is answered after a quarter of the run.
     #[arg(long, value_name = "REQUEST")]
     request: Option<String>,
     /// How long the process is down.
     #[arg(long, value_name = "DURATION", value_parser = span, default_value = "1s")]
     down: Span,
-    /// The format of the result.
+    /// The output format.
     #[arg(long, value_enum, default_value = "human")]
     format: OutputFormat,
 }

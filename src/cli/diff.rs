@@ -15,10 +15,10 @@ use super::trace;
 /// if they differ.
 #[derive(Args)]
 pub(super) struct DiffArguments {
-    /// A trace.
+    /// A binary trace, or - for standard input.
     #[arg(value_name = "TRACE")]
     one: PathBuf,
-    /// Another trace.
+    /// The trace to compare it with.
     #[arg(value_name = "TRACE")]
     other: PathBuf,
 }

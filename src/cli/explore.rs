@@ -18,7 +18,7 @@ use super::leftovers;
 use super::many::progress;
 use super::output::{CommandError, Output, OutputFormat};
 
-/// Runs every schedule of a small scenario within a bound of deviations, such as late messages.
+/// Systematically explores the schedules of a small scenario, up to a bound.
 ///
 /// A deviation delays a message until after the next event at its receiver (at the same instant; with --deliveries a little later),
 /// or starts a fault of --move at another instant. Exit code: 1 if any run is refuted; 3 if any is inconclusive, the budget is
@@ -27,22 +27,22 @@ use super::output::{CommandError, Output, OutputFormat};
 pub(super) struct ExploreArguments {
     #[command(flatten)]
     chosen: Chosen,
-    /// The largest number of deviations in a run.
+    /// The maximum number of deviations in a run.
     #[arg(long, value_name = "D", default_value_t = 2)]
     bound: u32,
-    /// The largest number of runs.
+    /// The maximum number of runs.
     #[arg(long, value_name = "RUNS", default_value_t = 10_000, value_parser = clap::value_parser!(u64).range(1..))]
     budget: u64,
-    /// Also delays messages until after events at their receiver that are up to this much later, such as 2ms.
+    /// Also delays a message past events at its receiver that are up to this much later, such as 2ms.
     #[arg(long, value_name = "WITHIN", value_parser = within)]
     deliveries: Option<Span>,
-    /// Also starts the fault with this id at each event of a node that it may hit.
+    /// Also tries to start the fault with this id at each event of its target nodes.
     #[arg(long = "move", value_name = "FAULT")]
     moved: Vec<String>,
     /// The folder for results: exploration.json, and the first run of each kind of failure as a scenario.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
-    /// The format of the result.
+    /// The output format.
     #[arg(long, value_enum, default_value = "human")]
     format: OutputFormat,
 }

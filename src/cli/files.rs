@@ -1,7 +1,9 @@
 //! Reading scenarios and writing results.
 
 use std::fs;
+use std::io::Read as _;
 use std::path::Path;
+use std::sync::OnceLock;
 
 use clap::Args;
 
@@ -16,19 +18,23 @@ use crate::course::bundled;
 /// A scenario file larger than this is a mistake.
 const LARGEST_FILE: u64 = 256 << 20;
 
+/// The file name that stands for standard input.
+const STDIN: &str = "-";
+
 /// What a folder of results holds of its scenario.
 pub(super) const RESOLVED: &str = "scenario.json";
 
 /// The scenario that a command is about, and its seed.
 #[derive(Args)]
 pub(super) struct Chosen {
-    /// A scenario file, or the name of a bundled scenario.
+    /// A scenario file, the name of a bundled scenario, or - for standard input.
     #[arg(value_name = "FILE|NAME")]
     pub(super) scenario: String,
-    /// The seed; by default the (first) file's.
+    /// The random seed; by default the scenario's own.
     #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = seed)]
     pub(super) seed: Option<u64>,
-    /// Changes a value of the file, by JSON Pointer and JSON text, such as '/network/loss="5%"'; or a parameter, such as rate=80/s.
+    /// Overrides a value of the scenario, such as '/network/loss="5%"' (a JSON Pointer and a JSON value), or a parameter, such as
+    /// rate=80/s. May be repeated.
     #[arg(long = "set", value_name = "/POINTER=JSON")]
     pub(super) changes: Vec<String>,
 }
@@ -38,7 +44,7 @@ fn seed(text: &str) -> Result<u64, String> {
 }
 
 impl Chosen {
-    /// Reads the scenario; answers its seed unless another was given.
+    /// Reads the scenario; returns it with its own seed, unless another was given.
     pub(super) fn read(&self, registry: &Registry) -> Result<(Scenario, u64), CommandError> {
         let scenario = scenario(registry, &self.scenario, &self.changes)?;
         let seed = self.seed.unwrap_or(scenario.seed);
@@ -62,7 +68,8 @@ pub(super) fn varied(
     varied: &[(String, String)],
 ) -> Result<Scenario, CommandError> {
     let bytes = source(name)?;
-    let written = Document::parse(name, &bytes).map_err(|problems| CommandError::Problems(Box::new(problems)))?;
+    let shown = if name == STDIN { "<stdin>" } else { name };
+    let written = Document::parse(shown, &bytes).map_err(|problems| CommandError::Problems(Box::new(problems)))?;
     let wrong = |says| CommandError::usage(format!("error: --set {says}"));
     let changes = changes.iter().map(|change| parts(change)).collect::<Result<Vec<_>, _>>().map_err(wrong)?;
     let set = changes.iter().map(|(pointer, json)| ("--set", &**pointer, &**json));
@@ -129,6 +136,9 @@ pub(super) fn kept_digest(name: &str) -> Option<String> {
 /// The bytes of a scenario.
 fn source(name: &str) -> Result<Vec<u8>, CommandError> {
     let path = Path::new(name);
+    if name == STDIN {
+        return input(path);
+    }
     if path.is_dir() {
         let resolved = path.join(RESOLVED);
         return if resolved.exists() {
@@ -140,7 +150,8 @@ fn source(name: &str) -> Result<Vec<u8>, CommandError> {
             )))
         } else {
             Err(CommandError::usage(format!(
-                "error: the folder {name} has no {RESOLVED}; name a scenario file, or a folder that --out has written"
+                "error: the folder {name} has no {RESOLVED}; name a scenario file or a folder that --out has written, \
+                 or use the command `suite` to run all scenarios in a folder"
             )))
         };
     }
@@ -154,11 +165,33 @@ fn source(name: &str) -> Result<Vec<u8>, CommandError> {
         }
         let names = bundled::SCENARIOS.iter().map(|bundled| bundled.name);
         let near = crate::scenario::closest(name, names);
-        let hint =
-            near.map_or("`partita list` shows the bundled ones".to_owned(), |near| format!("did you mean {near}?"));
+        let hint = near.map_or("`partita list WORD` searches the bundled ones".to_owned(), |near| {
+            format!("did you mean {near}?")
+        });
         return Err(CommandError::usage(format!("error: there is no file and no bundled scenario {name}; {hint}")));
     }
     read(path)
+}
+
+/// Returns the bytes of a file, or of standard input for `-`.
+pub(super) fn input(path: &Path) -> Result<Vec<u8>, CommandError> {
+    // A sweep reads its scenario once for each point of its grid.
+    static BYTES: OnceLock<Result<Vec<u8>, String>> = OnceLock::new();
+    if path.as_os_str() != STDIN {
+        return read(path);
+    }
+    let bytes = BYTES.get_or_init(|| {
+        let mut bytes = Vec::new();
+        match std::io::stdin().lock().take(LARGEST_FILE + 1).read_to_end(&mut bytes) {
+            Err(error) => Err(format!("error: cannot read standard input: {error}")),
+            Ok(0) => Err("error: standard input is empty".to_owned()),
+            Ok(size) if size as u64 > LARGEST_FILE => {
+                Err(format!("error: standard input has more than {LARGEST_FILE} bytes, which is the limit"))
+            }
+            Ok(_) => Ok(bytes),
+        }
+    });
+    bytes.clone().map_err(CommandError::usage)
 }
 
 /// The bytes of a file.

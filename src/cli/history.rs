@@ -32,18 +32,18 @@ use isolation::{Judgement, criterion};
 use judged::{Judged, Said};
 use workers::judge_all;
 
-/// Judges recorded histories, such as those of Jepsen.
+/// Checks recorded histories, such as those of Jepsen, against a consistency model.
 ///
-/// It reads history.jsonl of Partita, Jepsen's events in EDN or JSON, and Jepsen's log. Each file gets a line, and a refuted one a
-/// few more: the operations that have an order, and those that do not fit. Exit code: 1 if any history is refuted, else 2 if any
+/// It reads history.jsonl of Partita, Jepsen's events in EDN or JSON, and Jepsen's log. It prints one line per file, and for a
+/// refuted history its longest valid prefix and the operations that cannot follow it. Exit code: 1 if any history is refuted, else 2 if any
 /// cannot be read, else 3 if any is unknown, else 0.
 #[derive(Clone, Args)]
 pub(super) struct HistoryArguments {
-    /// Files or folders. In the folder of a test or a run, only its history is read; in others, all files that end in .edn, .jsonl,
-    /// .log or .txt, and events in .json.
+    /// Files, folders, or - for standard input. From the folder of a Jepsen test or a run only the history is read; from other
+    /// folders all .edn, .jsonl, .log and .txt files, and .json files with events.
     #[arg(required = true, value_name = "FILE|DIR")]
     files: Vec<PathBuf>,
-    /// The kind of the objects.
+    /// The data model of the objects.
     #[arg(long, value_enum, default_value = "cas-register")]
     model: ModelName,
     /// The consistency to check; by default linearizable, for transactions strict-serializable.
@@ -73,13 +73,13 @@ pub(super) struct HistoryArguments {
     /// Allows overdrawn accounts of a bank.
     #[arg(long)]
     allow_negative_balances: bool,
-    /// The time after which undecided histories stay unknown, such as 60s. Reading the files counts.
+    /// A time limit, such as 60s, including the time to read the files. Histories that are undecided by then are unknown.
     #[arg(long, value_name = "DURATION", value_parser = duration)]
     time_limit: Option<Duration>,
     /// The format of the histories; by default recognized by their content.
     #[arg(long, value_enum)]
     input_format: Option<FormatName>,
-    /// The format of the result.
+    /// The output format.
     #[arg(long, value_enum, default_value = "human")]
     format: Printed,
 }
@@ -424,7 +424,7 @@ impl HistoryArguments {
     }
 
     fn judge(&self, path: &Path, task: Inquiry, budget: Budget) -> Result<Judged, CommandError> {
-        let bytes = in_utf8(files::read(path)?);
+        let bytes = in_utf8(files::input(path)?);
         let format = self.input_format.map(|format| match format {
             FormatName::Jsonl => Format::Jsonl,
             FormatName::Edn => Format::Edn,
@@ -513,11 +513,11 @@ impl HistoryArguments {
 fn vacuous(history: &History, kind: ObjectKind) -> Option<String> {
     let of_model = || history.operations.iter().filter(|operation| kind.has(&operation.request));
     if history.operations.is_empty() {
-        Some("the file has no operation, so nothing was put to the test".to_owned())
+        Some("the file has no operation, so nothing was tested".to_owned())
     } else if of_model().next().is_none() {
-        Some(format!("none of its operations applies to a {}, so nothing was put to the test", kind.name()))
+        Some(format!("none of its operations applies to a {}, so nothing was tested", kind.name()))
     } else if !of_model().any(|operation| operation.outcome.is_answered()) {
-        Some("no operation was answered, so nothing was put to the test".to_owned())
+        Some("no operation was answered, so nothing was tested".to_owned())
     } else {
         None
     }

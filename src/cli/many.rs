@@ -19,24 +19,37 @@ use super::timed::quietly;
 /// Rows by their place in the sweep.
 pub(super) type Rows = BTreeMap<u64, Row>;
 
-/// How runs are made and judged.
+/// The option `--jobs`.
 #[derive(Args)]
-pub(super) struct Effort {
+pub(super) struct Jobs {
     /// The number of parallel runs; by default one per core.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub(super) jobs: Option<u16>,
-    /// Repeats the runs of one in N seeds, and those of the first, and compares them in full; 0: none.
+}
+
+impl Jobs {
+    pub(super) fn count(&self) -> usize {
+        let cores = || std::thread::available_parallelism().map_or(1, std::num::NonZeroUsize::get);
+        self.jobs.map_or_else(cores, usize::from)
+    }
+}
+
+/// How runs are made and judged.
+#[derive(Args)]
+pub(super) struct Effort {
+    #[command(flatten)]
+    pub(super) parallel: Jobs,
+    /// Checks determinism by running the first seed and one in N others twice; 0 turns that off.
     #[arg(long, value_name = "N", default_value_t = 20)]
     recheck: u64,
-    /// The confidence of the intervals.
+    /// The confidence level of the intervals.
     #[arg(long, value_name = "SHARE", default_value = "0.95", value_parser = share)]
     pub(super) confidence: f64,
 }
 
 impl Effort {
     pub(super) fn jobs(&self) -> usize {
-        let cores = || std::thread::available_parallelism().map_or(1, std::num::NonZeroUsize::get);
-        self.jobs.map_or_else(cores, usize::from)
+        self.parallel.count()
     }
 
     pub(super) fn recheck_one_in(&self) -> Option<NonZeroU64> {
@@ -47,10 +60,10 @@ impl Effort {
 /// How wide intervals are to be, unless it is said.
 pub(super) const WANTED_WIDTH: f64 = 0.01;
 
-/// What is said of how sure a sweep makes us.
+/// The options for the precision of a sweep's summary.
 #[derive(Args)]
 pub(super) struct Precision {
-    /// Prints the number of runs needed for intervals of this width: absolute for shares, relative for other means.
+    /// The target width of intervals, for the estimate of the runs needed: absolute for shares, relative for other means.
     #[arg(long, value_name = "WIDTH", default_value_t = WANTED_WIDTH, value_parser = share)]
     pub(super) width: f64,
     /// Also prints the mean of every figure.
@@ -121,7 +134,7 @@ pub(super) fn stopped(
 }
 
 /// More runs than this are a mistake.
-const MOST_RUNS: u64 = 1 << 32;
+pub(super) const MOST_RUNS: u64 = 1 << 32;
 
 /// Refuses a sweep that would not end in a lifetime, and an empty one.
 pub(super) fn bounded(sweep: &Sweep) -> Result<(), CommandError> {

@@ -3,6 +3,7 @@
 //! stdout carries results only, stderr everything else. Exit codes: 0 holds, 1 refuted, 2 usage (bad command line,
 //! bad scenario file, a result that could not be written), 3 inconclusive, 4 nondeterministic. A closed pipe is 0.
 
+mod catalogue;
 mod cluster;
 mod collect;
 mod compare;
@@ -11,9 +12,11 @@ mod crashes;
 mod diagnostics;
 mod diff;
 mod discord;
+mod discovery;
 mod drawn;
 mod encoding;
 mod ending;
+mod examples;
 mod explore;
 mod files;
 mod grid;
@@ -23,6 +26,7 @@ mod journal;
 mod learn;
 mod leftovers;
 mod list;
+mod manual;
 mod many;
 mod new;
 mod output;
@@ -38,6 +42,7 @@ mod shard;
 mod shards;
 mod shrink;
 mod slurm;
+mod suite;
 mod sweep;
 mod timed;
 mod tolerate;
@@ -58,10 +63,13 @@ use crate::scenario::Registry;
 pub use diagnostics::render;
 use output::{CommandError, Output, wants_colours};
 
-/// A deterministic simulator of distributed systems: a scenario file, one seed, a verdict.
+/// A deterministic simulator of distributed systems.
 ///
-/// Exit codes: 0 the hypothesis holds; 1 it is refuted; 2 the command line or a file is wrong, or a result could not be written; 3
-/// the run is inconclusive; 4 two runs of one seed differed.
+/// A scenario file describes services, clients, faults and a hypothesis. Partita simulates it under a seed and prints a verdict.
+/// Wherever a command reads a scenario, a history or a trace, `-` stands for standard input.
+///
+/// Exit codes: 0 the hypothesis holds; 1 it is refuted; 2 the command line or a file is invalid, or a result could not be written;
+/// 3 the run is inconclusive; 4 two runs of one seed differed.
 #[derive(Parser)]
 #[command(name = "partita", version, propagate_version = true)]
 struct Arguments {
@@ -75,6 +83,7 @@ struct Arguments {
 #[derive(Subcommand)]
 enum Command {
     Run(run::RunArguments),
+    Suite(suite::SuiteArguments),
     Compare(compare::CompareArguments),
     Sweep(sweep::SweepArguments),
     Shard(shard::ShardArguments),
@@ -94,6 +103,13 @@ enum Command {
     Diff(diff::DiffArguments),
     Trace(trace::TraceArguments),
     History(history::HistoryArguments),
+    Completions(manual::CompletionsArguments),
+    Man(manual::ManArguments),
+}
+
+/// Returns the definition of the command line for a program of this name.
+fn definition(program: &str) -> clap::Command {
+    examples::with_examples(Arguments::command().bin_name(program.to_owned()), program)
 }
 
 /// Runs the command line of this process with these kinds of service: all that a user's binary needs.
@@ -116,7 +132,7 @@ pub fn main(registry: Registry) -> ExitCode {
     ExitCode::from(run_on(&registry, std::env::args_os(), &mut stdout, &mut stderr, terminal))
 }
 
-/// What is known of the place where texts are read.
+/// The properties of the terminal.
 #[derive(Clone, Copy)]
 struct Terminal {
     colour: bool,
@@ -145,7 +161,7 @@ fn run_on(
 ) -> u8 {
     let arguments: Vec<_> = arguments.into_iter().collect();
     let program = program(arguments.first());
-    let parsed = Arguments::command().bin_name(&program).try_get_matches_from(arguments);
+    let parsed = definition(&program).try_get_matches_from(arguments);
     let mut output = Output { program, stdout, stderr, colour, width, is_interactive };
     let outcome = match parsed.and_then(|found| Arguments::from_arg_matches(&found)) {
         Ok(Arguments { command, color }) => {
@@ -159,7 +175,7 @@ fn run_on(
         Err(error) if error.use_stderr() => Err(CommandError::usage(usage(error, &output.program))),
         Err(help) => output.say(&help.render().to_string()).map(|()| 0),
     };
-    // What was buffered has to reach its place before success is claimed.
+    // Success is reported only after the output has been flushed.
     match outcome.and_then(|code| output.flush().map(|()| code)) {
         Ok(code) => code,
         Err(failure) => output.fail(&failure),
@@ -185,6 +201,7 @@ fn program(path: Option<&OsString>) -> String {
 fn dispatch(registry: &Registry, command: Command, output: &mut Output<'_>) -> Result<u8, CommandError> {
     match command {
         Command::Run(arguments) => run::run(registry, &arguments, output),
+        Command::Suite(arguments) => suite::suite(registry, &arguments, output),
         Command::Compare(arguments) => compare::compare(registry, &arguments, output),
         Command::Sweep(arguments) => sweep::sweep(registry, &arguments, output),
         Command::Shard(arguments) => shard::shard(registry, &arguments, output),
@@ -204,5 +221,37 @@ fn dispatch(registry: &Registry, command: Command, output: &mut Output<'_>) -> R
         Command::Diff(arguments) => diff::diff(&arguments, output),
         Command::Trace(arguments) => trace::trace(&arguments, output),
         Command::History(arguments) => history::history(&arguments, output),
+        Command::Completions(arguments) => manual::completions(definition(&output.program), &arguments, output),
+        Command::Man(arguments) => manual::man(definition(&output.program), &arguments, output),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Checks the examples of a command and its subcommands, and returns their number.
+    fn check_examples(command: &clap::Command, invocation: &str) -> usize {
+        let help = command.get_after_help().expect("there are examples").to_string();
+        let examples: Vec<_> = help.lines().filter_map(|line| line.strip_prefix("    ")).collect();
+        assert!(!examples.is_empty(), "add examples of `{invocation}` to examples.rs");
+        for example in &examples {
+            assert!(example.starts_with(invocation), "{example} is no example of `{invocation}`");
+            let words = example.split(' ').take_while(|word| ![">", "|"].contains(word));
+            let parsed = definition("mine").try_get_matches_from(words.map(|word| word.trim_matches('\'')));
+            assert!(!parsed.as_ref().is_err_and(clap::Error::use_stderr), "{example}: {parsed:?}");
+            let is_bundled = |word: &&str| word.contains('/') && word.starts_with(char::is_alphabetic);
+            for name in example.split(' ').filter(is_bundled).filter(|word| !word.starts_with("tests/")) {
+                assert!(crate::course::bundled::find(name).is_some(), "{example}: {name} is not bundled");
+            }
+        }
+        let inner =
+            command.get_subcommands().map(|it| check_examples(it, &format!("{invocation} {}", it.get_name())));
+        examples.len() + inner.sum::<usize>()
+    }
+
+    #[test]
+    fn every_command_has_examples_that_parse() {
+        assert!(check_examples(&definition("mine"), "mine") > Arguments::command().get_subcommands().count());
     }
 }

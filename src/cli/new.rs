@@ -10,7 +10,7 @@ use super::files;
 use super::output::{CommandError, Output};
 use crate::course::bundled;
 
-/// Writes a scenario to start from, NAME.json: an example explained by its `note` fields, or a copy of a bundled one.
+/// Creates the scenario file NAME.json, from a commented template or a bundled scenario.
 #[derive(Args)]
 pub(super) struct NewArguments {
     /// The name of the file, with or without `.json`.
@@ -40,7 +40,8 @@ pub(super) fn new(arguments: &NewArguments, output: &mut Output<'_>) -> Result<u
 fn copied(name: &str) -> Result<String, CommandError> {
     let Some(bundled) = bundled::find(name) else {
         let near = closest(name, bundled::SCENARIOS.iter().map(|bundled| bundled.name));
-        let hint = near.map_or_else(|| "`list` shows their names".to_owned(), |near| format!("did you mean {near}?"));
+        let hint =
+            near.map_or_else(|| "`list --all` shows their names".to_owned(), |near| format!("did you mean {near}?"));
         return Err(CommandError::usage(format!("error: --from {name}: there is no such bundled scenario; {hint}")));
     };
     let is_schema = |line: &&str| line.trim_start().starts_with("\"$schema\"");

@@ -67,6 +67,15 @@ impl CommandError {
     pub(super) fn io(doing: &str, path: &Path, error: &io::Error) -> Self {
         Self::Usage(format!("error: cannot {doing} {}: {error}", path.display()))
     }
+
+    /// Returns the error message. Its only control characters are line breaks, tabs and colours.
+    pub(super) fn message(&self, colour: bool) -> String {
+        match self {
+            Self::ClosedPipe => String::new(),
+            Self::Usage(says) => visible(says).into_owned(),
+            Self::Problems(problems) => render(problems, WIDTH, colour),
+        }
+    }
 }
 
 impl Output<'_> {
@@ -111,16 +120,12 @@ impl Output<'_> {
         written(self.stdout.flush())
     }
 
-    /// Reports a failure, and answers its exit code.
+    /// Reports a failure, and returns its exit code.
     pub(super) fn fail(&mut self, failure: &CommandError) -> u8 {
-        match failure {
-            CommandError::ClosedPipe => return 0,
-            CommandError::Usage(says) => self.hint(says),
-            CommandError::Problems(problems) => {
-                let drawn = render(problems, WIDTH, self.colour);
-                self.hint_in_colour(&drawn);
-            }
+        if matches!(failure, CommandError::ClosedPipe) {
+            return 0;
         }
+        self.hint_in_colour(&failure.message(self.colour));
         USAGE
     }
 }

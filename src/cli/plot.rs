@@ -11,11 +11,12 @@ use super::output::{CommandError, Output};
 use super::resolved;
 use super::sweep::summaries;
 
-/// Draws the results of a sweep as SVG files.
+/// Plots the results of a sweep as SVG files.
 ///
-/// Always the distribution of latency; for a grid also the share of runs that hold, availability, throughput and latency over a varied
-/// value, with intervals and a curve for each combination of the other values; for two varied values heat maps; for a sweep with
-/// --series availability and latency over time. The bytes are the same every time.
+/// It always plots the latency distribution. For a grid it adds the share of runs that hold, availability, throughput and
+/// latency against a varied value, with confidence intervals and one curve for each combination of the other values. Two varied
+/// values also get heat maps, and a sweep with --series gets availability and latency over time. The files are reproducible byte
+/// for byte.
 #[derive(Args)]
 pub(super) struct PlotArguments {
     /// The folder that `sweep --out` or `collect` wrote.
@@ -24,10 +25,10 @@ pub(super) struct PlotArguments {
     /// The folder for the files; by default `plots` in the sweep's folder.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
-    /// Also draws this column of results.csv: over the varied value, and as a distribution over the runs.
+    /// Also plots this column of results.csv, against the varied value and as a distribution over the runs.
     #[arg(long = "figure", value_name = "COLUMN")]
     figures: Vec<String>,
-    /// The confidence of the intervals.
+    /// The confidence level of the intervals.
     #[arg(long, value_name = "SHARE", default_value = "0.95", value_parser = share)]
     confidence: f64,
 }

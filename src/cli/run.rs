@@ -29,17 +29,18 @@ use super::progress::{how_far, watched};
 use super::timed::quietly;
 use super::trace;
 
-/// Runs a scenario and judges its hypothesis, or compares two scenarios under one seed.
+/// Runs a scenario and prints its verdict.
 ///
-/// A long run shows its progress in a terminal. An interrupt ends it with exit code 130, and its files hold the results so far.
+/// With two scenarios it compares them under one seed. A long run shows its progress in a terminal. Exit code: 0 holds, 1
+/// refuted, 3 inconclusive, 4 nondeterministic; 130 if interrupted, with the results so far in the output files.
 #[derive(Args)]
 pub(super) struct RunArguments {
     #[command(flatten)]
     pub(super) chosen: Chosen,
-    /// A second scenario, for a comparison as by `partita compare`.
+    /// A second scenario to compare with, as `compare` does.
     #[arg(value_name = "FILE|NAME", conflicts_with_all = ["out", "traces", "script", "check_determinism"])]
     beside: Option<String>,
-    /// The format of the result.
+    /// The output format.
     #[arg(long, value_enum, default_value = "human")]
     format: OutputFormat,
     /// The folder for results: scenario.json (resolved), manifest.json, history.jsonl, history.edn, results.csv, timing.json, and
@@ -56,16 +57,16 @@ pub(super) struct RunArguments {
     /// Ends the traces before this time.
     #[arg(long, value_name = "TIME", requires = "traces", value_parser = trace::instant)]
     until: Option<Time>,
-    /// Writes an HTML page of the run, with verdict, space-time diagram and charts.
+    /// Writes an HTML report with the verdict, a space-time diagram and charts.
     #[arg(long, value_name = "PAGE.html")]
     report: Option<PathBuf>,
-    /// Lists every operation in the resolved scenario, in place of the random load.
+    /// Writes every operation into the resolved scenario as a script, in place of the random load.
     #[arg(long, requires = "out")]
     script: bool,
-    /// Runs the scenario twice and compares everything.
+    /// Runs the scenario twice, and checks that both runs are identical.
     #[arg(long)]
     check_determinism: bool,
-    /// Prints everything: percentiles, messages, each expectation and note.
+    /// Prints the full report: percentiles, message counts, all expectations and notes.
     #[arg(long)]
     details: bool,
 }

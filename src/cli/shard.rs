@@ -17,10 +17,10 @@ use super::many;
 use super::output::{CommandError, Output, OutputFormat};
 use super::plan::SweepPlan;
 
-/// Runs one shard of a sweep that `sweep --plan` has planned; for the jobs of a scheduler.
+/// Runs one shard of a sweep that `sweep --plan` has planned, as a job of a scheduler.
 ///
-/// It continues where an earlier attempt ended. Exit code: 0 once the shard is finished, whatever its verdicts; 4 if two runs of one
-/// seed differed; 130 if interrupted.
+/// It resumes where an earlier attempt stopped. Exit code: 0 once the shard is finished, whatever its verdicts; 4 if two runs of
+/// one seed differed; 130 if interrupted.
 #[derive(Args)]
 pub(super) struct ShardArguments {
     /// The folder of the sweep.

@@ -20,24 +20,24 @@ use super::files::{self, Chosen};
 use super::many::Rows;
 use super::output::{CommandError, Output};
 
-/// Reduces a failing run to its cause, and writes that as a scenario.
+/// Reduces a failing run to a minimal scenario.
 ///
-/// The result fails by the same check, class and anomaly, and nothing more can be removed. It lists all faults and operations. Exit
-/// code: 0 if it is written, 2 if the run does not fail; 130 if interrupted, with the result so far.
+/// The result fails with the same check, class and anomaly, and lists all its faults and operations explicitly. Exit code: 0 if
+/// it is written, 2 if the run does not fail; 130 if interrupted, with the result so far.
 #[derive(Args)]
 pub(super) struct ShrinkArguments {
     #[command(flatten)]
     chosen: Chosen,
-    /// The file for the smaller scenario.
+    /// The output file for the minimal scenario.
     #[arg(long, value_name = "SMALLER.json")]
     out: PathBuf,
-    /// The largest number of runs, such as 2000 or "2000 runs", or a duration, such as 60s, for any number of runs.
+    /// The maximum number of runs, such as 2000 or "2000 runs"; or a time limit instead, such as 60s.
     #[arg(long, value_name = "RUNS|DURATION", default_value = "2000 runs", value_parser = budget)]
     budget: ShrinkLimits,
     /// A time limit in addition to the run limit, such as 60s.
     #[arg(long, value_name = "DURATION", value_parser = duration)]
     time: Option<Span>,
-    /// Also shrinks an inconclusive run, to the reason why it is inconclusive.
+    /// Also accepts an inconclusive run, and preserves the reason why it is inconclusive.
     #[arg(long)]
     inconclusive: bool,
 }
@@ -98,7 +98,7 @@ pub(super) fn run(
     }
     let shrunk = outcome.map_err(|error| match error {
         ShrinkError::Holds if is_untested.get() => CommandError::usage(format!(
-            "error: {name} is inconclusive under seed {seed}: nothing was put to the test, so there is no failure \
+            "error: {name} is inconclusive under seed {seed}: nothing was tested, so there is no failure \
              to shrink; --inconclusive shrinks the inconclusive run"
         )),
         ShrinkError::Holds => CommandError::usage(format!(

@@ -39,17 +39,17 @@ use super::timed::quietly;
 /// runs of one seed differed, else 1 if any run is refuted, else 3 if any is inconclusive, else 0; 130 if interrupted.
 #[derive(Args)]
 pub(super) struct SweepArguments {
-    /// A scenario file, or the name of a bundled scenario.
+    /// A scenario file, the name of a bundled scenario, or - for standard input.
     #[arg(value_name = "FILE|NAME")]
     scenario: String,
-    /// The seeds: 0..1000 means 0 to 999. By default the file's.
+    /// The seeds: 0..1000 means 0 to 999. By default those of the scenario.
     #[arg(long, value_name = "A..B", value_parser = seeds)]
     seeds: Option<Range<u64>>,
-    /// Changes a value of the file, as for `run`.
+    /// Overrides a value of the scenario, as for `run`.
     #[arg(long = "set", value_name = "/POINTER=JSON")]
     changes: Vec<String>,
-    /// Runs every seed with each of these values. Several such options make a grid, together with that of the file. A parameter
-    /// needs no pointer: rate=10/s,20/s or rate=10/s..90/s:20/s.
+    /// Runs every seed with each of these values. Several --vary options and the scenario's own `sweep` combine into a grid. A
+    /// parameter needs no pointer: rate=10/s,20/s or rate=10/s..90/s:20/s.
     #[arg(long = "vary", value_name = "/POINTER=[JSON, ...]")]
     varied: Vec<String>,
     /// Runs only part I of N; `collect` combines the parts.
@@ -59,42 +59,42 @@ pub(super) struct SweepArguments {
     /// timing.json.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
-    /// Continues the sweep in the folder of --out, or extends it by more seeds or values. Only missing runs are made.
+    /// Resumes the sweep in the --out folder, or extends it by more seeds or values. Only the missing runs are executed.
     #[arg(long, requires = "out")]
     resume: bool,
     /// Writes series.csv: availability, rate and latency over time, in buckets of this width.
     #[arg(long, value_name = "WIDTH", requires = "out", value_parser = bucket)]
     series: Option<Span>,
-    /// Writes an HTML page: rates, curves over time and over the varied values, and failures by kind.
+    /// Writes an HTML report with rates, curves over time and over the varied values, and failures by kind.
     #[arg(long, value_name = "PAGE.html")]
     report: Option<PathBuf>,
-    /// Draws the plots into the folder of --out, as `plot` does.
+    /// Writes plots into the --out folder, as `plot` does.
     #[arg(long, requires = "out")]
     plot: bool,
     /// Writes requests.csv: every request of every run.
     #[arg(long, requires = "out")]
     requests: bool,
-    /// Shrinks the lowest seed of each kind of failure, into the folder of --out.
+    /// Shrinks the lowest seed of each kind of failure, into the --out folder.
     #[arg(long, requires = "out", conflicts_with = "shard")]
     shrink: bool,
     /// Adds the lowest seed of each kind of failure to this corpus.
     #[arg(long, value_name = "FILE")]
     corpus: Option<PathBuf>,
-    /// Stops once the interval for the share of runs that hold is this narrow. For one point, without shards.
+    /// Stops once the confidence interval of the share of runs that hold is this narrow. Not for grids or shards.
     #[arg(long, value_name = "WIDTH", conflicts_with = "shard", conflicts_with = "varied", value_parser = share)]
     until_width: Option<f64>,
-    /// Stops after this many successive seeds without new coverage: no new rare path, role or state hit by a fault. For one point,
-    /// without shards.
+    /// Stops after this many consecutive seeds without new coverage (a rare path, a role, or a state hit by a fault). Not for
+    /// grids or shards.
     #[arg(long, value_name = "N", conflicts_with = "shard", conflicts_with = "varied", value_parser = clap::value_parser!(u64).range(1..))]
     until_plateau: Option<u64>,
-    /// Lists the whole coverage, each entry with its number of runs and its first seed, and the entries that were never reached.
+    /// Lists all coverage entries with their number of runs and first seed, including those that were never reached.
     #[arg(long)]
     coverage: bool,
     #[command(flatten)]
     precision: Precision,
     #[command(flatten)]
     effort: Effort,
-    /// The format of the result.
+    /// The output format.
     #[arg(long, value_enum, default_value = "human")]
     format: OutputFormat,
     #[command(flatten)]
@@ -147,7 +147,7 @@ pub(super) fn sweep(
     let before = rows.len();
     let mut ended = BatchEnd::default();
     if let Some(folder) = arguments.out.as_ref().filter(|_| is_delegated && (before as u64) < sweep.len()) {
-        let load = (before as u64, effort.jobs.unwrap_or(1));
+        let load = (before as u64, effort.parallel.jobs.unwrap_or(1));
         let delegate = || Ok(cluster.delegate((folder, &mut plan), (&sweep, &header), load, output));
         let (delegated, elapsed) = quietly(delegate)?;
         ended = BatchEnd { elapsed, ..delegated? };

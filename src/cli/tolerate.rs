@@ -18,14 +18,14 @@ use super::files;
 use super::many::{self, Effort, Rows};
 use super::output::{CommandError, Output, OutputFormat};
 
-/// Finds the value of a setting, such as message loss, at which the hypothesis fails.
+/// Finds the value of a setting, such as message loss, at which the hypothesis starts to fail.
 ///
 /// Tests five points over the range, then bisects the interval with the first failure. Each point uses the same seeds until a
 /// sequential test decides: the share of runs that hold reaches --holding, or is over --margin below it. Exit code: 0 if a value is
 /// tolerated, 1 if not even the first one is, 3 if undecided; 130 if interrupted, with the results so far.
 #[derive(Args)]
 pub(super) struct TolerateArguments {
-    /// A scenario file, or the name of a bundled scenario.
+    /// A scenario file, the name of a bundled scenario, or - for standard input.
     #[arg(value_name = "FILE|NAME")]
     scenario: String,
     /// The range, from harmless to harmful: 0.0..0.5, 0%..50%, 10ms..900ms, or 1..5 for whole numbers.
@@ -37,7 +37,7 @@ pub(super) struct TolerateArguments {
     /// The share of runs that has to hold.
     #[arg(long, value_name = "SHARE", default_value = "0.95", value_parser = many::share)]
     holding: f64,
-    /// The shortfall of this share at which a value counts as not tolerated.
+    /// A value counts as not tolerated if the share of runs that hold is this far below --holding.
     #[arg(long, value_name = "SHARE", default_value = "0.1", value_parser = many::share)]
     margin: f64,
     /// The seeds available at each point: 0..500 means 0 to 499.
@@ -45,13 +45,13 @@ pub(super) struct TolerateArguments {
     seeds: Range<u64>,
     #[command(flatten)]
     effort: Effort,
-    /// Changes a value of the file, as for `run`.
+    /// Overrides a value of the scenario, as for `run`.
     #[arg(long = "set", value_name = "/POINTER=JSON")]
     changes: Vec<String>,
     /// The folder for results: tolerance.csv and tolerance.json.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
-    /// The format of the result.
+    /// The output format.
     #[arg(long, value_enum, default_value = "human")]
     format: OutputFormat,
 }

@@ -11,19 +11,19 @@ use crate::scenario::{Connection, Registry, RunOptions, Scenario, SinglePoint, T
 use super::files;
 use super::output::{CommandError, Output};
 
-/// Shows the calls between clients and services, and their risks.
+/// Analyses the call graph of a scenario.
 ///
-/// Without a run it finds single points of failure, cycles, calls that may take longer than their callers wait, retries that multiply along a
-/// path, and calls between teams. Exit code: 0, or 2 if the file is invalid.
+/// Without running it, this finds single points of failure, cycles, calls that may outlast their callers' timeouts, retries that
+/// multiply along a path, and calls between teams. Exit code: 0, or 2 if the file is invalid.
 #[derive(Args)]
 pub(super) struct TopologyArguments {
-    /// A scenario file, or the name of a bundled scenario.
+    /// A scenario file, the name of a bundled scenario, or - for standard input.
     #[arg(value_name = "FILE|NAME")]
     file: String,
-    /// Changes a value of the file, as in `partita run`; may be repeated.
+    /// Overrides a value of the scenario, as for `run`.
     #[arg(long = "set", value_name = "POINTER=JSON")]
     changes: Vec<String>,
-    /// Also computes the availability for clients, if each replica is up for this share of the time, independently of the others.
+    /// Also computes the clients' availability, assuming that each replica is independently up for this share of the time.
     #[arg(long, value_name = "SHARE", value_parser = share)]
     replica: Option<f64>,
     /// The same for the replicas of one service; may be repeated.
@@ -32,7 +32,7 @@ pub(super) struct TopologyArguments {
     /// Also runs the scenario, and shows the share of the requests that each service has answered.
     #[arg(long)]
     measure: bool,
-    /// The format of the result.
+    /// The output format.
     #[arg(long, value_enum, default_value = "human")]
     format: TopologyFormat,
 }
@@ -41,7 +41,7 @@ pub(super) struct TopologyArguments {
 enum TopologyFormat {
     /// Tables and sentences.
     Human,
-    /// One document.
+    /// One JSON document.
     Json,
     /// A graph for Graphviz.
     Dot,

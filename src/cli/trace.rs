@@ -11,12 +11,12 @@ use crate::scenario::duration;
 use super::files;
 use super::output::{CommandError, Output};
 
-/// Prints the events of a trace, the causes of one of them, or the trace in another format.
+/// Filters, explains or converts a binary trace.
 ///
 /// `run --trace binary=PATH` writes a trace, and so does `run --out` if the run is refuted.
 #[derive(Args)]
 pub(super) struct TraceArguments {
-    /// A trace.
+    /// A binary trace, or - for standard input.
     #[arg(value_name = "TRACE")]
     trace: PathBuf,
     /// Only events of this node or client, and messages from it. This option and the next two may be repeated.
@@ -97,7 +97,7 @@ pub(super) fn trace(arguments: &TraceArguments, output: &mut Output<'_>) -> Resu
 
 /// Reads a saved trace.
 pub(super) fn read(path: &Path) -> Result<TraceFile, CommandError> {
-    let bytes = files::read(path)?;
+    let bytes = files::input(path)?;
     TraceFile::decode(&bytes).map_err(|error| {
         let hint = "traces are written by `partita run ... --trace binary=PATH`";
         CommandError::usage(format!("error: cannot read the trace {}: {error}; {hint}", path.display()))

@@ -4,6 +4,7 @@ use clap::Args;
 
 use crate::scenario::{Registry, Scenario};
 
+use super::discovery;
 use super::files;
 use super::output::{CommandError, Output};
 
@@ -13,9 +14,12 @@ use super::output::{CommandError, Output};
 /// if all files are valid, else 2.
 #[derive(Args)]
 pub(super) struct ValidateArguments {
-    /// Scenario files, or names of bundled scenarios.
-    #[arg(required = true, value_name = "FILE|NAME")]
+    /// Folders of scenarios, files, names of bundled scenarios, or - for standard input.
+    #[arg(required = true, value_name = "DIR|FILE|NAME")]
     files: Vec<String>,
+    /// Overrides a value in every scenario before the check, as for `run`.
+    #[arg(long = "set", value_name = "/POINTER=JSON")]
+    changes: Vec<String>,
 }
 
 pub(super) fn validate(
@@ -24,8 +28,8 @@ pub(super) fn validate(
     output: &mut Output<'_>,
 ) -> Result<u8, CommandError> {
     let mut code = 0;
-    for name in &arguments.files {
-        match files::scenario(registry, name, &[]) {
+    for name in &discovery::scenarios(&arguments.files, output)? {
+        match files::scenario(registry, name, &arguments.changes) {
             Ok(scenario) => {
                 output.warn(&scenario.warnings);
                 remark(name, &scenario).into_iter().for_each(|says| output.hint(&says));

@@ -2,3 +2,5 @@
 
 pub(crate) mod bundled;
 pub(crate) mod lessons;
+#[cfg(feature = "cli")]
+pub(crate) mod topics;

@@ -51,7 +51,7 @@ const INTRO: &str = "\
 # Faults
 
 What can fail, printed by `partita list --faults`. [The reference](scenario-reference.md#faults) has the parameters with their values, [the
-scenario file](scenario-format.md#faults) the rules for all faults. Every fault counts what it touches; one that touched nothing makes the
+scenario file](scenario-format.md#faults) the rules for all faults. Every fault counts what it touches; one without any effect makes the
 run inconclusive.
 
 | family | effect | parameters | touches | elsewhere |

@@ -5,6 +5,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Once;
 use std::{fs, io};
 
+use tempfile::NamedTempFile;
+
 use crate::kernel::Arrange;
 
 /// The kept failures of one test.
@@ -108,29 +110,25 @@ fn read_sources(folder: &Path, sources: &mut Vec<String>) {
     }
 }
 
-/// Where a file stands while it is written.
-fn temporary(path: &Path) -> PathBuf {
-    let mut temporary = path.as_os_str().to_owned();
-    temporary.push(".partial");
-    temporary.into()
+/// Creates a temporary file with a unique name in the folder of `path`. It is removed when it is dropped.
+fn temporary(path: &Path) -> io::Result<NamedTempFile> {
+    let folder = path.parent().unwrap_or(Path::new(""));
+    // The default permissions of a temporary file would hide the result from other users.
+    let create = |path: &Path| fs::File::create_new(path);
+    tempfile::Builder::new().prefix(".partita-").suffix(".partial").make_in(folder, create)
 }
 
-/// Whether [`write_whole`] could write there: it leaves nothing behind.
+/// Checks that [`write_whole`] could write to `path`, and leaves nothing behind.
 #[cfg(feature = "cli")]
 pub(crate) fn probe(path: &Path) -> io::Result<()> {
-    let temporary = temporary(path);
-    fs::write(&temporary, []).and_then(|()| fs::remove_file(&temporary))
+    temporary(path)?.close()
 }
 
-/// Writes a file: whole or not at all, never half of it.
+/// Writes a file atomically.
 pub(crate) fn write_whole(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let temporary = temporary(path);
-    let result = fs::write(&temporary, bytes).and_then(|()| fs::rename(&temporary, path));
-    if result.is_err() {
-        // Nothing is left behind; that even this fails changes nothing.
-        let _ = fs::remove_file(&temporary);
-    }
-    result
+    let mut temporary = temporary(path)?;
+    temporary.as_file_mut().write_all(bytes)?;
+    temporary.persist(path).map(drop).map_err(|failure| failure.error)
 }
 
 /// Says something on the terminal, whether or not the test fails: the harness hides only what is printed by macros.
@@ -157,8 +155,23 @@ mod tests {
     }
 
     #[test]
+    fn an_atomic_write_replaces_the_file_and_leaves_nothing_else() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let [plain, atomic, directory] = ["plain", "atomic", "directory"].map(|name| folder.path().join(name));
+        fs::write(&plain, "").expect("a file");
+        fs::create_dir(&directory).expect("a folder");
+        write_whole(&atomic, b"first").and_then(|()| write_whole(&atomic, b"2nd")).expect("it is writable");
+        assert_eq!(fs::read(&atomic).expect("the file"), b"2nd");
+        let permissions = |path: &Path| path.metadata().expect("a file").permissions();
+        assert_eq!(permissions(&atomic), permissions(&plain));
+        assert!(write_whole(&directory, b"").is_err());
+        assert_eq!(fs::read_dir(folder.path()).expect("a folder").count(), 3);
+    }
+
+    #[test]
     fn failures_without_a_test_are_reported() {
-        let folder = std::env::temp_dir().join(format!("partita-orphans-{}", std::process::id()));
+        let temporary = tempfile::tempdir().expect("a folder");
+        let folder = temporary.path();
         let (kept, source) = (folder.join("kept"), folder.join("src"));
         for folder in [&kept, &source, &folder.join("target")] {
             fs::create_dir_all(folder).expect("a folder");
@@ -170,15 +183,14 @@ mod tests {
         fs::write(kept.join("notes.txt"), "").expect("a file");
         fs::write(source.join("a.rs"), "fn it_holds() {}\nfn b() { named(\"mine::it works\") }").expect("a source");
         fs::write(folder.join("target/old.rs"), "fn renamed() {}").expect("a source");
-        let orphans = Regressions::new(kept.clone(), "tests::other").orphans(&folder);
+        let orphans = Regressions::new(kept.clone(), "tests::other").orphans(folder);
         assert_eq!(orphans.len(), 2, "{orphans:?}");
         assert!(
             orphans[0].contains("tests-it-0123456789abcdef.json: no test is called tests-it any more"),
             "{orphans:?}"
         );
         assert!(orphans[1].contains("tests-renamed"), "{orphans:?}");
-        let own = Regressions::new(kept, "tests::renamed").orphans(&folder);
+        let own = Regressions::new(kept, "tests::renamed").orphans(folder);
         assert_eq!(own.len(), 1, "a test's own are replayed: {own:?}");
-        fs::remove_dir_all(folder).expect("the folder is there");
     }
 }

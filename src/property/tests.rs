@@ -1,13 +1,21 @@
+use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use tempfile::TempDir;
 
 use super::*;
 
-/// A folder of a test's own, empty.
+thread_local! {
+    /// The folders of the test on this thread. They are removed when it ends.
+    static FOLDERS: RefCell<Vec<TempDir>> = const { RefCell::new(Vec::new()) };
+}
+
+/// Returns a new empty folder.
 fn folder(name: &str) -> PathBuf {
-    let folder = std::env::temp_dir().join(format!("partita-property-{}-{name}", std::process::id()));
-    let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir_all(&folder).expect("a folder");
-    folder
+    let folder = TempDir::with_prefix(format!("partita-{name}-")).expect("a folder");
+    let path = folder.path().to_owned();
+    FOLDERS.with_borrow_mut(|folders| folders.push(folder));
+    path
 }
 
 const UNSYNCED: &str = r#"{

@@ -10,7 +10,7 @@ use crate::kernel::{Arrange, Span, Time};
 use crate::load::{Operation, Outcome};
 use crate::scenario::{Run, Scenario, duration, escaped};
 
-use super::audience::{Audience, shell_word, shrink_line, typed, verdict, wrap};
+use super::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict, wrap};
 use super::figures::{quantity, words_of};
 use super::prose::{answered, brief, shortened};
 use super::screen::{LINES, Part, at_full_stops, columns, fitted, height};
@@ -79,12 +79,7 @@ fn measured(run: &Run, width: usize) -> Part {
     let [rate, mean, p50, p99] =
         ["throughput_per_second", "answered_latency_mean", "answered_latency_p50", "answered_latency_p99"].map(of);
     let mut text = String::new();
-    wrap(
-        &mut text,
-        &format!("{rate} answers a second; their latency: mean {mean}, p50 {p50}, p99 {p99}."),
-        "  ",
-        width,
-    );
+    wrap(&mut text, &format!("{rate} answers per second; latency: mean {mean}, p50 {p50}, p99 {p99}."), "  ", width);
     Part { forms: vec![text, String::new()], spare: 0, weight: 6 }
 }
 
@@ -103,7 +98,7 @@ fn served(run: &Run, width: usize) -> Part {
         .filter(|&phase| rows.iter().any(|row| row.of(phase).is_some()))
         .collect();
     let heads = phases.iter().map(|phase| match phase {
-        Phase::Before if phases.len() == 1 => "in all".to_owned(),
+        Phase::Before if phases.len() == 1 => "total".to_owned(),
         Phase::During => "during faults".to_owned(),
         phase => phase.to_string(),
     });
@@ -144,7 +139,7 @@ fn served(run: &Run, width: usize) -> Part {
         let mut text = String::new();
         table(&mut text, &lines[..=most.min(rows.len())], width);
         if rows.len() > most {
-            let _ = writeln!(text, "  and {} more clients", rows.len() - most);
+            let _ = writeln!(text, "  and {}", more(rows.len() - most, "client"));
         }
         if !unstarted.is_empty() {
             wrap(&mut text, unstarted.trim_start(), "  ", width);
@@ -196,7 +191,7 @@ fn broke(run: &Run, width: usize) -> Part {
             (Some(start), Some(end)) if end == start => format!("at {}", brief(start)),
             (Some(start), Some(end)) => format!("{} to {}", brief(start), brief(end)),
         };
-        let idle = if fault.touched == 0 { "; touched nothing" } else { "" };
+        let idle = if fault.touched == 0 { "; had no effect" } else { "" };
         format!("{when}: {} \"{}\" of {}{idle}", fault.kind, fault.id, targets(run, fault))
     };
     let shown = |most: usize| {
@@ -208,7 +203,7 @@ fn broke(run: &Run, width: usize) -> Part {
         places.arrange();
         places.into_iter().for_each(|place| wrap(&mut text, &told(&run.faults[place]), "  ", width));
         if run.faults.len() > most {
-            let _ = writeln!(text, "  and {} more faults", run.faults.len() - most);
+            let _ = writeln!(text, "  and {}", more(run.faults.len() - most, "fault"));
         }
         text
     };
@@ -286,8 +281,8 @@ fn others(run: &Run, failed: &[&Check], first: Option<&Check>, (width, paint): (
     let others: Vec<&Check> =
         failed.iter().copied().filter(|check| !first.is_some_and(|it| std::ptr::eq(it, *check))).collect();
     let mut names: Vec<_> = others.iter().take(SHOWN).map(|check| check.name.as_str()).collect();
-    let more = format!("{} more", others.len().saturating_sub(SHOWN));
-    names.extend((others.len() > SHOWN).then_some(more.as_str()));
+    let rest = format!("{} more", others.len().saturating_sub(SHOWN));
+    names.extend((others.len() > SHOWN).then_some(rest.as_str()));
     let mut forms = Vec::new();
     if others.len() <= SHOWN {
         let each: Vec<_> = others.iter().map(|check| explained(run, check, (width, paint)).forms).collect();
@@ -299,8 +294,13 @@ fn others(run: &Run, failed: &[&Check], first: Option<&Check>, (width, paint): (
         wrap(&mut named, &format!("Also not met: {}", names.join(", ")), "  ", width);
     }
     forms.push(named);
-    forms.extend((!others.is_empty()).then(|| format!("  and {} more do not hold\n", others.len())));
+    forms.extend((!others.is_empty()).then(|| format!("  and {} not met\n", more(others.len(), "expectation"))));
     Part { spare: forms.len(), forms, weight: 3 }
+}
+
+/// Returns `1 more fault` or `2 more faults`.
+fn more(count: usize, noun: &str) -> String {
+    format!("{count} more {noun}{}", if count == 1 { "" } else { "s" })
 }
 
 /// A line that begins so, or more lines if it is too long for one.
@@ -360,17 +360,20 @@ fn end(scenario: &Scenario, run: &Run, audience: &Audience<'_>, failed: usize) -
     let holds = match (all - failed, all) {
         (1, 1) if scenario.only_measures() => "The scenario has no hypothesis.".to_owned(),
         (1, 1) => "The expectation holds.".to_owned(),
+        (2, 2) => "Both expectations hold.".to_owned(),
         (holding, all) if holding == all => format!("All {all} expectations hold."),
+        (0, 1) if run.verdict == Verdict::Inconclusive => "The expectation is undecided.".to_owned(),
+        (0, 1) => "The expectation does not hold.".to_owned(),
+        (1, all) => format!("1 of {all} expectations holds."),
         (holding, all) => format!("{holding} of {all} expectations hold."),
     };
     let seed = (run.seed != scenario.seed).then_some(run.seed);
-    let again = typed(audience, "run", seed);
     let verdict = match scenario.only_measures() && run.verdict == Verdict::Holds {
         true => "MEASURED  ".to_owned(),
         false => format!("{}  ", verdict(run.verdict, Paint(audience.colour))),
     };
-    let mut text = line(&verdict, &format!("{holds}{} The rest: --details", dead_letters(run)), audience.width);
-    let _ = writeln!(text, "look:     {again} --report run.html");
+    let mut text = line(&verdict, &format!("{holds}{} Use --details for more.", dead_letters(run)), audience.width);
+    text.push_str(&look_line(audience, seed));
     let changed = turned(scenario).or_else(|| change(run).filter(|_| !scenario.has_parameters())).map_or(
         String::new(),
         |change| {

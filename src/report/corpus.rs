@@ -38,7 +38,7 @@ impl Replayed {
         let (was, is) = (words(self.entry.failure.as_ref()), words(self.replay.failure.as_ref()));
         match self.replay.outcome {
             ReplayOutcome::Same | ReplayOutcome::AlikeByAnotherVersion => String::new(),
-            ReplayOutcome::OtherFailure => format!("The kept run {was}; now it {is}."),
+            ReplayOutcome::OtherFailure => format!("The saved run {was}; now it {is}."),
             ReplayOutcome::OtherRun { is_repeatable } => {
                 let why = if is_repeatable {
                     "The new digest is repeatable, so the program (Partita or a kind of service) changed without a new version."
@@ -47,7 +47,7 @@ impl Replayed {
                      event that differs."
                 };
                 let failure =
-                    if was == is { format!("It still {is}") } else { format!("The kept run {was}; now it {is}") };
+                    if was == is { format!("It still {is}") } else { format!("The saved run {was}; now it {is}") };
                 let (kept, now) = (digest(self.entry.digest), digest(self.replay.digest));
                 format!("The digest has changed within one version, from {kept} to {now}. {why} {failure}.")
             }
@@ -79,7 +79,7 @@ pub fn corpus_story(replayed: &[Replayed]) -> String {
         }
     }
     let as_kept = replayed.iter().filter(|one| one.verdict() == Verdict::Holds).count();
-    let _ = writeln!(text, "{as_kept} of {} runs are as they were kept", replayed.len());
+    let _ = writeln!(text, "{as_kept} of {} runs match their saved results", replayed.len());
     text
 }
 

@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use crate::explore::{DeviationLevel, Exploration, Extent, FoundFailure};
 
+use super::audience::{output_file, shell_word};
 use super::failed_story;
 
 /// The story of an exploration of a scenario with at most `bound` deviations. `files` are where the failures were written, in
@@ -43,8 +44,9 @@ pub fn exploration_story(
         );
         text.push_str(&failed_story(first));
         if let Some(file) = files.and_then(|files| files.get(number)) {
+            let (out, file) = (output_file(file, "small", "json"), shell_word(file));
             let _ = writeln!(text, "\nlook:     {program} run {file}");
-            let _ = writeln!(text, "smaller:  {program} shrink {file} --out smaller.json");
+            let _ = writeln!(text, "shrink:   {program} shrink {file} --out {out}");
         }
     }
     if !found.failures.is_empty() && files.is_none() {

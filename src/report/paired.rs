@@ -46,7 +46,7 @@ pub(crate) fn paired_changed(pair: Pair<'_>, changes_b: &[String], paired: &Pair
         holding(&mut text, pair, paired);
     }
     figures(&mut text, pair, paired);
-    let _ = write!(text, "the same under every seed: {} figures", paired.same);
+    let _ = write!(text, "unchanged under every seed: {} figures", paired.same);
     if !paired.one_sided.is_empty() {
         let _ = write!(text, "; only in one scenario: {}", paired.one_sided.join(", "));
     }

@@ -111,7 +111,7 @@ pub(crate) fn changed_beside(
     }
     let same = figures.len() - differing.len();
     let agreed = checks.iter().filter(|row| row[1] == row[2]).count();
-    let _ = writeln!(text, "the same: {same} figures, {agreed} expectations");
+    let _ = writeln!(text, "unchanged: {same} figures, {agreed} expectations");
     text.push('\n');
     for (letter, side) in ["A", "B"].into_iter().zip(&sides) {
         let run = side.run;

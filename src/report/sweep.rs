@@ -62,7 +62,7 @@ fn figure<'a>(summary: &'a Summary, column: &str) -> Option<&'a FigureMean> {
 
 pub(super) fn throughput(summary: &Summary) -> Vec<String> {
     figure(summary, "throughput_per_second")
-        .map(|it| format!("{} answers a second", means::estimated(it)))
+        .map(|it| format!("{} answers per second", means::estimated(it)))
         .into_iter()
         .collect()
 }
@@ -77,12 +77,12 @@ pub(super) fn latency(summary: &Summary) -> Vec<String> {
         let name = name(share);
         let of_all = figure(summary, &format!("latency_{name}_ns")).map_or_else(|| pooled(nanos), said);
         match figure(summary, &format!("answered_latency_{name}_ns")).filter(|_| nanos == u64::MAX) {
-            Some(answered) => format!("{name:<4} {of_all}; of the answered {}", said(answered)),
+            Some(answered) => format!("{name:<4} {of_all}; answered only: {}", said(answered)),
             None => format!("{name:<4} {of_all}"),
         }
     };
     let is_all = summary.availability.is_none_or(|availability| availability.value >= 1.0);
-    let of = if is_all { "" } else { "of the answered " };
+    let of = if is_all { "" } else { "(answered only) " };
     let mean = figure(summary, "answered_latency_mean_ns").map(|mean| format!("mean {of}{}", said(mean)));
     mean.into_iter().chain(summary.quantiles.iter().map(quantile)).collect()
 }

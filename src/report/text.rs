@@ -8,7 +8,7 @@ use crate::kernel::{Arrange, Span};
 use crate::load::{Operation, Outcome};
 use crate::scenario::{Run, Scenario};
 
-use super::audience::{Audience, shell_word, shrink_line, typed, verdict, wrap};
+use super::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict, wrap};
 use super::brief::{opening, outcome};
 use super::figures::{early, quantity, words};
 use super::visible::Paint;
@@ -44,7 +44,7 @@ pub fn details(scenario: &Scenario, run: &Run, audience: &Audience<'_>) -> Strin
     for control in &scenario.controls {
         let changes = control.changes(control.far_end()).map(|(pointer, json)| format!("{pointer}={json}"));
         let options: Vec<_> = changes.map(|change| format!("--set {}", shell_word(&change))).collect();
-        let _ = writeln!(text, "turn:     {}: {}", control.title, options.join(" "));
+        let _ = writeln!(text, "adjust:   {}: {}", control.title, options.join(" "));
     }
     paint.finish(&text)
 }
@@ -56,7 +56,7 @@ fn happened(text: &mut String, scenario: &Scenario, run: &Run) {
             service.shards().map_or(String::new(), |shards| format!("{} with ", count(shards.into(), "shard")));
         let _ = writeln!(
             text,
-            "runs      {name}: {shards}{} of {}{}",
+            "service   {name}: {shards}{} of {}{}",
             count(u64::from(replicas), "replica"),
             scenario.kind_of(name).unwrap_or("?"),
             if service.shards() > Some(1) { " each" } else { "" }
@@ -72,7 +72,7 @@ fn happened(text: &mut String, scenario: &Scenario, run: &Run) {
     let refused = run.load_operations().iter().filter(|operation| operation.is_refused()).count();
     let _ = writeln!(
         text,
-        "asked     {} in {}: {} ok{}, {} no{}, {} failed, {} unknown{never}",
+        "clients   {} in {}: {} ok{}, {} no{}, {} failed, {} unknown{never}",
         count(all, "operation"),
         scenario.duration,
         of(run, |outcome| matches!(outcome, Outcome::Ok(_))),
@@ -88,7 +88,7 @@ fn happened(text: &mut String, scenario: &Scenario, run: &Run) {
             let (early, warm_up) = (count(early, "operation"), scenario.warm_up);
             let _ = writeln!(
                 text,
-                "          {early} in the warm-up of {warm_up}: left out below, except for guards and calls"
+                "          {early} in the warm-up of {warm_up}: excluded below, except from guards and calls"
             );
         }
     }
@@ -182,7 +182,7 @@ fn measured(text: &mut String, scenario: &Scenario, run: &Run) {
 /// What broke.
 pub(super) fn broke(text: &mut String, run: &Run) {
     for (index, fault) in run.faults.iter().enumerate() {
-        let head = if index == 0 { "broke" } else { "" };
+        let head = if index == 0 { "faults" } else { "" };
         let Some(start) = fault.start else {
             let _ = writeln!(text, "{head:<9} {} \"{}\" was never triggered", fault.kind, fault.id);
             continue;
@@ -191,12 +191,12 @@ pub(super) fn broke(text: &mut String, run: &Run) {
         let end = fault.end.map_or("the end".to_owned(), |end| end.to_string());
         let _ = writeln!(
             text,
-            "{head:<9} {} \"{}\" from {} to {end}: {}; touched {}{}",
+            "{head:<9} {} \"{}\" from {} to {end}: {}; {}{}",
             fault.kind,
             fault.id,
             start,
             if names.is_empty() { "no node".to_owned() } else { names.join(", ") },
-            count(fault.touched, "time"),
+            count(fault.touched, "effect"),
             if fault.touched > 0 { format!(" ({})", fault.tally) } else { String::new() },
         );
     }
@@ -286,7 +286,7 @@ fn next_commands(text: &mut String, run: &Run, audience: &Audience<'_>) {
     if run.verdict != Verdict::Holds {
         let _ = writeln!(text, "again:    {again}");
     }
-    let _ = writeln!(text, "look:     {again} --report run.html");
+    text.push_str(&look_line(audience, Some(run.seed)));
     if let Verdict::Refuted(_) = run.verdict {
         text.push_str(&shrink_line(audience, Some(run.seed)));
     }

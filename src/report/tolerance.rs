@@ -65,6 +65,10 @@ fn plain(point: &TestedPoint) -> String {
     text_of(&point.value)
 }
 
+fn too_few(runs: u64) -> String {
+    if runs == 1 { "1 run is too few to decide".to_owned() } else { format!("{runs} runs are too few to decide") }
+}
+
 /// Where the cliff is.
 fn sentence(tolerance: &ToleranceResult) -> String {
     let ToleranceResult { pointer, points, cliff, .. } = tolerance;
@@ -77,22 +81,22 @@ fn sentence(tolerance: &ToleranceResult) -> String {
             };
             let behind = match above.endurance {
                 Endurance::Undecided => {
-                    format!("at {}, {} runs are too few to decide", plain(above), above.summary.runs)
+                    format!("at {}, {}", plain(above), too_few(above.summary.runs))
                 }
                 _ => format!("{} is not", plain(above)),
             };
-            format!("The cliff: for {pointer}, {before}, {behind}.")
+            format!("Limit found: for {pointer}, {before}, {behind}.")
         }
         (None, Some(first), _) if first.endurance == Endurance::Broken => {
-            format!("No cliff: {pointer} = {} is not tolerated.", plain(first))
+            format!("No limit found: {pointer} = {} is not tolerated.", plain(first))
         }
         (None, Some(first), _) if first.endurance == Endurance::Undecided => {
-            format!("No cliff: at {pointer} = {}, {} runs are too few to decide.", plain(first), first.summary.runs)
+            format!("No limit found: at {pointer} = {}, {}.", plain(first), too_few(first.summary.runs))
         }
         (None, _, Some(last)) if last.endurance == Endurance::Tolerated => {
-            format!("No cliff: {pointer} = {} is still tolerated.", plain(last))
+            format!("No limit found: {pointer} = {} is still tolerated.", plain(last))
         }
-        (None, _, Some(last)) => format!("No cliff: nothing was tested at {pointer} = {}.", plain(last)),
+        (None, _, Some(last)) => format!("No limit found: nothing was tested at {pointer} = {}.", plain(last)),
         (None, ..) => "No point was decided.".to_owned(),
     };
     let mut text = format!("{so_far}{text}");

@@ -1,6 +1,8 @@
-//! Layer 6: the scenario file: spanned tree, problems with positions, units, shapes that read and describe.
+//! Layer 6: scenario files and their runs. [`Scenario::parse`] reads and validates a file, [`Scenario::run`] returns a [`Run`]
+//! with its verdict, and a [`Registry`] has the kinds of service that files can use. [`input`] reads the settings of your own
+//! kinds.
 //!
-//! Absent here: the file system and the terminal. A file arrives as bytes; problems are drawn by `cli`.
+//! This module uses neither the file system nor the terminal. A file arrives as bytes, and `cli` renders the problems.
 
 mod analysis;
 mod explaining;
@@ -18,6 +20,8 @@ pub use fields::chaos::chaos_page;
 pub use fields::controls::{Control, ControlKind, Setting};
 pub use fields::distribution::distribution;
 pub use fields::expectations::{Assessment, Judge, Observations};
+#[doc(hidden)]
+pub use fields::expected_verdict::ExpectedVerdict;
 #[doc(hidden)]
 pub use fields::faults::is_fault;
 pub use fields::grid::{Dimension, Grid, check_pointer};

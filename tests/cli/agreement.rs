@@ -59,7 +59,7 @@ fn a_run_says_one_number_everywhere() {
     let count = |name: &str| document["operations"][name].as_u64().expect("a number");
     assert!(count("warm_up") > 50);
     assert_eq!(count("invoked") - count("warm_up"), operations);
-    assert!(story.contains(&format!("asked     {} operations in 3s", count("invoked"))), "{story}");
+    assert!(story.contains(&format!("clients   {} operations in 3s", count("invoked"))), "{story}");
     assert!(story.contains(&format!("{} operations in the warm-up of 500ms", count("warm_up"))), "{story}");
 
     let (requests, series) = (rows(&requests), rows(&series));

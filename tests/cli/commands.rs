@@ -58,7 +58,7 @@ fn a_value_of_the_file_is_set() {
     folder.check("run small.json --set seed=1", 2, "", "\"seed\" is not a JSON Pointer");
     folder.check("run small.json --set /seed", 2, "", "write /pointer=JSON, as in --set /seed=7");
     folder.check("run small.json --set /sede/x=1", 2, "", "did you mean \"seed\"?");
-    folder.check("run small.json --set /title=x", 2, "", "text needs double quotes");
+    folder.check("run small.json --set /title=x", 2, "", "a string needs double quotes");
 }
 
 /// The fields of a document: names, in dots where they nest.
@@ -126,18 +126,6 @@ fn files_are_validated() {
     let warned =
         folder.check("validate zones.json", 0, "zones.json: ok\n", "warning: no zone is given for the client");
     assert!(warned.stderr.contains("zones.json:10:5 (at /clients/shoppers)"), "{}", warned.stderr);
-}
-
-#[test]
-fn what_is_bundled_is_listed() {
-    let folder = Folder::new("list");
-    let printed = folder.check("list", 0, "majority_register", "partita run first/majority-register");
-    let named: Vec<_> = printed.stdout.lines().filter_map(|line| line.split_whitespace().next()).collect();
-    for name in ["first/one-node", "vacuous/idle-link", "single"] {
-        assert!(named.contains(&name), "no {name} in:\n{}", printed.stdout);
-    }
-    let is_titled = |line: &str| line.starts_with("  first/one-node  ") && line.ends_with("  One node and its log");
-    assert!(printed.stdout.lines().any(is_titled), "{}", printed.stdout);
 }
 
 #[test]
@@ -211,7 +199,7 @@ fn a_wrong_command_line_is_explained() {
     check("run small.json --trace t.bin", "error: --trace t.bin: write KIND=PATH; the kinds are binary, jsonl,");
     check("run small.json --trace binary=", "write KIND=PATH");
     check("run first/majority-registr", "did you mean first/majority-register?");
-    check("run nothing-like-it", "`partita list` shows the bundled ones");
+    check("run nothing-like-it", "`partita list WORD` searches the bundled ones");
     check("diff one.bin", "<TRACE>");
 }
 

@@ -28,7 +28,7 @@ fn what_fails_is_kept_and_fails_again() {
     assert_eq!((&runs[0]["name"], &runs[0]["kept"]), (&"lost.json".into(), &runs[0]["found"]));
     assert_eq!(runs[0]["kept"]["failure"]["class"], "safety");
     assert!(runs.iter().any(|run| run["kept"]["failure"].is_null() && run["seed"] == 7));
-    folder.check("corpus run corpus.jsonl", 0, "runs are as they were kept", "");
+    folder.check("corpus run corpus.jsonl", 0, "runs match their saved results", "");
 }
 
 #[test]
@@ -84,7 +84,7 @@ fn what_is_no_longer_so_is_told() {
     // What does not fail as it did.
     let anomaly = line.replace("\"check\":\"", "\"check\":\"un");
     check(&anomaly, 1, "DIFFERS", "");
-    check(&anomaly, 1, "The kept run fails: safety by un", "");
+    check(&anomaly, 1, "The saved run fails: safety by un", "");
     check(&anomaly.replace(&kept_by, other).replace(digest, "0123456789abcdef"), 1, "DIFFERS", "warning");
     folder.write("both.jsonl", format!("{anomaly}\n\n{line}\n"));
     let document = folder.document("corpus run both.jsonl", 1);

@@ -59,7 +59,7 @@ fn what_puts_nothing_to_the_test_does_not_hold() {
         assert_eq!(document["files"][0]["verdict"], "unknown");
         assert!(document["files"][0]["explanation"].as_str().expect("a text").contains(says), "{document}");
     };
-    let empty = "the file has no operation, so nothing was put to the test";
+    let empty = "the file has no operation, so nothing was tested";
     for text in ["", "[]", "{:process :nemesis, :type :info, :f :start}"] {
         check("", text, empty);
         check("--model list-append", text, empty);

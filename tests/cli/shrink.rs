@@ -8,6 +8,15 @@ fn lost() -> String {
 }
 
 #[test]
+fn the_suggested_command_does_not_overwrite_its_input() {
+    let folder = Folder::new("shrink-suggestion");
+    folder.write("small.json", REFUTED);
+    for command in ["run small.json", "run small.json --details"] {
+        folder.check(command, 1, " --out small-2.json\n", "");
+    }
+}
+
+#[test]
 fn what_is_left_fails_alike() {
     let folder = Folder::new("shrink");
     folder.write("lost.json", lost());
@@ -44,7 +53,7 @@ fn what_does_not_fail_is_not_shrunk() {
     folder.check("shrink small.json --seed 3 --out x.json", 2, "", "error: small.json holds under seed 3");
     // Without writes no read could show another's: inconclusive.
     let idle = "shrink small.json --set /clients/shoppers/operations={\"read\":1} --out x.json";
-    folder.check(idle, 2, "", "error: small.json is inconclusive under seed 5: nothing was put to the test");
+    folder.check(idle, 2, "", "error: small.json is inconclusive under seed 5: nothing was tested");
     assert_eq!(folder.files("."), ["small.json"]);
     let printed = folder.run(&format!("{idle} --inconclusive --budget 30"), 0);
     assert!(printed.stdout.starts_with("inconclusive by linearizable, shrunk in "), "{}", printed.stdout);

@@ -13,7 +13,7 @@ fn two_scenarios_are_shown_beside_each_other() {
         "A  Small  (small.json, seed 3)",
         "lost.json, seed 3)",
         "\noperations ",
-        "\nthe same: ",
+        "\nunchanged: ",
         "\nA  HOLDS  digest ",
     ] {
         assert!(printed.stdout.contains(line), "no {line:?} in:\n{}", printed.stdout);
@@ -26,7 +26,7 @@ fn two_scenarios_are_shown_beside_each_other() {
         "(lost.json, seed 5)",
         "both run with seed 5; lost.json on its own would use seed 1",
     );
-    folder.check("run small.json small.json", 0, "\nthe same: ", "");
+    folder.check("run small.json small.json", 0, "\nunchanged: ", "");
 }
 
 #[test]

@@ -32,7 +32,7 @@ fn assert_same_files(folder: &Folder, one: &str, other: &str) {
 #[test]
 fn a_scenario_that_only_measures_succeeds_and_an_empty_hypothesis_does_not() {
     let folder = study("only-measures");
-    folder.check("run q.json", 0, "50 answers a second; their latency: mean 10ms", "");
+    folder.check("run q.json", 0, "50 answers per second; latency: mean 10ms", "");
     folder.check("run q.json --set /only_measures=null", 3, "only_measures", "");
     folder.check("run q.json --set /hypothesis={\"always\":[\"linearizable\"]}", 2, "", "remove either");
 }

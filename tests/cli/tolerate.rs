@@ -41,7 +41,7 @@ fn the_cliff_is_found_and_explained() {
 
     let printed = folder.run(&command, 0).stdout;
     for part in [
-        &format!("The cliff: for {WHERE}, up to 1 is tolerated, 2 is not."),
+        &format!("Limit found: for {WHERE}, up to 1 is tolerated, 2 is not."),
         "Failure at 2: availability by availability",
         &format!("look:  partita run crash.json --seed 0 --set {WHERE}=2"),
     ] {

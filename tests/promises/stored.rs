@@ -110,7 +110,7 @@ fn sweeps_are_drawn_collected_and_resumed() {
 #[test]
 fn kept_and_smaller_failures_fail_alike() {
     for folder in copies("failures") {
-        folder.check("corpus run corpus.jsonl", 0, "runs are as they were kept", "are among them");
+        folder.check("corpus run corpus.jsonl", 0, "runs match their saved results", "are among them");
         let of = |name: &str| {
             let names = files(&folder.path(name)).into_iter().map(move |file| format!("{name}/{file}"));
             names.filter(|file| file.ends_with(".json")).collect::<Vec<_>>()

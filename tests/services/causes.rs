@@ -53,7 +53,7 @@ fn a_refusal_is_explained_by_its_cause() {
     // Who refused, and what for.
     check(
         "patterns/no-bulkhead",
-        "All 686 unanswered requests were turned away by shop-0, which was full. The requests that it had admitted spent 98% of their time waiting for the process of ledger-0, while the fault \"slow\" (pause) was active there.",
+        "All 686 unanswered requests were rejected by shop-0, which was full. The requests that it had admitted spent 98% of their time waiting for the process of ledger-0, while the fault \"slow\" (pause) was active there.",
     );
     check(
         "patterns/breaker-over-shards",
@@ -66,7 +66,7 @@ fn a_refusal_is_explained_by_its_cause() {
     // Which service was the bottleneck, and whether the overload has outlived its trigger.
     check(
         "patterns/crawler",
-        "All 1020 unanswered requests were turned away by api-0, which could not keep up: its cores were busy 99% of the time, and up to 50 requests waited.",
+        "All 1020 unanswered requests were rejected by api-0, which could not keep up: its cores were busy 99% of the time, and up to 50 requests waited.",
     );
     check(
         "patterns/late-work",

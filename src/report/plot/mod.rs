@@ -45,7 +45,7 @@ const DRAWN: [Drawn; 2] = [
 /// The figures that are always drawn: a file's name, the axis, and the column.
 const FIGURES: [(&str, &str, &str); 2] = [
     ("latency-mean.svg", "mean latency of the answered", "answered_latency_mean_ns"),
-    ("throughput.svg", "answers a second", "throughput_per_second"),
+    ("throughput.svg", "answers per second", "throughput_per_second"),
 ];
 
 /// The names of the plots that need no figure to be named.

@@ -15,7 +15,7 @@ use crate::analysis::paths::{FollowedSettings, Visit};
 use crate::fields::model::{ClientSpec, Scenario, ServiceSpec};
 use crate::judging::reach::Connections;
 
-/// The calls in a scenario.
+/// The call graph of a scenario.
 #[derive(Clone, PartialEq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Topology {
@@ -23,7 +23,7 @@ pub struct Topology {
     pub members: Vec<Participant>,
     /// The calls between them.
     pub calls: Vec<Connection>,
-    /// The services that call each other in a circle.
+    /// The cycles of services that call each other.
     pub circles: Vec<Vec<String>>,
     /// The replicas and zones without which some client gets no full answer.
     pub single_points: Vec<SinglePoint>,
@@ -67,7 +67,7 @@ pub struct Connection {
     pub is_refused: bool,
 }
 
-/// Something that clients cannot do without.
+/// A single point of failure.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct SinglePoint {
@@ -89,7 +89,7 @@ pub struct LateCall {
     pub longest: Span,
     /// The client or service that waits least.
     pub client: String,
-    /// How long it waits for an attempt.
+    /// Its timeout for one attempt.
     pub patience: Span,
 }
 
@@ -147,7 +147,7 @@ impl Scenario {
         })
     }
 
-    /// The calls between clients and services, and what follows from them.
+    /// Returns the call graph of clients and services, with its analysis.
     #[must_use]
     pub fn topology(&self) -> Topology {
         let calls = self.connections();
@@ -442,7 +442,7 @@ impl Topology {
         })
     }
 
-    /// The services that a compromised service can call, itself or by way of others: all that let it.
+    /// Returns the services that a compromised service can call, directly or through others.
     #[must_use]
     pub fn reach_of<'a>(&'a self, service: &'a str) -> Vec<&'a str> {
         let mut reached = BTreeSet::from([service]);

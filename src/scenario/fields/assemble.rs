@@ -174,6 +174,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         routes,
         is_changed: false,
         only_measures: written.only_measures,
+        expected_verdict: written.expected_verdict,
         has_parameters: false,
         plotted: Vec::new(),
         zones: layout.zone_names(),

@@ -8,23 +8,23 @@ use crate::reader::problem::{Place, Problem};
 use crate::reader::range::Range;
 use crate::reader::tree::{Tree, TreeValue, list_index};
 
-/// Something in a scenario that a reader can turn.
+/// A setting of a scenario that a reader can adjust.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Control {
-    /// What it is called.
+    /// Its label.
     pub title: String,
-    /// What it looks like.
+    /// Its type.
     pub kind: ControlKind,
-    /// The places in the file that it sets, all alike, as JSON Pointers.
+    /// The JSON Pointers of the values that it sets, all to the same value.
     pub at: Vec<String>,
-    /// What can be set, in order; a switch has "off" and "on".
+    /// Its possible settings, in order; a switch has "off" and "on".
     pub settings: Vec<Setting>,
-    /// Which of the settings the file has.
+    /// The index of the file's current setting.
     pub now: usize,
 }
 
-/// What a control looks like.
+/// The type of a control.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum ControlKind {
@@ -32,7 +32,7 @@ pub enum ControlKind {
     Choice,
     /// Numbers in ascending order.
     Slider,
-    /// Something is there or not.
+    /// A value that is present or absent.
     Switch,
 }
 
@@ -40,14 +40,15 @@ pub enum ControlKind {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Setting {
-    /// What it is called.
+    /// Its label.
     pub label: String,
-    /// The value as a JSON text; `null` if nothing stands there.
+    /// The value as a JSON string; `null` if it is absent.
     pub json: String,
 }
 
 impl Control {
-    /// The changes of the file that bring a setting, for [`Document::set_all`](crate::Document::set_all); none for the one that it has.
+    /// Returns the changes that select a setting, for [`Document::set_all`](crate::Document::set_all); none for the current
+    /// setting.
     pub fn changes(&self, setting: usize) -> impl Iterator<Item = (&str, &str)> {
         let setting = self.settings.get(setting).filter(|_| setting != self.now);
         setting
@@ -55,7 +56,7 @@ impl Control {
             .flat_map(|setting| self.at.iter().map(|pointer| (pointer.as_str(), setting.json.as_str())))
     }
 
-    /// The first or last of its settings, whichever is farther from what the file has.
+    /// Returns the first or the last setting, whichever is farther from the current one.
     #[must_use]
     pub const fn far_end(&self) -> usize {
         let last = self.settings.len().saturating_sub(1);

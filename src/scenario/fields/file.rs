@@ -11,10 +11,10 @@ use crate::reader::document::Document;
 use crate::reader::problem::Problems;
 
 impl Scenario {
-    /// Reads a scenario. `name` is what messages call the file.
+    /// Parses a scenario. `name` is the file name in error messages.
     ///
     /// # Errors
-    /// A syntax error alone, or every other problem at once.
+    /// The first syntax error, or else all other problems.
     pub fn parse(name: &str, bytes: &[u8], registry: &Registry) -> Result<Self, Problems> {
         Self::read(&Document::parse(name, bytes)?, registry)
     }
@@ -22,7 +22,7 @@ impl Scenario {
     /// Reads a scenario from a document.
     ///
     /// # Errors
-    /// Every problem at once.
+    /// All problems of the document.
     pub fn read(document: &Document, registry: &Registry) -> Result<Self, Problems> {
         let Base { mut scenario, grid, vary, controls } = Self::read_base(document, registry)?;
         scenario.is_changed = document.is_changed();

@@ -7,23 +7,23 @@ use crate::reader::input::{
 };
 use crate::reader::range::Range;
 
-/// The values and seeds with which a file asks to be run.
+/// The values and seeds of a file's `sweep`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Grid {
-    /// What is varied; every combination of values is a point of the grid.
+    /// The varied values; every combination is a point of the grid.
     pub dimensions: Vec<Dimension>,
-    /// How many seeds each point is run with, from the file's seed on.
+    /// The number of seeds per point, starting at the file's seed.
     pub repeat: u64,
 }
 
-/// Something that is varied.
+/// One dimension of a grid.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Dimension {
-    /// Where it stands in the file, as a JSON Pointer.
+    /// The JSON Pointer of the varied value.
     pub pointer: String,
-    /// The values, as JSON texts; at least one.
+    /// The values, as serialised JSON; at least one.
     pub values: Vec<String>,
 }
 
@@ -104,10 +104,10 @@ pub fn pointer_of(key: &str) -> String {
     }
 }
 
-/// Refuses to vary a value that the sweep itself sets.
+/// Checks that a sweep may vary the value at this pointer.
 ///
 /// # Errors
-/// Says why the value at this pointer is none of a grid.
+/// If the sweep itself sets that value; the message explains why.
 pub fn check_pointer(pointer: &str) -> Result<(), String> {
     match pointer.split('/').nth(1) {
         Some("sweep") => Err("a grid cannot vary itself".to_owned()),

@@ -12,13 +12,13 @@ use crate::reader::input::{
 };
 use crate::reader::problem::{Problem, Problems};
 
-/// What is expected to hold in a run.
+/// The expectations of a run.
 #[derive(Clone, Debug, Default)]
 pub struct Hypothesis {
     /// The expectations that are variants of [`Expectation`], with their phase, in the order of the file. `figure` and those added
     /// to the [registry](crate::Registry::with_expectation) are judged too, but are not in this list.
     pub expectations: Vec<(Phase, Expectation)>,
-    /// How long after the last fault's end the phase "after" begins.
+    /// The time from the end of the last fault to the start of the phase "after".
     pub within: Span,
     /// The roles that expectations name.
     pub(crate) roles: Vec<Spanned<String>>,

@@ -7,6 +7,7 @@ pub(crate) mod clients;
 pub(crate) mod controls;
 pub(crate) mod distribution;
 pub(crate) mod expectations;
+pub(crate) mod expected_verdict;
 pub(crate) mod faults;
 pub(crate) mod file;
 pub(crate) mod grid;

@@ -18,6 +18,7 @@ use crate::analysis::routes::Routes;
 use crate::fields::chaos::Chaos;
 use crate::fields::clients::WrittenClient;
 use crate::fields::controls::Control;
+use crate::fields::expected_verdict::ExpectedVerdict;
 use crate::fields::faults::Services;
 use crate::fields::grid::Grid;
 use crate::fields::heal::Heal;
@@ -31,32 +32,32 @@ use crate::fields::vary::Varied;
 use crate::reader::input::Spanned;
 use crate::reader::problem::Problems;
 
-/// A scenario, read and checked: what runs, who calls it, what breaks, what is expected to hold.
+/// A parsed and validated scenario: services, clients, faults and expectations.
 #[derive(Clone)]
 pub struct Scenario {
-    /// One line about it.
+    /// A one-line title.
     pub title: String,
-    /// What it is about, in prose.
+    /// The background, in prose.
     pub story: String,
-    /// What a reader may predict before it runs.
+    /// A question for the reader to answer before the run.
     pub question: String,
     /// The answer to the question, shown after the reader's prediction.
     pub answer: String,
-    /// The seed unless another is asked for.
+    /// The default seed.
     pub seed: u64,
-    /// Operations meant to start before this are not measured.
+    /// Operations that are due before this time are not measured.
     pub warm_up: Span,
-    /// When the last operation may start.
+    /// The time during which operations start.
     pub duration: Span,
-    /// How long the run goes on after the last operation has ended and everything was healed.
+    /// How long the run continues after the last operation has ended and all faults have healed.
     pub settle: Span,
     /// Whether every key is read once more through every replica after that.
     pub final_reads: bool,
-    /// What is expected.
+    /// The expectations.
     pub hypothesis: Hypothesis,
     /// The file with every default filled in, without its grid and controls.
     pub resolved: Value,
-    /// The values and seeds with which the file asks to be run, besides as it stands.
+    /// The values and seeds of the file's `sweep`.
     pub grid: Option<Grid>,
     /// The controls that the file offers a reader, in its order.
     pub controls: Vec<Control>,
@@ -77,6 +78,7 @@ pub struct Scenario {
     /// Whether a value of the file was changed from outside.
     pub(crate) is_changed: bool,
     pub(crate) only_measures: bool,
+    pub(crate) expected_verdict: ExpectedVerdict,
     pub(crate) has_parameters: bool,
     /// The columns of the figures that its sweep plots.
     pub(crate) plotted: Vec<String>,
@@ -146,7 +148,7 @@ pub(crate) struct Operated {
     pub(crate) scale: Option<Spanned<ScaleSpec>>,
 }
 
-/// Where a node lives, and what it is part of.
+/// The service and zone of a node.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Home {
@@ -200,6 +202,13 @@ impl Scenario {
     #[must_use]
     pub const fn only_measures(&self) -> bool {
         self.only_measures
+    }
+
+    /// Returns the verdict with which the scenario passes in a suite.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn expected_verdict(&self) -> ExpectedVerdict {
+        self.expected_verdict
     }
 
     /// Whether the file has parameters, so that a pointer into the resolved scenario may lead nowhere in the file.
@@ -280,7 +289,7 @@ impl Scenario {
         }
     }
 
-    /// What the services promise and tolerate, by the services' names.
+    /// Returns the services with their names.
     pub fn services(&self) -> impl Iterator<Item = (&str, &dyn Deployable)> {
         self.services.iter().map(|service| (service.name.as_str(), &*service.what))
     }

@@ -151,7 +151,7 @@ fn noun_phrase(schema: &Value, ending: &str) -> String {
     }
     let is_filled = schema["minItems"].as_u64().is_some_and(|least| least > 0);
     match schema["type"].as_str() {
-        Some("string") => format!("text{ending}"),
+        Some("string") => format!("string{ending}"),
         Some("array") => {
             format!("{}list{ending} of {}", if is_filled { "non-empty " } else { "" }, several(&schema["items"]))
         }

@@ -24,13 +24,13 @@ use crate::reader::input::{Fields, Kind, count, kind, name_flaw, object};
 pub struct Watched {
     /// Whether the invariants of its replicas are checked. See [`Protocol::invariants`].
     pub invariants: bool,
-    /// In which order requests take effect. See [`Protocol::order`].
+    /// Whether the order in which requests take effect is recorded. See [`Protocol::order`].
     pub order: bool,
 }
 
 /// A configured service, ready to be deployed, whatever its protocol.
 pub trait Deployable: Send + Sync {
-    /// How many replicas it has, in all its shards together.
+    /// Returns the total number of replicas in all shards.
     fn replicas(&self) -> u32;
 
     /// The number of its shards, if it has any.
@@ -49,9 +49,9 @@ pub trait Deployable: Send + Sync {
     fn routing_key(&self, request: &Request) -> Option<Key> {
         routing_key(self.model(), request)
     }
-    /// This, to find out which kind it is.
+    /// Returns it as `Any`, for downcasting.
     fn as_any(&self) -> &dyn Any;
-    /// Whether another is of the same kind.
+    /// Whether another service is of the same kind.
     fn is_like(&self, other: &dyn Deployable) -> bool;
     /// Adds its replicas to a simulation, one for each zone in `placement`, and returns their numbers. The `watched` properties are
     /// checked after every event. Faults may give the replicas the settings in `others`, which are of the same kind.
@@ -64,7 +64,7 @@ pub trait Deployable: Send + Sync {
         others: &[Arc<dyn Deployable>],
         builder: &mut Builder,
     ) -> Range<u32>;
-    /// What it is. See [`Protocol::declaration`].
+    /// See [`Protocol::declaration`].
     fn declaration(&self) -> &Declaration {
         static STORE: LazyLock<Declaration> = LazyLock::new(Declaration::default);
         &STORE
@@ -79,15 +79,15 @@ pub trait Deployable: Send + Sync {
     fn roles(&self) -> &'static [&'static str];
     /// Whether it recovers. See [`Protocol::recovers`].
     fn recovers(&self) -> bool;
-    /// What it promises. See [`Protocol::promises`].
+    /// Returns its consistency guarantees. See [`Protocol::promises`].
     fn promises(&self) -> Vec<Promise>;
-    /// Under which faults. See [`Protocol::tolerates`].
+    /// Returns the faults that it tolerates. See [`Protocol::tolerates`].
     fn tolerates(&self) -> Tolerance;
-    /// Whether its replicas ask what time it is. See [`Protocol::reads_wall_clock`].
+    /// Whether its replicas read the wall clock. See [`Protocol::reads_wall_clock`].
     fn reads_wall_clock(&self) -> bool;
-    /// About how much memory a replica needs. See [`Protocol::memory_bytes`].
+    /// Returns the estimated memory of a replica. See [`Protocol::memory_bytes`].
     fn memory_bytes(&self, objects: u64) -> Option<u64>;
-    /// Whether a replica is to hold an object. See [`Protocol::holds`].
+    /// Whether a replica is responsible for an object. See [`Protocol::holds`].
     fn holds(&self, key: Key, replica: NodeId, replicas: &[NodeId]) -> bool;
     /// The same for many objects. See [`Protocol::holders`].
     fn holders(&self, keys: &[Key], replicas: &[NodeId]) -> Vec<NodeSet> {
@@ -96,18 +96,18 @@ pub trait Deployable: Send + Sync {
     }
     /// Whether a request is about objects. See [`Protocol::is_about_objects`].
     fn is_about_objects(&self, request: &Request) -> bool;
-    /// Whether it has such an operation. See [`Protocol::understands`].
+    /// Whether it supports an operation. See [`Protocol::understands`].
     fn understands(&self, request: &Request) -> bool {
         let _ = request;
         true
     }
-    /// What its objects are, if its kind has a model of its own: see [`Registry::with_model`].
+    /// Returns the model of its objects, if its kind has its own. See [`Registry::with_model`].
     fn model(&self) -> Option<&AnyModel>;
     /// The services that it calls. See [`Protocol::calls`].
     fn calls(&self) -> Vec<Dependency> {
         Vec::new()
     }
-    /// Those that a request needs. See [`Protocol::needs`].
+    /// Returns the services that a request depends on. See [`Protocol::needs`].
     fn needs(&self, request: &Request) -> Vec<Dependency> {
         let _ = request;
         Vec::new()
@@ -116,7 +116,7 @@ pub trait Deployable: Send + Sync {
     fn needs_at_first(&self, request: &Request) -> Vec<Dependency> {
         self.needs(request)
     }
-    /// Where its objects are. See [`Protocol::passes_on_to`].
+    /// Returns the service that stores its objects. See [`Protocol::passes_on_to`].
     fn passes_on_to(&self) -> Option<String> {
         None
     }
@@ -129,7 +129,7 @@ pub trait Deployable: Send + Sync {
     fn onward(&self, asked: &RoutedRequest, _: CallSelection) -> OnwardCalls {
         OnwardCalls::unchanged(asked, self.answers_from())
     }
-    /// The queue that it works on. See [`Protocol::takes_from`].
+    /// Returns the queue that it consumes. See [`Protocol::takes_from`].
     fn takes_from(&self) -> Option<String> {
         None
     }
@@ -137,7 +137,7 @@ pub trait Deployable: Send + Sync {
     fn scales(&self) -> bool {
         false
     }
-    /// Whether it recognises repeated operations. See [`Protocol::applies_once`].
+    /// Whether it deduplicates operations. See [`Protocol::applies_once`].
     fn applies_once(&self) -> bool {
         false
     }
@@ -397,7 +397,8 @@ pub(crate) enum EitherProtocol<P: Protocol, Q> {
     Other(Q),
 }
 
-/// Which kinds of service and expectations there are. [`Registry::standard`] has the built-in ones; add your own.
+/// The kinds of service and the expectations that scenario files can use. [`Registry::standard`] has the built-in ones; add your
+/// own.
 #[derive(Clone, Default)]
 pub struct Registry {
     kinds: BTreeMap<String, Kind<Arc<dyn Deployable>>>,
@@ -406,15 +407,15 @@ pub struct Registry {
 }
 
 impl Registry {
-    /// No kinds of service, and only the built-in expectations.
+    /// Returns a registry with no kinds of service, and only the built-in expectations.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Adds a kind: `name` is its key in scenario files and `doc` one sentence about it; `replicas` is the allowed range for the
-    /// number of replicas, and its start the default; `read` asks for the kind's own settings and makes the protocol. A kind of the
-    /// same name is replaced.
+    /// Adds a kind of service, or replaces the one of that name. `name` is its key in scenario files and `doc` one sentence
+    /// about it. `replicas` is the allowed range for the number of replicas, whose start is the default. `read` reads the kind's
+    /// own settings and returns the protocol.
     #[must_use]
     pub fn with<P: Protocol>(
         self,
@@ -564,12 +565,12 @@ impl Registry {
         self.expectations.values().cloned().collect()
     }
 
-    /// The kinds' names and the points that each declares, in the order of the names. See [`Protocol::rare_points`].
+    /// Returns the name of each kind with the points that it declares, sorted by name. See [`Protocol::rare_points`].
     pub fn rare_points(&self) -> impl Iterator<Item = (&str, &'static [RarePoint])> {
         self.points.iter().map(|(name, &points)| (name.as_str(), points))
     }
 
-    /// The kinds' names and what each is, in the order of the names.
+    /// Returns the name and description of each kind, sorted by name.
     pub fn names(&self) -> impl Iterator<Item = (&str, &str)> {
         self.kinds.values().map(|kind| (kind.name.as_str(), kind.doc.as_str()))
     }

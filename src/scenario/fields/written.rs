@@ -11,6 +11,7 @@ use partita_store::RarePoint;
 use crate::fields::chaos::{WrittenChaos, chaos};
 use crate::fields::clients::{WrittenClient, client};
 use crate::fields::controls::{WrittenControls, controls};
+use crate::fields::expected_verdict::{ExpectedVerdict, read_expected_verdict};
 use crate::fields::faults::{Services, WrittenFault, faults};
 use crate::fields::grid::{WrittenGrid, grid};
 use crate::fields::heal::{Heal, read_heal};
@@ -59,6 +60,7 @@ pub(crate) struct WrittenFile {
     pub(crate) breaks: Breaks,
     pub(crate) hypothesis: Hypothesis,
     pub(crate) only_measures: bool,
+    pub(crate) expected_verdict: ExpectedVerdict,
     pub(crate) grid: Option<WrittenGrid>,
     pub(crate) controls: WrittenControls,
 }
@@ -160,6 +162,7 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
     if only_measures && hypothesis.as_ref().is_some_and(|hypothesis| !hypothesis.clauses().is_empty()) {
         fields.refuse("only_measures", "this scenario has expectations: remove either them or this field");
     }
+    let expected_verdict = read_expected_verdict(fields);
     let variants = parameters::declare(fields);
     let grid = fields.maybe("sweep", "The values and seeds of `partita sweep`; `partita run` ignores them.", grid());
     let controls =
@@ -202,6 +205,7 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
         breaks,
         hypothesis: hypothesis.unwrap_or_default(),
         only_measures,
+        expected_verdict,
         grid: WrittenGrid::with_variants(grid.flatten(), variants),
         controls: controls.flatten().unwrap_or_default(),
     })

@@ -79,12 +79,12 @@ fn without_hypothesis(scenario: &Scenario) -> Check {
         (false, true) => (
             Verdict::Inconclusive,
             "at least one expectation",
-            "The scenario has no expectation about its clients, so nothing was put to the test. Add clients and a \"hypothesis\".",
+            "The scenario has no expectation about its clients, so nothing was tested. Add clients and a \"hypothesis\".",
         ),
         (false, false) => (
             Verdict::Inconclusive,
             "at least one expectation",
-            "The scenario has no expectation, so nothing was put to the test. Add a \"hypothesis\", or \"only_measures\": true.",
+            "The scenario has no expectation, so nothing was tested. Add a \"hypothesis\", or \"only_measures\": true.",
         ),
     };
     let check = incomplete("nothing was judged", explanation.to_owned());
@@ -327,12 +327,12 @@ fn idle(fault: &FaultReport) -> Check {
         service: None,
         phase: Phase::Always,
         verdict: Verdict::Inconclusive,
-        observed: "touched nothing".to_owned(),
+        observed: "had no effect".to_owned(),
         expected: "every fault touches something".to_owned(),
         explanation: match fault.start {
             None => format!("The trigger of the fault \"{}\" ({}) never occurred.", fault.id, fault.kind),
             Some(start) if fault.targets.is_empty() => format!(
-                "The fault \"{}\" ({}) found no target at {start}, so it put nothing to the test. A selector such as \
+                "The fault \"{}\" ({}) found no target at {start}, so it tested nothing. A selector such as \
                  `leader` needs a node in that role at that instant, and `keep` may leave none.",
                 fault.id, fault.kind
             ),
@@ -366,7 +366,7 @@ fn idle_nemeses(scenario: &Scenario, faults: &[FaultReport]) -> Vec<Check> {
         service: None,
         phase: Phase::Always,
         verdict: Verdict::Inconclusive,
-        observed: format!("{} faults touched nothing", made(name)),
+        observed: format!("{} faults had no effect", made(name)),
         expected: "some fault of every nemesis touches something".to_owned(),
         explanation: match made(name) {
             0 if name == CHAOS => {
@@ -377,7 +377,7 @@ fn idle_nemeses(scenario: &Scenario, faults: &[FaultReport]) -> Vec<Check> {
             ),
             _ => format!(
                 "No fault of the nemesis \"{name}\" met a message, process, task, disk operation or clock reading, or \
-                 its budget left no target, so it put nothing to the test."
+                 its budget left no target, so it tested nothing."
             ),
         },
         anomaly: None,
@@ -432,7 +432,7 @@ pub(crate) fn chaos_note(faults: &[FaultReport]) -> Option<String> {
         *families.entry(family).or_default() += fault.touched;
     }
     let idle: Vec<_> = families.into_iter().filter(|&(_, touched)| touched == 0).map(|(family, _)| family).collect();
-    (!idle.is_empty()).then(|| format!("Faults that were drawn and touched nothing: {}.", idle.join(", ")))
+    (!idle.is_empty()).then(|| format!("Generated faults that had no effect: {}.", idle.join(", ")))
 }
 
 /// Whether a fault needs more than this tolerance of a kind of service.

@@ -14,7 +14,7 @@ use crate::reader::problem::{Place, Problem, Problems, Source, closest, quoted};
 use crate::reader::tree::{Tree, TreeValue, list_index, pointer_tokens};
 use crate::reader::yaml;
 
-/// A JSON text together with its spanned tree: every position in the tree is a position in the text.
+/// The source of a JSON document, and its syntax tree with source positions.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Document {
     source: Arc<Source>,
@@ -28,10 +28,10 @@ pub struct Document {
 type IncludedFiles = BTreeMap<String, Result<Value, String>>;
 
 impl Document {
-    /// Reads the bytes of a file. `name` is what messages call it.
+    /// Parses the bytes of a file. `name` is the file name in error messages.
     ///
     /// # Errors
-    /// The first byte that is no text ([`decode`]), or the first syntax error, alone; or every repeated key.
+    /// The first invalid byte ([`decode`]), the first syntax error, or all duplicate keys.
     pub fn parse(name: impl Into<String>, bytes: &[u8]) -> Result<Self, Problems> {
         let (text, flaws) = match (packed(bytes), decode(bytes)) {
             (Some(says), _) => (String::new(), vec![SyntaxError { span: 0..0, says: says.into(), label: None }]),
@@ -49,7 +49,7 @@ impl Document {
         }
     }
 
-    /// A document made by a program: the value, pretty-printed, so that messages have lines to show.
+    /// Builds a document from a value. It is pretty-printed, so that error messages have lines to show.
     ///
     /// # Errors
     /// A value nested too deeply.
@@ -82,14 +82,14 @@ impl Document {
         Problems::new(Arc::clone(&self.source))
     }
 
-    /// This document with the value at `pointer` (RFC 6901) replaced by a JSON text, or added: under a new key of
-    /// an object that is there, or at the end of a list (the token `-` or the list's length).
+    /// Returns this document with the value at `pointer` (RFC 6901) replaced by serialised JSON. The value is added if the
+    /// pointer names a new key of an existing object, or the end of a list (the token `-` or the list's length).
     ///
-    /// It is the text that is edited, so positions and line numbers stay those that an editor shows. `null` takes away what is there,
-    /// since no part of a scenario is null.
+    /// The source is edited in place, so positions and line numbers match those in an editor. `null` removes the value, since no
+    /// part of a scenario is null.
     ///
     /// # Errors
-    /// Says which part of the pointer leads nowhere, or what is wrong with the JSON text.
+    /// If a part of the pointer does not exist, or the JSON is invalid.
     pub fn set(&self, pointer: &str, json: &str) -> Result<Self, String> {
         let value = json.trim();
         parse(value).map_err(|flaws| {
@@ -97,7 +97,7 @@ impl Document {
                 Source { name: String::new(), text: value.to_owned() }.line_and_column(flaws[0].span.start);
             let example = if value.contains(['[', '{', '"', '\'']) { "text" } else { value };
             format!(
-                "{value:?} is not JSON: {} (line {line}, column {column}); text needs double quotes, and in a shell \
+                "{value:?} is not JSON: {} (line {line}, column {column}); a string needs double quotes, and in a shell \
                  single quotes around all of it, as in '/POINTER=\"{example}\"'",
                 flaws[0].says
             )
@@ -316,7 +316,7 @@ mod tests {
         check(
             "/seed",
             "1s",
-            "\"1s\" is not JSON: `1s` is not a number (line 1, column 1); text needs double quotes, and in a shell single quotes around all of it, as in '/POINTER=\"1s\"'",
+            "\"1s\" is not JSON: `1s` is not a number (line 1, column 1); a string needs double quotes, and in a shell single quotes around all of it, as in '/POINTER=\"1s\"'",
         );
     }
 

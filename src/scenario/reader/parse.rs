@@ -205,7 +205,7 @@ impl Parser<'_> {
             "True" | "False" | "None" | "NULL" | "TRUE" | "FALSE" => {
                 Err(SyntaxError::new(span, format!("`{word}` is not JSON")).label("write true, false or null"))
             }
-            _ => Err(SyntaxError::new(span, format!("`{word}` is not JSON")).label("text goes in double quotes")),
+            _ => Err(SyntaxError::new(span, format!("`{word}` is not JSON")).label("strings go in double quotes")),
         }
     }
 
@@ -322,7 +322,7 @@ impl Parser<'_> {
             SyntaxError::new(self.at..self.at + found.len_utf8(), format!("expected {wanted}, found {found:?}"));
         match found {
             '/' | '#' => flaw.label("JSON has no comments: use a \"note\" field"),
-            '\'' => flaw.label("text goes in double quotes"),
+            '\'' => flaw.label("strings go in double quotes"),
             _ => flaw,
         }
     }

@@ -10,11 +10,11 @@ use std::sync::Arc;
 
 use crate::reader::tree::escaped;
 
-/// A text with the name that messages call it by, usually a path.
+/// The source of a document, with its name for error messages, usually a path.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Source {
-    /// What messages call it.
+    /// The name in error messages.
     pub name: String,
     /// The whole text. Bytes that were not UTF-8 are shown as U+FFFD.
     pub text: String,
@@ -30,7 +30,7 @@ impl Source {
     }
 }
 
-/// Where in a scenario file something stands: its JSON Pointer (RFC 6901) and its bytes in the text.
+/// A position in a scenario file: a JSON Pointer (RFC 6901) and a byte range.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Place {
@@ -41,7 +41,7 @@ pub struct Place {
 }
 
 impl Place {
-    /// The place of a part, one pointer token further down, that covers `span`.
+    /// Returns the position of a child, one pointer token further down, that covers `span`.
     #[must_use]
     pub fn child(&self, token: &str, span: Range<usize>) -> Self {
         let token = escaped(token);
@@ -49,17 +49,17 @@ impl Place {
     }
 }
 
-/// One thing that is wrong, and where.
+/// An error or warning, with its position.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Problem {
-    /// Where: a value, or the key where the key is at fault.
+    /// The position of the offending value or key.
     pub place: Place,
-    /// What is wrong: a sentence without capital letter and full stop.
+    /// The message, in lower case and without a full stop.
     pub says: String,
     /// A few words for the underlined text itself, such as `did you mean "store-1"?`.
     pub label: Option<String>,
-    /// What to do, or what would be possible.
+    /// A hint on how to fix it.
     pub help: Option<String>,
 }
 
@@ -70,8 +70,8 @@ impl Problem {
         Self { place: place.clone(), says: says.into(), label: None, help: None }
     }
 
-    /// A name that nothing has: `no node is named "stoer-1"`, with the nearest of the `known` names as its label
-    /// and, while they fit on a line, all of them as its help.
+    /// Reports an unknown name: `no node is named "stoer-1"`. The label suggests the nearest `known` name, and the help lists
+    /// all of them if they fit on a line.
     #[must_use]
     pub fn unknown_name<'a>(
         place: &Place,
@@ -110,7 +110,7 @@ impl Problem {
         }
     }
 
-    /// Adds a help.
+    /// Adds a hint on how to fix it.
     #[must_use]
     pub fn help(mut self, help: impl Into<String>) -> Self {
         self.help = Some(help.into());
@@ -147,7 +147,7 @@ pub struct Problems {
 }
 
 impl Problems {
-    /// No problem yet.
+    /// Returns an empty collection.
     #[must_use]
     pub fn new(source: Arc<Source>) -> Self {
         Self { source, sorted: Vec::new(), services: Vec::new(), remarks: Vec::new() }
@@ -158,7 +158,7 @@ impl Problems {
         Self::new(Arc::clone(&self.source))
     }
 
-    /// Adds a problem, unless the same is known already.
+    /// Adds a problem, unless it is a duplicate.
     pub fn add(&mut self, problem: Problem) {
         let key = |problem: &Problem| (problem.place.span.start, problem.place.span.end);
         let from = self.sorted.partition_point(|known| key(known) < key(&problem));
@@ -202,13 +202,13 @@ impl Problems {
         &self.source
     }
 
-    /// Whether nothing is wrong.
+    /// Whether there are no problems.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.sorted.is_empty()
     }
 
-    /// How many there are.
+    /// Returns the number of problems.
     #[must_use]
     pub fn len(&self) -> usize {
         self.sorted.len()
@@ -219,8 +219,8 @@ impl Problems {
         self.sorted.iter()
     }
 
-    /// The first problems, as many as a message shows: a hundred are enough to read, and to find lines and
-    /// columns for all the problems of a large generated file would take minutes.
+    /// Returns the first hundred problems, which a message shows. Finding lines and columns for all problems of a large
+    /// generated file would take minutes.
     pub fn shown(&self) -> impl Iterator<Item = &Problem> {
         self.iter().take(SHOWN)
     }
@@ -264,43 +264,24 @@ impl fmt::Display for Problems {
 
 impl Error for Problems {}
 
-/// The candidate nearest to a misspelt name, if one is near: at most one edit per three characters, case aside.
-/// Of equally near ones, the first.
+/// Returns the candidate nearest to a misspelt name, within one edit per three characters and ignoring case. Of equally near
+/// candidates it returns the first.
 #[must_use]
 pub fn closest<'a>(name: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     closest_of(name, &mut candidates.into_iter())
 }
 
 fn closest_of<'a>(name: &str, candidates: &mut dyn Iterator<Item = &'a str>) -> Option<&'a str> {
-    let letters = |text: &str| text.to_lowercase().chars().collect::<Vec<_>>();
-    let name = letters(name);
-    let limit = name.len().div_ceil(3);
+    let name = name.to_lowercase();
+    let length = name.chars().count();
+    let limit = length.div_ceil(3);
     let near = |candidate: &'a str| {
-        let other = letters(candidate);
-        // Each letter of difference in length takes an edit.
-        let edits = (name.len().abs_diff(other.len()) <= limit).then(|| edit_distance(&name, &other))?;
+        let other = candidate.to_lowercase();
+        // The difference in length is a lower bound, which saves the quadratic distance for very long names.
+        let edits = (length.abs_diff(other.chars().count()) <= limit).then(|| strsim::osa_distance(&name, &other))?;
         (edits <= limit).then_some((edits, candidate))
     };
     Some(candidates.filter_map(near).min_by_key(|&(edits, _)| edits)?.1)
-}
-
-/// Insertions, deletions, replacements and swaps of neighbours that turn one text into the other, no part edited
-/// twice (Damerau 1964; the "optimal string alignment" recurrence).
-fn edit_distance(from: &[char], to: &[char]) -> usize {
-    let mut rows = vec![(0..=to.len()).collect::<Vec<usize>>()];
-    for i in 1..=from.len() {
-        let mut row = vec![i];
-        for j in 1..=to.len() {
-            let replace = rows[i - 1][j - 1] + usize::from(from[i - 1] != to[j - 1]);
-            let mut best = replace.min(rows[i - 1][j] + 1).min(row[j - 1] + 1);
-            if i > 1 && j > 1 && from[i - 1] == to[j - 2] && from[i - 2] == to[j - 1] {
-                best = best.min(rows[i - 2][j - 2] + 1);
-            }
-            row.push(best);
-        }
-        rows.push(row);
-    }
-    rows[from.len()][to.len()]
 }
 
 #[cfg(test)]
@@ -319,20 +300,6 @@ mod tests {
         check("aip", Some("api"));
         check("worker", None);
         check("", None);
-    }
-
-    #[test]
-    fn a_swap_of_neighbours_is_one_edit() {
-        let check = |from: &str, to: &str, expected| {
-            let [one, other] = [from, to].map(|text| text.chars().collect::<Vec<_>>());
-            assert_eq!(edit_distance(&one, &other), expected, "{from} {to}");
-            assert_eq!(edit_distance(&other, &one), expected, "{to} {from}");
-        };
-        check("", "", 0);
-        check("", "abc", 3);
-        check("abcd", "acbd", 1);
-        check("kitten", "sitting", 3);
-        check("ca", "abc", 3);
     }
 
     #[test]

@@ -4,17 +4,17 @@ use std::ops::Range;
 
 use serde_json::{Map, Value};
 
-/// One JSON value and where it stands in the text.
+/// A JSON value with its source position.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Tree {
-    /// What it is.
+    /// The value.
     pub node: TreeValue,
     /// Its bytes in the text, quotes and brackets included.
     pub span: Range<usize>,
 }
 
-/// What a JSON value is.
+/// The content of a JSON value.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum TreeValue {
@@ -24,7 +24,7 @@ pub enum TreeValue {
     Bool(bool),
     /// A number, exactly as it is written.
     Number(String),
-    /// A text, its escapes undone.
+    /// A string, unescaped.
     Text(String),
     /// An array.
     List(Vec<Tree>),
@@ -36,7 +36,7 @@ pub enum TreeValue {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Member {
-    /// The key, its escapes undone.
+    /// The key, unescaped.
     pub key: String,
     /// The key's bytes in the text, quotes included.
     pub key_span: Range<usize>,
@@ -89,8 +89,8 @@ impl Tree {
         Self { node, span: span.clone() }
     }
 
-    /// The same value without positions. A whole number keeps its value as far as 64 bits hold it, another is the
-    /// nearest double (`serde_json`'s own reading of a text may be one bit off).
+    /// Returns the value without positions. Integers that fit in 64 bits are exact; other numbers become the nearest double
+    /// (`serde_json`'s own parser may be one bit off).
     #[must_use]
     pub fn to_value(&self) -> Value {
         match &self.node {

@@ -13,14 +13,14 @@ use number::{Decimal, Misfit, gcd, signed, split_number, split_sign, unknown_uni
 pub(crate) use time::{amount_in, signed_duration};
 pub use time::{duration, in_one_unit};
 
-/// How often something happens on average: `events` in every `per`, in lowest terms, so `"0.5/s"` is 1 in 2 s.
-/// At most one event a nanosecond, at least one in the longest span.
+/// An average rate: `events` in every `per`, in lowest terms, so `"0.5/s"` is 1 in 2 s. It is at most one event per nanosecond,
+/// and at least one in the longest span.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Frequency {
-    /// How many events.
+    /// The number of events.
     pub events: u64,
-    /// In which time.
+    /// The period.
     pub per: Span,
 }
 

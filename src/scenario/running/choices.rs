@@ -13,7 +13,7 @@ use crate::running::deploy::RunOptions;
 use crate::running::outcome::{Run, RunError};
 use crate::running::run::{ActiveRun, RunStage};
 
-/// Where a run could go on otherwise.
+/// A point at which a run could take another course.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Choice {
@@ -30,7 +30,7 @@ pub enum Choice {
         fault: String,
         /// Its number in the plan.
         number: usize,
-        /// Now.
+        /// The current time.
         at: Time,
         /// The nodes that it would hit; `None`: all of its targets.
         whom: Option<NodeId>,
@@ -58,10 +58,10 @@ pub struct RunInProgress<'a> {
 }
 
 impl Scenario {
-    /// The scenario as it stands under a seed: with the values that the seed draws.
+    /// Returns the scenario with the values that this seed draws.
     ///
     /// # Errors
-    /// If the values that were drawn do not fit together.
+    /// If the drawn values are inconsistent.
     pub fn drawn(&self, seed: u64) -> Result<Self, RunError> {
         Ok(self.draw(seed)?.map_or_else(|| self.clone(), |(scenario, _)| scenario))
     }
@@ -87,11 +87,11 @@ impl Scenario {
 }
 
 impl RunInProgress<'_> {
-    /// Takes the start of a fault back, at the start of the run: it is a choice then at each instant at which something
-    /// happens at a node that it may hit. Answers its number.
+    /// Postpones a fault, and returns its number. Call it at the start of the run. Starting the fault is then a choice at each
+    /// instant with an event at one of its targets.
     ///
     /// # Errors
-    /// Says why the fault of this id cannot start at another time.
+    /// If the fault with this id cannot start at another time.
     pub fn put_off(&mut self, id: &str) -> Result<(), String> {
         let number = self.driver.injector.movable(id)?;
         self.driver.injector.put_off(&mut self.driver.simulation, number);
@@ -105,8 +105,8 @@ impl RunInProgress<'_> {
         self.put_off.len()
     }
 
-    /// Goes on, as it would, up to the next choice; `None` if there is none any more, or if it was cancelled. The last one comes before the load has
-    /// ended: then every fault is over, so none could make a difference.
+    /// Runs to the next choice; returns `None` if there is none left or the run was cancelled. There are no choices after the
+    /// load has ended, since all faults are over then.
     pub fn advance(&mut self) -> Option<Choice> {
         while self.ended.is_none() && matches!(self.driver.stage, RunStage::Load) && !self.driver.is_cancelled() {
             if !self.is_gathered {
@@ -120,7 +120,7 @@ impl RunInProgress<'_> {
         None
     }
 
-    /// Takes the choice at which the run has stopped the other way.
+    /// Takes the alternative at the current choice.
     pub fn deviate(&mut self, choice: &Choice) {
         let ActiveRun { simulation, injector, .. } = &mut self.driver;
         match choice {
@@ -141,7 +141,7 @@ impl RunInProgress<'_> {
         }
     }
 
-    /// Goes on to the end.
+    /// Runs to the end.
     #[must_use]
     pub fn finish(self) -> Run {
         match self.ended {

@@ -14,7 +14,7 @@ use crate::fields::model::Home;
 use crate::fields::model::Scenario;
 use crate::running::deploy::RunOptions;
 
-/// What can be covered.
+/// A category of coverage.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Aspect {
@@ -27,7 +27,7 @@ pub enum Aspect {
 }
 
 impl Aspect {
-    /// Each of them.
+    /// All aspects.
     pub const ALL: [Self; 3] = [Self::Path, Self::Role, Self::Hit];
 
     /// Its key in documents.
@@ -51,7 +51,7 @@ impl fmt::Display for Aspect {
     }
 }
 
-/// What is covered, by aspect and name.
+/// The coverage of runs, by aspect and name.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Covered {
@@ -82,7 +82,7 @@ impl Covered {
         Aspect::ALL.into_iter().flat_map(|aspect| self.of(aspect).iter().map(move |name| (aspect, name.as_str())))
     }
 
-    /// Adds what another covers.
+    /// Merges another coverage into this one.
     pub fn extend(&mut self, other: &Self) {
         self.paths.extend(other.paths.iter().cloned());
         self.roles.extend(other.roles.iter().cloned());

@@ -14,10 +14,10 @@ use crate::fields::registry::Watched;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct RunOptions {
-    /// Decides everything that is left to chance.
+    /// The seed of all random choices.
     pub seed: u64,
-    /// Whether every record of the trace is kept. The run is the same with and without, unless the records make it
-    /// reach its memory limit.
+    /// Whether to keep every record of the trace. That does not change the run, unless the records make it reach its memory
+    /// limit.
     pub keep_trace: bool,
 }
 

@@ -15,11 +15,11 @@ pub(crate) const RESTARTS: &str = "restarts";
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Gauge {
-    /// What it is, such as `requests`.
+    /// The name of the gauge, such as `requests`.
     pub name: &'static str,
     /// The service or client.
     pub of: String,
-    /// Its values, and from when on each was true.
+    /// Its values, each with the time from which it applies.
     pub steps: Vec<(Time, u64)>,
 }
 

@@ -6,7 +6,7 @@ use partita_host::{GuardAccount, NodeId, Simulation};
 
 use crate::fields::model::Home;
 
-/// The work of a guard of one process, over all its incarnations.
+/// The statistics of a guard of one process, over all its incarnations.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct GuardUse {
@@ -14,9 +14,9 @@ pub struct GuardUse {
     pub of: String,
     /// The replica or client.
     pub node: String,
-    /// The service that is called through it; `None`: it stands at the entry of the process.
+    /// The service that is called through it; `None` for a guard at the entry of the process.
     pub calls: Option<String>,
-    /// What it did.
+    /// The statistics.
     pub did: GuardAccount,
 }
 

@@ -21,21 +21,20 @@ pub struct Run {
     pub seed: u64,
     /// Whether the hypothesis held.
     pub verdict: Verdict,
-    /// Each expectation, judged, and what else decides the verdict.
+    /// The result of each expectation, and of the other checks that decide the verdict.
     pub checks: Vec<Check>,
-    /// What is worth knowing about the verdict, in sentences.
+    /// Notes on the verdict, as sentences.
     pub notes: Vec<String>,
     /// A description of the families of faults that `chaos` or `swarm` used, their intensity, and the other values that the seed
     /// drew.
     pub chaos: Option<String>,
-    /// What the clients did and saw.
+    /// The clients' operations and their results.
     pub recording: Recording,
-    /// How many of the operations are final reads: the last ones of the history.
+    /// The number of final reads, which are the last operations of the history.
     pub final_reads: usize,
-    /// By operation of the history: whether it was not answered, and at some instant could not have been, because
-    /// of the faults.
+    /// For each operation of the history: whether it was not answered, and the faults made an answer impossible at some instant.
     pub unavailable_by_design: Vec<bool>,
-    /// When "before", "during" and "after" were.
+    /// The time windows of the phases "before", "during" and "after".
     pub windows: Windows,
     /// The outcomes and exact latencies of all operations after the warm-up: the source of the `figures` of all clients.
     pub metrics: Metrics,
@@ -43,15 +42,15 @@ pub struct Run {
     pub figures: Vec<Figure>,
     /// The results of each fault.
     pub faults: Vec<FaultReport>,
-    /// Where every message ended.
+    /// The counts of messages by outcome.
     pub census: Census,
     /// Why the run ended early, if it did.
     pub ended_early: Option<End>,
-    /// When it ended.
+    /// The simulated time at the end.
     pub simulated: Time,
-    /// How many events happened.
+    /// The number of events.
     pub events: u64,
-    /// A hash of what the nodes and disks hold at the end.
+    /// A hash of the final state of all nodes and disks.
     pub final_state: u64,
     /// What it covered: rare paths, roles, and the states of nodes hit by faults.
     pub covered: Covered,
@@ -61,17 +60,17 @@ pub struct Run {
     pub reached: Vec<(&'static str, u64)>,
     /// The names of the nodes, by number.
     pub names: Vec<String>,
-    /// Where the nodes live and what they are part of, by number.
+    /// The service and zone of each node, by number.
     pub homes: Vec<Home>,
-    /// Digest and, if asked for, records.
+    /// The digest, and the records if the trace was kept.
     pub trace: Trace,
-    /// If records were asked for: every message that was sent, in that order.
+    /// All sent messages in order, if the trace was kept.
     pub messages: Vec<SentMessage>,
-    /// If records were asked for, and services call others: every call, by its number.
+    /// All calls by number, if the trace was kept and services call each other.
     pub exchanges: Vec<Exchange>,
     /// The gauges of services and clients over time, if records were requested.
     pub gauges: Vec<Gauge>,
-    /// The work of each guard.
+    /// The statistics of each guard.
     pub guards: Vec<GuardUse>,
     /// The scenario with defaults, the seed and every choice of the faults filled in.
     pub resolved: serde_json::Value,
@@ -96,13 +95,13 @@ impl Run {
         self.homes.iter().filter(|home| home.service.is_none()).count()
     }
 
-    /// What the clients saw.
+    /// Returns the history of the clients' operations.
     #[must_use]
     pub const fn history(&self) -> &History {
         &self.recording.history
     }
 
-    /// What the clients of the load did, without the final reads.
+    /// Returns the clients' operations without the final reads.
     #[must_use]
     pub fn load_operations(&self) -> &[Operation] {
         let operations = &self.history().operations;
@@ -122,11 +121,11 @@ impl Run {
 pub enum RunError {
     /// Its nodes cannot be built.
     Build(BuildError),
-    /// Its clients make no sense.
+    /// Its clients are invalid.
     Load(LoadError),
-    /// Its faults make no sense.
+    /// Its faults are invalid.
     Plan(PlanError),
-    /// The values that the seed drew are invalid; the text says why.
+    /// The values that the seed drew are invalid; the string says why.
     Drawn(String),
     /// It was [cancelled](crate::Scenario::cancelled_by).
     Cancelled,

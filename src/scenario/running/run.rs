@@ -45,8 +45,8 @@ impl Scenario {
     /// Runs the scenario once.
     ///
     /// # Errors
-    /// If it cannot be built: names whose random streams clash, or values that the seed has drawn and that do not fit
-    /// together. If it was [cancelled](Self::cancelled_by).
+    /// If the random streams of two names clash, the values that the seed has drawn are inconsistent, or the run was
+    /// [cancelled](Self::cancelled_by).
     pub fn run(&self, options: RunOptions) -> Result<Run, RunError> {
         self.play(options, true)
     }

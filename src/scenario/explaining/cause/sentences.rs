@@ -224,12 +224,12 @@ impl<'a> Account<'_, 'a> {
                 format!("needed {who} when a failed liveness probe had killed the process.{probes}")
             }
             CauseKind::RefusedAtEntry => match self.saturation(&nodes, &places_of(group)) {
-                Some(saturation) => format!("{were} turned away by {who}{saturation}"),
+                Some(saturation) => format!("{were} rejected by {who}{saturation}"),
                 // `max_concurrent` is a bulkhead too.
                 None if guard == "bulkhead" => {
-                    format!("{were} turned away by {who}, {} full.{}", which_was(&nodes), behind())
+                    format!("{were} rejected by {who}, {} full.{}", which_was(&nodes), behind())
                 }
-                None => format!("{were} turned away at the entry of {who}, by its {guard}.{}", behind()),
+                None => format!("{were} rejected at the entry of {who}, by its {guard}.{}", behind()),
             },
             CauseKind::RefusedByGuard => format!("{were} refused by the {guard} of {who}.{}", behind()),
             CauseKind::Slow(used) => {
@@ -253,7 +253,7 @@ impl<'a> Account<'_, 'a> {
                 (SpanOutcome::Redirected, _) => format!("ran out of attempts after a redirect by {who}."),
                 (SpanOutcome::Unavailable, _) => format!("{were} told by {who} that it cannot serve."),
                 (SpanOutcome::Overloaded, _) => {
-                    format!("{were} turned away by {who} for lack of room{}", meanwhile(SpanKind::Queued))
+                    format!("{were} rejected by {who} for lack of room{}", meanwhile(SpanKind::Queued))
                 }
                 (SpanOutcome::Unsupported, _) => format!("asked {who} for an operation that it does not have."),
                 (SpanOutcome::NotUnderstood, _) => {

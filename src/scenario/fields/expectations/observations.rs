@@ -15,7 +15,7 @@ pub trait Judge: Send + Sync + 'static {
     fn judge(&self, observations: &Observations<'_>) -> Assessment;
 }
 
-/// What a run shows of the subject of an expectation: the client or service that its `of` names, or else all clients.
+/// The observations of a run for the subject of an expectation: the client or service that its `of` names, or else all clients.
 pub struct Observations<'a> {
     pub(crate) subject: Subject,
     pub(crate) phase: Phase,
@@ -100,7 +100,7 @@ pub struct Assessment {
 }
 
 impl Assessment {
-    /// The expectation was put to the test, and held.
+    /// The expectation was tested, and held.
     #[must_use]
     pub fn holds(observed: impl Into<String>, explanation: impl Into<String>) -> Self {
         Self::new(Verdict::Holds, observed.into(), explanation.into())

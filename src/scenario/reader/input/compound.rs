@@ -10,27 +10,26 @@ use crate::reader::problem::{Problem, quoted};
 use crate::reader::tree::TreeValue;
 
 impl<T: 'static> Shape<T> {
-    /// The same notation for another value.
+    /// Converts the value after it is read.
     #[must_use]
     pub fn map<U: 'static>(self, into: impl Fn(T) -> U + Send + Sync + 'static) -> Shape<U> {
         self.try_map(move |value| Ok(into(value)))
     }
 
-    /// The same notation for another value, where not every value has one: the text of an error becomes a
-    /// problem at the value's place.
+    /// Converts the value after it is read. An error becomes a problem at the value's position.
     #[must_use]
     pub fn try_map<U: 'static>(self, into: impl Fn(T) -> Result<U, String> + Send + Sync + 'static) -> Shape<U> {
         Shape::new(TryMap { shape: self, into })
     }
 
-    /// The same with the place where it is written.
+    /// Adds the source position to the value.
     #[must_use]
     pub fn spanned(self) -> Shape<Spanned<T>> {
         Shape::new(WithPlace(self))
     }
 
-    /// The same, but a value with problems reads as `None` instead of spoiling what it is part of, so that one
-    /// broken element of a list does not keep the others from being checked. The problems stay reported.
+    /// Reads an invalid value as `None` instead of failing its container, so that the other elements of a list are still
+    /// checked. The problems are still reported.
     #[must_use]
     pub fn lenient(self) -> Shape<Option<T>> {
         Shape::new(Lenient(self))
@@ -97,8 +96,8 @@ impl<T> Form<Vec<T>> for List<T> {
     }
 }
 
-/// An object whose keys are names of the author's choice (`[a-z][a-z0-9_-]*`), in the order of the file. It is
-/// the one kind of object without a `note`: there that is a name like any other.
+/// An object with user-chosen names as keys (`[a-z][a-z0-9_-]*`), in the order of the file. Unlike in other objects, `note` is
+/// an ordinary key here.
 #[must_use]
 pub fn map<T: 'static>(shape: Shape<T>) -> Shape<Vec<(Spanned<String>, T)>> {
     Shape::new(Entrywise { shape, keys: NAMES, known: Vec::new() })
@@ -219,7 +218,7 @@ impl<T> Form<Entries<T>> for Entrywise<T> {
     }
 }
 
-/// One of two shapes, told apart by their JSON types: `"all"` or `["store-0"]`.
+/// One of two shapes, distinguished by their JSON types: `"all"` or `["store-0"]`.
 ///
 /// # Panics
 /// If both read values of one JSON type.
@@ -265,8 +264,8 @@ impl<T> Form<T> for EitherForm<T> {
     }
 }
 
-/// A shape that stands once in the schema, under `$defs`, and may contain itself: `build` is called when it is
-/// needed, so a function may call itself inside `named`.
+/// A shape that appears once in the schema, under `$defs`, and may be recursive. `build` is called lazily, so a function may
+/// call itself inside `named`.
 #[must_use]
 pub fn named<T: 'static>(name: impl Into<String>, build: impl Fn() -> Shape<T> + Send + Sync + 'static) -> Shape<T> {
     Shape::new(Definition { name: name.into(), shape: LazyLock::new(build) })
@@ -357,7 +356,7 @@ impl<T> Form<Spanned<T>> for WithPlace<T> {
     }
 }
 
-/// The name of a service of the same scenario. A name that none has is a problem at its place.
+/// The name of a service of the same scenario. An unknown name is reported at its position.
 #[must_use]
 pub fn service_name() -> Shape<String> {
     Shape::new(ServiceName(name()))

@@ -9,10 +9,10 @@ use crate::reader::tree::{Member, Tree, TreeValue};
 /// The field that every object has.
 const NOTE: &str = "note";
 
-/// An object, read by a function that asks for its fields.
+/// An object, read by a function that requests its fields.
 ///
-/// The function serves two modes. It must ask for all the fields before it uses any (`?` comes last): when the
-/// object is described, every answer is `None`.
+/// The same function also generates the schema, and then every request returns `None`. So it must request all fields before it
+/// uses any (`?` comes last).
 #[must_use]
 pub fn object<T: 'static>(read: impl Fn(&mut Fields<'_>) -> Option<T> + Send + Sync + 'static) -> Shape<T> {
     Shape::new(ObjectShape(Box::new(read)))
@@ -100,7 +100,7 @@ fn opening(tree: &Tree, problems: &Problems) -> std::ops::Range<usize> {
     tree.span.start..if written { tree.span.start + 1 } else { tree.span.end }
 }
 
-/// The fields of one object: a reader asks for each of them once, by name.
+/// The fields of one object. A reader requests each of them once, by name.
 pub struct Fields<'a>(Mode<'a>);
 
 enum Mode<'a> {
@@ -109,7 +109,7 @@ enum Mode<'a> {
 }
 
 impl Fields<'_> {
-    /// A field that has to be there.
+    /// Reads a required field.
     pub fn required<T: 'static>(&mut self, name: &str, doc: &str, shape: Shape<T>) -> Option<T> {
         let mut field = Field::of(&shape);
         self.ask(name, doc, &mut field, Absence::Refused);
@@ -130,7 +130,8 @@ impl Fields<'_> {
         field.value
     }
 
-    /// A field that may be left out and then is `Some(None)`; the outer `None` means a problem, as always.
+    /// Reads an optional field without a default. `Some(None)` means that it is absent; `None` means that a problem was
+    /// reported.
     pub fn maybe<T: 'static>(&mut self, name: &str, doc: &str, shape: Shape<T>) -> Option<Option<T>> {
         let mut field = Field::of(&shape);
         let is_absent = self.ask(name, doc, &mut field, Absence::Allowed);
@@ -206,7 +207,7 @@ impl Fields<'_> {
         }
     }
 
-    /// Reports that the value of a field does not fit (the object itself, if the field was left out).
+    /// Reports a problem at a field, or at the object if the field is absent.
     pub fn refuse(&mut self, name: &str, says: impl Into<String>) {
         if let Mode::Reading(members) = &mut self.0 {
             let place = match members.members.iter().find(|member| member.key == name) {

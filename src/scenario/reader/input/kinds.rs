@@ -21,8 +21,8 @@ pub fn bare<T: Clone + Send + Sync + 'static>(name: impl Into<String>, doc: impl
     kind(name, doc, object(move |_| Some(value.clone())))
 }
 
-/// An object with exactly one key, which gives the kind: `{ "crash": { … } }`. Where all settings have defaults the name alone will
-/// do: `"linearizable"`. `noun` names the object in messages.
+/// An object with exactly one key, which selects the kind: `{ "crash": { … } }`. If all settings have defaults, the name alone
+/// is enough: `"linearizable"`. `noun` names the object in messages.
 #[must_use]
 pub fn tagged<T: 'static>(noun: impl Into<String>, kinds: Vec<Kind<T>>) -> Shape<T> {
     Shape::new(TaggedForm { noun: noun.into(), kinds: kinds.into() })

@@ -17,7 +17,7 @@
 //!
 //! fn store(fields: &mut Fields) -> Option<Store> {
 //!     let sync = one_of([("always", Sync::Always), ("never", Sync::Never)]);
-//!     // First ask for every field, whatever the others say: that is how a shape learns which there are.
+//!     // First request every field, unconditionally: the schema is derived from these calls.
 //!     let replicas = fields.required("replicas", "How many copies there are.", count(1..=1_000));
 //!     let sync = fields.optional("sync", "When the log is synced.", sync, "always");
 //!     let timeout = fields.optional("timeout", "How long a client waits.", duration(), "1s");
@@ -47,14 +47,14 @@
 //! - **Kinds**: [`tagged`] reads `{ "crash": { … } }`, or `"crash"` where all settings have defaults;
 //!   [`Fields::kind`] reads the kind's key beside other fields: `{ "id": "fifth", "crash": { … } }`. Kinds are
 //!   [`kind`] (with settings) and [`bare`] (without), gathered in a `Vec` when the program runs.
-//! - **Changed**: [`Shape::map`], [`Shape::try_map`] (a problem if it says so), [`Shape::spanned`] (keeps the place,
+//! - **Adapters**: [`Shape::map`], [`Shape::try_map`] (may report a problem), [`Shape::spanned`] (keeps the position,
 //!   for checks that come later), [`Shape::lenient`] (a broken element does not hide its neighbours).
-//! - **Problems** of meaning: [`Fields::refuse`] and [`Fields::check`] inside an object; later
+//! - **Validation**: [`Fields::refuse`] and [`Fields::check`] inside an object; later
 //!   `problems.add(Problem::new(&spanned.place, "…"))`.
 //!
-//! Every object accepts `note`, a text that means nothing to the run. Unknown fields are problems. The schema
-//! accepts everything that the shape reads; of what the shape refuses it lets pass only what a schema cannot
-//! say: sums, overflow, steps finer than the smallest, and what `try_map` and checks add.
+//! Every object accepts `note`, a string that the run ignores. Unknown fields are errors. The schema accepts everything that the
+//! shape reads. It also accepts invalid input that a schema cannot describe: wrong sums, overflow, values finer than the
+//! resolution, and whatever `try_map` and checks reject.
 
 mod amount;
 mod compound;

@@ -104,7 +104,7 @@ impl Form<Value> for Anything {
     }
 }
 
-/// Any text.
+/// Any string.
 #[must_use]
 pub fn text() -> Shape<String> {
     Shape::new(ScalarForm(Text))
@@ -129,7 +129,7 @@ impl Scalar<String> for Text {
     }
 
     fn expects(&self) -> String {
-        "a text".into()
+        "a string".into()
     }
 }
 
@@ -281,7 +281,7 @@ impl Scalar<f64> for Number {
     }
 }
 
-/// One of a few words, each with its meaning.
+/// One of a few strings, each mapped to a value.
 #[must_use]
 pub fn one_of<T, W>(choices: impl IntoIterator<Item = (W, T)>) -> Shape<T>
 where
@@ -361,14 +361,15 @@ impl<T> Scalar<T> for WithUnit<T> {
     }
 }
 
-/// A length of time from 0: `"250ms"`, `"1.5s"`, `"2 min"`, `"1h30m"`; units `ns`, `us`, `ms`, `s`, `m`, `h`, `d` and their names.
+/// A duration of zero or more: `"250ms"`, `"1.5s"`, `"2 min"`, `"1h30m"`. The units are `ns`, `us`, `ms`, `s`, `m`, `h`, `d` and
+/// their names.
 #[must_use]
 pub fn duration() -> Shape<Span> {
     let value = units::duration;
     Shape::new(ScalarForm(WithUnit { quantity: UnitKind::Duration, value, noun: "a duration", example: "250ms" }))
 }
 
-/// A length of time of at least a nanosecond.
+/// A duration of at least a nanosecond.
 #[must_use]
 pub fn positive_duration() -> Shape<Span> {
     let value = |text: &str| match units::duration(text)? {
@@ -379,7 +380,7 @@ pub fn positive_duration() -> Shape<Span> {
     Shape::new(ScalarForm(WithUnit { quantity, value, noun, example: "250ms" }))
 }
 
-/// A length of time that may be negative, in nanoseconds: `"-50ms"`.
+/// A duration that may be negative, in nanoseconds: `"-50ms"`.
 #[must_use]
 pub fn signed_duration() -> Shape<i64> {
     let (quantity, value) = (UnitKind::SignedDuration, units::signed_duration);
@@ -396,14 +397,14 @@ pub(crate) fn hedge_delay() -> Shape<HedgeAfter> {
     Shape::new(ScalarForm(WithUnit { quantity, value, noun, example: "p95" }))
 }
 
-/// By how much a clock runs fast or, if negative, slow: `"50ppm"`, `"-3ppb"`, `"1%"`; what [`Drift`] can be.
+/// A clock drift in the range of [`Drift`], negative for a slow clock: `"50ppm"`, `"-3ppb"`, `"1%"`.
 #[must_use]
 pub fn drift() -> Shape<Drift> {
     let value = units::drift;
     Shape::new(ScalarForm(WithUnit { quantity: UnitKind::Drift, value, noun: "a drift", example: "50ppm" }))
 }
 
-/// How often something happens: `"200/s"`, `"0.5/s"`, `"12000/min"`, `"200 rps"`.
+/// A rate of events: `"200/s"`, `"0.5/s"`, `"12000/min"`, `"200 rps"`.
 #[must_use]
 pub fn rate() -> Shape<Frequency> {
     let value = units::rate;
@@ -429,7 +430,7 @@ pub fn bandwidth() -> Shape<u64> {
     }))
 }
 
-/// A part of a whole in parts per billion, exact: `0.2` or `"20%"`.
+/// A ratio, exact in parts per billion: `0.2` or `"20%"`.
 #[must_use]
 pub fn ratio() -> Shape<u64> {
     Shape::new(ScalarForm(Ratio))

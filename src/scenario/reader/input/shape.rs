@@ -8,7 +8,7 @@ use crate::reader::document::Document;
 use crate::reader::problem::{Place, Problem, Problems, quoted};
 use crate::reader::tree::{Tree, TreeValue};
 
-/// How a `T` is written in JSON. See the [module](super) for how to build and use one.
+/// The JSON representation of a `T`. See the [module](super) for how to build and use one.
 pub struct Shape<T>(pub(super) Arc<dyn Form<T>>);
 
 impl<T> Clone for Shape<T> {
@@ -17,23 +17,23 @@ impl<T> Clone for Shape<T> {
     }
 }
 
-/// What was read: the value, and the JSON it came from with every default filled in.
+/// A value that was read, and its JSON with every default filled in.
 #[derive(Clone, PartialEq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Reading<T> {
     /// The value.
     pub value: T,
-    /// Defaults filled in; everything else, notes too, as the author wrote it. It reads to an equal value.
+    /// The JSON as written, including notes, with defaults filled in. Reading it gives an equal value.
     pub resolved: Value,
 }
 
-/// A value that knows where it was written.
+/// A value with its source position.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Spanned<T> {
     /// The value.
     pub value: T,
-    /// Where it stands; the object around it if it is a default.
+    /// Its position; for a default, that of the enclosing object.
     pub place: Place,
 }
 
@@ -91,7 +91,7 @@ impl<T: 'static> Shape<T> {
         Self(Arc::new(form))
     }
 
-    /// Reads a whole document. Problems are added to those that are known; `None` if there was one.
+    /// Reads a whole document. On errors it adds to `problems` and returns `None`.
     pub fn read(&self, document: &Document, problems: &mut Problems) -> Option<Reading<T>> {
         let tree = document.tree();
         let place = Place { pointer: String::new(), span: tree.span.clone() };
@@ -155,12 +155,12 @@ impl Types {
     }
 }
 
-/// One kind of something: `"crash"` with the shape of its settings.
+/// One variant of a tagged object, such as `"crash"`, with the shape of its settings.
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Kind<T> {
     /// The key that selects this kind.
     pub name: String,
-    /// What it is, for the schema: a sentence.
+    /// A one-sentence description for the schema.
     pub doc: String,
     /// Its settings.
     pub settings: Shape<T>,

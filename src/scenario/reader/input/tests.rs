@@ -206,7 +206,7 @@ const BROKEN: &[(&str, &[&str])] = &[
     (r#"{ "replicas": 2.5 }"#, &["expected a whole number from 1 to 9, found the number 2.5"]),
     (r#"{ "replicas": "3" }"#, &["expected a whole number from 1 to 9, found \"3\"", "write it without quotes"]),
     (r#"{ "replicas": null }"#, &["expected a whole number from 1 to 9, found null"]),
-    (r#"{ "replicas": 3, "note": 4 }"#, &["expected a text, found the number 4"]),
+    (r#"{ "replicas": 3, "note": 4 }"#, &["expected a string, found the number 4"]),
     (
         r#"{ "replicaz": 3 }"#,
         &["the field \"replicas\" is missing", "unknown field \"replicaz\"", "did you mean \"replicas\"?"],

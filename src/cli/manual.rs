@@ -1,0 +1,90 @@
+//! `partita completions` and `partita man`: shell completions and manual pages, generated from the command line's definition.
+
+use std::io;
+use std::path::PathBuf;
+
+use clap::{Arg, Args, Command, ValueHint};
+use clap_complete::Shell;
+use clap_mangen::Man;
+use clap_mangen::roff::{Roff, roman};
+
+use super::examples::HEADING;
+use super::files;
+use super::output::{CommandError, Output};
+
+/// Prints a completion script for a shell.
+#[derive(Args)]
+pub(super) struct CompletionsArguments {
+    /// The shell.
+    shell: Shell,
+}
+
+/// Prints the manual page, or writes the pages of all commands.
+#[derive(Args)]
+pub(super) struct ManArguments {
+    /// Writes one page for each command into this folder.
+    #[arg(long, value_name = "DIR")]
+    out: Option<PathBuf>,
+}
+
+pub(super) fn completions(
+    command: Command,
+    arguments: &CompletionsArguments,
+    output: &mut Output<'_>,
+) -> Result<u8, CommandError> {
+    let program = &output.program;
+    // The generated bash script completes no subcommand of a program with a hyphen in its name. So it is generated for a name
+    // without one, and then registered for the real name.
+    let name = if arguments.shell == Shell::Bash { program.replace('-', "_") } else { program.clone() };
+    let mut script = Vec::new();
+    clap_complete::generate(arguments.shell, &mut with_path_hints(command), &name, &mut script);
+    let script =
+        String::from_utf8_lossy(&script).replace(&format!(" default {name}\n"), &format!(" default {program}\n"));
+    output.say(&script).map(|()| 0)
+}
+
+/// Lets shells complete paths for scenarios. They are strings, because they may be names of bundled scenarios.
+fn with_path_hints(command: Command) -> Command {
+    let is_scenario = |argument: &Arg| argument.get_value_names().is_some_and(|it| it[0].ends_with("FILE|NAME"));
+    command
+        .mut_args(|argument| if is_scenario(&argument) { argument.value_hint(ValueHint::AnyPath) } else { argument })
+        .mut_subcommands(with_path_hints)
+}
+
+pub(super) fn man(command: Command, arguments: &ManArguments, output: &mut Output<'_>) -> Result<u8, CommandError> {
+    let mut command = command.name(output.program.clone()).disable_help_subcommand(true);
+    command.build();
+    let Some(folder) = &arguments.out else {
+        return output.say(&page(&command)).map(|()| 0);
+    };
+    files::prepare_folder(folder)?;
+    let mut commands = vec![&command];
+    let mut written = 0;
+    while let Some(next) = commands.pop() {
+        files::write(&folder.join(Man::new(next.clone()).get_filename()), page(next).as_bytes())?;
+        commands.extend(next.get_subcommands());
+        written += 1;
+    }
+    output.hint(&format!("wrote {written} pages to {}", folder.display()));
+    Ok(0)
+}
+
+/// Returns the page of one command in roff.
+fn page(command: &Command) -> String {
+    let mut bytes = Vec::new();
+    render(command, &mut bytes).expect("writing to memory cannot fail");
+    String::from_utf8_lossy(&bytes).into_owned()
+}
+
+fn render(command: &Command, bytes: &mut Vec<u8>) -> io::Result<()> {
+    // `Man` would print the examples as running text, under the heading "EXTRA".
+    let source = concat!("Partita ", env!("CARGO_PKG_VERSION"));
+    Man::new(command.clone().after_help(None::<&str>)).source(source).render(bytes)?;
+    let examples = command.get_after_help().map(ToString::to_string).unwrap_or_default();
+    let mut section = Roff::new();
+    section.control("SH", ["EXAMPLES"]).control("nf", []);
+    for line in examples.lines().filter(|line| *line != HEADING) {
+        section.text([roman(line.strip_prefix("  ").unwrap_or(line))]);
+    }
+    section.control("fi", []).to_writer(bytes)
+}

@@ -1,0 +1,179 @@
+//! Parallel execution of the runs of a suite.
+
+use std::ops::Range;
+use std::sync::atomic::Ordering;
+use std::sync::{Mutex, PoisonError, mpsc};
+use std::time::Duration;
+
+use crate::cli::ending::interrupted;
+use crate::cli::many::MOST_RUNS;
+use crate::cli::output::CommandError;
+use crate::cli::timed::quietly;
+use crate::report::{Audience, outcome};
+use crate::scenario::{RunOptions, Scenario};
+
+use super::case::{CaseStatus, CaseVerdict, SuiteCase};
+
+/// The options that all scenarios of a suite share.
+pub(super) struct SuiteSettings<'a> {
+    pub(super) program: &'a str,
+    pub(super) changes: &'a [String],
+    /// `None`: each scenario runs under its own seed.
+    pub(super) seeds: Option<Range<u64>>,
+    pub(super) jobs: usize,
+    /// The width of reports.
+    pub(super) width: usize,
+}
+
+impl SuiteSettings<'_> {
+    fn runs_per_scenario(&self) -> u64 {
+        self.seeds.as_ref().map_or(1, |seeds| seeds.end - seeds.start)
+    }
+}
+
+/// The finished runs of one scenario. The result does not depend on the order in which they finish.
+#[derive(Default)]
+struct CaseProgress {
+    finished: u64,
+    verdict: Option<CaseVerdict>,
+    /// The lowest seed under which the scenario cannot run, with the error.
+    error: Option<(u64, String)>,
+    elapsed: Duration,
+}
+
+impl CaseProgress {
+    fn add(&mut self, seed: u64, result: Result<(CaseVerdict, Duration), CommandError>) {
+        self.finished += 1;
+        match result {
+            Ok((verdict, elapsed)) => {
+                self.elapsed += elapsed;
+                self.verdict = Some(self.verdict.map_or(verdict, |so_far| worst(so_far, verdict)));
+            }
+            Err(error) => {
+                let error = (seed, format!("{} (seed {seed})", error.message(false)));
+                self.error = self.error.take().into_iter().chain([error]).min();
+            }
+        }
+    }
+}
+
+fn worst(one: CaseVerdict, other: CaseVerdict) -> CaseVerdict {
+    let runs = one.runs + other.runs;
+    if one.actual == other.actual {
+        CaseVerdict { seed: one.seed.min(other.seed), alike: one.alike + other.alike, runs, ..one }
+    } else if one.actual.and(other.actual) == one.actual {
+        CaseVerdict { runs, ..one }
+    } else {
+        CaseVerdict { runs, ..other }
+    }
+}
+
+/// Runs every valid scenario under its seeds. Passes each result to `finished` as early as possible, in the order of `names`.
+pub(super) fn run_all(
+    names: &[String],
+    scenarios: &[Result<Scenario, CommandError>],
+    settings: &SuiteSettings<'_>,
+    mut finished: impl FnMut(&SuiteCase),
+) -> Result<Vec<SuiteCase>, CommandError> {
+    let each = settings.runs_per_scenario();
+    if each.saturating_mul(names.len() as u64) > MOST_RUNS {
+        let says = format!("error: {each} seeds are too many: a suite has at most {MOST_RUNS} runs");
+        return Err(CommandError::usage(says));
+    }
+    let valid = || scenarios.iter().enumerate().filter_map(|(index, it)| Some((index, it.as_ref().ok()?)));
+    let runs = usize::try_from(each * valid().count() as u64).unwrap_or(usize::MAX);
+    let jobs = valid().map(|(_, scenario)| scenario.runs_at_once()).fold(settings.jobs.min(runs), usize::min);
+    let queue = Mutex::new(valid().flat_map(|(index, scenario)| {
+        let first = settings.seeds.as_ref().map_or(scenario.seed, |seeds| seeds.start);
+        (0..each).map(move |offset| (index, scenario, first + offset))
+    }));
+    let next = || queue.lock().unwrap_or_else(PoisonError::into_inner).next();
+    let is_interrupted = || interrupted().load(Ordering::Relaxed);
+    let mut progress: Vec<_> = names.iter().map(|_| CaseProgress::default()).collect();
+    let mut cases = Vec::new();
+    let mut report = |progress: &[CaseProgress], is_over: bool| {
+        for index in cases.len()..names.len() {
+            if !is_over && scenarios[index].is_ok() && progress[index].finished < each {
+                break;
+            }
+            let case = conclude(&names[index], &scenarios[index], &progress[index], settings);
+            finished(&case);
+            cases.push(case);
+        }
+    };
+    std::thread::scope(|scope| {
+        let (send, receive) = mpsc::channel();
+        for _ in 0..jobs {
+            let (send, next) = (send.clone(), &next);
+            scope.spawn(move || {
+                while let Some((index, scenario, seed)) = next().filter(|_| !is_interrupted()) {
+                    let result = run_one(scenario, seed);
+                    let is_cancelled = result.is_err() && scenario.is_cancelled();
+                    if is_cancelled || send.send((index, seed, result)).is_err() {
+                        break;
+                    }
+                }
+            });
+        }
+        drop(send);
+        for (index, seed, result) in receive {
+            progress[index].add(seed, result);
+            report(&progress, false);
+        }
+    });
+    report(&progress, true);
+    Ok(cases)
+}
+
+fn run_one(scenario: &Scenario, seed: u64) -> Result<(CaseVerdict, Duration), CommandError> {
+    let (run, elapsed) = quietly(|| scenario.measure(seed))?;
+    Ok((CaseVerdict { expected: scenario.expected_verdict(), actual: run.verdict, seed, alike: 1, runs: 1 }, elapsed))
+}
+
+fn conclude(
+    name: &str,
+    scenario: &Result<Scenario, CommandError>,
+    progress: &CaseProgress,
+    settings: &SuiteSettings<'_>,
+) -> SuiteCase {
+    let is_complete = progress.finished == settings.runs_per_scenario();
+    let verdict = progress.verdict.filter(|_| is_complete && progress.error.is_none());
+    let (status, details) = match (scenario, &progress.error, verdict) {
+        (Err(error), ..) => (CaseStatus::Invalid, error.message(false)),
+        (_, Some((_, error)), _) => (CaseStatus::Invalid, error.clone()),
+        (_, _, None) => (CaseStatus::Skipped, String::new()),
+        (_, _, Some(verdict)) if verdict.expected.matches(verdict.actual) => (CaseStatus::Passed, String::new()),
+        (Ok(scenario), _, Some(verdict)) => (CaseStatus::Failed, explain(name, scenario, verdict.seed, settings)),
+    };
+    SuiteCase { name: name.to_owned(), status, verdict, details, elapsed: progress.elapsed }
+}
+
+/// Returns the report of one run. The run is repeated, because the runs of a suite keep no explanations.
+fn explain(name: &str, scenario: &Scenario, seed: u64, settings: &SuiteSettings<'_>) -> String {
+    let SuiteSettings { program, changes, width, .. } = *settings;
+    let options: Vec<_> = changes.iter().flat_map(|change| ["--set", change]).collect();
+    let audience = Audience { program, scenario: name, width, colour: false, options: &options };
+    let run = quietly(|| scenario.run(RunOptions { seed, keep_trace: false }));
+    run.map(|(run, _)| outcome(scenario, &run, &audience)).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::check::{Class, Verdict};
+    use crate::scenario::ExpectedVerdict;
+
+    use super::*;
+
+    #[test]
+    fn the_worst_verdict_and_its_lowest_seed_decide_in_any_order() {
+        let (late, wrong) = (Verdict::Refuted(Class::Latency), Verdict::Refuted(Class::Safety));
+        let mut runs = [(0, Verdict::Holds), (1, late), (2, wrong), (3, Verdict::Inconclusive), (4, wrong)];
+        for _ in 0..runs.len() {
+            runs.rotate_left(1);
+            let of =
+                |(seed, actual)| CaseVerdict { expected: ExpectedVerdict::Holds, actual, seed, alike: 1, runs: 1 };
+            let all = runs.map(of).into_iter().reduce(worst).expect("there are runs");
+            assert_eq!((all.actual, all.seed, all.alike, all.runs), (wrong, 2, 2, 5));
+        }
+    }
+}

@@ -1,0 +1,54 @@
+//! Examples in `--help`, shell completions and manual pages.
+
+use super::harness::Folder;
+
+#[test]
+fn help_ends_with_examples() {
+    let folder = Folder::new("help-examples");
+    folder.check("--help", 0, "\nExamples:\n", "");
+    folder.check("corpus add -h", 0, "\n    partita corpus add kept.jsonl ", "");
+}
+
+#[test]
+fn completions_know_commands_and_options() {
+    let folder = Folder::new("completions");
+    for shell in ["bash", "zsh", "fish", "powershell", "elvish"] {
+        let script = folder.check(&format!("completions {shell}"), 0, "tolerate", "").stdout;
+        assert!(script.contains("junit"), "{shell}");
+    }
+    let zsh = folder.run("completions zsh", 0).stdout;
+    assert!(zsh.lines().any(|line| line.starts_with("':scenario -- ") && line.contains(":_files")), "{zsh}");
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn bash_completes_options_for_a_program_of_any_name() {
+    for program in ["partita", "my-simulator"] {
+        let (mut script, registry) = (Vec::new(), partita::scenario::Registry::standard());
+        let arguments = [program, "completions", "bash"].map(Into::into);
+        assert_eq!(partita::cli::run_with(&registry, arguments, &mut script, &mut Vec::new(), false), 0);
+        let folder = Folder::new("bash");
+        folder.write("script", script);
+        // This calls the registered function as bash does for a tab after `PROGRAM suite --ju`.
+        let tab = r#"source "$1"; [[ $(complete -p "$0") =~ -F\ ([^ ]+) ]] || exit
+            COMP_WORDS=("$0" suite --ju) COMP_CWORD=2; "${BASH_REMATCH[1]}" "$0" --ju suite; echo "${COMPREPLY[@]}""#;
+        let output =
+            std::process::Command::new("bash").args(["-c", tab, program]).arg(folder.path("script")).output();
+        assert_eq!(String::from_utf8_lossy(&output.expect("bash runs").stdout), "--junit\n", "{program}");
+    }
+}
+
+#[test]
+fn every_command_has_a_manual_page() {
+    let folder = Folder::new("man");
+    folder.run("man --out man1", 0);
+    assert_eq!(folder.read("man1/partita.1"), folder.run("man", 0).stdout);
+    let help = folder.run("-h", 0).stdout;
+    let commands = help.lines().skip_while(|line| *line != "Commands:").skip(1).take_while(|line| !line.is_empty());
+    let commands =
+        commands.filter_map(|line| line[2..].split(' ').next()).filter(|name| !["", "help"].contains(name));
+    for command in commands.chain(["corpus-add"]) {
+        let page = folder.read(&format!("man1/partita-{command}.1"));
+        assert!(page.contains(".SH EXAMPLES\n.nf\n") && page.ends_with(".fi\n"), "{page}");
+    }
+}
