@@ -1,0 +1,19 @@
+name: weekly
+
+on:
+  schedule:
+    - cron: "17 3 * * 1"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  # The ignored tests: harsh swarms over many seeds. Property tests try new cases each time.
+  long-tests:
+    runs-on: ubuntu-latest
+    timeout-minutes: 300
+    steps:
+      - uses: actions/checkout@v4
+      - run: rustup toolchain install stable --profile minimal --no-self-update
+      - run: cargo +stable test --locked --profile ci --no-fail-fast --lib --test '*' -- --ignored
