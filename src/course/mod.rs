@@ -3,3 +3,5 @@
 pub(crate) mod bundled;
 #[cfg_attr(not(feature = "cli"), expect(dead_code, reason = "only `partita learn` reads every field"))]
 pub(crate) mod lessons;
+#[cfg(feature = "cli")]
+pub(crate) mod topics;
