@@ -156,7 +156,11 @@ fn a_nondeterministic_run_names_the_usual_causes() {
 #[test]
 fn a_start_without_ready_is_named() {
     let (code, output) = command("run", &scenario("never_ready"), &[]);
-    assert!(code == 1 && output.contains("must call `cx.ready()`"), "{output}");
+    assert!(code == 1 && output.contains("a call of `cx.ready()`"), "{output}");
+
+    let mut sharded = scenario("never_ready");
+    sharded["services"]["store"]["shards"] = json!({ "count": 2 });
+    assert!(run(&sharded, 1).notes[0].starts_with("No replica in the shard of store-0"));
 
     // A built-in store whose disk stalls from the start has made no mistake.
     let mut stalled = scenario("none");
@@ -229,5 +233,23 @@ fn bad_custom_operations_are_refused() {
     check(json!({ "raise": { "body": "{kye}" } }), "{kye} is not a placeholder");
     check(json!({ "raise": { "wieght": 1 } }), "\"weight\"");
     check(json!({ "raise": { "weight": -1 } }), "/clients/a/operations/custom/raise/weight");
+    check(json!({ "raise": { "body": "x".repeat(257) } }), "this body has 257 bytes, but the limit is 256");
     check(json!({ "write": {} }), "\"write\" is a built-in operation");
+}
+
+#[test]
+fn a_custom_operation_that_the_service_lacks_gets_a_warning() {
+    let mut scenario = with_custom(json!({ "raise": {} }));
+    scenario["services"]["store"] = json!({ "single": {} });
+    let warnings = parse(&scenario).unwrap().warnings.to_string();
+    assert!(warnings.contains("\"a\" requests `raise`, but \"store\" has no such operation"), "{warnings}");
+}
+
+#[test]
+fn exports_have_the_body_of_a_custom_operation() {
+    let run = run(&with_custom(json!({ "raise": { "body": "to {value}" } })), 1);
+    let lines = partita::report::history_lines(run.history());
+    let mut lines = lines.lines().map(|line| serde_json::from_str::<Json>(line).unwrap());
+    let number = lines.clone().position(|line| line["operation"] == "raise").unwrap();
+    assert_eq!(lines.nth(number).unwrap()["body"], format!("to {}", number + 1));
 }

@@ -18,6 +18,7 @@ trait ErasedModel: Send + Sync {
     fn linearizable(&self, history: &History, budget: Budget) -> Linearizability;
     fn linearizes(&self, history: &History, key: Key, applied: &[Request]) -> bool;
     fn object_of(&self, request: &Request) -> Option<Key>;
+    fn has_operation(&self, request: &Request) -> bool;
 }
 
 impl<M: Model + Send + Sync> ErasedModel for M {
@@ -31,6 +32,10 @@ impl<M: Model + Send + Sync> ErasedModel for M {
 
     fn object_of(&self, request: &Request) -> Option<Key> {
         self.object(request)
+    }
+
+    fn has_operation(&self, request: &Request) -> bool {
+        self.supports(request)
     }
 }
 
@@ -51,6 +56,13 @@ impl AnyModel {
     #[must_use]
     pub fn object(&self, request: &Request) -> Option<Key> {
         self.0.object_of(request)
+    }
+
+    /// Whether the model knows a request, as [`Model::supports`] says.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn supports(&self, request: &Request) -> bool {
+        self.0.has_operation(request)
     }
 
     /// Whether the requests `applied`, in that order, linearize the operations on an object, as [`linearizes_as`] says.

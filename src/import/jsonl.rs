@@ -34,6 +34,7 @@ struct OperationLine {
     element: Option<Json>,
     delta: Option<Json>,
     token: Option<Json>,
+    body: Option<String>,
     parts: Option<Vec<TransactionPart>>,
     reason: Option<String>,
     #[serde(default)]
@@ -187,6 +188,9 @@ impl OperationLine {
                 Request::Transaction(parts.iter().map(|part| part.request(values)).collect::<Result<_, _>>()?)
             }
             GENERATE => Request::Custom { name: GENERATE.to_owned(), body: String::new() },
+            other if self.body.is_some() => {
+                return Err(format!("{other:?} is a custom operation, which only the checks of its run can judge"));
+            }
             other => return Err(format!("the operation {other:?} is unknown")),
         })
     }

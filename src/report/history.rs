@@ -22,6 +22,11 @@ pub fn history_lines_of(scenario: &Scenario, run: &Run) -> String {
     lines(run.history(), &scenario.stores_of_clients(), scenario.has_partial_history())
 }
 
+/// Whether `value` is the result of a custom request, and more than an acknowledgement.
+pub(super) fn is_custom_result(operation: &Operation, value: &Value) -> bool {
+    matches!(operation.request, Request::Custom { .. }) && *value != Value::Nil
+}
+
 /// `stores` has the service and the store of each client, where they are known.
 fn lines(history: &History, stores: &[(&str, String)], partial: bool) -> String {
     let line = |operation: &Operation| {
@@ -57,6 +62,9 @@ struct HistoryLine<'a> {
     /// The fencing token that it gives back.
     #[serde(skip_serializing_if = "Option::is_none")]
     token: Option<i64>,
+    /// The argument of a custom request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    body: Option<String>,
     /// What a transaction asks for, one after the other.
     #[serde(skip_serializing_if = "Option::is_none")]
     parts: Option<Vec<Json>>,
@@ -105,6 +113,10 @@ impl HistoryLine<'_> {
             Request::Transaction(parts) => Some(parts.iter().map(part).collect()),
             _ => None,
         };
+        let body = match &operation.request {
+            Request::Custom { body, .. } if !body.is_empty() => Some(body.clone()),
+            _ => None,
+        };
         let is_write = matches!(operation.request, Request::Write { .. });
         Self {
             id: history.id(operation),
@@ -120,6 +132,7 @@ impl HistoryLine<'_> {
             element,
             delta,
             token,
+            body,
             parts,
             found: answer.filter(|_| !is_write).map(plain),
             reason: reason.cloned(),

@@ -12,6 +12,8 @@ use crate::kernel::{Arrange, Gather, Time};
 use crate::load::{Operation, Outcome};
 use crate::scenario::Run;
 
+use super::history::is_custom_result;
+
 /// How many steps a story shows, unless more are needed; and how many of the last ones are.
 const STEPS: usize = 14;
 const LAST: usize = 4;
@@ -177,6 +179,7 @@ fn contacts(run: &Run, place: usize) -> String {
 fn end(operation: &Operation) -> String {
     match &operation.outcome {
         Outcome::Ok(value) if operation.request.is_read() => format!("reads {}", value.in_brief()),
+        Outcome::Ok(value) if is_custom_result(operation, value) => format!("gets {}", value.in_brief()),
         Outcome::Ok(_) => "is acknowledged".to_owned(),
         Outcome::No(value) if operation.is_degraded() => format!("gets the degraded answer {}", value.in_brief()),
         Outcome::No(value) => format!("is answered no: {}", value.in_brief()),

@@ -11,6 +11,7 @@ use crate::scenario::{Run, Scenario};
 use super::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict, wrap};
 use super::brief::{opening, outcome};
 use super::figures::{early, quantity, words};
+use super::history::is_custom_result;
 use super::visible::Paint;
 
 /// How many operations of a refutation are shown.
@@ -273,6 +274,7 @@ fn prefix(text: &mut String, run: &Run, check: &Check, width: usize) {
 fn ended(operation: &Operation) -> String {
     match &operation.outcome {
         Outcome::Ok(value) if operation.request.is_read() => format!("-> {}", value.in_brief()),
+        Outcome::Ok(value) if is_custom_result(operation, value) => format!("-> {}", value.in_brief()),
         Outcome::Ok(_) => "-> ok".to_owned(),
         Outcome::No(value) if operation.is_degraded() => format!("-> degraded: {value}"),
         Outcome::No(value) => format!("-> no: found {value}"),

@@ -232,6 +232,11 @@ where
     let told: Vec<String> = operations.iter().map(|&operation| clause(object.history, operation)).collect();
     let sentence = match told.as_slice() {
         [only] => format!("{only}: nothing explains this answer."),
+        // The answer that does not fit is usually among the last ones.
+        _ if told.len() > TOLD => {
+            let last = list(&told[told.len() - TOLD..], TOLD);
+            format!("No order of {} explains them all, and the last are: {last}.", count(told.len(), "operation"))
+        }
         _ => format!("No order of {} explains them all: {}.", count(told.len(), "operation"), list(&told, TOLD)),
     };
     ZoneConflict { anomaly: NO_ORDER, core: operations, sentence }

@@ -139,11 +139,19 @@ impl RequestCheck<'_> {
             };
             return self.error(Problem::new(place_of(written_at, place), says).help(help));
         }
-        if what.understands(request) || OperationKind::ALL.iter().all(|kind| kind.name() != request.kind()) {
+        let is_custom = matches!(request, Request::Custom { .. });
+        let is_of_clients = is_custom || OperationKind::ALL.iter().any(|kind| kind.name() == request.kind());
+        let is_outside_model =
+            is_custom && what.is_about_objects(request) && what.model().is_some_and(|model| !model.supports(request));
+        if !is_of_clients || (what.understands(request) && !is_outside_model) {
             return;
         }
-        let has = OperationKind::ALL.into_iter().filter(|kind| what.understands(&kind.example()));
-        let help = format!("it has {}", has.map(|kind| format!("`{}`", kind.name())).collect::<Vec<_>>().join(", "));
+        let help = if is_outside_model {
+            format!("check the name and the body: its model does not support `{request}`")
+        } else {
+            let has = OperationKind::ALL.into_iter().filter(|kind| what.understands(&kind.example()));
+            format!("it has {}", has.map(|kind| format!("`{}`", kind.name())).collect::<Vec<_>>().join(", "))
+        };
         let (kind, service) = (request.kind(), self.name(visit.service));
         if let Some((caller, written_at)) = &visit.generated_by {
             let says =

@@ -22,11 +22,18 @@ pub(crate) fn mistakes(
             let is_hit = || faults.iter().any(|fault| fault.touched > 0 && fault.targets.contains(&node));
             !simulation.is_up(node) || (service.recovers() && is_hit())
         };
-        if replicas.iter().all(|&node| !misuse.was_ever_ready(node)) && !replicas.iter().all(|&node| is_excused(node))
-        {
+        let never_ready = |shard: &&[NodeId]| {
+            shard.iter().all(|&node| !misuse.was_ever_ready(node)) && !shard.iter().all(|&node| is_excused(node))
+        };
+        let mut shards = replicas.chunks((replicas.len() / service.shards().unwrap_or(1) as usize).max(1));
+        if let Some(first) = shards.find(never_ready).and_then(<[NodeId]>::first) {
+            let group = match service.shards() {
+                Some(_) => format!("in the shard of {}", simulation.name(*first)),
+                None => format!("of \"{name}\""),
+            };
             notes.push(format!(
-                "No replica of \"{name}\" became ready, so all requests to it were refused. A node that implements `start` must \
-                 call `cx.ready()`, there or after its recovery."
+                "No replica {group} became ready before the run ended, so all its requests were refused. Unless a fault or a long \
+                 start-up explains that, check that `start` leads to a call of `cx.ready()`."
             ));
         }
         let mut extra: Vec<_> = replicas.iter().filter_map(|&node| Some((node, misuse.extra_reply(node)?))).collect();

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use partita_host::{Context, DiskId, DiskResult, Node};
 
-use super::{Acceptance, Log, LogEvent, LogRecord, RecordReader, put_bytes};
+use super::{Acceptance, Log, LogEvent, LogRecord, LogState, RecordReader, put_bytes};
 
 /// A write-ahead log on the node's disk, with checksums and group commit. The built-in stores use the same implementation.
 ///
@@ -13,7 +13,9 @@ use super::{Acceptance, Log, LogEvent, LogRecord, RecordReader, put_bytes};
 /// replies, of type `Output`. [`release`](Self::release) returns them once the earlier records are durable.
 ///
 /// After a crash, recovery returns a prefix of the records that includes all durable ones; a record is never torn. If a disk
-/// operation fails, the log [ends the process](Context::exit), so that no later record follows a gap.
+/// operation fails, the log [ends the process](Context::exit), so that no later record follows a gap. Like most logs, it
+/// takes any damage for a torn tail: after bit rot it silently drops the records from there on, so do not declare
+/// [`Tolerance::damage`](crate::Tolerance::damage).
 ///
 /// ```
 /// # mod partita { pub mod prelude { pub use partita_host::*; pub use partita_store::*; } }
@@ -107,12 +109,18 @@ impl<Output> WriteAheadLog<Output> {
         self.log.open(cx);
     }
 
-    /// Appends a record. Changes that must survive a crash together or not at all belong into one record.
+    /// Appends a record. Changes that must survive a crash together or not at all belong in one record.
+    ///
+    /// # Panics
+    /// If the log was not [opened](Self::open).
     pub fn append<N: Node>(&mut self, record: Vec<u8>, cx: &mut Context<'_, N>) {
         self.write(LogWrite::Append(RawRecord(record)), cx);
     }
 
     /// Atomically replaces all records so far with these, as after a snapshot.
+    ///
+    /// # Panics
+    /// If the log was not [opened](Self::open).
     pub fn replace<N: Node>(&mut self, records: Vec<Vec<u8>>, cx: &mut Context<'_, N>) {
         self.write(LogWrite::Replace(records.into_iter().map(RawRecord).collect()), cx);
     }
@@ -150,7 +158,7 @@ impl<Output> WriteAheadLog<Output> {
             }
             LogEvent::Accepted(_) => self.durable = self.log.accepted() - self.found,
             LogEvent::Failed(_) => {
-                self.log.state = super::LogState::Broken;
+                self.log.state = LogState::Broken;
                 cx.exit("a disk operation of its write-ahead log failed");
             }
         }
@@ -159,6 +167,10 @@ impl<Output> WriteAheadLog<Output> {
     }
 
     fn write<N: Node>(&mut self, write: LogWrite, cx: &mut Context<'_, N>) {
+        assert!(
+            !matches!(self.log.state, LogState::Closed),
+            "call `WriteAheadLog::open` in `start`, before the first write"
+        );
         self.written += 1;
         self.waiting.push_back(write);
         self.pass_on(cx);

@@ -14,6 +14,8 @@ pub(super) type Weights = Vec<(MixEntry, u64)>;
 pub(super) type Operations = (Weights, Option<Vec<Listed>>);
 
 const LARGEST_WEIGHT: f64 = 1e6;
+/// In bytes. The estimate of a run's memory assumes small requests.
+const LONGEST_BODY: usize = 256;
 
 pub(super) fn weights(fields: &mut Fields<'_>) -> Option<Weights> {
     let weights: Vec<_> = OperationKind::ALL
@@ -38,9 +40,12 @@ fn custom(fields: &mut Fields<'_>) -> Option<(RequestBody, u64)> {
     let weight = fields.optional("weight", "Its relative weight.", number(0.0..=LARGEST_WEIGHT), 1.0);
     let body = fields.optional(
         "body",
-        "The argument. `{key}` becomes the number of the object that `keys` chooses, `{value}` a number that no other operation \
+        "The argument, of at most 256 bytes. `{key}` becomes the number of the object that `keys` chooses, `{value}` a number that no other operation \
          has, and `{0..5}` or `{0..=4}` a random number from 0 to 4.",
-        text().try_map(|body| RequestBody::parse(&body)),
+        text().try_map(|body| match body.len() {
+            ..=LONGEST_BODY => RequestBody::parse(&body),
+            bytes => Err(format!("this body has {bytes} bytes, but the limit is {LONGEST_BODY}: the history keeps a copy for each operation")),
+        }),
         "",
     );
     Some((body?, weight_ppb(weight?)))
