@@ -32,6 +32,7 @@ pub fn scenario(case: u64) -> Json {
     super::replication::add_to(&mut file, case);
     super::shards::add_to(&mut file, case);
     super::locks::add_to(&mut file, case);
+    generator.add_custom_operations(&mut file);
     file
 }
 
@@ -111,7 +112,6 @@ impl Generator {
         self.add_operations(&mut file);
         self.add_topic(&mut file);
         self.add_relay(&mut file);
-        self.add_custom_operations(&mut file);
         file
     }
 

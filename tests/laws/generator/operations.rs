@@ -39,11 +39,13 @@ impl Generator {
         }
     }
 
-    /// Clients of `raft` also ask it to transfer the leadership.
+    /// Clients of `raft` also ask it to transfer the leadership. Such a request has no key to choose a shard.
     pub(super) fn add_custom_operations(&mut self, file: &mut Json) {
         let services = file["services"].clone();
         for (_, client) in members(&mut file["clients"]) {
-            if services[client["calls"].as_str().expect("a name")].get("raft").is_some() && self.percent(60) {
+            let callee = &services[client["calls"].as_str().expect("a name")];
+            let has_weights = client["operations"].get("write").is_some();
+            if callee.get("raft").is_some() && callee.get("shards").is_none() && has_weights && self.percent(60) {
                 client["operations"]["custom"] =
                     json!({ "transfer_leadership": { "weight": 0.1, "body": "{0..3}" } });
             }
