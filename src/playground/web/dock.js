@@ -1,7 +1,7 @@
 // @ts-check
 // The dock at the foot of the page: what can be done with a scenario, one panel at a time, and how the last run came out.
 
-import { element } from '../../report/page/web/bus.js';
+import { element, withCode } from '../../report/page/web/bus.js';
 import { contrast, contrastsOf } from '../../report/page/web/contrast.js';
 
 /** @typedef {(desk: import('./desk.js').Desk) => HTMLElement & { know?: (catalogue: import('./picker.js').Catalogue) => void }} Panel */
@@ -38,6 +38,14 @@ export class Dock {
         desk.on(['busy', 'text', 'problems', 'page'], () => this.draw());
         desk.on(['opened', 'hidden'], () => (this.element.hidden = !desk.isShown));
         desk.on(['build'], () => this.show('Build'));
+        // Present needs the room of the open panel, which comes back afterwards.
+        let closedPanel = -1;
+        document.addEventListener('presenting', (event) => {
+            if (/** @type {CustomEvent<boolean>} */ (event).detail) {
+                closedPanel = this.opened;
+                this.open(-1);
+            } else if (this.opened < 0) this.open(closedPanel);
+        });
         this.show('Change');
         this.draw();
         // Neither the end of the page nor an element that gets the focus may lie behind the dock.
@@ -89,10 +97,10 @@ export class Dock {
         this.element.classList.toggle('busy', desk.busy);
         const [problem] = desk.problems;
         if (desk.busy) this.status.replaceChildren('Running … ', this.stop);
-        else if (desk.failure) this.status.replaceChildren(element('span', { class: 'wrong' }, desk.failure));
+        else if (desk.failure) this.status.replaceChildren(element('span', { class: 'wrong' }, ...withCode(desk.failure)));
         else if (problem) {
             const show = element('button', { class: 'tool', onclick: () => this.show('File') }, `Line ${problem.line}`);
-            this.status.replaceChildren(show, element('span', { class: 'wrong' }, ` ${problem.says}`));
+            this.status.replaceChildren(show, element('span', { class: 'wrong' }, ...withCode(` ${problem.says}`)));
             // A file that was opened has no run to look at yet.
             if (!desk.page) this.show('File');
         } else if (!desk.page) this.status.replaceChildren();

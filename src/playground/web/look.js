@@ -4,6 +4,7 @@
 import { HighlightStyle, syntaxHighlighting } from '@codemirror/language';
 import { Decoration, EditorView, ViewPlugin, tooltips } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
+import { element, withCode } from '../../report/page/web/bus.js';
 
 /** @typedef {import('@codemirror/view').Rect} Rect */
 
@@ -132,11 +133,5 @@ export const look = [theme, syntaxHighlighting(colours), hanging, seen, EditorVi
  * @param {string} says
  * @param {string} [name] */
 export function prose(says, name = 'prose') {
-    const place = document.createElement('div');
-    place.className = name;
-    for (const [i, part] of says.split('`').entries()) {
-        if (i % 2 === 0) place.append(part);
-        else place.append(Object.assign(document.createElement('code'), { textContent: part }));
-    }
-    return place;
+    return element('div', { class: name }, ...withCode(says));
 }

@@ -1,7 +1,7 @@
 // @ts-check
 // The anomaly: for each check that is refuted what shows it, drawn, and told a sentence for each arrow.
 
-import { element, table } from './bus.js';
+import { element, table, withCode } from './bus.js';
 import { storiesOf } from './contradiction.js';
 import { Timeline, storyTable } from './timeline.js';
 import { badge } from './verdict.js';
@@ -18,7 +18,7 @@ function figure(run, bus, check) {
     const remark = element('p', { class: 'quiet' });
     const parts = stories.map((story, i) => {
         const told = story.sentences.map((words) => element(isCircle ? 'li' : 'p', {}, words));
-        return element('div', { class: 'part' }, places[i], ...(isCircle ? [element('ol', {}, ...told)] : told), story.close ? element('p', {}, story.close) : null);
+        return element('div', { class: 'part' }, places[i], ...(isCircle ? [element('ol', {}, ...told)] : told), story.close ? element('p', {}, ...withCode(story.close)) : null);
     });
     const lost = check.edges.filter(({ kind }) => kind === 'lost').length;
     const count = Number(/^\d+/.exec(check.observed)?.[0] ?? lost);

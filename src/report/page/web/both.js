@@ -1,7 +1,7 @@
 // @ts-check
 // Two runs side by side on one clock: the numbers that tell them apart, their pictures, and then the details.
 
-import { element, foldedTable, table } from './bus.js';
+import { element, foldedTable, table, withCode } from './bus.js';
 import { contrast, contrastsOf, sideLabels, summaryOf } from './contrast.js';
 import { lowerBound, timeWords } from './model.js';
 import { Clock, beforeOutcome } from './picture/clock.js';
@@ -53,7 +53,7 @@ export class Both {
             element('div', { class: 'lead-figures verdict-of', tabindex: '-1' }, contrast(contrastsOf(runs.map(summaryOf)))),
             element('div', { class: 'beside' }, ...runs.map((_, side) => this.card(side))),
             transport(this.clock),
-            element('div', { class: 'beside verdict-of' }, ...runs.map((run, side) => element('p', {}, run.answer && this.letter(side), ` ${run.answer}`))),
+            element('div', { class: 'beside verdict-of' }, ...runs.map((run, side) => element('p', {}, run.answer && this.letter(side), ...withCode(` ${run.answer}`)))),
             this.race,
             element('details', { class: 'twin verdict-of' }, element('summary', {}, 'Verdicts, figures and counts, as tables'), this.differences(), this.countTables()),
         );

@@ -88,6 +88,11 @@ export function element(tag, attributes = {}, ...children) {
     return made;
 }
 
+/** Returns the parts of a text, with the words in backticks as code. @param {string} text */
+export function withCode(text) {
+    return text.split(/`([^`]+)`/).map((part, place) => (place % 2 === 0 ? part : element('code', {}, part)));
+}
+
 /**
  * A table with a caption.
  * @param {string} caption

@@ -1,7 +1,7 @@
 // @ts-check
 // The head of a page: title, setting and question; then the answer, first in a sentence and the figures that were asked for.
 
-import { element } from './bus.js';
+import { element, withCode } from './bus.js';
 import { badge } from './verdict.js';
 
 /** As many figures are an answer; more are a table. */
@@ -17,7 +17,7 @@ export function head(run, reveal) {
         { class: 'setting' },
         element('p', { class: 'byline' }, `${run.name} · seed ${run.seed}`),
         element('h1', {}, run.title),
-        run.story ? element('p', { class: 'story' }, run.story) : null,
+        run.story ? element('p', { class: 'story' }, ...withCode(run.story)) : null,
     );
     const told = element('div', { class: 'outcome-in-brief', tabindex: '-1' }, answer(run.answer, run.verdict), figures(run));
     return element('div', { class: 'hero' }, setting, run.question ? question(run.question, run.answer, reveal) : null, told);
@@ -31,7 +31,7 @@ export function head(run, reveal) {
  */
 export function question(asked, answered, reveal) {
     const button = element('button', { class: 'reveal', onclick: reveal }, answered ? 'Show the answer' : 'Reveal the verdict');
-    return element('div', { class: 'question' }, element('p', { class: 'asked' }, element('strong', {}, 'Predict first'), asked), button);
+    return element('div', { class: 'question' }, element('p', { class: 'asked' }, element('strong', {}, 'Predict first'), ...withCode(asked)), button);
 }
 
 /**
@@ -44,8 +44,8 @@ export function answer(said, verdict) {
     return element(
         'div',
         { class: 'answer', tabindex: '-1' },
-        first ? element('p', { class: 'first' }, first) : null,
-        rest ? element('p', {}, rest) : null,
+        first ? element('p', { class: 'first' }, ...withCode(first)) : null,
+        rest ? element('p', {}, ...withCode(rest)) : null,
         verdict ? element('p', { class: 'judgement' }, 'The hypothesis: ', badge(verdict)) : null,
     );
 }

@@ -139,6 +139,7 @@ export class Page {
     present() {
         const presenting = document.documentElement.classList.toggle('presenting');
         document.querySelector('.present')?.setAttribute('aria-pressed', String(presenting));
+        document.dispatchEvent(new CustomEvent('presenting', { detail: presenting }));
         [...this.buses, this.bothBus].forEach((bus) => bus.set('presenting', presenting));
         if (presenting) window.scrollTo({ top: 0, behavior: 'instant' });
         else if (this.buses.some((bus) => bus.get('step') >= 0)) document.getElementById('steps')?.scrollIntoView({ block: 'start', behavior: 'instant' });

@@ -1,7 +1,7 @@
 // @ts-check
 // The run told in steps: each has a sentence, and shows its part of the diagram and of the picture.
 
-import { element, table } from './bus.js';
+import { element, table, withCode } from './bus.js';
 import { nodeName, timeWords } from './model.js';
 import { Storyline } from './storyline.js';
 
@@ -38,7 +38,7 @@ export const STEPS = {
             back.toggleAttribute('disabled', !moments[step - 1]);
             next.toggleAttribute('disabled', !moments[step + 1]);
             when.textContent = moments[step] ? `${step + 1} of ${moments.length}, at ${timeWords(moments[step].at, run.end / 1e4)}` : '';
-            says.textContent = moments[step]?.says ?? 'Press next to begin.';
+            says.replaceChildren(...withCode(moments[step]?.says ?? 'Press next to begin.'));
             held.replaceChildren(...replicas(run, moments[step]?.replicas ?? []));
         };
         place.append(line.place, element('div', { class: 'telling' }, element('div', { class: 'steps' }, says, back, next, when), held));

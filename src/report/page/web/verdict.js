@@ -1,7 +1,7 @@
 // @ts-check
 // The verdict: what was asked, each expectation with what was observed, the faults and what each touched, the figures.
 
-import { element, foldedTable, table } from './bus.js';
+import { element, foldedTable, table, withCode } from './bus.js';
 import { nodeName, operationId, operationWords, timeWords } from './model.js';
 import { sidesOf } from './partitions.js';
 
@@ -93,7 +93,7 @@ function checkCard(run, bus, check) {
         element('header', {}, badge(check.verdict), element('h3', {}, check.name), element('span', { class: 'phase' }, [check.phase, check.verdict.class].filter(Boolean).join(', '))),
         element('p', { class: 'observed' }, check.observed),
         element('p', { class: 'expected' }, `expected ${check.expected}`),
-        check.verdict.name !== 'holds' && check.explanation ? element('p', {}, check.explanation) : null,
+        check.verdict.name !== 'holds' && check.explanation ? element('p', {}, ...withCode(check.explanation)) : null,
         operations.length > 0 ? element('ul', {}, ...operations) : null,
     );
 }
@@ -143,7 +143,7 @@ function notes(run) {
     const said = [...(run.chaos ? [run.chaos] : []), ...run.notes];
     const reached = run.reached.map(([name, count]) => `${name}: ${count}`);
     return [
-        said.length > 0 ? element('ul', { class: 'notes' }, ...said.map((note) => element('li', {}, note))) : '',
+        said.length > 0 ? element('ul', { class: 'notes' }, ...said.map((note) => element('li', {}, ...withCode(note)))) : '',
         element(
             'details',
             { class: 'twin' },
