@@ -1,6 +1,7 @@
 // Wins and loses the challenges in Build: node challenges.mjs PLAYGROUND.html [test]
 
 import assert from 'node:assert/strict';
+import { unmetGoals } from '../../src/playground/web/challenges/judge.js';
 import { CHALLENGES } from '../../src/playground/web/challenges/list.js';
 import { brokenRule } from '../../src/playground/web/challenges/rules.js';
 import { valueAt } from '../../src/playground/web/system.js';
@@ -56,6 +57,7 @@ export const challenges = {
         await click(page, 'queue-before');
         // Two shops and two workers at $20, a queue at $10, and a database at $40.
         assert.match(await page.locator('[data-goal="budget"]').innerText(), /\$130$/);
+        assert.match(await page.locator('.came.refuted').innerText(), /The design costs \$20 too much\.$/);
         assert.match(await judged(page), /^All 20 runs pass\. The design costs \$20 too much/);
         await choose(page, '/services/worker');
         await click(page, 'replicas-');
@@ -99,6 +101,26 @@ export const challenges = {
         assert.equal((await settled(page)).verdict, 'refuted');
         await click(page, 'wait_for');
         assert.match(await judged(page), /^You win, at \$160 a month/);
+    },
+
+    async 'orders that are still in the queue at the end are late in the goal, the sentence and the picture'({ page }) {
+        const queued = { '/services/inbox': { queue: { visibility_timeout: '1h' } }, [`${SHOP}/from`]: { queue: 'inbox', at_once: 4 }, '/clients/shoppers/calls': 'inbox' };
+        await open(page, { name: ORDERS.name, text: JSON.stringify(design(ORDERS, queued)) });
+        const [, late] = /^(\d+) late$/.exec(await page.locator('[data-goal="kept"].unmet b').innerText());
+        // 30 orders a second arrive during the ten seconds of the outage.
+        assert.ok(Math.abs(late - 300) < 60, late);
+        assert.equal(await page.locator('.came').innerText(), `At the end, ${late} acknowledged writes had not reached the store yet.`);
+        await page.locator('.build .rail input').press('End');
+        await page.locator('.build [data-at="/clients/shoppers"]').filter({ hasText: /≥ \d+/, hasNotText: 'lost' }).waitFor();
+    },
+
+    async 'a goal is judged when the clients call different services'({ page }) {
+        await open(page, RECOMMENDATIONS);
+        await choose(page, '/services/shop');
+        await click(page, 'queue-before');
+        assert.equal(await page.locator('[data-goal="kept"].met b').innerText(), '0 lost');
+        const checks = (...verdicts) => verdicts.map((name, place) => ({ name: `lost_writes:s${place}`, phase: 'always', verdict: { name } }));
+        assert.deepEqual([checks('holds', 'holds'), checks('holds', 'refuted'), checks()].map((all) => unmetGoals(RECOMMENDATIONS, all).includes('kept')), [false, true, true]);
     },
 
     async 'the lowest prices that the winner is told can be reached'({ page }) {

@@ -1,13 +1,12 @@
 // @ts-check
 // Building by hand: a picture of the system that the file describes. What is done to it changes the file, and the picture follows.
 
-import { element } from '../../report/page/web/bus.js';
+import { element, withCode } from '../../report/page/web/bus.js';
 import { ADDED, BLANK, add } from './acts.js';
 import { ChallengeBar } from './challenges/bar.js';
 import { detailsOfCall, detailsOfPart } from './details.js';
 import { deed } from './fields.js';
 import { Hand } from './hand.js';
-import { outcome } from './outcome.js';
 import { Schema } from './schema.js';
 import { Sketch } from './sketch.js';
 
@@ -85,8 +84,8 @@ export function build(desk) {
         const wrong = desk.failure || unread || (hand.isWrong ? hand.says : '');
         const { run } = desk;
         // What came of the changes; a question that came with the file stays open.
-        const came = run && !run.question ? element('span', { class: `came ${run.verdict.name}` }, outcome(run)) : null;
-        says.replaceChildren(...(wrong ? [element('span', { class: 'wrong' }, wrong)] : [hand.says && `${hand.says} `, came]).filter((part) => part !== null));
+        const came = run && !run.question ? bar.outcomeOf(run) : null;
+        says.replaceChildren(...(wrong ? [element('span', { class: 'wrong' }, ...withCode(wrong))] : [...withCode(hand.says && `${hand.says} `), came ? element('span', { class: `came ${came.verdict}` }, ...withCode(came.says)) : '']));
     }
 
     hand.addEventListener('system', () => {

@@ -2,13 +2,20 @@
 // The outcome of a changed scenario in a few sentences. The answer in the file describes only the unchanged scenario.
 
 import { checkLabel, measuredValue } from '../../report/page/web/head.js';
+import { lateWrites } from '../../report/page/web/wrong.js';
 
 /** @typedef {import('../../report/page/web/model.js').Check} Check */
 
-/** Returns the main measurement of a run, followed by the cause if an expectation is not met. @param {import('../../report/page/web/model.js').Run} run */
-export function outcome(run) {
+/**
+ * Returns the main measurement of a run, followed by the cause if an expectation is not met.
+ * @param {import('../../report/page/web/model.js').Run} run
+ * @param {string} met the last sentence if all expectations are met
+ */
+export function outcome(run, met = `${run.checks.length === 1 ? 'The expectation is' : 'All expectations are'} met.`) {
     const named = (/** @type {string} */ name) => run.checks.filter(({ verdict }) => verdict.name === name);
     const [refuted] = named('refuted');
+    // The cause has the number of late writes already.
+    if (refuted && lateWrites(refuted) > 0) return cause(refuted);
     if (refuted) return `${finding(refuted)}${refuted.observed.includes(refuted.expected) ? '' : ` Expected: ${refuted.expected}.`} ${cause(refuted)}`;
     if (run.verdict.name === 'holds') {
         const served = run.checks.filter(({ name }) => name.startsWith('availability'));
@@ -16,7 +23,7 @@ export function outcome(run) {
         // An outage that the hypothesis permits is still the news.
         const [, during] = run.asked.find(([name]) => name === 'availability during faults') ?? [];
         const first = during ? `${during} of the requests were answered during the faults. ` : lead ? `${finding(lead)} ` : '';
-        return `${first}${run.checks.length === 1 ? 'The expectation is' : 'All expectations are'} met.`;
+        return `${first}${met}`;
     }
     const [why] = named('inconclusive').map(({ explanation, observed }) => explanation || observed);
     return `This run is inconclusive. ${capital(why ?? run.notes[0] ?? '')}`;

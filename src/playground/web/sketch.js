@@ -50,7 +50,7 @@ export class Sketch {
         this.picture?.faults.remove();
         this.picture = system.parts.length > 0 ? new Picture(desk.run, clock, { structure: system, worth, adopt, fills }) : null;
         paper.replaceChildren(this.picture?.element ?? element('p', { class: 'quiet' }, 'An empty sheet. Add a store.'));
-        if (this.picture) this.controls.append(this.picture.faults);
+        if (this.picture) (fills ? this.picture.element : this.controls).append(this.picture.faults);
         if (fills) this.picture?.fit();
         Object.assign(paper, { scrollLeft, scrollTop });
     }

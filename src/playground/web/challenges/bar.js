@@ -3,7 +3,9 @@
 
 import { element } from '../../../report/page/web/bus.js';
 import { measuredValue } from '../../../report/page/web/head.js';
+import { lateWrites } from '../../../report/page/web/wrong.js';
 import { Stopped } from '../engine.js';
+import { outcome } from '../outcome.js';
 import { SEEDS, checkOf, isWon, judge, unmetGoals } from './judge.js';
 import { CHALLENGES, challengeOf, taskOf } from './list.js';
 import { openChallenges, startChallenge } from './picker.js';
@@ -24,6 +26,16 @@ const barButton = (key, label, onclick) => element('button', { class: 'tool', 'd
 function goalRow(id, isMet, says, value) {
     const [state, mark] = isMet === undefined ? ['open', '·'] : isMet ? ['met', '✓'] : ['unmet', '✕'];
     return element('li', { class: state, 'data-goal': id }, element('span', { class: 'mark', role: 'img', 'aria-label': state }, mark), says, value && element('b', {}, value));
+}
+
+/** From this many parts on, the picture needs the width of two columns. */
+const MANY_PARTS = 5;
+
+/** Returns the value beside a goal. @param {import('../../../report/page/web/model.js').Check} check */
+function goalValue(check) {
+    if (lateWrites(check) > 0) return `${lateWrites(check)} late`;
+    const value = measuredValue(check);
+    return value && check.name.startsWith('lost_writes') ? `${value} lost` : value || 'unknown';
 }
 
 export class ChallengeBar {
@@ -101,6 +113,7 @@ export class ChallengeBar {
         this.element.parentElement?.classList.toggle('in-challenge', !this.element.hidden);
         if (!challenge || !hand.system) return;
         this.element.parentElement?.style.setProperty('--parts', String(hand.system.parts.length));
+        this.element.parentElement?.classList.toggle('many-parts', hand.system.parts.length >= MANY_PARTS);
         const { title, story } = taskOf(challenge);
         const obstacle = this.obstacle(challenge, hand.system);
         const price = priceOf(hand.system);
@@ -117,6 +130,21 @@ export class ChallengeBar {
         if (next.textContent !== this.result.textContent) this.result.replaceChildren(...next.childNodes);
     }
 
+    /**
+     * Returns the outcome of a run and the verdict that colours it. In a challenge, the rules and the budget count too.
+     * @param {import('../../../report/page/web/model.js').Run} run
+     */
+    outcomeOf(run) {
+        const { challenge, hand: { system } } = this;
+        const verdict = run.verdict.name;
+        if (!challenge || !system) return { verdict, says: outcome(run) };
+        // The length of a run is fixed, so advice to change it would mislead. There is room for the main cause only.
+        if (verdict !== 'holds') return { verdict, says: outcome(run).replace(/ A longer `settle` allows more time\.| Another \d.*/g, '') };
+        const excess = priceOf(system) - challenge.budget;
+        const flaw = brokenRule(challenge, system.file) ? 'breaks a rule' : excess > 0 ? `costs $${excess} too much` : '';
+        return { verdict: flaw ? 'refuted' : verdict, says: outcome(run, flaw ? `The design ${flaw}.` : `The run with seed ${run.seed} meets the goals.`) };
+    }
+
     /** The checks of the run on the page, if that is a run of the present design. */
     get checks() {
         const { desk } = this;
@@ -129,7 +157,7 @@ export class ChallengeBar {
         const met = trials.filter(({ unmet }) => !unmet.includes(goal.id)).length;
         if (trials.length > 0) return goalRow(goal.id, met === trials.length, goal.says, `${met}/${trials.length}`);
         const check = checks && !isVoid ? checkOf(goal, checks) : undefined;
-        return goalRow(goal.id, check && check.verdict.name === 'holds', goal.says, check ? measuredValue(check) : '');
+        return goalRow(goal.id, check && check.verdict.name === 'holds', goal.says, check ? goalValue(check) : '');
     }
 
     /** Returns the line below the goals. @param {Challenge} challenge @param {System} system @returns {(Node | string)[]} */

@@ -33,7 +33,7 @@ export const FAILOVER = {
     text,
     goals: [
         { id: 'served', says: '80% of all requests served', check: 'availability', phase: 'always' },
-        { id: 'kept', says: 'No confirmed payment is lost', check: 'lost_writes', phase: 'always' },
+        { id: 'kept', says: 'Confirmed payments are kept', check: 'lost_writes', phase: 'always' },
         { id: 'fresh', says: 'No stale read', check: 'stale_reads', phase: 'always' },
         { id: 'real', says: 'No made-up answer', check: 'degraded', phase: 'always' },
     ],

@@ -13,8 +13,15 @@
 /** A design is judged with the seeds from 1 to this one. */
 export const SEEDS = 20;
 
-/** Returns the check of a goal. @template {Checked} C @param {Goal} goal @param {C[]} checks */
-export const checkOf = ({ check, phase }, checks) => checks.find((other) => other.name === check && other.phase === phase);
+/**
+ * Returns the check that decides a goal. If the clients call several services, each has a check such as `lost_writes:inbox`,
+ * and the worst one decides.
+ * @template {Checked} C @param {Goal} goal @param {C[]} checks
+ */
+export function checkOf({ check, phase }, checks) {
+    const own = checks.filter((other) => other.phase === phase && (other.name === check || other.name.startsWith(`${check}:`)));
+    return own.find(({ verdict }) => verdict.name === 'refuted') ?? own.find(({ verdict }) => verdict.name !== 'holds') ?? own.at(0);
+}
 
 /** Returns the ids of the goals that a run did not meet. @param {Challenge} challenge @param {Checked[]} checks */
 export const unmetGoals = ({ goals }, checks) => goals.filter((goal) => checkOf(goal, checks)?.verdict.name !== 'holds').map(({ id }) => id);

@@ -33,7 +33,7 @@ export const ORDERS = {
     text,
     goals: [
         { id: 'confirmed', says: '99% confirmed in the outage', check: 'availability', phase: 'during' },
-        { id: 'kept', says: 'No confirmed order is lost', check: 'lost_writes', phase: 'always' },
+        { id: 'kept', says: 'Confirmed orders are stored', check: 'lost_writes', phase: 'always' },
     ],
     budget: 110,
     cheapest: 70,
@@ -42,7 +42,7 @@ export const ORDERS = {
         const has = (/** @type {string} */ kind) => calls.some(({ guards }) => guards.some((guard) => guard.kind === kind));
         if (parts.some(({ role }) => role === 'queue')) {
             if (unmet.includes('confirmed')) return 'Every order has to go into the queue, and the queue has to accept it at once, without waiting for the database.';
-            return 'A confirmed order has to stay in the queue until the database has it, and the workers need enough speed to clear the backlog.';
+            return 'A confirmed order has to stay in the queue until the database has it. The queue offers a failed order again only after the visibility timeout, and the workers have to clear the backlog before the run ends.';
         }
         const need = 'The order needs a place to wait: choose the database, and see what you can put before it.';
         if (has('fallback')) return `A fallback can invent an answer, but it stores no order. ${need}`;

@@ -48,7 +48,7 @@ export const RECOMMENDATIONS = {
         { id: 'orders', says: '99% of orders during the hang', check: 'availability:buyers', phase: 'during' },
         { id: 'pages', says: '99% of pages during the hang', check: 'availability:visitors', phase: 'during' },
         { id: 'complete', says: 'At most 3% fallbacks later', check: 'degraded:visitors', phase: 'after' },
-        { id: 'kept', says: 'No order is lost', check: 'lost_writes', phase: 'always' },
+        { id: 'kept', says: 'Confirmed orders are stored', check: 'lost_writes', phase: 'always' },
     ],
     budget: 90,
     cheapest: 80,

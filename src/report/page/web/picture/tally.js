@@ -2,7 +2,7 @@
 // The operations of each client that have ended up to an instant, by outcome.
 
 import { lowerBound } from '../model.js';
-import { wrongOf } from '../wrong.js';
+import { lateWrites, wrongOf } from '../wrong.js';
 
 /** @typedef {{ answered: number, failed: number, wrong: number }} Counts The wrong ones are among the answered. */
 
@@ -31,7 +31,7 @@ export function wrongAnswers(run) {
     // A check names only the first few of its operations.
     const count = (/** @type {string} */ word) => named.filter(([, own]) => own === word).length;
     const doubled = Math.max(0, ...run.checks.filter(({ name }) => name.startsWith('doubled')).map(({ observed }) => parseInt(observed) || 0));
-    return { wrong, isComplete: unnamed.length === 0 && count('lost') >= lostTotal && count('doubled') >= doubled };
+    return { wrong, isComplete: unnamed.length === 0 && count('lost') >= lostTotal && count('doubled') >= doubled && run.checks.every((check) => count('late') >= lateWrites(check)) };
 }
 
 /** The warm-up and the final reads are left out, as in the figures of the run. */
@@ -48,6 +48,9 @@ class ClientTally {
         this.answered = ends((i) => outcome[i] <= 1);
         this.failed = ends((i) => outcome[i] > 1);
         this.wrong = Float64Array.from(own.flatMap((i) => wrong.get(i) ?? [])).sort();
+        const words = new Set(own.filter((i) => wrong.has(i)).map((i) => wrongOf(run).get(i)));
+        /** `stale`, `lost` or `doubled` if all its wrong operations are of that kind. */
+        this.wrongWord = (words.size === 1 && [...words][0]) || 'wrong';
         /** The page of a very long run has only every n-th operation; this is n. */
         this.weight = Math.max(1, Math.round(total / Math.max(count, 1)));
         this.isWrongComplete = isComplete && this.weight === 1;
