@@ -1,6 +1,7 @@
 // Checks that the tiles, the outcome and Shrink say what the run did: node truth.mjs PLAYGROUND.html [test]
 
 import assert from 'node:assert/strict';
+import { failureWords, shrunkWords } from '../../src/playground/web/failures.js';
 import { outcome } from '../../src/playground/web/outcome.js';
 import { tilesOf } from '../../src/report/page/web/head.js';
 import { after, open, runAlone, showPanel } from './workbench.mjs';
@@ -47,6 +48,28 @@ export const truth = {
         assert.equal(of('refuted', stale), 'k0 is not linearizable. a writes “A”, b reads “B”, c reads “A”.');
     },
 
+    'failures and shrunk scenarios are described in sentences'() {
+        assert.deepEqual(['safety by linearizable:db (stale read)', 'liveness by lost_writes', 'inconclusive by stale_reads'].map(failureWords), [
+            'the history is not linearizable (db, stale read)',
+            'acknowledged writes are not stored in time',
+            'the check “stale reads” is inconclusive',
+        ]);
+        assert.deepEqual(shrunkWords('safety by lost_writes, shrunk in 9 runs\nbefore     1 fault, 5 operations\nafter      1 fault, 1 operation\nirrelevant 4 of 5 operations; "warm_up"\n\n  1. a step\n'), {
+            summary: 'With 1 fault and 1 operation, acknowledged writes are lost. These made no difference: 4 of 5 operations and the warm-up. Shrinking took 9 runs.',
+            steps: '  1. a step\n',
+        });
+    },
+
+    async 'names in backticks are code, and Present closes the open panel until it ends'({ page }) {
+        await open(page, { name: 'mine', text: JSON.stringify({ ...JSON.parse(SLOW), story: 'Users call `<b>api</b>`.' }) });
+        assert.equal(await page.locator('.hero .story code').innerText(), '<b>api</b>');
+        await showPanel(page, 'Seeds');
+        for (const isOpen of [false, true]) {
+            await page.locator('.present').click();
+            assert.equal(await page.locator('.dock .seeds').isVisible(), isOpen);
+        }
+    },
+
     async 'Shrink keeps the failure when it moves to another seed'({ page }) {
         const before = await open(page, { name: 'fallacies/1-reliable' });
         await showPanel(page, 'Seeds');
@@ -54,6 +77,7 @@ export const truth = {
         assert.notEqual(shrunk.seed, before.seed);
         assert.deepEqual([shrunk.verdict, shrunk.seed], ['refuted', String(JSON.parse(shrunk.text).seed)]);
         await page.locator('.seeds .found pre').waitFor();
+        assert.match(await page.locator('.seeds .found').innerText(), /^With \d.* Shrinking took \d+ runs/);
         const undone = await after(page, () => page.locator('[data-dock="Undo"]').click());
         assert.deepEqual([undone.text, undone.seed], [before.text, before.seed]);
         assert.equal(await page.locator('.seeds .found').innerText(), '', 'the result was about another scenario');

@@ -1,8 +1,9 @@
 // @ts-check
 // Many seeds: the share that holds, a seed that fails, and the smallest scenario that fails alike.
 
-import { element } from '../../report/page/web/bus.js';
+import { element, withCode } from '../../report/page/web/bus.js';
 import { Stopped } from './engine.js';
+import { failureWords, shrunkWords } from './failures.js';
 import { isSeed } from './share.js';
 
 /** Runs of a sweep. */
@@ -73,11 +74,11 @@ export function seeds(desk) {
             }
             const percent = (/** @type {number} */ share) => `${(share * 100).toFixed(1).replace('.0', '')}%`;
             const failures = reply.failures.map((/** @type {any} */ failure) =>
-                element('li', {}, `${failure.runs} × ${failure.says}: `, element('button', { class: 'tool', 'data-seed': failure.seed, onclick: () => desk.reseed(failure.seed) }, `see seed ${failure.seed}`)),
+                element('li', {}, `In ${failure.runs} of ${runs} runs, ${failureWords(failure.says)}. `, element('button', { class: 'tool', 'data-seed': failure.seed, onclick: () => desk.reseed(failure.seed) }, `See seed ${failure.seed}`)),
             );
             if (toFailure && reply.failures.length > 0) {
                 await desk.reseed(reply.failures[0].seed);
-                says.replaceChildren(`Seed ${reply.failures[0].seed} fails: ${reply.failures[0].says}.`);
+                says.replaceChildren(`Seed ${reply.failures[0].seed} fails: ${failureWords(reply.failures[0].says)}.`);
                 return;
             }
             const [value, low, high] = reply.holding ?? [0, 0, 0];
@@ -94,7 +95,8 @@ export function seeds(desk) {
                 return;
             }
             await desk.write(reply.text, reply.seed);
-            says.replaceChildren(element('pre', {}, reply.story));
+            const { summary, steps } = shrunkWords(reply.story);
+            says.replaceChildren(...withCode(summary), element('pre', {}, ...withCode(steps)));
         });
     }
     return place;
