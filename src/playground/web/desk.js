@@ -303,7 +303,7 @@ export class Desk extends EventTarget {
         if (clock && instant !== undefined && isSame) {
             // A change is seen from where it starts to matter.
             clock.seek(touched?.at ?? Math.min(instant, ...runs.map(beforeOutcome)));
-            clock.start();
+            clock.start(touched);
         }
         const now = anchor && document.getElementById(anchor.id);
         if (now) window.scrollBy({ top: now.getBoundingClientRect().top - anchor.top, behavior: 'instant' });

@@ -64,6 +64,7 @@ const MODULES: &[&str] = &[
     include_str!("web/picture/conditions.js"),
     include_str!("web/picture/journeys.js"),
     include_str!("web/picture/pace.js"),
+    include_str!("web/picture/still.js"),
     include_str!("web/picture/clock.js"),
     include_str!("web/picture/stations.js"),
     include_str!("web/picture/arrows.js"),

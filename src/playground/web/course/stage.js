@@ -8,16 +8,6 @@ import { transport } from '../../../report/page/web/picture/transport.js';
 
 /** @typedef {import('../../../report/page/web/model.js').Run} Run */
 
-/** The usual room between two layers of a picture, for an estimate of its size. */
-const LAYER_GAP = 90;
-
-/** Returns the factor by which a picture can be enlarged in the room that it has. @param {Picture} picture */
-function scaleOf(picture) {
-    const { clientWidth, clientHeight } = picture.svg;
-    const plans = [false, true].map((isDown) => picture.plan(isDown, LAYER_GAP));
-    return Math.max(...plans.map(({ width, height }) => Math.min(clientWidth / width, clientHeight / height)));
-}
-
 export class Stage {
     constructor() {
         this.element = element('div', { class: 'lesson-stage' });
@@ -42,12 +32,12 @@ export class Stage {
     /**
      * Plays runs to their end.
      * @param {Run[]} runs
-     * @param {{ captions?: Node[], from?: number }} [options] by default they start where the preview stopped
+     * @param {{ captions?: Node[], fault?: import('../desk.js').Touched | null }} [options] they start at a new fault, or where the preview stopped
      */
-    play(runs, { captions = [], from = Math.min(...runs.map(beforeOutcome)) } = {}) {
+    play(runs, { captions = [], fault } = {}) {
         const clock = this.mount(runs, captions);
-        clock.seek(from);
-        clock.start();
+        clock.seek(fault?.at ?? Math.min(...runs.map(beforeOutcome)));
+        clock.start(fault);
     }
 
     /** @private @param {Run[]} runs @param {Node[]} captions */
@@ -67,9 +57,9 @@ export class Stage {
         if (this.pictures.length < 2 || this.element.querySelector('.contrast')) return;
         const [usual, turned] = [false, true].map((isTurned) => {
             this.element.firstElementChild?.classList.toggle('is-turned', isTurned);
-            return Math.min(...this.pictures.map(scaleOf));
+            return Math.min(...this.pictures.map((picture) => picture.largestPlan().scale));
         });
-        this.element.firstElementChild?.classList.toggle('is-turned', turned > usual * 1.2);
+        this.element.firstElementChild?.classList.toggle('is-turned', turned > usual * 1.1);
     }
 
     clear() {

@@ -73,7 +73,8 @@ export function contrastsOf(both) {
     const comparable = (/** @type {string} */ name) => (both[0].faultTimes === both[1].faultTimes ? name : name.replace(' during faults', ''));
     const asked = both.flatMap(({ asked }) => asked.map(comparable));
     const differing = both.flatMap(({ candidates }) => candidates.map(comparable)).filter((name) => new Set(valuesOf(name)).size > 1);
-    const names = [...new Set([...asked, ...differing])].filter((name) => valuesOf(name).every(Boolean));
+    // A percentile is "never" if too many requests got no answer, which the share served says more clearly.
+    const names = [...new Set([...asked, ...differing])].filter((name) => valuesOf(name).every((value) => value && value !== 'never'));
     // The share of the whole run only dilutes the share during the faults.
     const isDiluted = (/** @type {string} */ name) => name === 'availability' && names.some((other) => other.endsWith('during faults') && other.startsWith(name));
     const chosen = names.filter((name) => !isDiluted(name)).slice(0, MOST_CONTRASTS);

@@ -2,9 +2,10 @@
 // The clock of one or more pictures: it plays runs at their pace, up to a limit.
 
 import { prefersStillness } from '../plot.js';
-import { faultsAt, troubleAt } from './conditions.js';
+import { troubleAt } from './conditions.js';
 import { journeysOf, usualLatency } from './journeys.js';
 import { paceOf, paceOfJourney } from './pace.js';
+import { mostTelling } from './still.js';
 import { wrongAnswers } from './tally.js';
 
 /** @typedef {import('../model.js').Run} Run */
@@ -65,9 +66,9 @@ export class Clock extends EventTarget {
         this.frame = 0;
     }
 
-    /** Plays; with reduced motion, shows the most telling still instead. */
-    start() {
-        if (prefersStillness()) this.seek(this.worst());
+    /** Plays; with reduced motion, shows the most telling still instead. @param {{ at: number, to: number } | null} [fault] what the still must show */
+    start(fault) {
+        if (prefersStillness()) this.seek(this.worst(fault));
         else this.play();
     }
 
@@ -136,19 +137,19 @@ export class Clock extends EventTarget {
         if (next !== undefined) this.show(next);
     }
 
-    /** Returns the instant within the limit at which the most trouble is visible. */
-    worst() {
+    /** Returns the instant within the limit at which the most trouble is visible. @param {{ at: number, to: number } | null} [fault] it must be active then */
+    worst(fault) {
+        const isLimited = this.bound < this.last;
+        const sampled = (/** @type {number} */ from, /** @type {number} */ to) => [...this.runs[0].levels.at].filter((at) => at >= from && at < to);
+        if (fault && fault.at < this.bound) {
+            const to = Math.min(fault.to, this.bound);
+            const instants = sampled(fault.at, to);
+            return instants.length > 0 ? mostTelling(this.runs, fault.at, instants) : (fault.at + to) / 2;
+        }
         // Trouble before the fault, such as a first election, is not what a whole run is about.
-        const from = this.bound < this.last ? this.first : Math.min(...this.runs.map(beforeOutcome));
-        const instants = [...this.runs[0].levels.at.filter((at) => at >= from && at < this.bound), ...(this.bound < this.last ? [this.bound] : [])];
-        const scores = instants.map((at) => {
-            const troubles = this.runs.map((run) => troubleAt(run, at) + Math.min(1, faultsAt(run, at).length));
-            // Of two runs, the instant at which they differ tells most.
-            return 2 * Math.max(...troubles) - Math.min(...troubles);
-        });
-        const highest = Math.max(...scores);
-        const best = instants.filter((_, i) => scores[i] >= highest * 0.95);
-        return best[best.length >> 1] ?? this.first;
+        const from = isLimited ? this.first : Math.min(...this.runs.map(beforeOutcome));
+        const instants = [...sampled(from, this.bound), ...(isLimited ? [this.bound] : [])];
+        return instants.length > 0 ? mostTelling(this.runs, from, instants) : this.first;
     }
 
     /** Returns the nanoseconds of the run that pass in a millisecond of the playback now. */

@@ -29,6 +29,9 @@ const LAYER_GAP = { least: 60, laden: 104, extra: 170 };
 /** A small system is enlarged by no more than this. */
 const LARGEST_SCALE = 1.9;
 
+/** Below these scales a long chain may wrap into two rows, and the words are enlarged. */
+const SCALE = { wrapped: 0.8, small: 0.66 };
+
 /** With more replicas than this, the Tab key stops only at the service. */
 const MOST_TAB_STOPS = 9;
 
@@ -80,10 +83,10 @@ export class Picture {
         return { nodes, seating: part.role === 'client' ? null : seatingOf(part, count, size) };
     }
 
-    /** @param {boolean} isDown @param {number} gap */
-    plan(isDown, gap) {
+    /** @param {boolean} isDown @param {number} gap @param {number} [fold] */
+    plan(isDown, gap, fold = 0) {
         const sizeOf = (/** @type {import('./parts.js').Part} */ { at }) => this.members.get(at)?.seating ?? CLIENT_SIZE;
-        return planned(this.structure, { sizeOf, ornament: (call) => ornamentWidth(call, this.worth), gap, isDown });
+        return planned(this.structure, { sizeOf, ornament: (call) => ornamentWidth(call, this.worth), gap, isDown, fold });
     }
 
     leastGap() {
@@ -98,19 +101,28 @@ export class Picture {
         put(this.element, 'style', `--full-width: ${Math.round(plan.width)}px`);
     }
 
-    /** Chooses the direction in which the system is larger, and spreads the layers over the room that is left. */
+    /** Returns the tight layout in which the system is largest, with its scale. It turns or wraps only for a clear gain. */
+    largestPlan() {
+        const { clientWidth: width, clientHeight: height } = this.svg;
+        const straight = [this.plan(false, this.leastGap()), this.plan(true, Math.min(this.leastGap(), LAYER_GAP.laden * 0.75))];
+        const scaled = (/** @type {import('./plan.js').Plan} */ plan) => ({ plan, scale: Math.min(width / plan.width, height / plan.height, LARGEST_SCALE) });
+        const [right, down] = straight.map(scaled);
+        const usual = down.scale > right.scale * 1.1 ? down : right;
+        if (usual.scale >= SCALE.wrapped) return usual;
+        const folded = straight.flatMap(({ isDown, gap, folds }) => folds.map((fold) => scaled(this.plan(isDown, gap, fold))));
+        return folded.filter(({ scale }) => scale > usual.scale * 1.15).sort((a, b) => b.scale - a.scale)[0] ?? usual;
+    }
+
+    /** Draws the largest layout, and spreads the layers over the room that is left. */
     fit() {
         const { clientWidth: width, clientHeight: height } = this.svg;
         if (width === 0 || height === 0 || this.structure.parts.length === 0) return;
-        const scaleOf = (/** @type {import('./plan.js').Plan} */ plan) => Math.min(width / plan.width, height / plan.height, LARGEST_SCALE);
-        const [right, down] = [this.plan(false, this.leastGap()), this.plan(true, Math.min(this.leastGap(), LAYER_GAP.laden * 0.75))];
-        const tight = scaleOf(down) > scaleOf(right) * 1.1 ? down : right;
-        const scale = scaleOf(tight);
-        const gaps = Math.max(1, new Set(tight.boxes.map((box) => (tight.isDown ? box.y : box.x))).size - 1);
-        const spare = (tight.isDown ? height / scale - tight.height : width / scale - tight.width) / gaps;
+        const { plan: tight, scale } = this.largestPlan();
+        this.element.classList.toggle('is-small', scale < SCALE.small);
+        const spare = (tight.isDown ? height / scale - tight.height : width / scale - tight.width) / tight.gaps;
         const gap = tight.gap + Math.floor(Math.max(0, Math.min(spare, LAYER_GAP.extra)) / 10) * 10;
         const known = this.drawing?.plan;
-        const plan = known?.isDown === tight.isDown && known.gap === gap ? known : this.plan(tight.isDown, gap);
+        const plan = known?.isDown === tight.isDown && known.gap === gap && known.fold === tight.fold ? known : this.plan(tight.isDown, gap, tight.fold);
         if (plan !== known) this.draw(plan);
         const [wide, tall] = [width / scale, height / scale];
         put(this.svg, 'viewBox', [(plan.width - wide) / 2, (plan.height - tall) / 2, wide, tall].map((length) => length.toFixed(1)).join(' '));
@@ -156,7 +168,11 @@ export class Picture {
             targets.set(element, { between: [names(from), names(to)] });
             editing?.adopt(element, call.at);
         }
+        const controls = () => [...this.svg.querySelectorAll('[role="button"]')];
+        const focused = controls().find((shape) => shape === document.activeElement)?.getAttribute('aria-label');
         this.svg.replaceChildren(drawing.element, ...(this.traffic ? [this.traffic.element] : []));
+        // Another layout must not take the focus away.
+        if (focused) /** @type {SVGElement | undefined} */ (controls().find((shape) => shape.getAttribute('aria-label') === focused))?.focus({ preventScroll: true });
         this.paint();
     }
 

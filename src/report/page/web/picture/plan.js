@@ -10,7 +10,8 @@ import { layered } from './layers.js';
  *   The position is that of its upper left corner.
  * @typedef {{ call: import('./parts.js').Call, lead: number, points: (arrival?: number) => Spot[] }} Route
  *   `lead` is the length of the straight beginning that carries the guards; `arrival` moves the end along the side of its box.
- * @typedef {{ boxes: Box[], width: number, height: number, isDown: boolean, gap: number }} Plan
+ * @typedef {{ boxes: Box[], width: number, height: number, isDown: boolean, gap: number, fold: number, folds: number[], gaps: number }} Plan
+ *   `folds` are the layers at which a second row could begin, and `gaps` counts the gaps in the longer row.
  */
 
 /** The distance between arrows at a box: those that carry guards or labels, and the others. */
@@ -23,6 +24,10 @@ export const LEAD = 10;
 /** The room around the drawing. */
 const BORDER = 18;
 
+/** The room between two rows, and the room in which an arrow turns from one into the other. */
+const ROW_GAP = 48;
+const TURN = 26;
+
 /**
  * @param {import('./parts.js').Structure} structure
  * @param {object} options
@@ -30,9 +35,10 @@ const BORDER = 18;
  * @param {(call: import('./parts.js').Call) => number} options.ornament the width of the guards and labels on an arrow
  * @param {number} options.gap the free room between two layers
  * @param {boolean} options.isDown whether calls lead downwards
+ * @param {number} options.fold the layer that begins a second row, or 0
  * @returns {Plan} with the boxes in reading order
  */
-export function planned({ parts, calls }, { sizeOf, ornament, gap, isDown }) {
+export function planned({ parts, calls }, { sizeOf, ornament, gap, isDown, fold }) {
     const spot = (/** @type {number} */ along, /** @type {number} */ across) => (isDown ? { x: across, y: along } : { x: along, y: across });
     const leaving = (/** @type {string} */ at) => calls.filter(({ from }) => from === at);
     const widest = (/** @type {string} */ at) => Math.max(0, ...leaving(at).map(ornament));
@@ -46,8 +52,11 @@ export function planned({ parts, calls }, { sizeOf, ornament, gap, isDown }) {
         calls.map(({ at, from, to }) => ({ id: at, from, to })),
     );
     const depths = layers.map((layer) => Math.max(0, ...layer.map(({ id }) => depth.get(id) ?? 0)));
+    const reaches = layers.map((layer, i) => depths[i] + Math.max(0, ...layer.map(({ id }) => lead(id))));
     const starts = [BORDER];
-    layers.forEach((layer, i) => starts.push(starts[i] + (layer.length > 0 ? depths[i] + Math.max(...layer.map(({ id }) => lead(id))) + gap : 0)));
+    layers.forEach((layer, i) => starts.push(i + 1 === fold ? BORDER + TURN : starts[i] + (layer.length > 0 ? reaches[i] + gap : 0)));
+    const gutter = fold > 0 ? wrapped(layers, fold) : 0;
+    const turning = fold > 0 ? starts[fold - 1] + reaches[fold - 1] + TURN : 0;
     const every = layers.flat();
     const top = Math.min(...every.map(({ y, tall }) => y - tall / 2)) - BORDER;
     const bottom = Math.max(...every.map(({ y, tall }) => y + tall / 2)) + BORDER;
@@ -66,7 +75,8 @@ export function planned({ parts, calls }, { sizeOf, ornament, gap, isDown }) {
         const points = (arrival = last.y - top) => {
             const end = [starts[last.layer], arrival + arriving];
             const back = [[straight[0] + 14, start[1]], [straight[0] + 14, 6], [end[0] - 14, 6], [end[0] - 14, end[1]]];
-            const line = arrow.isBack ? [start, ...back] : curved([start, straight, ...passed, [end[0] - 10, end[1]]]);
+            const around = [[turning, start[1]], [turning, gutter - top], [BORDER, gutter - top], [BORDER, end[1]]];
+            const line = arrow.isBack ? [start, ...back] : fold > 0 && last.layer === fold ? [start, straight, ...around] : curved([start, straight, ...passed, [end[0] - 10, end[1]]]);
             return [...line, end].map(([along, across]) => spot(along, across));
         };
         return { call, lead: lead(arrow.from), points };
@@ -78,8 +88,24 @@ export function planned({ parts, calls }, { sizeOf, ornament, gap, isDown }) {
         const size = spot(depth.get(id) ?? 0, tall);
         return [{ part, ...spot(starts[layer], y - tall / 2 - top), width: size.x, height: size.y, calls: beside.map((arrow) => route(arrow, beside)) }];
     });
-    const whole = spot(starts[layers.length - 1] + depths[layers.length - 1] + BORDER, bottom - top);
-    return { boxes, width: whole.x, height: whole.y, isDown, gap };
+    const whole = spot(Math.max(turning, starts[layers.length - 1] + depths[layers.length - 1]) + BORDER, bottom - top);
+    return { boxes, width: whole.x, height: whole.y, isDown, gap, fold, folds: foldsOf(layers, arrows), gaps: Math.max(1, fold - 1, layers.length - fold - 1) };
+}
+
+/** Returns the layers that a single arrow links with all before them, and that leave two layers for each row. @param {import('./layers.js').Item[][]} layers @param {import('./layers.js').Arrow[]} arrows */
+function foldsOf(layers, arrows) {
+    if (arrows.some(({ isBack }) => isBack)) return [];
+    const crossing = (/** @type {number} */ layer) => arrows.filter(({ way }) => way[0].layer < layer && layer <= way[way.length - 1].layer);
+    return [...layers.keys()].slice(2, -1).filter((layer) => crossing(layer).length === 1 && crossing(layer)[0].way.length === 2);
+}
+
+/** Moves the layers from `fold` on into a second row, and returns the line between the rows. @param {import('./layers.js').Item[][]} layers @param {number} fold */
+function wrapped(layers, fold) {
+    const [first, second] = [layers.slice(0, fold).flat(), layers.slice(fold).flat()];
+    const end = Math.max(...first.map(({ y, tall }) => y + tall / 2));
+    const shift = end + ROW_GAP - Math.min(...second.map(({ y, tall }) => y - tall / 2));
+    for (const item of second) item.y += shift;
+    return end + ROW_GAP / 3;
 }
 
 /** Joins corners by S-curves, as points. @param {number[][]} corners */

@@ -36,5 +36,8 @@ const GUARD_SIGNS = {
 /** @param {string} kind */
 export const guardSign = (kind) => GUARD_SIGNS[kind] ?? 'M4 8h8';
 
+/** Returns the role of a replica in the terms of its kind of service. @param {string} kind @param {string} role */
+export const roleName = (kind, role) => (kind === 'primary_replica' && role === 'leader' ? 'primary' : role);
+
 /** Returns a name of the scenario file as words. @param {string} name */
 export const spoken = (name) => name.replaceAll('_', ' ');

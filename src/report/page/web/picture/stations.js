@@ -6,7 +6,7 @@ import { svg } from '../plot.js';
 import { IDLE, complaintOf, conditionOf, groupLagOf } from './conditions.js';
 import { GLYPHS, brickWall, moved, put, putText, textWidth, thousands } from './marks.js';
 import { Heap, bandsOf } from './seats.js';
-import { SIGNS, guardSign, spoken } from './signs.js';
+import { SIGNS, guardSign, roleName, spoken } from './signs.js';
 import { tallyOf } from './tally.js';
 
 /**
@@ -20,6 +20,9 @@ export const CLIENT_SIZE = { width: 164, height: 142 };
 /** The number of bars in the strip of a client. */
 const STRIP_BARS = 35;
 
+/** The kinds whose name in the file would mislead as a subtitle. @type {Record<string, string>} */
+const KIND_NAMES = { single: 'single server', primary_replica: 'primary/replica' };
+
 /** Returns what a part is, in a few words. @param {import('./parts.js').Part} part */
 export function wordsOfPart({ role, kind, replicas, shards, settings: { arrivals, operations } }) {
     if (role !== 'client') return `${spoken(kind)}${replicas > 1 ? `, ${replicas} replicas` : ''}${shards > 1 ? ` in each of ${shards} shards` : ''}`;
@@ -31,11 +34,14 @@ export function wordsOfPart({ role, kind, replicas, shards, settings: { arrivals
 /** Returns the outline and the title of a box. @param {Box} box @param {string} says the second line, if there is room for one */
 function shellOf({ part, width, height }, says) {
     const signs = part.guards.map(({ kind }, place) => svg('path', { class: 'sign', d: guardSign(kind), transform: `translate(${width - 22 - place * 16} 9) scale(0.85)` }));
+    // In a small picture the title takes the room of the sign and the subtitle.
+    const title = clipped(part.name, Math.floor((width - 42) / 9));
+    const large = Math.max(14, Math.min(24, (width - 20 - 16 * signs.length) / (0.68 * title.length)));
     return [
         svg('title', {}, `${part.name}: ${wordsOfPart(part)}`),
         svg('rect', { class: 'shell', width, height, rx: 12 }),
-        svg('path', { class: 'sign', d: SIGNS[part.role], transform: 'translate(11 8)' }),
-        svg('text', { class: 'title', x: 33, y: 21 }, clipped(part.name, Math.floor((width - 42) / 9))),
+        svg('path', { class: 'sign of-role', d: SIGNS[part.role], transform: 'translate(11 8)' }),
+        svg('text', { class: 'title', x: 33, y: 21, style: `--large: ${large.toFixed(1)}px` }, title),
         svg('text', { class: 'subtitle', x: 33, y: 35 }, clipped(says, Math.floor((width - 38) / 6.2))),
         ...signs,
     ];
@@ -52,7 +58,8 @@ export class ClientShape {
         this.rows = kinds.map((kind, row) => {
             const count = svg('tspan', { class: 'tally-count', 'data-count': kind }, '0');
             const mark = svg('path', { d: GLYPHS[kind], transform: 'translate(0 -4.5) scale(0.9)' });
-            return { kind, count, row: svg('g', { class: `tally is-${kind} none`, transform: moved({ x: 19, y: top + 57 + 19 * row }) }, mark, svg('text', { x: 14 }, count, ` ${kind}`)) };
+            const word = svg('tspan', {}, ` ${kind}`);
+            return { kind, count, word, row: svg('g', { class: `tally is-${kind} none`, transform: moved({ x: 19, y: top + 57 + 19 * row }) }, mark, svg('text', { x: 14 }, count, word)) };
         });
         this.bars = kinds.map((kind) => svg('path', { class: `bars is-${kind}` }));
         this.stripWidth = box.width - 24;
@@ -80,9 +87,11 @@ export class ClientShape {
         const now = Object.values(counts).join();
         if (now === this.drawn) return;
         this.drawn = now;
-        for (const { kind, count, row } of this.rows) {
+        for (const { kind, count, word, row } of this.rows) {
             const prefix = counts[kind] === 0 ? '' : kind === 'wrong' ? (tally.isWrongComplete ? '' : '≥ ') : tally.weight > 1 ? '≈ ' : '';
             putText(count, prefix + thousands(counts[kind]));
+            // Before the first one, the kind would give the outcome away.
+            if (kind === 'wrong') putText(word, ` ${counts.wrong > 0 ? tally.wrongWord : kind}`);
             row.classList.toggle('none', counts[kind] === 0);
         }
         const [paths, pitch] = [['', '', ''], this.stripWidth / STRIP_BARS];
@@ -176,7 +185,7 @@ export class ServiceShape {
         /** The nodes that are cut off without being on a side. @type {Set<number>} */
         this.fenced = new Set();
         this.lag = svg('text', { class: 'lag', x: box.width / 2, y: -6 });
-        const says = seating.head < 30 ? '' : part.shards > 1 ? `${part.shards} shards` : spoken(part.kind);
+        const says = seating.head < 30 ? '' : part.shards > 1 ? `${part.shards} shards` : (KIND_NAMES[part.kind] ?? spoken(part.kind));
         this.handle = svg('g', {}, ...shellOf(box, says));
         const inside = svg('g', { transform: moved(this.middle) }, ...this.shardBands(), ...this.links.map(({ element }) => element), this.walls, ...this.replicas.map(({ element }) => element));
         this.element = svg('g', { class: `station ${part.role}`, transform: moved(box) }, this.handle, inside, this.lag);
@@ -240,7 +249,8 @@ export class ServiceShape {
         const conditions = nodes.map((node) => (run && node >= 0 ? conditionOf(run, node, time) : IDLE));
         // A replica without peers leads nobody.
         const hasPeers = nodes.length > Math.max(1, this.box.part.shards);
-        this.replicas.forEach((replica, place) => replica.update(hasPeers ? conditions[place] : { ...conditions[place], role: '', leads: false }, struck.has(nodes[place]), this.fenced.has(nodes[place])));
+        const named = (/** @type {import('./conditions.js').Condition} */ condition) => ({ ...condition, role: roleName(this.box.part.kind, condition.role) });
+        this.replicas.forEach((replica, place) => replica.update(hasPeers ? named(conditions[place]) : { ...conditions[place], role: '', leads: false }, struck.has(nodes[place]), this.fenced.has(nodes[place])));
         for (const { a, b, element } of this.links) put(element, 'data-state', conditions[a].life === 'down' || conditions[b].life === 'down' ? 'dead' : '');
         const present = conditions.filter(({ life }) => life !== 'absent');
         const isAll = (/** @type {(condition: import('./conditions.js').Condition) => boolean} */ is) => present.length > 0 && present.every(is);

@@ -1,0 +1,48 @@
+// @ts-check
+// The choice of the instant that stands for a run when the picture does not move.
+
+import { faultsAt, openBreakers, troubleAt } from './conditions.js';
+import { tallyOf } from './tally.js';
+
+/** @typedef {import('../model.js').Run} Run */
+
+/** Beside another run, a run with a smaller share of its failed and wrong operations counts as healthy. */
+const NEGLIGIBLE_HARM = 0.1;
+
+/** An open circuit breaker is the fix at work, so this outweighs what it counts as trouble. */
+const OPEN_BREAKER = 4;
+
+/** @param {Run} run @param {number} time */
+function hasOpenBreaker(run, time) {
+    const nodes = [...run.nodes.keys()];
+    return openBreakers(run, nodes, nodes, time).size > 0;
+}
+
+/** Counts the operations of all clients that failed or became wrong in a period. @param {Run} run @param {number} from @param {number} to */
+function harmIn(run, from, to) {
+    const counts = run.nodes.flatMap(({ service }, node) => (service === null ? [tallyOf(run, node).between(from, to)] : []));
+    return counts.reduce((sum, { failed, wrong }) => sum + failed + wrong, 0);
+}
+
+/**
+ * Returns the instant with the most visible trouble. A client counts a failure only when its timeout has passed, so the choice
+ * is among the instants by which each run has shown half of its failed and wrong operations.
+ * @param {Run[]} runs
+ * @param {number} from
+ * @param {number[]} instants in ascending order, at least one
+ */
+export function mostTelling(runs, from, instants) {
+    const totals = runs.map((run) => harmIn(run, from, instants[instants.length - 1]));
+    const isHarmed = totals.map((total) => total > NEGLIGIBLE_HARM * Math.max(...totals));
+    const late = instants.filter((at) => runs.every((run, side) => !isHarmed[side] || 2 * harmIn(run, from, at) >= totals[side]));
+    const scores = late.map((at) => {
+        const troubles = runs.map((run) => troubleAt(run, at) + Math.min(1, faultsAt(run, at).length));
+        // In a trade-off both sides must show their trouble.
+        if (runs.length === 1 || isHarmed.every(Boolean)) return troubles.reduce((sum, trouble) => sum + trouble);
+        // Beside a fix, the instant at which the two differ tells most.
+        return 2 * Math.max(...troubles) - Math.min(...troubles) + (runs.some((run) => hasOpenBreaker(run, at)) ? OPEN_BREAKER : 0);
+    });
+    const highest = Math.max(...scores);
+    const best = late.filter((_, i) => scores[i] >= highest * 0.95);
+    return best[best.length >> 1];
+}
