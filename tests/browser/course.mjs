@@ -30,6 +30,16 @@ async function turn(page, act = () => page.locator('.lesson-next').dispatchEvent
     await ready(page);
 }
 
+const visit = (page, screen) => turn(page, () => page.evaluate((screen) => (location.hash = `#lesson=${screen}`), screen));
+
+/** Returns the time of the pictures, and the states and counts of their clients. */
+async function stillOf(page) {
+    await drawn(page);
+    await drawn(page);
+    const states = await page.locator('.course .station.client').evaluateAll((all) => all.map(({ dataset }) => dataset.state));
+    return { time: await page.evaluate(() => window.course.stage.clock.time), states, counts: await textsOf(page, '.course .tally') };
+}
+
 /** Gives `act` a page with this address, and checks afterwards that the page complained of nothing. */
 async function withCourse({ browser, file }, hash, act, options = {}) {
     const { page, complaints } = await browser.open(file, { hash, reveal: false, ...options });
@@ -166,6 +176,7 @@ export const course = {
             const shares = await page.evaluate(() => window.course.results.map(({ run }) => Math.round(parseFloat(new Map(run.figures).get('availability of shoppers during faults')))));
             const expected = [`${shares[0]}% → ${shares[1]}% served`, '✓ You predicted it: Almost all', 'No circuit breaker', 'Circuit breaker'];
             assert.deepEqual(await shown(), expected);
+            await page.locator('.course .route[data-state~="open"]').waitFor({ state: 'attached' });
             await page.reload();
             await ready(page);
             assert.deepEqual(await shown(), expected);
@@ -176,7 +187,7 @@ export const course = {
             assert.deepEqual(await page.evaluate(() => window.partita.runs.map(({ digest }) => digest)), ['hanging-dependency', 'circuit-breaker'].map((name) => GOLDEN.get(`patterns/${name}`).digest));
             await turn(page, () => page.locator('[data-course="return"]').click());
             assert.deepEqual([await shown(), await hashOf(page)], [expected, '#lesson=7.7&half=resilience&picks=--0']);
-        }),
+        }, { motion: 'reduce' }),
 
     'a control and the Break menu show before and after in place': (context) =>
         withCourse(context, '#lesson=1.8', async (page) => {
@@ -195,7 +206,66 @@ export const course = {
             await page.locator('.course [data-node="4"][tabindex]').press('Enter');
             await page.locator('.course [data-deed="Crash"]').click();
             await figures(/10 of 10 → [5-8] of 10/);
-            assert.equal(await hashOf(page), '#lesson=1.8');
+            await drawn(page);
+            assert.equal(await page.evaluate(() => document.activeElement.dataset.node), '4');
+            const { time } = await stillOf(page);
+            assert.ok(time >= 4.7e9 && time < 6.7e9, `the still is at ${time}`);
+            // The changes survive a reload and a visit to the desk.
+            await page.waitForFunction((packed) => location.hash === `#lesson=1.8&try=${packed}`, await page.evaluate(() => window.course.bench.packed()));
+            const changed = await textsOf(page, '.lesson-figures');
+            await page.reload();
+            await ready(page);
+            assert.deepEqual(await textsOf(page, '.lesson-figures'), changed);
+            await page.locator('[data-course="explore"]').click();
+            await turn(page, () => page.locator('[data-course="return"]').click());
+            assert.deepEqual(await textsOf(page, '.lesson-figures'), changed);
+            await page.locator('[data-course="reset"]').click();
+            await figures(/[5-8] of 10 → 10 of 10/);
+            await page.waitForFunction(() => location.hash === '#lesson=1.8');
+            await page.locator('[data-course="undo"]').click();
+            await figures(/10 of 10 → [5-8] of 10/);
+            await visit(page, '1.8&try=AAAA');
+            assert.match(await page.locator('.lesson-notice').innerText(), /cannot be run/);
+            assert.deepEqual(await textsOf(page, '.lesson-figures'), ['10 of 10 requests served']);
+        }, { motion: 'reduce' }),
+
+    'a Break shows its cost, and does not extend the period that the lesson measures': (context) =>
+        withCourse(context, '#lesson=15.6', async (page) => {
+            const cutOff = async (name, seconds) => {
+                await page.evaluate((time) => window.course.stage.clock.seek(time), seconds * 1e9);
+                await page.locator(`.course [aria-label="${name}"]`).press('Enter');
+                await page.locator('.course [data-deed="Cut off"]').press('Enter');
+                await page.getByText('served in the whole run').waitFor();
+                await assertFits(page);
+                assert.equal(await page.evaluate(() => document.activeElement.ariaLabel), name);
+                return (await textsOf(page, '.contrast .amount')).map((text) => text.replaceAll(',', '').split(' → ').map((side) => parseInt(side)));
+            };
+            const [, [before, after]] = await cutOff('api-0', 1);
+            // The replica gets half of the 40 orders a second, for two seconds.
+            assert.ok(Math.abs(before - after - 40) < 20, `${before} → ${after}`);
+            await visit(page, '7.10');
+            // The recommendations have recovered by then.
+            const [[share, later]] = await cutOff('recommendations-0', 17);
+            assert.equal(later, share);
+        }, { motion: 'reduce' }),
+
+    'the still of a result shows the failures that its numbers count': (context) =>
+        withCourse(context, '#lesson=13.5', async (page) => {
+            const failover = await stillOf(page);
+            assert.deepEqual(failover.states, ['misled', 'failing']);
+            assert.match(failover.counts.join(), /0 failed,\d\d+ lost,.*,\d\d+ failed,0 wrong$/);
+            assert.equal((await textsOf(page, '.replica .words')).filter((words) => words.startsWith('primary')).length, 4, 'the old and the new primary on each side');
+            assert.match((await textsOf(page, '.lesson-question'))[0], /how many writes are served/);
+            await visit(page, '4.5');
+            const partition = await stillOf(page);
+            assert.deepEqual(partition.states, ['failing', '', 'misled', 'misled']);
+            assert.match(partition.counts.join(), /^\d+ answered,\d{3} failed,.*\d{3} stale$/);
+            // The seven services of the outbox fit only in two rows.
+            await visit(page, '15.5');
+            await page.setViewportSize({ width: 1366, height: 650 });
+            await drawn(page);
+            const sizes = await page.locator('.course .station .title').evaluateAll((all) => all.map((title) => parseFloat(getComputedStyle(title).fontSize) * title.getScreenCTM().a));
+            assert.ok(Math.min(...sizes) >= 9, `${sizes}`);
         }, { motion: 'reduce' }),
 
     'a teacher chooses a half, and a wrong link is reported': (context) =>
@@ -207,7 +277,7 @@ export const course = {
             assert.ok(await page.locator('.lesson-back').isDisabled());
             assert.equal(await page.locator('.lesson-notice').isVisible(), false);
             // Without a half, the last lesson on CAP leads to the first on resilience.
-            await turn(page, () => page.evaluate(() => (location.hash = '#lesson=14.7')));
+            await visit(page, '14.7');
             await turn(page);
             assert.equal(await hashOf(page), '#lesson=6.1');
         }),

@@ -61,7 +61,7 @@ export class Picker {
             const minutes = half.lessons.reduce((sum, { minutes }) => sum + minutes, 0);
             const alone = entry('Start this half alone', `${minutes} min`, () => this.learn(startOf(half.lessons[0], half)));
             alone.dataset.half = half.name;
-            return group(`Course: ${half.title}`, [alone, ...half.lessons.map((lesson) => entry(`${lesson.number}. ${lesson.title}`, `${lesson.minutes} min`, () => this.learn(startOf(lesson))))]);
+            return group(`Course: ${half.title}`, [alone, ...half.lessons.map((lesson) => entry(lesson.title, `${lesson.minutes} min`, () => this.learn(startOf(lesson))))]);
         });
         return [...halves, group('After the course', [entry('Challenges', 'in Build', () => openChallenges(this.desk))])];
     }

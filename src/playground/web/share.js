@@ -8,7 +8,7 @@
  */
 
 /** The parameters of an address that belong to the course. */
-export const LESSON_PARAMETER = /^(lesson|half|picks)=/;
+export const LESSON_PARAMETER = /^(lesson|half|picks|try)=/;
 
 /** Returns `#play=NAME~SEED~TEXT`, with three more fields in a comparison. @param {Held} held */
 export async function addressOf(held) {
@@ -37,7 +37,7 @@ export async function heldBy(hash) {
 }
 
 /** @param {string} text */
-async function packedText(text) {
+export async function packedText(text) {
     const bytes = new Uint8Array(await through(new Blob([text]), new CompressionStream('deflate-raw')));
     let characters = '';
     for (const byte of bytes) characters += String.fromCharCode(byte);
@@ -45,7 +45,7 @@ async function packedText(text) {
 }
 
 /** @param {string} packed */
-async function unpackedText(packed) {
+export async function unpackedText(packed) {
     const characters = atob(packed.replaceAll('-', '+').replaceAll('_', '/'));
     const bytes = Uint8Array.from(characters, (character) => character.charCodeAt(0));
     return new TextDecoder().decode(await through(new Blob([bytes]), new DecompressionStream('deflate-raw')));

@@ -1,8 +1,10 @@
 // @ts-check
 // The desk behind the free play of a lesson. Controls and the Break menu change it as they change the real one, but it shows
-// only the picture and leaves the address alone.
+// only the picture and leaves the address to the course.
 
+import { element } from '../../../report/page/web/bus.js';
 import { Desk } from '../desk.js';
+import { packedText, unpackedText } from '../share.js';
 
 /** @typedef {import('../../../report/page/web/model.js').Run} Run */
 
@@ -13,11 +15,28 @@ export class Bench extends Desk {
         this.stage = stage;
         /** The run before the last change, and the current one. @type {Run[]} */
         this.latest = [];
+        /** The ids of the faults that the lesson has, without those that the learner added. @type {string[]} */
+        this.ownFaults = [];
     }
 
     /** @param {string} name @param {string} text */
     load(name, text) {
         return this.play({ name, text });
+    }
+
+    /** Returns the changed scenario for the address, or nothing if it is unchanged. */
+    async packed() {
+        return this.isChanged ? packedText(this.held.text) : '';
+    }
+
+    /** Repeats the changes that an address holds. Returns false if they cannot be run. @param {string} packed */
+    async restore(packed) {
+        const before = this.held;
+        const text = await unpackedText(packed).catch(() => '');
+        // The learner may have left the screen in the meantime.
+        if (!text || !this.page || this.held !== before || !(await this.play({ ...before, text }))) return false;
+        this.remember(before);
+        return true;
     }
 
     /** Cancels its run and forgets its scenario. Without a page the Break menu does not open. */
@@ -30,10 +49,23 @@ export class Bench extends Desk {
 
     /** @param {Run[]} runs @param {import('../desk.js').Touched | null} touched */
     show(runs, touched) {
+        if (this.latest.length === 0) this.ownFaults = runs[0].faults.map(({ id }) => id);
         this.latest = [...this.latest.slice(-1), ...runs];
-        this.stage.play(runs, { from: touched?.at });
+        this.stage.play(runs, { fault: touched });
         // The Break menu reads the runs and the clock. As in a comparison, there is no diagram to lead to.
         this.page = /** @type {any} */ ({ runs, buses: [], shown: runs.length, both: this.stage, end() {} });
         this.tell('page');
     }
+}
+
+/** Returns the buttons that take back the last change, or all of them. @param {Bench} bench */
+export function undoButtons(bench) {
+    const undo = element('button', { class: 'tool', 'data-course': 'undo', onclick: () => bench.undo() }, 'Undo');
+    const reset = element('button', { class: 'tool', 'data-course': 'reset', onclick: () => bench.isChanged && bench.write(bench.came.text) }, 'Reset');
+    // Not `disabled`: a button would lose the focus.
+    bench.on(['text', 'page'], () => {
+        undo.setAttribute('aria-disabled', String(bench.past.length === 0));
+        reset.setAttribute('aria-disabled', String(!bench.isChanged));
+    });
+    return element('div', { class: 'lesson-undo' }, undo, reset);
 }

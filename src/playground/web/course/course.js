@@ -5,11 +5,11 @@ import { element } from '../../../report/page/web/bus.js';
 import { openChallenges } from '../challenges/picker.js';
 import { controls } from '../controls.js';
 import { menu } from '../menu.js';
-import { Bench } from './bench.js';
+import { Bench, undoButtons } from './bench.js';
 import { Runner, sideOf } from './runner.js';
-import { feedback, numbers, predictions, progress, seedSquares } from './screens.js';
+import { feedback, numbers, playedNumbers, predictions, progress, seedSquares } from './screens.js';
 import { Stage } from './stage.js';
-import { moved, queryOf, screensOf, variantsOf, withSettings } from './syllabus.js';
+import { moved, placeOf, queryOf, screensOf, variantsOf, withSettings } from './syllabus.js';
 
 /**
  * @typedef {import('./syllabus.js').Position} Position
@@ -25,6 +25,8 @@ const HEADINGS = { intro: '', predict: 'Predict', result: '', play: 'Try it', di
 const LAST_SENTENCE = 'That was the last lesson: now build systems that survive, in three challenges.';
 
 const NOT_HERE = 'You can break things on the “Try it” screen of this lesson, or under Explore.';
+
+const CHANGES_DAMAGED = 'The changes in this link cannot be run: perhaps its end was cut off.';
 
 /** How long a notice stays, in milliseconds. */
 const NOTICE_TIME = 6000;
@@ -60,7 +62,7 @@ export class Course {
             { class: 'course', role: 'main', hidden: true },
             element('header', {}, element('span', { class: 'wordmark' }, 'partita'), this.title, this.progress, explore, theme),
             element('div', { class: 'lesson-text', 'aria-live': 'polite' }, this.notice, this.figures, this.sentence),
-            element('footer', {}, this.back, this.input, this.next),
+            element('footer', {}, this.back, this.input, undoButtons(this.bench), this.next),
             this.stage.element,
         );
         setTheme(window.matchMedia('(prefers-color-scheme: dark)').matches);
@@ -95,7 +97,9 @@ export class Course {
             if (turn !== this.turn) return;
             this.results = results;
             this.drawFrame(position);
+            const { tried } = position;
             await this.drawScreen(position, turn);
+            if (tried && turn === this.turn && this.bench.page && !(await this.bench.restore(tried))) notice = CHANGES_DAMAGED;
         } catch (error) {
             notice = `This lesson cannot run. ${error}`;
             if (turn === this.turn) this.drawFrame(position);
@@ -103,6 +107,7 @@ export class Course {
         if (turn !== this.turn) return;
         this.notify(notice);
         this.element.setAttribute('aria-busy', 'false');
+        if (this.bench.page) void this.keepChanges();
         const next = moved(position, 1);
         // If this fails, it fails again and is reported when that screen is shown.
         if (next) this.resultsFor(next).catch(() => {});
@@ -151,7 +156,7 @@ export class Course {
         this.progress.replaceChildren(progress(step, screensOf(position).length));
         this.figures.replaceChildren();
         this.input.replaceChildren();
-        this.sentence.dataset.heading = kind === 'intro' ? `Lesson ${lesson.number}` : HEADINGS[kind];
+        this.sentence.dataset.heading = kind === 'intro' ? placeOf(lesson) : HEADINGS[kind];
         this.back.toggleAttribute('disabled', !moved(position, -1));
         this.next.textContent = kind === 'end' ? 'Challenges' : moved(position, 1)?.step === 0 ? 'Next lesson' : 'Next';
         // Not `disabled`: the button would lose the focus.
@@ -191,13 +196,26 @@ export class Course {
             element('figcaption', {}, element('strong', {}, withSettings(label, results[side].file)), tradeoff && numbers([results[side]], measures));
         if (!tradeoff) this.figures.append(numbers(results, measures), last.verdicts ? seedSquares(last.verdicts) : '');
         this.stage.play(results.map(({ run }) => run), { captions: experiment.versus ? variantsOf(experiment).map(caption) : [] });
-        this.input.append(feedback(experiment, last, picked));
+        this.input.append(element('p', { class: 'lesson-question' }, withSettings(experiment.ask, last.file)), feedback(experiment, last, picked));
     }
 
     /** Shows the numbers of free play, before and after the last change. @private */
     showPlayed() {
-        const { latest } = this.bench;
-        if (this.position && latest.length > 0) this.figures.replaceChildren(numbers(latest.map((run) => ({ run })), this.position.lesson.play.measures));
+        const { latest, ownFaults } = this.bench;
+        if (!this.position || latest.length === 0) return;
+        this.figures.replaceChildren(playedNumbers(latest, this.position.lesson.play.measures, ownFaults));
+        // While the screen loads, the address may hold changes that have yet to be run.
+        if (this.element.getAttribute('aria-busy') === 'false') void this.keepChanges();
+    }
+
+    /** Puts the changes of free play into the address. @private */
+    async keepChanges() {
+        const { turn, bench } = this;
+        const { held } = bench;
+        const tried = await bench.packed();
+        if (!this.position || turn !== this.turn || held !== bench.held) return;
+        this.position.tried = tried;
+        history.replaceState(null, '', `#${queryOf(this.position)}`);
     }
 
     /** @private @param {number} experiment @param {number} choice */

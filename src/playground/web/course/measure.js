@@ -7,8 +7,8 @@ import { latencyText, shareText } from '../../../report/page/web/contrast.js';
  * @typedef {import('../../../report/page/web/model.js').Run} Run
  *
  * What to measure. `client`, `kind`, `during` (the faults) and `last` (seconds) narrow the requests that count; `name` is that
- * of a figure or a check.
- * @typedef {{ of: keyof typeof MEASURES, label: string, client?: string, kind?: string, during?: boolean, last?: number, name?: string }} Measure
+ * of a figure or a check. With `faults`, `during` means only the faults with these ids.
+ * @typedef {{ of: keyof typeof MEASURES, label: string, client?: string, kind?: string, during?: boolean, faults?: string[], last?: number, name?: string }} Measure
  *
  * `value` is a share from 0 to 1, a count, or milliseconds.
  * @typedef {{ value: number, text: string }} Measured
@@ -18,11 +18,11 @@ import { latencyText, shareText } from '../../../report/page/web/contrast.js';
  */
 
 /** Returns the operations that a measure is about. As in the figures, the warm-up and the final reads do not count. @param {Run} run @param {Measure} measure */
-function selected(run, { client, kind, during, last }) {
+function selected(run, { client, kind, during, faults, last }) {
     const { operations } = run;
     const clients = run.nodes.filter(({ name, service }) => service === null && (client ?? name) === name).map(({ name }) => name);
     const from = last ? run.duration - last * 1e9 : run.warmUp;
-    const isInFault = (/** @type {number} */ time) => run.faults.some((fault) => fault.started && fault.from <= time && time < fault.to);
+    const isInFault = (/** @type {number} */ time) => run.faults.some((fault) => fault.started && (faults?.includes(fault.id) ?? true) && fault.from <= time && time < fault.to);
     const counts = (/** @type {number} */ i) =>
         clients.includes(run.clients[operations.client[i]]) && operations.intended[i] >= from && (!kind || run.text(operations.kind[i]) === kind) && (!during || isInFault(operations.intended[i]));
     return Array.from({ length: operations.count }, (_, i) => i).filter(counts);
@@ -96,6 +96,7 @@ const MEASURES = {
         const { all, served } = answered(run, measure);
         return outOf(served.length, all.length);
     },
+    served_total: ({ run }, measure) => count(answered(run, measure).served.length),
     failed({ run }, measure) {
         const { all, served } = answered(run, measure);
         return share(all.length - served.length, all.length);

@@ -32,7 +32,9 @@ export class Runner {
         return this.cached(['run', sideOf(variant)], async () => {
             const side = aliases ? { name: variant.scenario, text: await this.renamed(variant, aliases) } : sideOf(variant);
             const reply = await this.ask({ run: { sides: [side] } });
-            return { run: readDocument(reply.page)[0], file: JSON.parse(reply.sides[0].text) };
+            // The texts of a lesson point into the file with its original names.
+            const { text } = aliases ? await this.ask({ read: sideOf(variant) }) : reply.sides[0];
+            return { run: readDocument(reply.page)[0], file: JSON.parse(text) };
         });
     }
 

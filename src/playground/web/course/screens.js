@@ -16,6 +16,21 @@ export function numbers(sides, measures) {
     return contrast(measures.map((measure) => ({ label: measure.label, values: sides.map((side) => measured(side, measure).text) })));
 }
 
+/**
+ * Returns the numbers of free play. A fault that the learner adds can improve the lesson's number by turning requests away, so
+ * the requests served appear beside it. It does not extend the period that the lesson measures.
+ * @param {import('../../../report/page/web/model.js').Run[]} runs before and after the last change
+ * @param {Measure[]} measures
+ * @param {string[]} faults the ids of the lesson's own faults
+ */
+export function playedNumbers(runs, measures, faults) {
+    const isBroken = runs.some((run) => run.faults.some(({ id }) => !faults.includes(id)));
+    const showsCost = measures.some(({ of, client, kind, during, last }) => ['served', 'served_count', 'unanswered'].includes(of) && !(client || kind || during || last));
+    /** @type {Measure[]} */
+    const cost = isBroken && !showsCost ? [{ of: 'served_total', label: 'served in the whole run' }] : [];
+    return numbers(runs.map((run) => ({ run })), [...measures.map((measure) => ({ ...measure, faults })), ...cost]);
+}
+
 /** Returns one square for each seed of a sweep. @param {string[]} verdicts */
 export function seedSquares(verdicts) {
     return element('div', { class: 'squares', 'aria-hidden': 'true' }, ...verdicts.map((verdict) => element('span', { class: `square ${verdict}` })));

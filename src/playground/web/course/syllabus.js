@@ -29,8 +29,8 @@ import resilience from '../../../course/resilience.json';
  * @typedef {{ kind: 'intro' | 'predict' | 'result' | 'play' | 'discuss' | 'end', index: number }} Screen
  *
  * Where a learner is. `step` counts from 0, `half` is set if only that half is taught, and `picks` holds the
- * predictions in this lesson by experiment.
- * @typedef {{ lesson: Lesson, step: number, half: Half | null, picks: (number | null)[] }} Position
+ * predictions in this lesson by experiment. `tried` is the packed scenario of a "Try it" screen on which something was changed.
+ * @typedef {{ lesson: Lesson, step: number, half: Half | null, picks: (number | null)[], tried?: string }} Position
  */
 
 export const HALVES = /** @type {Half[]} */ (/** @type {unknown} */ ([cap, resilience]));
@@ -39,6 +39,12 @@ export const LESSONS = HALVES.flatMap(({ lessons }) => lessons);
 
 /** Returns the first screen of a lesson. @param {Lesson} lesson @param {Half | null} [half] @returns {Position} */
 export const startOf = (lesson, half = null) => ({ lesson, step: 0, half, picks: [] });
+
+/** Returns the place of a lesson in its half. Its `number` only identifies it, and is not in order. @param {Lesson} lesson */
+export function placeOf(lesson) {
+    const { title, lessons } = HALVES.find(({ lessons }) => lessons.includes(lesson)) ?? HALVES[0];
+    return `${title} · ${lessons.indexOf(lesson) + 1} of ${lessons.length}`;
+}
 
 /** Returns the screens of the current lesson. The last lesson ends with the challenges. @param {Position} position @returns {Screen[]} */
 export function screensOf({ lesson, half }) {
@@ -56,7 +62,7 @@ export function screensOf({ lesson, half }) {
 /** Returns the next or the previous position, or null at either end. @param {Position} position @param {1 | -1} by @returns {Position | null} */
 export function moved(position, by) {
     const step = position.step + by;
-    if (screensOf(position)[step]) return { ...position, step };
+    if (screensOf(position)[step]) return { ...position, step, tried: '' };
     const lessons = position.half?.lessons ?? LESSONS;
     const lesson = lessons[lessons.indexOf(position.lesson) + by];
     if (!lesson) return null;
@@ -76,9 +82,9 @@ export function lessonWith(name) {
 }
 
 /** Returns a position as parameters of the address, such as `lesson=7.3&half=resilience&picks=2`. @param {Position} position */
-export function queryOf({ lesson, step, half, picks }) {
+export function queryOf({ lesson, step, half, picks, tried }) {
     const picked = Array.from(picks, (pick) => pick ?? '-').join('');
-    return `lesson=${lesson.number}.${step + 1}${half ? `&half=${half.name}` : ''}${picked ? `&picks=${picked}` : ''}`;
+    return `lesson=${lesson.number}.${step + 1}${half ? `&half=${half.name}` : ''}${picked ? `&picks=${picked}` : ''}${tried ? `&try=${tried}` : ''}`;
 }
 
 /** Returns the position in an address, or null if it names a lesson or a half that does not exist. @param {string} hash @returns {Position | null} */
@@ -91,7 +97,7 @@ export function positionIn(hash) {
     if (!lesson) return null;
     const start = startOf(lesson, half?.lessons.includes(lesson) ? half : null);
     const picks = [...(query.get('picks') ?? '')].map((pick, index) => (lesson.experiments[index]?.choices[Number(pick)] ? Number(pick) : null));
-    return { ...start, step: screensOf(start)[step - 1] ? step - 1 : 0, picks: picks.slice(0, lesson.experiments.length) };
+    return { ...start, step: screensOf(start)[step - 1] ? step - 1 : 0, picks: picks.slice(0, lesson.experiments.length), tried: query.get('try')?.replaceAll(/[^\w-]/g, '') };
 }
 
 /**
