@@ -255,6 +255,7 @@ const tests = {
             const { page } = await browser.open(file, { hash: DESK, width, height, reveal: false });
             await settled(page);
             if (isPresented) await page.keyboard.press('p');
+            await showPanel(page, 'Change');
             await after(page, () => page.getByRole('button', { name: 'a majority', exact: true }).click());
             const cut = await page.locator('.bar button, .dock button').evaluateAll((all) => all.filter((button) => button.checkVisibility() && !button.matches('.skip') && button.getBoundingClientRect().right > innerWidth).map((button) => button.textContent));
             assert.deepEqual(cut, []);
