@@ -52,7 +52,7 @@ export function summaryOf(run) {
     if (order) values.set(order.name, order.verdict.name === 'holds' ? 'yes' : 'no');
     const named = (/** @type {RegExp} */ pattern) => [...values.keys()].filter((name) => pattern.test(name));
     const candidates = [...named(/^(stale reads|lost writes) of /), ...named(/^availability.* during faults$/), 'availability', 'doubled', 'agree', 'linearizable', 'latency p99', 'latency p50'];
-    const faultTimes = [...new Set(run.faults.filter(({ started }) => started).map(({ from, to }) => `${from}..${to}`))].sort().join();
+    const faultTimes = [...new Set(run.faults.filter(({ started }) => started).map(({ from, to }) => `${from}..${Math.min(to, run.duration)}`))].sort().join();
     return { values, asked: run.asked.map(([name]) => plain(name)), candidates, faultTimes };
 }
 
