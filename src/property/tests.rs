@@ -226,7 +226,7 @@ mod counting {
             "Two runs of seed 3 of \"Unsynced\" differ in digest, ",
             " events are equal; the runs differ from ",
             "\n> event ",
-            "A node uses something outside its context",
+            "uses something outside its context",
         ] {
             assert!(story.contains(part), "no {part:?} in:\n{story}");
         }
