@@ -200,6 +200,20 @@ export const challenges = {
         }
         for (const challenge of CHALLENGES) assert.equal(brokenRule(challenge, design(challenge, { '/seed': 7, '/note': 'mine', '/network/note': 'as given' })), '');
     },
+
+    async 'a lesson replaces a challenge whose run is under way'({ browser, file }) {
+        const { page, complaints } = await browser.open(file, { reveal: false, hash: '#play=challenges/failover', motion: 'reduce' });
+        await page.locator('.in-challenge').waitFor();
+        await settled(page);
+        await page.evaluate((text) => {
+            void window.playground.write(text);
+            location.hash = '#lesson=1';
+        }, design(FAILOVER, { [`${LEDGER}/replicas`]: 3 }));
+        await page.locator('.lesson-picture [data-node]').first().waitFor();
+        assert.equal(await page.locator('.dock').isVisible(), false);
+        assert.deepEqual(complaints, []);
+        await page.close();
+    },
 };
 
 await runAlone(import.meta, 'the challenges', challenges);
