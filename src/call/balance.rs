@@ -35,6 +35,13 @@ pub struct BalanceSpec {
     pub prefers_zone: bool,
 }
 
+impl BalanceSpec {
+    /// Whether the choice of a replica may draw random numbers.
+    pub const fn is_random(&self) -> bool {
+        self.common.slow_start.is_some() || matches!(self.common.by, BalanceBy::Random | BalanceBy::TwoChoices)
+    }
+}
+
 impl From<Balance> for BalanceSpec {
     fn from(common: Balance) -> Self {
         Self { common, prefers_zone: false }

@@ -100,15 +100,22 @@ pub struct LostWrites {
 /// taken for two kinds of object nothing is known. A counter has lost additions if it shows less than was acknowledged.
 #[must_use]
 pub fn lost_writes(history: &History, end: &FinalState) -> LostWrites {
+    lost_writes_describing(history, end, &|_| true)
+}
+
+/// As [`lost_writes`], with evidence only for the selected writes. The sentences cost more than the check.
+#[doc(hidden)]
+#[must_use]
+pub fn lost_writes_describing(history: &History, end: &FinalState, selected: &dyn Fn(usize) -> bool) -> LostWrites {
     let mut answer = LostWrites::default();
     for (key, object) in known_objects(history) {
-        answer.by_sum(&object, end, key);
+        answer.by_sum(&object, (end, key), selected);
         let is_acknowledged = |&&index: &&usize| is_acknowledged_write(&history.operations[index]);
         let acknowledged = object.operations.iter().filter(is_acknowledged).copied();
         if end.values(key).is_empty() {
-            answer.by_last_read(&object, acknowledged);
+            answer.by_last_read(&object, acknowledged, selected);
         } else {
-            answer.by_final_state(&object, acknowledged, end, key);
+            answer.by_final_state(&object, acknowledged, (end, key), selected);
         }
     }
     answer.lost.arrange_by_key(|lost| lost.write);
@@ -214,10 +221,15 @@ impl ObjectWrites<'_> {
         if let Some(element) = self.element(write) {
             return !holds(value, element);
         }
-        siblings(value).iter().all(|value| match self.writers.of(value) {
+        siblings(value).iter().all(|value| self.was_written_before(value, self.writers.of(value), write))
+    }
+
+    /// Whether a value of a register, which has these writers, is older than a write.
+    fn was_written_before(&self, value: &Value, writers: &[usize], write: usize) -> bool {
+        match writers {
             [] => *value == Value::Nil,
             writers => writers.iter().all(|&writer| self.precedes(writer, write)),
-        })
+        }
     }
 
     /// The value that an operation shows: an answered read, or a compare-and-set that found another value.
@@ -276,31 +288,49 @@ impl ObjectWrites<'_> {
 }
 
 impl LostWrites {
+    fn add(
+        &mut self,
+        (write, shown_by): (usize, Option<usize>),
+        selected: &dyn Fn(usize) -> bool,
+        evidence: &dyn Fn() -> String,
+    ) {
+        let evidence = if selected(write) { evidence() } else { String::new() };
+        self.lost.push(LostWrite { write, shown_by, evidence });
+    }
+
     fn by_final_state(
         &mut self,
         object: &ObjectWrites,
         writes: impl Iterator<Item = usize>,
-        end: &FinalState,
-        key: Key,
+        (end, key): (&FinalState, Key),
+        selected: &dyn Fn(usize) -> bool,
     ) {
-        let values = end.values(key);
+        let mut values = end.values(key);
+        values.dedup();
         let held = values.iter().flat_map(|value| siblings(value));
-        let newest = held.max_by_key(|value| object.written_at(value)).unwrap_or(&Value::Nil);
+        let newest = held.clone().max_by_key(|value| object.written_at(value)).unwrap_or(&Value::Nil);
+        let held: Vec<_> = held.map(|value| (value, object.writers.of(value))).collect();
         for write in writes {
             self.examined += 1;
-            if values.iter().all(|value| object.is_older(value, write)) {
-                let evidence = format!(
-                    "{}, but at the end {}{}",
-                    clause(object.history, write),
-                    end.holdings(key),
-                    object.origin(newest, write)
-                );
-                self.lost.push(LostWrite { write, shown_by: None, evidence });
+            let is_lost = match object.element(write) {
+                Some(element) => !values.iter().any(|value| holds(value, element)),
+                None => held.iter().all(|&(value, writers)| object.was_written_before(value, writers, write)),
+            };
+            if is_lost {
+                self.add((write, None), selected, &|| {
+                    let (holdings, origin) = (end.holdings(key), object.origin(newest, write));
+                    format!("{}, but at the end {holdings}{origin}", clause(object.history, write))
+                });
             }
         }
     }
 
-    fn by_last_read(&mut self, object: &ObjectWrites, writes: impl Iterator<Item = usize>) {
+    fn by_last_read(
+        &mut self,
+        object: &ObjectWrites,
+        writes: impl Iterator<Item = usize>,
+        selected: &dyn Fn(usize) -> bool,
+    ) {
         let reads = || object.operations.iter().copied().filter(|&index| object.seen(index).is_some());
         let invoked = |index: usize| object.history.operations[index].invoked;
         let Some(latest) = reads().map(invoked).max() else { return };
@@ -313,10 +343,10 @@ impl LostWrites {
             self.examined += usize::from(later.peek().is_some());
             let shown = later.find(|(_, overlapping)| overlapping.iter().all(is_older));
             if let Some((read, value)) = shown.and_then(|&(read, _)| Some((read, object.seen(read)?))) {
-                let (history, origin) = (object.history, object.origin(value, write));
-                let evidence =
-                    format!("{}, but in the last read {}{origin}", clause(history, write), clause(history, read));
-                self.lost.push(LostWrite { write, shown_by: Some(read), evidence });
+                self.add((write, Some(read)), selected, &|| {
+                    let (history, origin) = (object.history, object.origin(value, write));
+                    format!("{}, but in the last read {}{origin}", clause(history, write), clause(history, read))
+                });
             }
         }
     }

@@ -2,7 +2,7 @@
 
 use super::conflicts::conflicting_reads;
 use super::convergence::Replica;
-use super::durability::{FinalState, lost_writes};
+use super::durability::{FinalState, lost_writes_describing};
 use super::metrics::{BILLION, Metrics, Quantiles};
 use super::performance;
 use super::staleness::{Freshness, freshness};
@@ -139,7 +139,8 @@ pub fn load_figures_from(
     let has_faults = !windows.of(Phase::During).is_empty();
     for (index, name) in (0..).zip(history.clients.iter().take(clients)) {
         let of = |phase| Metrics::of_client(history, windows, phase, index);
-        figures.extend(served(&Subject::Client(name.clone()), &of(Phase::Always)));
+        let own = (history.clients.len() > 1).then(|| of(Phase::Always));
+        figures.extend(served(&Subject::Client(name.clone()), own.as_ref().unwrap_or(metrics)));
         if has_faults {
             figures.extend(served(&Subject::ClientDuringFaults(name.clone()), &of(Phase::During)));
         }
@@ -237,7 +238,7 @@ pub fn service_figures_since(
     let stale = reads.iter().filter_map(|read| read.stale);
     let worst = stale.clone().map(|stale| stale.by).max();
     let behind = reads.iter().map(|read| read.versions_behind).max();
-    let lost = lost_writes(history, &FinalState::new(replicas)).lost.len();
+    let lost = lost_writes_describing(history, &FinalState::new(replicas), &|_| false).lost.len();
     let visible = visible_after(&reads, VISIBLE);
     let figure = |name, quantity| Figure { name, subject: Subject::Service(service.into()), quantity };
     let mut figures = vec![

@@ -51,6 +51,8 @@ pub use contracts::{
 #[doc(hidden)]
 pub use convergence::diverged_as_asked;
 pub use convergence::{Divergence, Replica, diverged};
+#[doc(hidden)]
+pub use durability::lost_writes_describing;
 pub use durability::{FinalState, LostWrite, LostWrites, Resurrected, Resurrection, lost_writes, resurrected};
 pub use expectation::{Evidence, Expectation, JudgedIsolation, Strain};
 pub use figures::{Figure, Quantity, ServedByPhase, Subject, load_figures, served_by_phase, service_figures};

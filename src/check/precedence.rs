@@ -61,8 +61,8 @@ pub(super) fn objects_by(history: &History, object: impl Fn(&Request) -> Option<
             objects.entry(key).or_default().push(index);
         }
     }
-    for operations in objects.values_mut() {
-        operations.arrange_by_key(|&index| history.operations[index].invoked);
+    if !history.operations.is_sorted_by_key(|operation| operation.invoked) {
+        objects.values_mut().for_each(|them| them.arrange_by_key(|&index| history.operations[index].invoked));
     }
     objects
 }

@@ -19,6 +19,15 @@ const REDRAW: Duration = Duration::from_millis(200);
 
 /// Runs a scenario, and returns the run with the time that it took. An interrupt ends the run where it is.
 pub(super) fn watched(scenario: &Scenario, options: RunOptions) -> Result<(Run, Duration), CommandError> {
+    watched_recording(scenario, options, true)
+}
+
+/// As [`watched`], with or without the record of requests, from which causes are derived.
+pub(super) fn watched_recording(
+    scenario: &Scenario,
+    options: RunOptions,
+    records_requests: bool,
+) -> Result<(Run, Duration), CommandError> {
     let scenario = scenario.clone().cancelled_by(wait_at_next_interrupt());
     let (now, duration) = (&AtomicU64::new(0), scenario.duration);
     let (end, ended) = mpsc::channel::<()>();
@@ -42,7 +51,9 @@ pub(super) fn watched(scenario: &Scenario, options: RunOptions) -> Result<(Run, 
         });
         // Dropping the sender ends the thread, also after a panic.
         let _end = end;
-        quietly(|| scenario.run_watched(options, &|time| now.store(time.as_nanos(), Ordering::Relaxed)))
+        quietly(|| {
+            scenario.run_watched(options, records_requests, &|time| now.store(time.as_nanos(), Ordering::Relaxed))
+        })
     });
     end_at_next_interrupt();
     run

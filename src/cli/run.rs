@@ -25,7 +25,7 @@ use super::journal;
 use super::leftovers;
 use super::output::{CommandError, Output, OutputFormat};
 use super::paired::Compared;
-use super::progress::{how_far, watched};
+use super::progress::{how_far, watched, watched_recording};
 use super::timed::quietly;
 use super::trace;
 
@@ -115,8 +115,20 @@ pub(super) fn run(
         return finish(&scenario, arguments, &traces, &run, None, output);
     }
     let keep_trace = !traces.is_empty() || arguments.report.is_some();
-    let (mut run, elapsed) = watched(&scenario, RunOptions { seed, keep_trace })?;
+    // The short report of a run that holds needs no record of requests, which would triple the memory of a long run.
+    let is_short = arguments.format == OutputFormat::Human && !arguments.details && arguments.out.is_none();
+    let records_requests = keep_trace || !is_short || !scenario.is_long();
+    let (mut run, elapsed) = watched_recording(&scenario, RunOptions { seed, keep_trace }, records_requests)?;
     let is_interrupted = || interrupted().load(Ordering::Relaxed);
+    if !records_requests && run.verdict != Verdict::Holds && run.ended_early.is_none() && !is_interrupted() {
+        output.hint("repeating the run to find the causes");
+        let (recorded, _) = watched(&scenario, RunOptions { seed, keep_trace })?;
+        if recorded.ended_early == Some(End::MemorySpent) {
+            output.hint("no causes are given: the record of requests would exceed \"memory\" in \"limits\"");
+        } else if !is_interrupted() {
+            run = recorded;
+        }
+    }
     let wants_trace = arguments.out.is_some() && matches!(run.verdict, Verdict::Refuted(_));
     if wants_trace && !keep_trace && !is_interrupted() {
         // The trace is kept only when it is wanted; the second run is the same run.

@@ -11,6 +11,7 @@ use partita_kernel::{Agenda, Span, Streams, Time, Trace, stable_hash_str};
 
 use crate::calls::call::OpenCalls;
 use crate::calls::connections::OpenConnections;
+use crate::calls::key_table::KeyTable;
 use crate::calls::shards::{HostedShard, RoutingKey, ShardMap};
 use crate::core::{CLIENT, Core, CoreDraws, CurrentEvent, NO_RECORD};
 use crate::disk::drive::DiskTiming;
@@ -21,7 +22,7 @@ use crate::pool::Pool;
 use crate::processes::parts::{NodeParts, NodeState};
 use crate::service::{Birth, ErasedService, ReplicaGroup};
 use crate::simulation::{Limits, Simulation};
-use crate::telemetry::measures::{Accumulators, KeyTable};
+use crate::telemetry::measures::Accumulators;
 use crate::telemetry::readings::Readings;
 use crate::telemetry::record::{Census, Tag};
 use crate::telemetry::sign::TriggerWatches;
@@ -371,11 +372,12 @@ impl Builder {
             shuffle_ties: self.shuffle_ties,
             maybes: self.maybes,
             draws: CoreDraws::new(self.seed),
-            chances: KeyTable::default(),
+            keys: KeyTable::default(),
             accounts: Vec::new(),
             measures: Accumulators::default(),
             readings: Readings::default(),
             spans: None,
+            misuse: None,
             directory,
             listed: BTreeMap::new(),
             limits_callers: false,

@@ -1,6 +1,6 @@
 //! The context of a handler: a node's only access to time, randomness, disk and network.
 
-use partita_kernel::{Draw, Purpose, Span, Stream};
+use partita_kernel::{Draw, Span, Stream};
 
 use crate::calls::call_packet::CallPacket;
 use crate::clocks::clock_faults::ClockInfluence;
@@ -12,8 +12,8 @@ use crate::telemetry::record::Tag;
 use crate::telemetry::sign::SeenSign;
 use crate::telemetry::tally::Touch;
 use crate::{
-    CallError, CallId, CausalContext, ComputationId, DiskId, DiskOperation, IdempotencyKey, Node, NodeId, NotDone,
-    Reply, ReplyTo, Request, RequestId, RoleTaken, Terms, Trail, WallTime,
+    CallError, CallId, CausalContext, ComputationId, DiskId, DiskOperation, Node, NodeId, NotDone, Reply, ReplyTo,
+    Request, RequestId, RoleTaken, Terms, Trail, WallTime,
 };
 
 /// The API that a node's handlers use. Messages, calls, replies and writes are sent when the handler's work ends; timers are set
@@ -197,7 +197,7 @@ impl<'a, N: Node> Context<'a, N> {
 
     fn answer(&mut self, id: RequestId, reply: Reply, seen: Option<CausalContext>) {
         let now = self.core.now();
-        self.core.spans.iter_mut().for_each(|spans| spans.misuse.note_reply(id, self.me, now));
+        self.core.misuse.iter_mut().for_each(|misuse| misuse.note_reply(id, self.me, now));
         self.core.disconnect(id.call);
         self.core.span_reply(id.call, self.me, &reply);
         if id.call.is_probe() {
@@ -313,14 +313,6 @@ impl<'a, N: Node> Context<'a, N> {
         self.core.take_back(self.me, computation)
     }
 
-    /// Returns random numbers tied to one operation, for example for its computing time. `purpose` names the use, and `place`
-    /// (below 2^32) separates draws of one purpose. They depend only on the run's seed, this service, the operation's key, and
-    /// the number of earlier such draws for the operation. So two scenarios that differ in a guard have the same operations, and
-    /// a retried operation gets new numbers.
-    pub fn chance(&mut self, purpose: Purpose, key: Option<IdempotencyKey>, place: u64) -> impl Draw + use<N> {
-        self.core.chance(self.first, purpose, key, place)
-    }
-
     /// Charges processor time to this handler. The node is busy for that time, and the handler's output is sent at its end.
     pub fn work(&mut self, duration: Span) {
         self.core.moment.work = self.core.moment.work + duration;
@@ -344,7 +336,7 @@ impl<'a, N: Node> Context<'a, N> {
         if !self.core.state(self.me).is_ready {
             self.core.state(self.me).is_ready = true;
             self.core.annotate(Tag::Ready, self.me, 0, "");
-            self.core.spans.iter_mut().for_each(|spans| spans.misuse.note_ready(self.me));
+            self.core.misuse.iter_mut().for_each(|misuse| misuse.note_ready(self.me));
         }
     }
 

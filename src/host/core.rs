@@ -4,13 +4,14 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use partita_kernel::{
-    Agenda, EventClass, EventId, Fact, FateKey, Full, Purpose, Span, SplitMix64, Stream, Streams, Time, Trace,
-    stable_hash, stable_hash_str,
+    Agenda, EventClass, EventId, Fact, FateKey, Full, Purpose, Span, Stream, Streams, Time, Trace, stable_hash,
+    stable_hash_str,
 };
 
 use crate::calls::call::{OpenCall, OpenCalls};
 use crate::calls::call_packet::{CallPacket, Expiry};
 use crate::calls::connections::OpenConnections;
+use crate::calls::key_table::KeyTable;
 use crate::clocks::clock_faults::ClockInfluence;
 use crate::event::{Body, Event, Outgoing, Packet, Task, TimerHandle, class};
 use crate::network::{Network, next_ordinal};
@@ -19,15 +20,15 @@ use crate::pool::Pool;
 use crate::processes::parts::{NodeParts, NodeState};
 use crate::processes::probes::OpenProbes;
 use crate::processes::run_queue::{Job, JobEnd};
-use crate::telemetry::measures::{Accumulators, KeyTable};
+use crate::telemetry::measures::Accumulators;
 use crate::telemetry::readings::Readings;
 use crate::telemetry::record::{Census, Tag};
 use crate::telemetry::sign::TriggerWatches;
 use crate::telemetry::spans::SpanRecorder;
 use crate::telemetry::tally::{Tally, Touch};
 use crate::{
-    Breach, CallError, CallId, Directory, DiskOperation, DropCause, FaultId, GuardAccount, IdempotencyKey, NodeId,
-    Reply, Request, RoleTaken, Stamp, Terms, Violation,
+    Breach, CallError, CallId, Directory, DiskOperation, DropCause, FaultId, GuardAccount, NodeId, Reply, Request,
+    RoleTaken, Stamp, Terms, Violation,
 };
 
 /// "No record": what has no cause inside the run has this one.
@@ -124,6 +125,7 @@ pub(crate) struct Core {
     pub(crate) groups: Vec<crate::calls::groups::DeclaredGroup>,
     /// The record of requests, if it is kept.
     pub(crate) spans: Option<Box<SpanRecorder>>,
+    pub(crate) misuse: Option<crate::MisuseLog>,
     pub(crate) directory: Directory,
     /// By service that has a list: see [`crate::Simulation::listed`].
     pub(crate) listed: BTreeMap<String, u32>,
@@ -132,8 +134,8 @@ pub(crate) struct Core {
     /// The points of [`crate::Context::maybe`] that are switched on.
     pub(crate) maybes: BTreeMap<String, Point>,
     pub(crate) draws: CoreDraws,
-    /// How often each thing was left to [`crate::Context::chance`].
-    pub(crate) chances: KeyTable,
+    /// The attempts of each operation, and how often it was left to [`crate::Context::chance`].
+    pub(crate) keys: KeyTable,
     /// The work of the guards of processes that have crashed.
     pub(crate) accounts: Vec<(NodeId, GuardAccount)>,
     pub(crate) measures: Accumulators,
@@ -456,6 +458,7 @@ impl Core {
             deadline: None,
             received: false,
             pool: None,
+            trail: None,
         });
         self.schedule_give_up(caller, call, at);
         self.span_call(call, (caller, callee), &asked);
@@ -549,22 +552,6 @@ impl Core {
         let Self { parts, streams, .. } = self;
         let part = &mut parts[node.0 as usize];
         part.stream.get_or_insert_with(|| open_stream(streams, NODE_STREAM, &part.name, part.incarnation))
-    }
-
-    /// See [`crate::Context::chance`]; `service` is given by its first replica.
-    pub(crate) fn chance(
-        &mut self,
-        service: u32,
-        purpose: Purpose,
-        key: Option<IdempotencyKey>,
-        place: u64,
-    ) -> SplitMix64 {
-        let IdempotencyKey { session, number } = key.unwrap_or(IdempotencyKey { session: 0, number: 0 });
-        let service = self.parts[service as usize].name_hash;
-        let fates = FateKey::new(self.seed, purpose).of(service).link(session, number);
-        let times = self.chances.entry(fates.draw(place));
-        *times += 1;
-        fates.draws(place + (u64::from(*times) << u32::BITS))
     }
 
     /// Schedules a timer of a node.

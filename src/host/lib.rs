@@ -31,6 +31,7 @@
 
 mod builder;
 mod calls;
+mod chance;
 mod choice;
 mod clocks;
 mod context;

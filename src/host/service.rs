@@ -183,7 +183,7 @@ impl<N: Node> ErasedService for ReplicaGroup<N> {
     fn request(&mut self, core: &mut Core, node: NodeId, accepted: &AcceptedRequest) {
         let AcceptedRequest { id, asked, headers, expires } = accepted;
         core.calls.incoming = *headers;
-        core.spans.iter_mut().for_each(|spans| spans.misuse.note_request(id.call));
+        core.misuse.iter_mut().for_each(|misuse| misuse.note_request(id.call));
         let (request, terms) = &**asked;
         if let Some(Err(owner)) = self.shard.as_mut().map(|shard| shard.admit(request)) {
             return self.run(core, node, |_, cx| cx.reply(*id, Reply::NotDone(NotDone::Redirect(Some(owner)))));

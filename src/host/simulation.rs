@@ -139,7 +139,7 @@ impl Simulation {
         core.connections = OpenConnections::default();
         core.streams.reset(seed);
         core.draws = CoreDraws::new(seed);
-        core.chances.clear();
+        core.keys.clear();
         core.ended = None;
         core.census = Census::default();
         core.touched.clear();
@@ -150,6 +150,7 @@ impl Simulation {
         core.measures = Accumulators::default();
         core.readings.clear();
         core.spans.iter_mut().for_each(|spans| **spans = SpanRecorder::default());
+        core.misuse.iter_mut().for_each(|misuse| *misuse = Default::default());
         core.directory.reset();
         core.listed.clear();
         core.violations.clear();

@@ -5,7 +5,6 @@
 //! too, but opening one costs 100 ns and 300 bytes, too much for each pair of places.
 
 use super::draw::Draw;
-use super::hash::stable_hash_str;
 use super::random::Purpose;
 
 /// The golden ratio as a fraction of 2^64, odd: SplitMix64's step.
@@ -52,8 +51,8 @@ impl FateKey {
     /// The key of `purpose` in the run of `seed`. Each decision needs a purpose of its own: one purpose gives one word
     /// per link and ordinal.
     #[must_use]
-    pub fn new(seed: u64, purpose: Purpose) -> Self {
-        Self(finalise(finalise(seed) ^ stable_hash_str(purpose.name())))
+    pub const fn new(seed: u64, purpose: Purpose) -> Self {
+        Self(finalise(finalise(seed) ^ purpose.id()))
     }
 
     /// The key of one of several that decide for the same purpose, given by the stable hash of its name.

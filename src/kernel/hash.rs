@@ -13,6 +13,19 @@ pub(super) const fn fold(a: u64, b: u64) -> u64 {
     (product as u64) ^ ((product >> 64) as u64)
 }
 
+/// Returns the state of a [`StableHasher`] after it has read bytes.
+#[inline]
+const fn absorb_bytes(mut state: u64, mut bytes: &[u8]) -> u64 {
+    while let Some((word, rest)) = bytes.split_first_chunk() {
+        state = fold(state ^ u64::from_le_bytes(*word), ABSORB);
+        bytes = rest;
+    }
+    let mut last = [0; 8];
+    last.split_at_mut(bytes.len()).0.copy_from_slice(bytes);
+    last[7] = bytes.len() as u8;
+    fold(state ^ u64::from_le_bytes(last), ABSORB)
+}
+
 /// A hasher that gives the same value on 32-bit and 64-bit, little-endian and big-endian targets, also through a derived
 /// `Hash`.
 ///
@@ -62,14 +75,7 @@ impl Hasher for StableHasher {
 
     #[inline]
     fn write(&mut self, bytes: &[u8]) {
-        let (words, rest) = bytes.as_chunks::<8>();
-        for word in words {
-            self.write_u64(u64::from_le_bytes(*word));
-        }
-        let mut last = [0; 8];
-        last[..rest.len()].copy_from_slice(rest);
-        last[7] = rest.len() as u8;
-        self.write_u64(u64::from_le_bytes(last));
+        self.state = absorb_bytes(self.state, bytes);
     }
 
     #[inline]
@@ -121,10 +127,8 @@ pub fn stable_hash<T: Hash + ?Sized>(value: &T) -> u64 {
 /// stream go through it.
 #[inline]
 #[must_use]
-pub fn stable_hash_str(text: &str) -> u64 {
-    let mut hasher = StableHasher::new();
-    hasher.write(text.as_bytes());
-    hasher.finish()
+pub const fn stable_hash_str(text: &str) -> u64 {
+    fold(absorb_bytes(SEED, text.as_bytes()), FINISH)
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use super::counter::SplitMix64;
 use super::draw::Draw;
-use super::hash::StableHasher;
+use super::hash::{StableHasher, stable_hash_str};
 use super::table::Table;
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::{Rng, SeedableRng};
@@ -11,19 +11,29 @@ use std::hash::Hasher;
 
 /// What randomness is used for, by name: `"arrivals"`, `"latency"` ... The kernel knows none; each layer names its own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Purpose(&'static str);
+pub struct Purpose {
+    name: &'static str,
+    id: u64,
+}
 
 impl Purpose {
     /// The purpose of that name. Renaming a purpose changes every run that uses it.
     #[must_use]
     pub const fn new(name: &'static str) -> Self {
-        Self(name)
+        Self { name, id: stable_hash_str(name) }
     }
 
     /// Its name.
     #[must_use]
     pub const fn name(self) -> &'static str {
-        self.0
+        self.name
+    }
+
+    /// The stable hash of its name.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn id(self) -> u64 {
+        self.id
     }
 }
 

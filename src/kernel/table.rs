@@ -1,6 +1,5 @@
 //! The one look-up table with a fixed hash.
 
-use super::hash::fold;
 use std::fmt;
 use std::marker::PhantomData;
 
@@ -9,25 +8,29 @@ use std::marker::PhantomData;
 /// The order of its slots means nothing, so nothing may come to depend on it: its entries can be seen only
 /// [sorted](Self::sorted), which takes time. Two keys are the same if they convert to the same number.
 ///
-/// Open addressing with linear probing, at most three quarters full; a removal shifts later entries back, so there
-/// are no tombstones and no rehash on long churn (Knuth, The Art of Computer Programming 3, section 6.4, algorithm R).
+/// It uses Fibonacci hashing, under which consecutive keys hardly ever collide, and linear probing. A removal shifts later entries
+/// back, so there are no tombstones (Knuth, The Art of Computer Programming 3, section 6.4, theorem S and algorithm R).
 #[derive(Clone)]
 pub struct Table<K, V> {
     /// Empty, or a power of two of them, at least one vacant.
     slots: Vec<Option<(u64, V)>>,
     len: usize,
+    /// 64 minus the number of bits in the index of a slot.
+    shift: u32,
     key: PhantomData<fn(K)>,
 }
 
 const SPREAD: u64 = 0x9e37_79b9_7f4a_7c15;
-const OFFSET: u64 = 0x4528_21e6_38d0_1377;
 const FIRST_SLOTS: usize = 8;
+
+/// A table with up to this many slots is at most three eighths full, to save probes. A larger one fills three quarters, to save memory.
+const SPARSE_SLOTS: usize = 256;
 
 impl<K: Copy + Into<u64>, V> Table<K, V> {
     /// An empty table; it allocates at the first insertion.
     #[must_use]
     pub const fn new() -> Self {
-        Self { slots: Vec::new(), len: 0, key: PhantomData }
+        Self { slots: Vec::new(), len: 0, shift: 0, key: PhantomData }
     }
 
     /// The number of entries.
@@ -46,7 +49,7 @@ impl<K: Copy + Into<u64>, V> Table<K, V> {
     #[inline]
     #[must_use]
     pub fn get(&self, key: K) -> Option<&V> {
-        let slot = self.find(key.into()).ok()?;
+        let slot = self.find(key.into())?;
         self.slots[slot].as_ref().map(|(_, value)| value)
     }
 
@@ -54,7 +57,7 @@ impl<K: Copy + Into<u64>, V> Table<K, V> {
     #[inline]
     #[must_use]
     pub fn get_mut(&mut self, key: K) -> Option<&mut V> {
-        let slot = self.find(key.into()).ok()?;
+        let slot = self.find(key.into())?;
         self.slots[slot].as_mut().map(|(_, value)| value)
     }
 
@@ -70,6 +73,7 @@ impl<K: Copy + Into<u64>, V> Table<K, V> {
     }
 
     /// Sets the value of `key` and returns the one that it had.
+    #[inline]
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         let key = key.into();
         let slot = self.slot(key);
@@ -77,12 +81,21 @@ impl<K: Copy + Into<u64>, V> Table<K, V> {
     }
 
     /// Removes `key` and returns the value that it had.
+    #[inline]
     pub fn remove(&mut self, key: K) -> Option<V> {
-        let mut hole = self.find(key.into()).ok()?;
-        let (_, value) = self.slots[hole].take()?;
+        let slot = self.find(key.into())?;
+        let (_, value) = self.slots[slot].take()?;
         self.len -= 1;
-        let mask = self.slots.len() - 1;
-        let mut slot = (hole + 1) & mask;
+        if self.slots[self.after(slot)].is_some() {
+            self.close_hole(slot);
+        }
+        Some(value)
+    }
+
+    /// Moves back the entries whose search would end at a slot that has become vacant.
+    #[inline(never)]
+    fn close_hole(&mut self, mut hole: usize) {
+        let (mask, mut slot) = (self.slots.len() - 1, self.after(hole));
         while let Some((key, _)) = &self.slots[slot] {
             // An entry may move back into the hole unless that lies before the slot where its search starts.
             let distance = slot.wrapping_sub(self.home(*key)) & mask;
@@ -90,9 +103,8 @@ impl<K: Copy + Into<u64>, V> Table<K, V> {
                 self.slots.swap(hole, slot);
                 hole = slot;
             }
-            slot = (slot + 1) & mask;
+            slot = self.after(slot);
         }
-        Some(value)
     }
 
     /// Every entry, in the order of the keys.
@@ -109,52 +121,58 @@ impl<K: Copy + Into<u64>, V> Table<K, V> {
         self.len = 0;
     }
 
-    /// Where the search for `key` starts; there must be slots.
+    /// The slot where the search for `key` starts.
     #[inline]
-    fn home(&self, key: u64) -> usize {
-        fold(key ^ OFFSET, SPREAD) as usize & (self.slots.len() - 1)
+    const fn home(&self, key: u64) -> usize {
+        key.wrapping_mul(SPREAD).wrapping_shr(self.shift) as usize
     }
 
-    /// The slot that holds `key`, or where the search ended (nowhere, if there are no slots).
     #[inline]
-    fn find(&self, key: u64) -> Result<usize, usize> {
-        if self.slots.is_empty() {
-            return Err(0);
-        }
-        let mask = self.slots.len() - 1;
+    const fn after(&self, slot: usize) -> usize {
+        (slot + 1) & (self.slots.len() - 1)
+    }
+
+    /// The slot that holds `key`.
+    #[inline]
+    fn find(&self, key: u64) -> Option<usize> {
         let mut slot = self.home(key);
-        loop {
-            match &self.slots[slot] {
-                Some((found, _)) if *found == key => return Ok(slot),
-                Some(_) => slot = (slot + 1) & mask,
-                None => return Err(slot),
-            }
+        while self.slots.get(slot)?.as_ref()?.0 != key {
+            slot = self.after(slot);
         }
+        Some(slot)
+    }
+
+    /// The slot that holds `key`, or else the vacant one at which the search ends. There must be slots.
+    #[inline]
+    fn search(&self, key: u64) -> usize {
+        let mut slot = self.home(key);
+        while self.slots[slot].as_ref().is_some_and(|(found, _)| *found != key) {
+            slot = self.after(slot);
+        }
+        slot
     }
 
     /// The slot for a value of `key`, which is counted if there is none yet.
     #[inline]
     fn slot(&mut self, key: u64) -> usize {
-        match self.find(key) {
-            Ok(slot) => slot,
-            Err(slot) => {
-                self.len += 1;
-                if self.len * 4 > self.slots.len() * 3 { self.slot_in_more_room(key) } else { slot }
-            }
+        if self.len * 8 >= self.slots.len() * if self.slots.len() <= SPARSE_SLOTS { 3 } else { 6 } {
+            self.grow();
         }
+        let slot = self.search(key);
+        self.len += usize::from(self.slots[slot].is_none());
+        slot
     }
 
     #[cold]
-    fn slot_in_more_room(&mut self, key: u64) -> usize {
+    fn grow(&mut self) {
         let larger = (self.slots.len() * 2).max(FIRST_SLOTS);
         let entries = std::mem::take(&mut self.slots);
         self.slots.resize_with(larger, || None);
+        self.shift = u64::BITS - larger.ilog2();
         for (key, value) in entries.into_iter().flatten() {
-            let (Ok(slot) | Err(slot)) = self.find(key);
+            let slot = self.search(key);
             self.slots[slot] = Some((key, value));
         }
-        let (Ok(slot) | Err(slot)) = self.find(key);
-        slot
     }
 }
 

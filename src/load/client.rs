@@ -1,11 +1,9 @@
-//! A client: its sessions, each with a connection, and their state.
+//! A client: it assigns operations to its sessions, and takes the results of their attempts.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-use partita_call::{
-    Attempt, BalanceSpec, Directive, Done, Driver, Guard, Next, Policy, Reason, Ticket, with_element,
-};
+use partita_call::{Attempt, BalanceSpec, Directive, Done, Guard, Next, Policy, Reason, Ticket};
 use partita_host::{
     Activity, CallError, CallId, CausalContext, Directory, EndpointId, GuardAccount, Headers, IdempotencyKey, Key,
     NodeId, ReadPreference, Reply, Request, SpanId, Terms, Value,
@@ -16,6 +14,7 @@ use super::guarded::GuardedCalls;
 use super::operations::seen;
 use super::plan::{OperationSource, Planned};
 use super::schedule::RateSchedule;
+use super::session::{ClientSessions, EndedOperation, OperationStep, RunningOperation, Session};
 use super::targets::ClientTargets;
 use super::{Answers, Arrivals, ClientSettings, Generated, Inserts, Outcome, ScriptedOperation, Workload};
 
@@ -47,7 +46,7 @@ pub(super) struct Client {
     pub(super) schedule: Option<Arc<RateSchedule>>,
     /// How many sessions it may have.
     limit: usize,
-    sessions: BTreeMap<u32, Session>,
+    sessions: ClientSessions,
     /// The sessions that can take any operation.
     free: BTreeSet<u32>,
     /// Operations that wait for any session.
@@ -80,81 +79,6 @@ const SESSION_BITS: u32 = 40;
 
 /// The position of a load's number in a session's number: above the 20 bits of the client, and below the bit of derived keys.
 const LOAD_SHIFT: u32 = SESSION_BITS + 20;
-
-/// One of a client's sessions: it runs one operation at a time, over a connection of its own.
-#[derive(Clone, Debug)]
-struct Session {
-    driver: Driver,
-    /// The shard that `driver` is connected to; 0 without shards.
-    shard: usize,
-    /// Its connections to the other shards that it has used.
-    other_drivers: BTreeMap<usize, Driver>,
-    /// Its number, unique in the run.
-    id: u64,
-    /// How many operations it began.
-    began: u64,
-    /// How often it was replaced after an unknown outcome.
-    replaced: u32,
-    running: Option<RunningOperation>,
-    /// Whether no replica was ready when its last attempt ended.
-    found_none_ready: bool,
-    /// Operations that wait for this session.
-    waiting: VecDeque<Planned>,
-}
-
-/// An operation under way.
-#[derive(Clone, Debug)]
-struct RunningOperation {
-    planned: Planned,
-    invoked: Time,
-    /// The targets of its attempts, in order.
-    contacts: Vec<NodeId>,
-    /// By which calls.
-    calls: Vec<CallId>,
-    step: OperationStep,
-    span: SpanId,
-}
-
-/// What an operation asks for at the moment: an insert by the client has two steps, every other operation one.
-#[derive(Clone, Debug)]
-struct OperationStep {
-    request: Request,
-    began: Time,
-    /// What it has to have seen; `None`: the last that the client has seen of the object.
-    seen: Option<CausalContext>,
-}
-
-impl RunningOperation {
-    /// Whether this step only reads what the next one is to write.
-    fn is_preparing(&self) -> bool {
-        self.step.request.is_read() && !self.planned.request.is_read()
-    }
-
-    /// What is written back after the first step of an insert by the client has found this.
-    fn next_step(&self, found: &Value) -> Option<Request> {
-        match &self.planned.request {
-            Request::Insert { key, element } if self.is_preparing() => {
-                Some(Request::Write { key: *key, value: with_element(found, *element) })
-            }
-            _ => None,
-        }
-    }
-}
-
-/// An operation that is over.
-#[derive(Clone, Debug)]
-pub(super) struct EndedOperation {
-    pub(super) planned: Planned,
-    pub(super) session: u32,
-    /// How often the session had been replaced before.
-    pub(super) replaced: u32,
-    pub(super) invoked: Time,
-    pub(super) completed: Time,
-    pub(super) contacts: Vec<NodeId>,
-    pub(super) calls: Vec<CallId>,
-    pub(super) outcome: Outcome,
-    pub(super) span: SpanId,
-}
 
 /// What a session does after an answer.
 #[derive(Debug)]
@@ -202,7 +126,7 @@ impl Client {
             patience: None,
             schedule: None,
             limit: limit.map_or(usize::MAX, |limit| limit.get() as usize),
-            sessions: BTreeMap::new(),
+            sessions: ClientSessions::default(),
             free: BTreeSet::new(),
             waiting: VecDeque::new(),
             seen: BTreeMap::new(),
@@ -245,7 +169,7 @@ impl Client {
         self.guarded.iter_mut().for_each(|guarded| guarded.reset(&self.targets, now));
         self.lost.extend(self.waiting.drain(..));
         let mut ended = Vec::new();
-        for (&place, session) in &mut self.sessions {
+        for (place, session) in self.sessions.iter_mut() {
             match session.end(place, Outcome::Info(Reason::ClientCrashed.to_string()), now) {
                 Some(end) => ended.push(end),
                 None => session.replaced += 1,
@@ -263,7 +187,7 @@ impl Client {
 
     /// The requests of the operations under way.
     pub(super) fn open_requests(&self) -> impl Iterator<Item = &Request> {
-        self.sessions.values().filter_map(|session| Some(&session.running.as_ref()?.planned.request))
+        self.sessions.iter().filter_map(|session| Some(&session.running.as_ref()?.planned.request))
     }
 
     /// It starts again.
@@ -288,8 +212,7 @@ impl Client {
         if let Some(place) = self.free.pop_first() {
             return Some((place, planned));
         }
-        let unused = self.sessions.last_key_value().map_or(Some(0), |(last, _)| last.checked_add(1));
-        match unused {
+        match self.sessions.unused() {
             Some(place) if self.sessions.len() < self.limit => Some((place, planned)),
             _ => {
                 self.waiting.push_back(planned);
@@ -301,21 +224,9 @@ impl Client {
     /// The session of this number, opened if it is not, connected to the present targets in a shard. By default that is the shard of its last operation.
     fn session(&mut self, place: u32, shard: Option<usize>) -> &mut Session {
         let Self { sessions, targets, policy, next_session, .. } = self;
-        let session = sessions.entry(place).or_insert_with(|| {
-            let driver = targets.connect(0, place, *policy);
-            let id = *next_session;
+        let session = sessions.get_or_open(place, || {
             *next_session += 1;
-            Session {
-                driver,
-                shard: 0,
-                other_drivers: BTreeMap::new(),
-                id,
-                began: 0,
-                replaced: 0,
-                running: None,
-                found_none_ready: false,
-                waiting: VecDeque::new(),
-            }
+            Session::new(*next_session - 1, targets.connect(0, place, *policy))
         });
         if let Some(shard) = shard.filter(|&shard| shard != session.shard) {
             let driver =
@@ -350,7 +261,10 @@ impl Client {
         let reads = if planned.request.is_read() { self.reads } else { ReadPreference::Primary };
         let is_spread = self.targets.directory.allows_any_replica(self.targets.all[0], &request, reads);
         let prefer = self.targets.prefer;
-        self.free.remove(&place);
+        // A session that was chosen for the operation has left the free ones already.
+        if planned.session.is_some() {
+            self.free.remove(&place);
+        }
         let shard = self.targets.shard_for(&request);
         let asks = self.targets.if_listed(shard, planned.asks);
         let session = self.session(place, Some(shard));
@@ -377,7 +291,7 @@ impl Client {
 
     /// Notes that the session's operation is sent to a node; answers what is to be sent, and on which terms.
     pub(super) fn contact(&mut self, place: u32, to: NodeId) -> Option<(Request, Terms)> {
-        let session = self.sessions.get_mut(&place)?;
+        let session = self.sessions.get_mut(place)?;
         let running = session.running.as_mut()?;
         running.contacts.push(to);
         let (OperationStep { request, seen, .. }, answers) = (&running.step, running.planned.answers);
@@ -392,7 +306,7 @@ impl Client {
 
     /// Returns the headers of a session's request. They name the operation if `load`, the number of the load, is given.
     pub(super) fn headers(&self, place: u32, load: Option<u32>) -> Headers {
-        let Some(Session { id, running: Some(running), .. }) = self.sessions.get(&place) else {
+        let Some(Session { id, running: Some(running), .. }) = self.sessions.get(place) else {
             return Headers::default();
         };
         let named = |load: u32| {
@@ -407,7 +321,7 @@ impl Client {
 
     /// The span of the operation that a session runs.
     pub(super) fn span(&self, place: u32) -> SpanId {
-        let running = self.sessions.get(&place).and_then(|session| session.running.as_ref());
+        let running = self.sessions.get(place).and_then(|session| session.running.as_ref());
         running.map(|running| running.span).unwrap_or_default()
     }
 
@@ -419,7 +333,7 @@ impl Client {
 
     /// Notes by which call a session asked.
     pub(super) fn asked(&mut self, place: u32, call: CallId) {
-        if let Some(running) = self.sessions.get_mut(&place).and_then(|session| session.running.as_mut()) {
+        if let Some(running) = self.sessions.get_mut(place).and_then(|session| session.running.as_mut()) {
             running.calls.push(call);
         }
     }
@@ -449,7 +363,7 @@ impl Client {
     ) -> Option<Reaction> {
         self.note_seen(place, seen_by_it.as_ref());
         let found_none_ready = self.has_no_ready_replica();
-        let session = self.sessions.get_mut(&place)?;
+        let session = self.sessions.get_mut(place)?;
         session.found_none_ready = found_none_ready;
         session.driver.retarget(self.targets.listed(session.shard), self.targets.first_of(session.shard, place));
         let running = session.running.as_ref()?;
@@ -462,14 +376,14 @@ impl Client {
 
     /// Notes what the client was told to have seen of the object that a session asks for.
     fn note_seen(&mut self, place: u32, seen: Option<&CausalContext>) {
-        let running = self.sessions.get(&place).and_then(|session| session.running.as_ref());
-        let key = running.and_then(|running| running.planned.request.key());
-        self.contexts.extend(key.zip(seen.cloned()));
+        let Some(seen) = seen else { return };
+        let running = self.sessions.get(place).and_then(|session| session.running.as_ref());
+        self.contexts.extend(running.and_then(|running| Some((running.planned.request.key()?, seen.clone()))));
     }
 
     /// Takes the end of a step of a session's operation. Guards begin the next one, if there is one, at once.
     fn conclude(&mut self, place: u32, done: Done, seen_by_it: Option<CausalContext>, now: Time) -> Option<Reaction> {
-        let session = self.sessions.get_mut(&place)?;
+        let session = self.sessions.get_mut(place)?;
         let running = session.running.as_mut()?;
         let number = running.planned.number;
         let outcome = match done {
@@ -546,7 +460,7 @@ impl Client {
     /// A retry that is due. If it was planned while no replica was ready, it goes to one that is ready now.
     pub(super) fn redirect_if_stale(&mut self, place: u32, attempt: Attempt, directory: &Directory) -> Attempt {
         self.refresh(directory);
-        let Some(session) = self.sessions.get_mut(&place).filter(|session| session.found_none_ready) else {
+        let Some(session) = self.sessions.get_mut(place).filter(|session| session.found_none_ready) else {
             return attempt;
         };
         let listed = self.targets.if_listed(session.shard, Some(attempt.to));
@@ -593,7 +507,7 @@ impl Client {
     /// Whether a call through guards changes nothing.
     pub(super) fn reads(&self, call: u64) -> bool {
         let session = self.guarded.as_ref().and_then(|guarded| guarded.session(call));
-        let running = session.and_then(|place| self.sessions.get(&place)?.running.as_ref());
+        let running = session.and_then(|place| self.sessions.get(place)?.running.as_ref());
         running.is_some_and(|running| running.step.request.is_read())
     }
 
@@ -612,7 +526,7 @@ impl Client {
 
     /// The operation that an idle session runs next. If none waits for it, it is free.
     pub(super) fn next_waiting(&mut self, place: u32) -> Option<Planned> {
-        let waiting = self.sessions.get_mut(&place)?.waiting.pop_front().or_else(|| self.waiting.pop_front());
+        let waiting = self.sessions.get_mut(place)?.waiting.pop_front().or_else(|| self.waiting.pop_front());
         if waiting.is_none() {
             self.free.insert(place);
         }
@@ -624,30 +538,10 @@ impl Client {
         let mut open = Vec::new();
         let mut unstarted = std::mem::take(&mut self.lost);
         unstarted.extend(self.waiting.drain(..));
-        for (&place, session) in &mut self.sessions {
+        for (place, session) in self.sessions.iter_mut() {
             open.extend(session.end(place, Outcome::Info(Reason::OpenAtEnd.to_string()), now));
             unstarted.extend(session.waiting.drain(..));
         }
         (open, unstarted)
-    }
-}
-
-impl Session {
-    /// Ends what it runs. After an unknown outcome another session takes its place.
-    fn end(&mut self, place: u32, outcome: Outcome, now: Time) -> Option<EndedOperation> {
-        let RunningOperation { planned, invoked, contacts, calls, span, .. } = self.running.take()?;
-        let replaced = self.replaced;
-        self.replaced += u32::from(matches!(outcome, Outcome::Info(_)));
-        Some(EndedOperation {
-            planned,
-            session: place,
-            replaced,
-            invoked,
-            completed: now,
-            contacts,
-            calls,
-            outcome,
-            span,
-        })
     }
 }

@@ -10,10 +10,11 @@ use partita_host::{
 };
 use partita_kernel::{Gather, Sampler, Span, Streams, Time, stable_hash};
 
-use super::client::{Client, EndedOperation, Reaction};
+use super::client::{Client, Reaction};
 use super::operations::MOST_CLIENTS;
 use super::plan::{OperationSource, Planned, SURGE};
 use super::schedule::RateSchedule;
+use super::session::EndedOperation;
 use super::{ClientSettings, LoadError, Outcome, Recording, Workload};
 
 /// The clients of a run.

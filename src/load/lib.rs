@@ -16,6 +16,7 @@ mod operations;
 mod plan;
 mod recording;
 mod schedule;
+mod session;
 mod settings;
 mod targets;
 mod transactions;

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use partita_host::{CallId, EndpointId, NodeId, ReplicaLoad, SpanTrees};
 use partita_kernel::{Arrange, Time, permute};
 
-use super::client::EndedOperation;
 use super::plan::Planned;
+use super::session::EndedOperation;
 use super::{History, Operation, ScriptedOperation};
 
 /// The history of a run, and what else is known of its operations.

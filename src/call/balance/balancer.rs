@@ -162,6 +162,13 @@ impl Balancer {
 
     /// Chooses among the listed replicas that are not ejected and have not refused the request; `None` if there is none.
     pub fn choose(&mut self, query: ReplicaQuery<'_>, now: Time, draws: &mut dyn Draw) -> Option<NodeId> {
+        // No rule has a choice, and none draws.
+        if let ([only], [], None) = (&self.replicas[..], query.refused, &self.outliers)
+            && self.slow_start.is_none()
+            && self.by != BalanceBy::Random
+        {
+            return (!self.has_no_ready_replica()).then_some(*only);
+        }
         let mut candidates = self.usable(now);
         candidates.retain(|&index| !query.refused.contains(&self.replicas[index]));
         candidates.first()?;

@@ -92,6 +92,22 @@ enum GuardMemory {
 }
 
 impl Guard {
+    /// Whether it may draw random numbers.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn is_random(&self) -> bool {
+        match self {
+            Self::Retry(_) | Self::Hedge(_) | Self::Throttle(_) | Self::Gate(_) | Self::Repeater(_) => true,
+            Self::Timeout(_)
+            | Self::CircuitBreaker(_)
+            | Self::Bulkhead(_)
+            | Self::AdaptiveLimit(_)
+            | Self::RateLimit(_)
+            | Self::Fallback(_)
+            | Self::Pool(_) => false,
+        }
+    }
+
     /// The name in scenario files.
     #[must_use]
     pub const fn name(&self) -> &'static str {

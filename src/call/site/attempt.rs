@@ -42,7 +42,7 @@ impl CallSite {
             call.pinned = Some(to);
         }
         self.balancer.of(call.shard).begin(to);
-        let (level, state) = (self.guards.len(), LayerState::Asks(vec![to]));
+        let (level, state) = (self.guards.len(), LayerState::Asks { replica: to, refused: Vec::new() });
         call.layers.push(Layer { number: ticket.part, parent, level, since: now, until, state });
         self.directives.push_back(Directive::Send { call: ticket.call, ticket, to, timeout: until.since(now) });
     }
@@ -52,10 +52,10 @@ impl CallSite {
         self.activities.clear();
         let Some(call) = self.calls.get_mut(ticket.call) else { return };
         let Some(place) = call.place(ticket.part) else { return };
-        let Layer { parent, since, until, state: LayerState::Asks(ref asked), .. } = call.layers[place] else {
+        let Layer { parent, since, until, state: LayerState::Asks { replica, ref refused }, .. } = call.layers[place]
+        else {
             return;
         };
-        let Some(&replica) = asked.last() else { return };
         let (outcome, may_fail_over) = conclusion(result);
         let redirect = if let Ok(Reply::NotDone(NotDone::Redirect(named))) = result { Some(*named) } else { None };
         let has_failed = match &outcome {
@@ -66,6 +66,7 @@ impl CallSite {
         };
         self.balancer.of(call.shard).end(replica, has_failed, since, now);
         if may_fail_over && now < until {
+            let asked = &[refused, &[replica][..]].concat();
             let leader = redirect.and_then(|named| self.balancer.of(call.shard).redirected(named, asked));
             let (key, needs_leader) = (call.key, call.needs_leader);
             let query =
@@ -84,7 +85,7 @@ impl CallSite {
             return self.run((now, draws));
         }
         call.layers.remove(place);
-        self.work.push_back(Transition::Leave(ticket.call, parent, outcome));
+        self.leave(ticket.call, parent, outcome, (now, draws));
         self.run((now, draws));
     }
 
@@ -92,8 +93,10 @@ impl CallSite {
     fn fail_over(&mut self, ticket: Ticket, to: NodeId, now: Time) {
         let Some(call) = self.calls.get_mut(ticket.call) else { return };
         let Some(place) = call.place(ticket.part) else { return };
-        let Layer { since, until, state: LayerState::Asks(asked), .. } = &mut call.layers[place] else { return };
-        asked.push(to);
+        let Layer { since, until, state: LayerState::Asks { replica, refused }, .. } = &mut call.layers[place] else {
+            return;
+        };
+        refused.push(std::mem::replace(replica, to));
         *since = now;
         self.balancer.of(call.shard).begin(to);
         self.directives.push_back(Directive::Send { call: ticket.call, ticket, to, timeout: until.since(now) });

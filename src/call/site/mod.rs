@@ -40,6 +40,8 @@ pub struct CallSite {
     balancer: ShardBalancers,
     calls: Table<u64, ActiveCall>,
     begun: u64,
+    /// Empty lists of layers of finished calls, for the next calls.
+    spare_layers: Vec<Vec<Layer>>,
     work: VecDeque<Transition>,
     /// The gates whose lines may go on.
     stirred: Vec<usize>,
@@ -71,6 +73,7 @@ impl CallSite {
             balancer: ShardBalancers::new(Balancer::new(replicas, balance, first)),
             calls: Table::new(),
             begun: 0,
+            spare_layers: Vec::new(),
             work: VecDeque::new(),
             stirred: Vec::new(),
             directives: VecDeque::new(),
@@ -143,11 +146,11 @@ impl CallSite {
             began: now,
             until: now + patience,
             may_have_changed: false,
-            layers: Vec::with_capacity(self.guards.len() + 1),
+            layers: self.spare_layers.pop().unwrap_or_else(|| Vec::with_capacity(self.guards.len() + 1)),
             numbered: 0,
         };
         self.calls.insert(number, call);
-        self.work.push_back(Transition::Enter(number, None));
+        self.enter(number, None, (now, draws));
         self.run((now, draws));
         number
     }
@@ -198,7 +201,10 @@ impl CallSite {
     /// Adds the waits and refusals of the last step to the record of requests, so that explanations can name the guards. Call it before
     /// the directives are carried out; `request` returns the request for which the call with a number is made.
     pub fn record<N: Node>(&mut self, cx: &mut Context<'_, N>, request: impl Fn(u64) -> Option<SpanId>) {
-        self.take_activities().for_each(|(call, activity)| cx.record(request(call).unwrap_or_default(), activity));
+        if !self.activities.is_empty() {
+            self.take_activities()
+                .for_each(|(call, activity)| cx.record(request(call).unwrap_or_default(), activity));
+        }
     }
 
     /// Takes the waits and refusals of the last step, each with the number of its call.
@@ -228,7 +234,14 @@ impl CallSite {
         self.last_failure
     }
 
-    fn run(&mut self, (now, draws): Present<'_>) {
+    #[inline]
+    fn run(&mut self, present: Present<'_>) {
+        if !self.work.is_empty() || !self.stirred.is_empty() {
+            self.run_transitions(present);
+        }
+    }
+
+    fn run_transitions(&mut self, (now, draws): Present<'_>) {
         loop {
             match self.work.pop_front() {
                 Some(Transition::Enter(call, parent)) => self.enter(call, parent, (now, draws)),
@@ -493,11 +506,9 @@ impl CallSite {
                 (LayerState::Repeats { is_planned: true, .. }, _) => {
                     self.directives.push_back(Directive::Forget { ticket })
                 }
-                (LayerState::Asks(asked), _) => {
+                (LayerState::Asks { replica, .. }, _) => {
                     call.may_have_changed |= call.may_change;
-                    if let Some(&replica) = asked.last() {
-                        self.balancer.of(call.shard).end(replica, None, since, now);
-                    }
+                    self.balancer.of(call.shard).end(replica, None, since, now);
                     self.directives.push_back(Directive::Forget { ticket });
                 }
                 _ => {}
@@ -556,10 +567,12 @@ impl CallSite {
     }
 
     fn finish(&mut self, number: u64, outcome: Conclusion) {
-        let Some(call) = self.calls.remove(number) else { return };
+        let Some(ActiveCall { mut layers, may_have_changed, .. }) = self.calls.remove(number) else { return };
+        layers.clear();
+        self.spare_layers.push(layers);
         let is_degraded = matches!(outcome, Conclusion::Degraded(_));
         self.failures.push_back(if let Conclusion::Failed(kind, _) = outcome { Some(kind) } else { None });
-        let failed = |reason: Reason| match call.may_have_changed {
+        let failed = |reason: Reason| match may_have_changed {
             true => Done::Unknown(reason.to_string()),
             false => Done::NotDone(reason.to_string()),
         };

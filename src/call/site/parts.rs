@@ -109,8 +109,8 @@ pub(super) enum LayerState {
     Admitted(Permit),
     /// Repeats: the attempts made, those under way, whether another is planned, and how the last one failed.
     Repeats { made: u32, under_way: u32, last_wait: Span, is_planned: bool, failed: Option<(FailureKind, Reason)> },
-    /// Asks the last of these replicas; the others could not serve.
-    Asks(Vec<NodeId>),
+    /// Asks a replica, after others that could not serve.
+    Asks { replica: NodeId, refused: Vec<NodeId> },
 }
 
 /// How something within a guard ended.
@@ -145,7 +145,7 @@ impl ActiveCall {
     /// The replicas that its attempts wait for.
     pub(super) fn occupied(&self) -> Vec<NodeId> {
         let asked = self.layers.iter().filter_map(|layer| match &layer.state {
-            LayerState::Asks(asked) => asked.last().copied(),
+            LayerState::Asks { replica, .. } => Some(*replica),
             _ => None,
         });
         asked.collect()

@@ -1,6 +1,6 @@
 //! Lost additions: a counter shows less than was acknowledged.
 
-use super::{FinalState, LostWrite, LostWrites, ObjectWrites};
+use super::{FinalState, LostWrites, ObjectWrites};
 use crate::sentence::clause;
 use crate::writes::siblings;
 use partita_host::{Key, Request, Value};
@@ -19,7 +19,12 @@ fn number(value: &Value) -> Option<i64> {
 impl LostWrites {
     /// Judges a counter to which all additions have one sign: with both, too little may be a subtraction too many. Which additions are
     /// missing is not known; the last ones stand for them, as few as explain the difference.
-    pub(super) fn by_sum(&mut self, object: &ObjectWrites<'_>, end: &FinalState, key: Key) {
+    pub(super) fn by_sum(
+        &mut self,
+        object: &ObjectWrites<'_>,
+        (end, key): (&FinalState, Key),
+        selected: &dyn Fn(usize) -> bool,
+    ) {
         let operations = &object.history.operations;
         let delta = |index: usize| match operations[index].request {
             Request::Add { delta, .. } => delta,
@@ -63,13 +68,13 @@ impl LostWrites {
             && let Some(write) = acknowledged.pop()
         {
             missing -= size(delta(write));
-            let found = match shown_by {
-                Some(read) => format!("in the last read {}", clause(object.history, read)),
-                None => format!("at the end {}", end.holdings(key)),
-            };
-            let evidence =
-                format!("{}, which brings the total to {}, but {found}.", clause(object.history, write), size(sum));
-            self.lost.push(LostWrite { write, shown_by, evidence });
+            self.add((write, shown_by), selected, &|| {
+                let found = match shown_by {
+                    Some(read) => format!("in the last read {}", clause(object.history, read)),
+                    None => format!("at the end {}", end.holdings(key)),
+                };
+                format!("{}, which brings the total to {}, but {found}.", clause(object.history, write), size(sum))
+            });
         }
     }
 }

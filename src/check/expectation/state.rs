@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::{Evidence, Finding, NAMED};
 use crate::convergence::{Divergence, diverged_as_asked};
-use crate::durability::{FinalState, lost_writes};
+use crate::durability::{FinalState, lost_writes_describing};
 use crate::liveness::Liveness;
 use crate::sentence::{count, list};
 use crate::verdict::{Class, Edge, Verdict};
@@ -28,7 +28,13 @@ impl Evidence<'_> {
     }
 
     pub(super) fn lost_writes(&self, phase: Phase, at_most: u64, edges: &mut Vec<Edge>) -> Finding {
-        let mut answer = lost_writes(self.history, &FinalState::new(self.replicas));
+        let end = FinalState::new(self.replicas);
+        let mut answer = lost_writes_describing(self.history, &end, &|_| false);
+        let counted = answer.lost.iter().map(|lost| lost.write).filter(|&write| self.counts(phase, write));
+        if let Some(last_named) = counted.take(NAMED).last() {
+            let is_named = |write| write <= last_named && self.counts(phase, write);
+            answer = lost_writes_describing(self.history, &end, &is_named);
+        }
         answer.lost.retain(|lost| self.counts(phase, lost.write));
         let observed = count(answer.lost.len(), "lost write");
         let verdict = Finding::of_number(answer.lost.len(), at_most);

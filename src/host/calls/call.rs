@@ -136,6 +136,7 @@ pub(crate) struct OpenCall {
     pub(crate) received: bool,
     /// The pool of its connection, if it has one.
     pub(crate) pool: Option<CallPool>,
+    pub(crate) trail: Option<Trail>,
 }
 
 /// A call and its result, as [`Simulation::exchanges`](crate::Simulation::exchanges) lists them.
@@ -175,8 +176,8 @@ pub(crate) struct OpenCalls {
     made: u64,
     /// The version of the callers' code that matters to those who handle a request, where it has one.
     versions: Table<CallId, u32>,
-    /// The trails of open calls, where the callers have told them.
-    trails: Table<CallId, Trail>,
+    /// The trails of the calls of processes that have ended. Their requests may still arrive.
+    orphaned_trails: Table<CallId, Trail>,
     /// Every call by its number, if they are kept.
     exchanges: Option<Vec<Exchange>>,
     /// The headers of those calls, up to the last one that has any.
@@ -273,12 +274,15 @@ impl OpenCalls {
 
     /// Says what the request of a call has passed.
     pub(crate) fn leave_trail(&mut self, id: CallId, trail: Trail) {
-        self.trails.insert(id, trail);
+        match self.open.get_mut(id) {
+            Some(call) => call.trail = Some(trail),
+            None => drop(self.orphaned_trails.insert(id, trail)),
+        }
         self.exchange(id).into_iter().for_each(|exchange| exchange.reply_to = trail.reply_to);
     }
 
     pub(crate) fn trail(&self, id: CallId) -> Option<Trail> {
-        self.trails.get(id).copied()
+        self.open.get(id).map_or_else(|| self.orphaned_trails.get(id).copied(), |call| call.trail)
     }
 
     pub(crate) fn version(&self, id: CallId) -> u32 {
@@ -302,8 +306,11 @@ impl OpenCalls {
     }
 
     pub(crate) fn close(&mut self, id: CallId) -> Option<OpenCall> {
-        self.trails.remove(id);
-        self.open.remove(id)
+        let call = self.open.remove(id);
+        if call.is_none() {
+            self.orphaned_trails.remove(id);
+        }
+        call
     }
 
     /// Every open call, in the order in which they were made.
@@ -314,7 +321,14 @@ impl OpenCalls {
     /// Closes every call of a caller.
     pub(crate) fn close_all_of(&mut self, caller: NodeId) -> Vec<OpenCall> {
         let ids: Vec<_> = self.all().filter(|(_, call)| call.caller == caller).map(|(id, _)| id).collect();
-        ids.into_iter().filter_map(|id| self.open.remove(id)).collect()
+        let close = |id| {
+            let call = self.open.remove(id)?;
+            if let Some(trail) = call.trail {
+                self.orphaned_trails.insert(id, trail);
+            }
+            Some(call)
+        };
+        ids.into_iter().filter_map(close).collect()
     }
 
     /// The calls of a caller that it gives up at another instant by this clock: call, old event, new instant.
@@ -341,7 +355,7 @@ impl OpenCalls {
     pub(crate) fn clear(&mut self) {
         self.open.clear();
         self.versions.clear();
-        self.trails.clear();
+        self.orphaned_trails.clear();
         self.kept_headers.clear();
         self.positions.clear();
         self.reply_headers.clear();

@@ -144,6 +144,13 @@ impl Core {
     /// Frees the connection of a call that was answered or given up.
     #[inline]
     pub(crate) fn disconnect(&mut self, call: CallId) {
+        if !self.connections.calls.is_empty() {
+            self.free_connection(call);
+        }
+    }
+
+    #[inline(never)]
+    fn free_connection(&mut self, call: CallId) {
         let Some((caller, callee, pool)) = self.connections.calls.remove(&call) else { return };
         match pool {
             Some(number) => {

@@ -6,6 +6,7 @@ pub(crate) mod connections;
 pub(crate) mod directory;
 pub(crate) mod groups;
 pub(crate) mod headers;
+pub(crate) mod key_table;
 pub(crate) mod merges;
 pub(crate) mod read_preference;
 pub(crate) mod request;

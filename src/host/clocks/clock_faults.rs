@@ -63,8 +63,9 @@ impl ClockFaults {
 
 impl Core {
     /// Counts that a node depends on its clocks, this many times, for each fault by which that is another time.
+    #[inline]
     pub(crate) fn touch_clocks(&mut self, node: NodeId, reach: ClockInfluence, what: Touch, times: u64) {
-        if times > 0 {
+        if times > 0 && !self.part(node).clock_faults.0.is_empty() {
             let Self { parts, touched, .. } = self;
             for fault in parts[node.0 as usize].clock_faults.of(reach) {
                 touched.entry(fault).or_default().add(what, times);

@@ -193,8 +193,10 @@ impl Core {
 
     /// Counts work that faults make slow.
     pub(crate) fn touch_slowdowns(&mut self, node: NodeId) {
-        let faults: Vec<_> = self.part(node).ails.slowdowns.iter().map(|&(fault, _)| fault).collect();
-        faults.into_iter().for_each(|fault| self.touch(fault, Touch::Work, 1));
+        for place in 0..self.part(node).ails.slowdowns.len() {
+            let (fault, _) = self.part(node).ails.slowdowns[place];
+            self.touch(fault, Touch::Work, 1);
+        }
     }
 }
 

@@ -8,9 +8,9 @@
 //! request nor notice a timeout. The price is a second model of a processor; `work` is right for the short handlers of
 //! a store.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
-use partita_kernel::{EventId, Span, Time};
+use partita_kernel::{EventId, Span, Table, Time};
 
 use super::request_work::AcceptedRequest;
 use crate::core::{Core, scale};
@@ -35,14 +35,14 @@ pub(crate) struct Computations {
     pub(super) cores: u32,
     asked: u64,
     /// The requests that the process gets when these computations end.
-    pub(super) requests: BTreeMap<ComputationId, AcceptedRequest>,
-    running: BTreeMap<ComputationId, RunningComputation>,
+    pub(super) requests: Table<ComputationId, AcceptedRequest>,
+    running: Table<ComputationId, RunningComputation>,
     /// In the order in which they were asked for.
     waiting: VecDeque<WaitingComputation>,
     /// By what time of the node's monotonic clock some of them have to begin.
-    limits: BTreeMap<ComputationId, u64>,
+    limits: Table<ComputationId, u64>,
     /// Those that began too late, and so took no time.
-    skipped: BTreeSet<ComputationId>,
+    skipped: Table<ComputationId, ()>,
     /// For how long cores have computed, without what still runs.
     busy: Span,
     is_paused: bool,
@@ -76,11 +76,11 @@ impl Computations {
         Self {
             cores,
             asked: 0,
-            requests: BTreeMap::new(),
-            running: BTreeMap::new(),
+            requests: Table::new(),
+            running: Table::new(),
             waiting: VecDeque::new(),
-            limits: BTreeMap::new(),
-            skipped: BTreeSet::new(),
+            limits: Table::new(),
+            skipped: Table::new(),
             busy: Span::ZERO,
             is_paused: false,
         }
@@ -98,7 +98,7 @@ impl Computations {
 
     /// Whether a computation that has ended began too late, and so took no time. It is forgotten with the answer.
     pub(crate) fn was_skipped(&mut self, id: ComputationId) -> bool {
-        self.skipped.remove(&id)
+        self.skipped.remove(id).is_some()
     }
 
     /// The number of computations that are running and not paused.
@@ -124,11 +124,13 @@ impl Computations {
         (self.running.len() + self.waiting.len()) as u64
     }
 
-    fn pending(&self) -> impl Iterator<Item = EventId> + '_ {
-        self.running.values().filter_map(|running| match running.ends {
-            ComputationEnds::At(_, event) => event,
-            ComputationEnds::AfterPause(_) => None,
-        })
+    /// The ends of the running computations, in the order of their ids.
+    fn ends(&self) -> Vec<(ComputationId, ComputationEnds)> {
+        self.running.sorted().into_iter().map(|(id, running)| (ComputationId(id), running.ends)).collect()
+    }
+
+    fn set_end(&mut self, id: ComputationId, ends: ComputationEnds) {
+        self.running.get_mut(id).into_iter().for_each(|running| running.ends = ends);
     }
 
     /// Drops everything, as a crash does. What the cores have done is not taken back.
@@ -157,7 +159,7 @@ impl Core {
     /// Takes back a computation that has not begun, and returns whether there was one.
     pub(crate) fn take_back(&mut self, node: NodeId, id: ComputationId) -> bool {
         let computations = &mut self.part(node).computations;
-        computations.limits.remove(&id);
+        computations.limits.remove(id);
         let place = computations.waiting.iter().position(|waiting| waiting.id == id);
         let Some(waiting) = place.and_then(|place| computations.waiting.remove(place)) else { return false };
         self.end_wait(node, waiting.asked);
@@ -178,11 +180,11 @@ impl Core {
             let now = self.now();
             self.end_wait(node, asked);
             let part = self.part(node);
-            let limit = part.computations.limits.remove(&id);
+            let limit = part.computations.limits.remove(id);
             let is_late = limit.is_some_and(|until| part.clock.monotonic_at(now) >= until);
             let cost = if is_late { Span::ZERO } else { scale(work, part.ails.slowness_ppb(part.slowness_ppb)) };
             if is_late {
-                part.computations.skipped.insert(id);
+                part.computations.skipped.insert(id, ());
             }
             self.touch_slowdowns(node);
             self.span_work(node, id, cost);
@@ -200,8 +202,10 @@ impl Core {
         }
         let Self { parts, agenda, .. } = self;
         let computations = &mut parts[node.0 as usize].computations;
-        for event in computations.pending() {
-            agenda.cancel(event);
+        for (_, ends) in computations.ends() {
+            if let ComputationEnds::At(_, Some(event)) = ends {
+                agenda.cancel(event);
+            }
         }
         computations.clear();
         self.measure_computations(node);
@@ -213,12 +217,12 @@ impl Core {
         let Self { parts, agenda, .. } = self;
         let computations = &mut parts[node.0 as usize].computations;
         computations.is_paused = true;
-        for running in computations.running.values_mut() {
-            if let ComputationEnds::At(at, event) = running.ends {
+        for (id, ends) in computations.ends() {
+            if let ComputationEnds::At(at, event) = ends {
                 if let Some(event) = event {
                     agenda.cancel(event);
                 }
-                running.ends = ComputationEnds::AfterPause(at.since(now));
+                computations.set_end(id, ComputationEnds::AfterPause(at.since(now)));
             }
         }
         self.measure_cores(node);
@@ -228,15 +232,10 @@ impl Core {
     pub(crate) fn resume_computations(&mut self, node: NodeId) {
         let now = self.now();
         self.part(node).computations.is_paused = false;
-        let held = |(&id, running): (&ComputationId, &RunningComputation)| match running.ends {
-            ComputationEnds::AfterPause(rest) => Some((id, now + rest)),
-            ComputationEnds::At(..) => None,
-        };
-        let held: Vec<_> = self.part(node).computations.running.iter().filter_map(held).collect();
-        for (id, at) in held {
-            let event = self.schedule(at, class::WORK, node, Event::Computed { node, id });
-            if let Some(running) = self.part(node).computations.running.get_mut(&id) {
-                running.ends = ComputationEnds::At(at, event);
+        for (id, ends) in self.part(node).computations.ends() {
+            if let ComputationEnds::AfterPause(rest) = ends {
+                let event = self.schedule(now + rest, class::WORK, node, Event::Computed { node, id });
+                self.part(node).computations.set_end(id, ComputationEnds::At(now + rest, event));
             }
         }
         self.begin_computations(node);
@@ -248,7 +247,7 @@ impl Simulation {
     /// A computation ends: its core takes the next one, and the node hears of it.
     pub(crate) fn end_computation(&mut self, node: NodeId, id: ComputationId) {
         let computations = &mut self.core.part(node).computations;
-        let Some(RunningComputation { cause, cost, .. }) = computations.running.remove(&id) else { return };
+        let Some(RunningComputation { cause, cost, .. }) = computations.running.remove(id) else { return };
         computations.busy = computations.busy + cost;
         let now = self.core.agenda.now();
         self.core.readings.add(node, (ReadingKind::Span, COMPUTED), now, cost.as_nanos());

@@ -45,6 +45,8 @@ pub(crate) struct NodeParts {
     pub(crate) name: String,
     pub(crate) name_hash: u64,
     pub(crate) incarnation: u64,
+    /// Whether all replicas of its service are known to have the same settings throughout the run.
+    pub(crate) has_fixed_settings: bool,
     pub(crate) run: RunQueue,
     pub(crate) computations: Computations,
     pub(crate) machine: NodeMachine,
@@ -111,6 +113,7 @@ impl NodeParts {
             name_hash: stable_hash_str(&name),
             name,
             incarnation: 0,
+            has_fixed_settings: false,
             run: RunQueue::new(settings.cores.max(1), settings.queue),
             computations: Computations::new(settings.cores.max(1)),
             machine: NodeMachine::default(),

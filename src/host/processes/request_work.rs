@@ -59,7 +59,7 @@ impl Core {
 
     /// The request whose work this computation was, unless the process itself has asked for it.
     pub(crate) fn charged(&mut self, node: NodeId, id: ComputationId) -> Option<AcceptedRequest> {
-        self.part(node).computations.requests.remove(&id)
+        self.part(node).computations.requests.remove(id)
     }
 
     /// Whether a request that arrives now would have to wait for a core, and the host's queue has no room for it.

@@ -129,10 +129,9 @@ impl Simulation {
         let core = &self.core;
         let load = Footprint::of_load(self.usage.operations, core.calls.exchanges().len() as u64);
         let open = core.measures.unfinished() + core.calls.open_count();
-        let (keys, pending) = core.measures.remembered();
+        let pending = core.measures.pending_calls();
         let spans = core.spans.as_ref().map_or(0, |spans| spans.len() as u64);
-        let further_calls =
-            (spans * SPAN + (keys + core.chances.len()) * KEY).saturating_sub(self.usage.operations * FIRST_CALL);
+        let further_calls = (spans * SPAN + core.keys.len() * KEY).saturating_sub(self.usage.operations * FIRST_CALL);
         Footprint {
             calls: load.calls + further_calls + core.readings.count() * READING + pending * PENDING_CALL,
             lists: self.usage.elements * ELEMENT,

@@ -1,10 +1,13 @@
-//! Evidence of mistakes in the use of [`Context`](crate::Context), which reports name. It is kept along with the spans.
+//! Evidence of mistakes in the use of [`Context`](crate::Context), which reports name.
 
 use std::collections::BTreeMap;
 
 use partita_kernel::Time;
 
-use crate::{CallId, NodeId, NodeSet, RequestId};
+use crate::{CallId, NodeId, NodeSet, RequestId, Simulation};
+
+/// The list of owed replies grows by this many calls at once.
+const OWED_AHEAD: usize = 256;
 
 /// Records which nodes have been ready, and which have replied more often than they were asked.
 #[derive(Clone, Debug, Default)]
@@ -35,7 +38,9 @@ impl MisuseLog {
     pub(crate) fn note_request(&mut self, call: CallId) {
         if !call.is_probe() {
             let number = call.0 as usize;
-            self.owed.resize(self.owed.len().max(number + 1), 0);
+            if number >= self.owed.len() {
+                self.owed.resize(number + OWED_AHEAD, 0);
+            }
             self.owed[number] = self.owed[number].saturating_add(1);
         }
     }
@@ -58,5 +63,19 @@ impl MisuseLog {
     #[must_use]
     pub fn extra_reply(&self, node: NodeId) -> Option<ExtraReply> {
         self.extra_replies.get(&node).copied()
+    }
+}
+
+impl Simulation {
+    /// Switches the evidence of nodes' mistakes on or off, before the first step.
+    #[doc(hidden)]
+    pub fn keep_misuse(&mut self, is_kept: bool) {
+        self.core.misuse = is_kept.then(MisuseLog::default);
+    }
+
+    /// Takes that evidence, if it was kept.
+    #[doc(hidden)]
+    pub const fn take_misuse(&mut self) -> Option<MisuseLog> {
+        self.core.misuse.take()
     }
 }

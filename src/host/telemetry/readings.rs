@@ -36,12 +36,18 @@ impl Readings {
         self.series = Some(BTreeMap::new());
     }
 
-    pub(crate) fn add(&mut self, node: NodeId, (kind, name): (ReadingKind, &'static str), now: Time, value: u64) {
-        if let Some(series) = &mut self.series {
-            let series = series.entry((node, name)).or_insert_with(|| Series { kind, values: Vec::new() });
-            series.values.push((now, value));
-            self.count += 1;
+    #[inline]
+    pub(crate) fn add(&mut self, node: NodeId, what: (ReadingKind, &'static str), now: Time, value: u64) {
+        if self.series.is_some() {
+            self.push(node, what, (now, value));
         }
+    }
+
+    #[cold]
+    fn push(&mut self, node: NodeId, (kind, name): (ReadingKind, &'static str), reading: (Time, u64)) {
+        let series = self.series.get_or_insert_default().entry((node, name));
+        series.or_insert_with(|| Series { kind, values: Vec::new() }).values.push(reading);
+        self.count += 1;
     }
 
     pub(crate) const fn count(&self) -> u64 {
@@ -80,6 +86,12 @@ pub const FOR_CORE: &str = "waiting_for_core";
 pub const COMPUTED: &str = "computed";
 
 impl Simulation {
+    /// Keeps no readings from now on, although calls may be kept.
+    #[doc(hidden)]
+    pub fn drop_readings(&mut self) {
+        self.core.readings = Readings::default();
+    }
+
     /// Returns the names of the gauges that any of these nodes has set.
     #[must_use]
     pub fn gauges(&self, nodes: &[NodeId]) -> BTreeSet<&'static str> {

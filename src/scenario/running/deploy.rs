@@ -53,10 +53,11 @@ impl Scenario {
         }
         let needs = self.hypothesis.needs();
         let watched = Watched { invariants: needs.invariants, order: needs.order };
+        let others =
+            |number: usize| chaos.and_then(|chaos| chaos.others.get(number)).unwrap_or(&self.services[number].others);
         for (number, service) in self.services.iter().enumerate() {
-            let others = chaos.and_then(|chaos| chaos.others.get(number)).unwrap_or(&service.others);
             let ServiceSpec { name, what, machine, placement, .. } = service;
-            let nodes = what.deploy(name, placement, &machine.host, watched, others, &mut builder);
+            let nodes = what.deploy(name, placement, &machine.host, watched, others(number), &mut builder);
             builder.clock_stepout(nodes, machine.stepout);
         }
         let drawn = chaos.map_or(&[][..], |chaos| &chaos.points);
@@ -66,7 +67,13 @@ impl Scenario {
         }
         let mut simulation = builder.finish()?;
         self.limit_callers(&mut simulation);
-        for ServiceSpec { name, what, machine, upgrades, .. } in &self.services {
+        if !options.keep_trace {
+            simulation.drop_readings();
+        }
+        for (number, ServiceSpec { name, what, machine, upgrades, .. }) in self.services.iter().enumerate() {
+            if others(number).is_empty() {
+                simulation.declare_fixed_settings(name);
+            }
             simulation.plan_machines(name, &machine.size, upgrades);
             let what = Arc::clone(what);
             simulation.declare_leader_rule(name, move |request| what.needs_leader(request));
@@ -80,7 +87,7 @@ impl Scenario {
         Ok(simulation)
     }
 
-    /// Whether a run keeps every call and reading. Figures need neither, so without a trace it keeps them only for inner histories.
+    /// Whether a run keeps every call. Figures do not need them, so without a trace it keeps them only for inner histories.
     pub(crate) fn keeps_calls(&self, keeps_trace: bool) -> bool {
         keeps_trace && self.is_about_calls() || self.needs_inner_histories() || self.judges_objects_behind_calls()
     }

@@ -20,6 +20,9 @@ const DEFAULT_LIMIT: u64 = if usize::BITS < 64 { 3 * GB } else { 8 * GB };
 /// A forecast of this size gets a warning, unless the file sets a limit that covers it.
 const LARGE: u64 = GB / 2;
 
+/// From a forecast of this size on, repeating a run for its causes is better than always keeping its record of requests.
+const LONG: u64 = GB / 10;
+
 /// How to get a run below its limit.
 pub(crate) const ADVICE: &str = "lower the load or the \"duration\", or raise the limit, as in \"limits\": { \"memory\": \
                                  \"16GB\" }; many short runs of a sweep need less than one long run";
@@ -157,6 +160,12 @@ impl Scenario {
     #[doc(hidden)]
     pub fn has_large_load(&self) -> bool {
         Forecast::new(self, &self.plan).large().is_some()
+    }
+
+    /// Whether a run should keep its record of requests only if that is known to be needed.
+    #[doc(hidden)]
+    pub fn is_long(&self) -> bool {
+        Forecast::new(self, &self.plan).bytes() >= LONG
     }
 
     /// The number of simultaneous runs whose forecasts together stay within the memory limit; at least one.

@@ -59,15 +59,24 @@ impl Scenario {
     }
 
     /// [`Self::run`] for a user who waits: it calls `watch` with the simulated time as the run advances. A run that is cancelled
-    /// is returned as far as it came.
+    /// is returned as far as it came. Without the record of requests, it has no causes and no note on the slowest requests.
     #[doc(hidden)]
-    pub fn run_watched(&self, options: RunOptions, watch: &dyn Fn(Time)) -> Result<Run, RunError> {
-        self.with_driver(options, |driver| driver.drive_watched(watch))
+    pub fn run_watched(
+        &self,
+        options: RunOptions,
+        records_requests: bool,
+        watch: &dyn Fn(Time),
+    ) -> Result<Run, RunError> {
+        self.with_driver(options, |mut driver| {
+            driver.simulation.keep_spans(records_requests);
+            driver.drive_watched(watch)
+        })
     }
 
     fn play(&self, options: RunOptions, is_reported: bool) -> Result<Run, RunError> {
         let run = self.with_driver(options, |mut driver| {
             driver.simulation.keep_spans(is_reported);
+            driver.simulation.keep_misuse(is_reported);
             ActiveRun { is_reported, ..driver }.drive()
         })?;
         // Its checks may have given up, too.
@@ -95,6 +104,7 @@ impl Scenario {
         let chaos = chaos.map_err(|problems| RunError::Drawn(problems.to_string()))?;
         let mut simulation = self.simulation(options, chaos.as_ref()).map_err(RunError::Build)?;
         simulation.keep_spans(true);
+        simulation.keep_misuse(true);
         let mut driver = ActiveRun::new(self, simulation, options.seed, chaos)?;
         driver.chaos = [driver.chaos, drawn].into_iter().flatten().reduce(|chaos, drawn| format!("{chaos} {drawn}"));
         Ok(driver)

@@ -8,9 +8,10 @@ use super::Deadlines;
 use super::node::{ActiveRequest, EXPIRED, EXPIRED_IN_LINE, GUARDS, HandlerNode, HandlerTimer, REFUSED};
 
 impl HandlerNode {
+    #[inline]
     pub(super) fn accept(&mut self, job: ActiveRequest, cx: &mut Context<'_, Self>) {
         let number = self.number();
-        self.jobs.insert(number, job);
+        self.jobs.insert(number, Box::new(job));
         self.admit(number, cx);
         self.measure(cx);
     }
@@ -21,7 +22,7 @@ impl HandlerNode {
         while let Some(job) = self.jobs.get_mut(number) {
             let place = job.permits.len();
             let Some(line) = self.entry.get_mut(place) else { return self.serve(number, cx) };
-            let mut draws = cx.chance(GUARDS, job.terms.idempotency, place as u64);
+            let mut draws = cx.chance_if(self.is_entry_random, GUARDS, job.terms.idempotency, place as u64);
             match line.come(number, now, &mut draws) {
                 Came::Passes(_, permit) => job.permits.push(permit),
                 Came::Refused(_) => return self.refuse(number, cx),
@@ -73,7 +74,7 @@ impl HandlerNode {
     /// Drops a request whose deadline has passed, and counts it under this name. For the guards at the entry it has timed out.
     pub(super) fn drop_expired(&mut self, number: u64, count: &'static str, cx: &mut Context<'_, Self>) {
         self.jobs.get(number).into_iter().for_each(|job| cx.record(job.span, Activity::Expired));
-        if !self.jobs.get(number).is_some_and(ActiveRequest::is_for_probe) {
+        if !self.jobs.get(number).is_some_and(|job| job.is_for_probe()) {
             cx.reached(EXPIRED);
             cx.count(count);
         }
@@ -84,7 +85,7 @@ impl HandlerNode {
     pub(super) fn admit_waiting(&mut self, cx: &mut Context<'_, Self>) {
         let now = Time::from_nanos(cx.monotonic_now());
         for place in (0..self.entry.len()).rev() {
-            let mut draws = cx.chance(GUARDS, None, place as u64);
+            let mut draws = cx.chance_if(self.is_entry_random, GUARDS, None, place as u64);
             while let Some((number, permit)) = self.entry[place].next(now, &mut draws) {
                 let Some(job) = self.jobs.get_mut(number) else { continue };
                 cx.cancel_timer(HandlerTimer::Job(number));
@@ -105,14 +106,27 @@ impl HandlerNode {
         self.measure(cx);
     }
 
-    /// Says how many requests are here, and how many of them wait at the entry.
-    pub(super) fn measure(&self, cx: &mut Context<'_, Self>) {
-        cx.gauge(REQUESTS, self.requests() as u64);
-        cx.gauge(WAITING, self.entry.iter().map(|line| line.waiting() as u64).sum());
+    /// Updates the gauges of all requests and of those that wait at the entry.
+    #[inline]
+    pub(super) fn measure(&mut self, cx: &mut Context<'_, Self>) {
+        let (requests, waiting) = (self.requests() as u64, self.entry.iter().map(|line| line.waiting() as u64).sum());
+        if self.shown[0].replace(requests) != Some(requests) {
+            cx.gauge(REQUESTS, requests);
+        }
+        if self.shown[1].replace(waiting) != Some(waiting) {
+            cx.gauge(WAITING, waiting);
+        }
+    }
+
+    /// Stops timing the wait of a request at the entry, if it has waited there.
+    pub(super) fn end_entry_wait(&self, job: u64, cx: &mut Context<'_, Self>) {
+        if !self.entry.is_empty() {
+            cx.end_wait(job);
+        }
     }
 
     fn serve(&mut self, job: u64, cx: &mut Context<'_, Self>) {
-        cx.end_wait(job);
+        self.end_entry_wait(job, cx);
         let strand = self.begin(job, None, 0);
         self.go_on(strand, cx);
     }

@@ -41,7 +41,7 @@ impl HealthSpec {
 impl ActiveRequest {
     /// Whether it is a probe of this replica, or a call of another service's probe.
     pub(super) fn is_for_probe(&self) -> bool {
-        self.request == PROBE_READ
+        matches!(self.request, Request::Read { key: Key::PROBE })
     }
 }
 
@@ -49,7 +49,7 @@ impl HandlerNode {
     pub(super) fn accept_probe(&mut self, job: ActiveRequest, is_liveness: bool, cx: &mut Context<'_, Self>) {
         let number = self.number();
         self.probes.insert(number);
-        self.jobs.insert(number, ActiveRequest { request: PROBE_READ, ..job });
+        self.jobs.insert(number, Box::new(ActiveRequest { request: PROBE_READ, ..job }));
         let strand = self.begin(number, None, self.program.probe_starts[usize::from(is_liveness)]);
         self.go_on(strand, cx);
     }

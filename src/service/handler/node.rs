@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-use partita_call::{Balancer, CallSite, Feedback, GateLine, Permit, Ticket};
+use partita_call::{Balancer, CallSite, Feedback, GateLine, Guard, Permit, Ticket};
 use partita_host::{
     Birth, CallError, CallId, CausalContext, ComputationId, Context, EXPIRED_AT_WORK, GuardAccount, Headers,
     IdempotencyKey, Node, NodeId, NotDone, Reply, Request, RequestId, SpanId, Terms, Trail, View,
@@ -13,7 +13,7 @@ use partita_kernel::{Purpose, Span, Table, Time};
 
 use super::super::circuits::Circuits;
 use super::super::refreshed;
-use super::calls::site_number;
+use super::calls::site_draws;
 use super::consumer::{Consumer, ConsumerSpec};
 use super::group_link::GroupLink;
 use super::heartbeat::Heartbeats;
@@ -47,6 +47,12 @@ pub struct HandlerNode {
     pub(super) deadlines: Deadlines,
     /// The guards at the entry, outermost first.
     pub(super) entry: Vec<GateLine<u64>>,
+    /// Whether one of them may draw random numbers.
+    pub(super) is_entry_random: bool,
+    /// Whether a strand may hold a lock, or a lease of a cache.
+    has_claims: bool,
+    /// The last values of its gauges of all requests and of those that wait.
+    pub(super) shown: [Option<u64>; 2],
     /// By the numbers of the program's calls; known from the first call on.
     pub(super) sites: Vec<Option<CallSite>>,
     pub(super) circuits: Circuits,
@@ -54,10 +60,10 @@ pub struct HandlerNode {
     pub(super) incarnation: u64,
     /// How many requests and strands there were: both are numbered.
     begun: u64,
-    pub(super) jobs: Table<u64, ActiveRequest>,
+    pub(super) jobs: Table<u64, Box<ActiveRequest>>,
     /// The jobs that are health probes of this replica.
     pub(super) probes: BTreeSet<u64>,
-    pub(super) strands: Table<u64, Strand>,
+    pub(super) strands: Table<u64, Box<Strand>>,
     pub(super) computing: Table<ComputationId, u64>,
     /// The strands that call, by place and by the number of the call there.
     pub(super) calling: Vec<Table<u64, u64>>,
@@ -146,10 +152,13 @@ impl HandlerNode {
         Self {
             sites: program.calls.iter().map(|_| None).collect(),
             calling: program.calls.iter().map(|_| Table::new()).collect(),
+            has_claims: program.calls.iter().any(|call| call.cache.is_some() || call.lock.is_some()),
             circuits: Circuits::new(program.has_breaker()),
             program,
             deadlines: settings.deadlines,
             entry: settings.guards.iter().filter_map(GateLine::of).collect(),
+            is_entry_random: settings.guards.iter().any(Guard::is_random),
+            shown: [None; 2],
             replica: birth.replica,
             incarnation: birth.incarnation,
             begun: 0,
@@ -225,13 +234,13 @@ impl HandlerNode {
     /// Gives back what a request holds, and gives up its open calls. `is_done` matters for the message of a group.
     fn release(
         &mut self,
-        (number, job): (u64, ActiveRequest),
+        (number, job): (u64, Box<ActiveRequest>),
         (feedback, is_done): (Feedback, bool),
         cx: &mut Context<'_, Self>,
     ) {
         cx.resume(job.span);
+        self.end_entry_wait(number, cx);
         self.probes.remove(&number);
-        cx.end_wait(number);
         self.measure(cx);
         if let Origin::Queue { heartbeats, .. } = job.origin {
             self.end_heartbeats(heartbeats, cx);
@@ -240,16 +249,18 @@ impl HandlerNode {
             consumer.end_message((partition, offset), (job.span, is_done), cx);
         }
         let now = Time::from_nanos(cx.monotonic_now());
-        for (line, permit) in self.entry.iter_mut().zip(job.permits) {
+        for (line, &permit) in self.entry.iter_mut().zip(&job.permits) {
             line.settle(permit, feedback, now);
         }
-        job.strands.iter().for_each(|&strand| self.give_lease_back(strand, cx));
-        job.strands.iter().rev().for_each(|&strand| self.unlock((strand, job.span), usize::MAX, cx));
+        if self.has_claims {
+            job.strands.iter().for_each(|&strand| self.give_lease_back(strand, cx));
+            job.strands.iter().rev().for_each(|&strand| self.unlock((strand, job.span), usize::MAX, cx));
+        }
         if let [strand] = job.strands[..] {
             self.strands.remove(strand);
             return;
         }
-        let left = job.strands.into_iter().filter_map(|strand| Some((strand, self.strands.remove(strand)?)));
+        let left = job.strands.iter().filter_map(|&strand| Some((strand, self.strands.remove(strand)?)));
         let left: Vec<_> = left.collect();
         if left.len() < 2 {
             return;
@@ -267,7 +278,7 @@ impl HandlerNode {
                 Awaited::Cache(call) => drop(self.looks.remove(call)),
                 Awaited::Call(place, call) => {
                     if self.calling[place].remove(call).is_some() {
-                        let mut draws = cx.chance(GUARDS, job.terms.idempotency, site_number(place));
+                        let mut draws = site_draws(&self.program, place, job.terms.idempotency, cx);
                         refreshed(&mut self.sites[place], cx)
                             .into_iter()
                             .for_each(|site| site.give_up(call, now, &mut draws));
@@ -320,7 +331,7 @@ impl Node for HandlerNode {
             permits: Vec::new(),
             has_effect: false,
             saga: Saga::default(),
-            strands: Vec::new(),
+            strands: Vec::with_capacity(1),
         };
         match probe {
             Some(is_liveness) => self.accept_probe(job, is_liveness, cx),
@@ -347,7 +358,7 @@ impl Node for HandlerNode {
         self.last_answered = Some(call);
         let now = Time::from_nanos(cx.monotonic_now());
         let seen = cx.terms().seen.as_ref();
-        let mut draws = cx.chance(GUARDS, None, site_number(place));
+        let mut draws = site_draws(&self.program, place, None, cx);
         refreshed(&mut self.sites[place], cx)
             .into_iter()
             .for_each(|site| site.answered(ticket, result, now, &mut draws));
@@ -388,7 +399,7 @@ impl Node for HandlerNode {
             HandlerTimer::Call(place, ticket) => {
                 let place = place as usize;
                 let now = Time::from_nanos(cx.monotonic_now());
-                let mut draws = cx.chance(GUARDS, None, site_number(place));
+                let mut draws = site_draws(&self.program, place, None, cx);
                 refreshed(&mut self.sites[place], cx)
                     .into_iter()
                     .for_each(|site| site.woken(ticket, now, &mut draws));

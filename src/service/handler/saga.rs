@@ -69,7 +69,7 @@ impl HandlerNode {
 
     pub(super) fn begin_compensation(&mut self, job: ActiveRequest, cx: &mut Context<'_, Self>) {
         let number = self.number();
-        self.jobs.insert(number, job);
+        self.jobs.insert(number, Box::new(job));
         self.measure(cx);
         self.compensate(number, cx);
     }

@@ -1,7 +1,5 @@
 //! Strands: the execution of a handler's program for one request, with a strand for each parallel branch.
 
-use std::sync::Arc;
-
 use partita_call::{FailureKind, Feedback, Reason};
 use partita_host::{
     Activity, CallId, CausalContext, ComputationId, Context, MergedInsert, NotDone, Reply, Request, Terms, Value,
@@ -102,7 +100,7 @@ pub(super) struct PartialAnswer {
 
 impl HandlerNode {
     pub(super) fn begin(&mut self, job: u64, parent: Option<Parent>, next: usize) -> u64 {
-        let strand = Strand {
+        let strand = Box::new(Strand {
             job,
             parent,
             next,
@@ -115,7 +113,7 @@ impl HandlerNode {
             awaits: None,
             answer: PartialAnswer::default(),
             lease: None,
-        };
+        });
         let number = self.number();
         self.jobs.get_mut(job).into_iter().for_each(|job| job.strands.push(number));
         self.strands.insert(number, strand);
@@ -124,13 +122,12 @@ impl HandlerNode {
 
     /// Runs a strand until it has to wait or ends.
     pub(super) fn go_on(&mut self, number: u64, cx: &mut Context<'_, Self>) {
-        let program = Arc::clone(&self.program);
         while let Some(strand) = self.strands.get_mut(number) {
             let Some(job) = self.jobs.get(strand.job) else { return };
             cx.resume(job.span);
             let place = strand.next;
             strand.next += 1;
-            match &program.instructions[place] {
+            match &self.program.instructions[place] {
                 Instruction::Work(span) => {
                     let span = span.sample(&mut cx.chance(WORK, job.terms.idempotency, place as u64));
                     let computation = match self.deadlines {
@@ -171,9 +168,9 @@ impl HandlerNode {
                 Instruction::Fork(starts, after) => {
                     (strand.next, strand.forked) = (*after, starts.len());
                     let (job, answer) = (strand.job, strand.answer.clone());
-                    let forked = starts.iter().enumerate();
+                    let forked = starts.clone().into_iter().enumerate();
                     let forked: Vec<_> = forked
-                        .map(|(place, &start)| self.begin(job, Some(Parent::Fork(number, place == 0)), start))
+                        .map(|(place, start)| self.begin(job, Some(Parent::Fork(number, place == 0)), start))
                         .collect();
                     // The answer so far stands unless the first branch replaces it.
                     if let Some(first) = forked.first().and_then(|&first| self.strands.get_mut(first)) {
@@ -238,7 +235,10 @@ impl HandlerNode {
     /// Ends a strand beside others, perhaps because it has `failed`; the last one lets their parent go on. Without the strand that has
     /// the answer the parent fails, too; without another the answer is degraded.
     fn join(&mut self, number: u64, failed: Option<StepFailure<'_>>, cx: &mut Context<'_, Self>) {
-        let Some(Strand { parent: Some(parent), answer, .. }) = self.strands.remove(number) else { return };
+        let Some(Strand { parent: Some(parent), answer, .. }) = self.strands.remove(number).map(|strand| *strand)
+        else {
+            return;
+        };
         let (parent, has_answer) = match parent {
             Parent::Fork(parent, has_answer) => (parent, has_answer),
             Parent::Series(parent) => return self.end_repetition(parent, (failed, answer.is_degraded), cx),
@@ -279,7 +279,9 @@ impl HandlerNode {
             return self.join(number, Some(failure), cx);
         }
         let job = strand.job;
-        let Some(active @ ActiveRequest { has_effect, strands, .. }) = self.jobs.get(job) else { return };
+        let Some(active @ ActiveRequest { has_effect, strands, .. }) = self.jobs.get(job).map(Box::as_ref) else {
+            return;
+        };
         // Calls beside this one may still change something.
         let is_changing = |strand: &Strand| match strand.awaits {
             Some(Awaited::Call(place, _)) if self.program.calls[place].lock.is_none() => {
@@ -287,7 +289,7 @@ impl HandlerNode {
             }
             _ => false,
         };
-        let may_change = strands.iter().filter_map(|&strand| self.strands.get(strand)).any(is_changing);
+        let may_change = strands.iter().filter_map(|&strand| self.strands.get(strand)).any(|it| is_changing(it));
         let (reason, kind) = failure;
         let (reply, usual) = match *has_effect || may_change {
             true => (Reply::Unknown(reason.to_owned()), FailureKind::Lost),

@@ -121,9 +121,11 @@ impl RaftNode {
 
     /// Closes the rounds that a majority has answered by now.
     pub(super) fn close_rounds(&mut self, cx: &mut Cx<'_>) {
-        let (me, majority) = (cx.me(), self.members.majority());
         let Role::Leader(leadership) = &mut self.role else { return };
-        let members = self.members.current();
+        if leadership.rounds.open.is_empty() {
+            return;
+        }
+        let (me, majority, members) = (cx.me(), self.members.majority(), self.members.current());
         let answered = |round: u64| {
             let others = leadership.peers.iter().filter(|peer| peer.round >= round && members.contains(&peer.id));
             others.count() + usize::from(members.contains(&me))

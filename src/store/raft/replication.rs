@@ -145,8 +145,8 @@ impl RaftNode {
         let peer = &mut leadership.peers[place];
         let index = peer.next - 1;
         let Some(term) = self.log.term_at(index) else { return self.begin_to_install(place, cx) };
-        let limit = if with_entries { self.settings.entries_per_append } else { 0 };
-        let mut entries = self.log.batch(peer.next, limit);
+        let mut entries =
+            if with_entries { self.log.batch(peer.next, self.settings.entries_per_append) } else { Vec::new() };
         if entries.len() > 1 && cx.maybe(points::SHORT_APPEND.name) {
             entries.truncate(1);
         }

@@ -4,9 +4,9 @@
 //! workers do not count: a worker waits at a queue for as long as that is empty, which is no fault of the queue. Nor do the
 //! calls of health probes.
 
-use partita_kernel::{Span, Table, Time, stable_hash};
+use partita_kernel::{Span, Table, Time};
 
-use super::{Accumulators, KeyTable, TimeWindow};
+use super::{Accumulators, TimeWindow};
 use crate::core::{CLIENT, Core};
 use crate::{
     CallError, CallId, IdempotencyKey, Key, NodeId, NodeSet, NotDone, Reply, ReplyTo, Request, Simulation, Terms,
@@ -71,12 +71,13 @@ pub struct EarlyAnswer {
 pub(super) struct CallMeasures {
     /// The calls that are open, and those that have failed and may still get a late reply.
     pending: Table<CallId, MeasuredCall>,
-    /// By service and idempotency key: 1 + the period of the first attempt, and the flags below.
-    operations: KeyTable,
     /// The nodes whose answers promise a notice.
     notifying: NodeSet,
     early_answers: Vec<EarlyAnswer>,
 }
+
+/// The field of an operation at a service that holds 1 + the period of its first attempt, and the flags below.
+const ATTEMPTS: u32 = 0;
 
 /// An attempt of the operation has got an answer; an attempt of another service has got one that counts for availability.
 const HAS_ANSWER: u32 = 1 << 31;
@@ -96,27 +97,30 @@ struct MeasuredCall {
 }
 
 impl Accumulators {
-    /// Changes the counts of a call's caller and callee.
-    fn count_call(&mut self, call: &MeasuredCall, change: impl Fn(&mut CallCounts)) {
+    /// Changes the counts of a call's caller and callee, and returns those of the callee.
+    #[inline]
+    fn count_call(&mut self, call: &MeasuredCall, change: impl Fn(&mut CallCounts)) -> &mut CallCounts {
         change(self.node_mut(call.caller).0.sent.at(call.period));
-        change(self.received(call.callee, call.period));
+        let received = self.received(call.callee, call.period);
+        change(received);
+        received
     }
 
+    #[inline]
     fn received(&mut self, callee: NodeId, period: u32) -> &mut CallCounts {
         self.node_mut(callee).0.received.at(period)
     }
 
-    /// The number of idempotency keys that are remembered, and of calls that wait for their end or for a late reply.
-    pub(crate) fn remembered(&self) -> (u64, u64) {
-        self.calls.as_ref().map_or((0, 0), |calls| (calls.operations.len(), calls.pending.len() as u64))
+    /// The number of calls that wait for their end or for a late reply.
+    pub(crate) fn pending_calls(&self) -> u64 {
+        self.calls.as_ref().map_or(0, |calls| calls.pending.len() as u64)
     }
 }
 
 impl Core {
     /// The state of a call's operation, if it has a key.
     fn operation(&mut self, call: &MeasuredCall) -> Option<&mut u32> {
-        let hash = stable_hash(&(self.nodes[call.callee.0 as usize].service, call.key?));
-        Some(self.measures.calls.as_mut()?.operations.entry(hash))
+        Some(self.remembered(call.callee, call.key?, ATTEMPTS))
     }
 
     fn is_inner(&self, call: &MeasuredCall) -> bool {
@@ -143,8 +147,7 @@ impl Core {
             None => (true, period),
         };
         let is_inner = self.is_inner(&call);
-        self.measures.count_call(&call, |counts| counts.calls += 1);
-        self.measures.received(callee, period).inner_calls += u64::from(is_inner);
+        self.measures.count_call(&call, |counts| counts.calls += 1).inner_calls += u64::from(is_inner);
         let counts = self.measures.received(callee, first_period);
         counts.attempts += 1;
         counts.operations += u64::from(is_first);
@@ -198,17 +201,16 @@ impl Core {
         let flags = if is_served { HAS_ANSWER | IS_SERVED } else { HAS_ANSWER };
         let state = if is_answer { self.operation(&call) } else { None };
         let before = state.map_or(call.period + 1, |state| std::mem::replace(state, *state | flags));
-        self.measures.count_call(&call, |counts| {
+        // The call that follows a redirect takes its place.
+        let is_replaced = self.is_inner(&call) && matches!(result, Ok(Reply::NotDone(NotDone::Redirect(Some(_)))));
+        let received = self.measures.count_call(&call, |counts| {
             counts.time = counts.time + now.since(call.made);
             counts.too_late += u64::from(call.has_reply && call.has_failed);
             counts.twice += u64::from(before & HAS_ANSWER != 0);
         });
-        // The call that follows a redirect takes its place.
-        if self.is_inner(&call) && matches!(result, Ok(Reply::NotDone(NotDone::Redirect(Some(_))))) {
-            self.measures.received(call.callee, call.period).inner_calls -= 1;
-        }
+        received.inner_calls -= u64::from(is_replaced);
         if is_served {
-            self.measures.received(call.callee, call.period).inner_calls_answered += 1;
+            received.inner_calls_answered += 1;
             let first = self.measures.received(call.callee, (before & PERIOD) - 1);
             first.inner_operations_answered += u64::from(before & IS_SERVED == 0);
         }
@@ -225,8 +227,7 @@ impl Simulation {
     /// Frees what is remembered by idempotency key, to make room for the checks. The run must not go on afterwards.
     #[doc(hidden)]
     pub fn forget_keys(&mut self) {
-        self.core.chances.clear();
-        self.core.measures.calls.iter_mut().for_each(|calls| calls.operations.clear());
+        self.core.keys.clear();
     }
 
     /// The calls that a node or client has made in a window.

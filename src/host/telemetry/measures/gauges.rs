@@ -1,7 +1,7 @@
 //! Gauges: what a node has at the moment, such as requests in progress.
 
 use super::level::TimeWeighted;
-use super::{TimeWindow, find, named};
+use super::{TimeWindow, find, place_of};
 use crate::core::Core;
 use crate::telemetry::readings::{FOR_CORE, MESSAGES, REQUESTS, RUN_QUEUE, ReadingKind, WAITING};
 use crate::telemetry::sign::SeenSign;
@@ -10,28 +10,56 @@ use crate::{Context, Node, NodeId, Simulation};
 /// The gauges that are lengths of lines.
 const LINES: [&str; 4] = [WAITING, FOR_CORE, RUN_QUEUE, MESSAGES];
 
+/// One gauge of a node.
+#[derive(Clone, Debug)]
+pub(super) struct NodeGauge {
+    level: TimeWeighted,
+    is_line: bool,
+    /// Whether it counts unfinished requests or messages.
+    is_backlog: bool,
+}
+
 impl Core {
     fn gauge(&self, node: NodeId, name: &str) -> Option<&TimeWeighted> {
-        find(&self.measures.node(node)?.gauges, name)
+        find(&self.measures.node(node)?.gauges, name).map(|gauge| &gauge.level)
     }
 
+    #[inline]
     pub(crate) fn set_gauge(&mut self, node: NodeId, name: &'static str, value: u64) {
-        let before = self.gauge(node, name).map(TimeWeighted::value);
-        if before == Some(value) {
-            return;
-        }
+        let gauges = &self.measures.node_mut(node).0.gauges;
+        let place = match place_of(gauges, name) {
+            Some(place) if gauges[place].1.level.value() == value => return,
+            Some(place) => place,
+            None => self.add_gauge(node, name),
+        };
+        self.change_gauge(node, place, value);
+    }
+
+    /// Adds a gauge to a node, and returns its place.
+    #[cold]
+    fn add_gauge(&mut self, node: NodeId, name: &'static str) -> usize {
+        let (is_line, is_backlog) = (LINES.contains(&name), [REQUESTS, MESSAGES].contains(&name));
+        let gauges = &mut self.measures.node_mut(node).0.gauges;
+        gauges.push((name, NodeGauge { level: TimeWeighted::default(), is_line, is_backlog }));
+        gauges.len() - 1
+    }
+
+    #[inline(never)]
+    fn change_gauge(&mut self, node: NodeId, place: usize, value: u64) {
         self.period();
-        let (now, before) = (self.now(), before.unwrap_or(0));
-        let changed = |sum: u64| sum.saturating_sub(before).saturating_add(value);
+        let now = self.now();
         let (accumulators, periods) = self.measures.node_mut(node);
-        named(&mut accumulators.gauges, name).set(value, now, periods);
+        let (name, NodeGauge { ref mut level, is_line, is_backlog }) = accumulators.gauges[place];
+        let before = level.value();
+        level.set(value, now, periods);
         if before == value {
             return;
         }
-        if LINES.contains(&name) {
+        let changed = |sum: u64| sum.saturating_sub(before).saturating_add(value);
+        if is_line {
             accumulators.line.set(changed(accumulators.line.value()), now, periods);
         }
-        if [REQUESTS, MESSAGES].contains(&name) {
+        if is_backlog {
             self.measures.unfinished = changed(self.measures.unfinished);
         }
         self.readings.add(node, (ReadingKind::Gauge, name), now, value);

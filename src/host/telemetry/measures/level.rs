@@ -1,6 +1,7 @@
 //! A value that holds until it is set again, such as the length of a line. Within an instant, only the last value counts.
 
 use std::cmp::Reverse;
+use std::ops::Range;
 
 use partita_kernel::Time;
 
@@ -34,6 +35,8 @@ impl TimeWeighted {
         self.value
     }
 
+    /// Sets the value. `now` is the time of the last measurement of `periods`.
+    #[inline]
     pub(crate) fn set(&mut self, value: u64, now: Time, periods: &Periods) {
         if now > self.since {
             self.close(now, periods);
@@ -42,19 +45,32 @@ impl TimeWeighted {
     }
 
     /// Accounts for the present value up to `now`.
+    #[inline]
     fn close(&mut self, now: Time, periods: &Periods) {
         let Self { value, since, .. } = *self;
         if value == 0 {
             let open = self.periods.latest_first().take_while(|period| period.peak.cleared.is_none());
-            return open.for_each(|period| period.peak.cleared = Some(since));
+            open.for_each(|period| period.peak.cleared = Some(since));
+        } else if let Some(period) = periods.current_since(since) {
+            self.add(period, since..now);
+        } else {
+            self.add_across(periods, now);
         }
-        for (period, part) in periods.divide(since, now) {
-            let (period, area) = (self.periods.at(period), area(value, part.end.since(part.start).as_nanos()));
-            period.integral += area;
-            self.integral += area;
-            if value > period.peak.value {
-                period.peak = HighestLevel { value, at: part.start, cleared: None };
-            }
+    }
+
+    #[cold]
+    fn add_across(&mut self, periods: &Periods, now: Time) {
+        periods.divide(self.since, now).for_each(|(period, part)| self.add(period, part));
+    }
+
+    /// Accounts for the present value in a part of one period.
+    #[inline]
+    fn add(&mut self, period: u32, part: Range<Time>) {
+        let (period, area) = (self.periods.at(period), area(self.value, part.end.since(part.start).as_nanos()));
+        period.integral += area;
+        self.integral += area;
+        if self.value > period.peak.value {
+            period.peak = HighestLevel { value: self.value, at: part.start, cleared: None };
         }
     }
 
@@ -105,7 +121,7 @@ mod tests {
                 level.set(value, at(now), &periods);
                 values[now as usize..].fill(value);
             }
-            let (window, inside) = ([std::ops::Range { start: at(start), end: at(end) }], &values[start as usize..end as usize]);
+            let (window, inside) = ([Range { start: at(start), end: at(end) }], &values[start as usize..end as usize]);
             prop_assert_eq!(level.integral_in(&window, at(99), &periods), u128::from(inside.iter().sum::<u64>()));
             let expected = inside.iter().copied().max().filter(|&most| most > 0).map(|most| {
                 let first = (start..end).find(|&time| values[time as usize] == most).expect("the largest");

@@ -6,7 +6,6 @@
 
 mod calls;
 mod gauges;
-mod key_table;
 mod level;
 mod load;
 mod periods;
@@ -18,12 +17,12 @@ use std::collections::BTreeMap;
 use partita_kernel::{Span, Time};
 
 pub use self::calls::{CallCounts, EarlyAnswer};
-pub(crate) use self::key_table::KeyTable;
 pub use self::load::ReplicaLoad;
 pub(crate) use self::periods::{TimeWindow, WHOLE_RUN};
 pub use self::waits::MessageEvent;
 
 use self::calls::CallMeasures;
+use self::gauges::NodeGauge;
 use self::level::TimeWeighted;
 use self::periods::{ByPeriod, Periods};
 use self::waits::TrackedMessages;
@@ -55,7 +54,7 @@ type Longest = Option<(Span, Reverse<Time>)>;
 struct NodeAccumulators {
     counts: Vec<(&'static str, ByPeriod<u64>)>,
     durations: Vec<(&'static str, ByPeriod<Longest>)>,
-    gauges: Vec<(&'static str, TimeWeighted)>,
+    gauges: Vec<(&'static str, NodeGauge)>,
     /// The handlers and computations that are running.
     busy: TimeWeighted,
     /// The sum of the gauges of all lines.
@@ -68,17 +67,24 @@ struct NodeAccumulators {
     received: ByPeriod<CallCounts>,
 }
 
-/// The accumulator of a name, which is added if it is new. A node has few of them.
+/// The place of a name among the few accumulators of a node. A name nearly always has the same address, which is quicker to compare.
+#[inline]
+fn place_of<T>(all: &[(&'static str, T)], name: &str) -> Option<usize> {
+    let by_address = all.iter().position(|(other, _)| std::ptr::eq(*other, name));
+    by_address.or_else(|| all.iter().position(|(other, _)| *other == name))
+}
+
+/// The accumulator of a name, which is added if it is new.
 fn named<'a, T: Default>(all: &'a mut Vec<(&'static str, T)>, name: &'static str) -> &'a mut T {
-    let place = all.iter().position(|(other, _)| *other == name).unwrap_or(all.len());
-    if place == all.len() {
+    let place = place_of(all, name).unwrap_or_else(|| {
         all.push((name, T::default()));
-    }
+        all.len() - 1
+    });
     &mut all[place].1
 }
 
 fn find<'a, T>(all: &'a [(&'static str, T)], name: &str) -> Option<&'a T> {
-    all.iter().find(|(other, _)| *other == name).map(|(_, value)| value)
+    place_of(all, name).map(|place| &all[place].1)
 }
 
 impl Accumulators {
@@ -86,12 +92,19 @@ impl Accumulators {
         self.nodes.get(node.0 as usize)?.as_deref()
     }
 
+    #[inline]
     fn node_mut(&mut self, node: NodeId) -> (&mut NodeAccumulators, &Periods) {
-        let index = node.0 as usize;
-        if self.nodes.len() <= index {
-            self.nodes.resize_with(index + 1, || None);
+        if self.node(node).is_none() {
+            self.add_node(node);
         }
-        (self.nodes[index].get_or_insert_default(), &self.periods)
+        (self.nodes[node.0 as usize].as_mut().expect("it was added"), &self.periods)
+    }
+
+    #[cold]
+    fn add_node(&mut self, node: NodeId) {
+        let index = node.0 as usize;
+        self.nodes.resize_with(self.nodes.len().max(index + 1), || None);
+        self.nodes[index] = Some(Box::default());
     }
 
     fn split_at_fault(&mut self, at: Time) {
@@ -121,14 +134,20 @@ impl Accumulators {
 
 impl Core {
     /// The present period. Every update of an accumulator asks for it first.
+    #[inline]
     fn period(&mut self) -> u32 {
-        // No token announces the fault of a single message, and nothing has been measured since it met its message.
-        let met = self.network.faults.times_met();
-        if met.len() != self.measures.message_faults {
-            self.measures.message_faults = met.len();
-            met.for_each(|at| self.measures.split_at_fault(at));
+        if self.network.faults.times_met().len() != self.measures.message_faults {
+            self.split_at_message_faults();
         }
         self.measures.periods.advance(self.agenda.now())
+    }
+
+    /// No token announces the fault of a single message, but nothing has been measured since it met its message.
+    #[cold]
+    fn split_at_message_faults(&mut self) {
+        let met = self.network.faults.times_met();
+        self.measures.message_faults = met.len();
+        met.for_each(|at| self.measures.split_at_fault(at));
     }
 
     /// Raises a count of a node to a total, unless it is there already.

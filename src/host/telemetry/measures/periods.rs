@@ -32,11 +32,13 @@ pub(crate) struct Periods {
     starts: Vec<Time>,
     /// The time of the last measurement, and its period.
     latest: (Time, u32),
+    /// The instants of that period.
+    current: Range<Time>,
 }
 
 impl Default for Periods {
     fn default() -> Self {
-        Self { starts: vec![Time::ZERO], latest: (Time::ZERO, 0) }
+        Self { starts: vec![Time::ZERO], latest: (Time::ZERO, 0), current: Time::ZERO..Time::MAX }
     }
 }
 
@@ -46,26 +48,36 @@ impl Periods {
         let at = at.max(self.latest.0);
         if let Err(place) = self.starts.binary_search(&at) {
             self.starts.insert(place, at);
+            self.current.end = self.current.end.min(at);
         }
     }
 
     /// Notes a measurement, and returns its period.
+    #[inline]
     pub(crate) fn advance(&mut self, now: Time) -> u32 {
-        let mut period = self.latest.1;
-        while self.starts.get(period as usize + 1).is_some_and(|&next| next <= now) {
-            period += 1;
+        if now >= self.current.end {
+            self.enter(now);
         }
-        self.latest = (now, period);
-        period
+        self.latest.0 = now;
+        self.latest.1
+    }
+
+    #[cold]
+    fn enter(&mut self, now: Time) {
+        let next = self.starts.partition_point(|&start| start <= now);
+        self.latest.1 = next as u32 - 1;
+        self.current = self.starts[next - 1]..self.starts.get(next).copied().unwrap_or(Time::MAX);
+    }
+
+    /// The period of the last measurement, if an earlier instant lies in it too.
+    #[inline]
+    pub(crate) fn current_since(&self, at: Time) -> Option<u32> {
+        (at >= self.current.start).then_some(self.latest.1)
     }
 
     /// The period of an instant that is not after the last measurement.
     pub(crate) fn of(&self, at: Time) -> u32 {
-        let current = self.latest.1;
-        if at >= self.starts[current as usize] {
-            return current;
-        }
-        (self.starts.partition_point(|&start| start <= at) - 1) as u32
+        self.current_since(at).unwrap_or_else(|| (self.starts.partition_point(|&start| start <= at) - 1) as u32)
     }
 
     /// The parts of an interval by period.
@@ -85,14 +97,23 @@ impl Periods {
 pub(crate) struct ByPeriod<T>(Vec<(u32, T)>);
 
 impl<T: Default> ByPeriod<T> {
+    #[inline]
     pub(crate) fn at(&mut self, period: u32) -> &mut T {
-        let place = match self.0.last() {
-            Some((last, _)) if *last == period => self.0.len() - 1,
-            _ => self.0.binary_search_by_key(&period, |(period, _)| *period).unwrap_or_else(|place| {
-                self.0.insert(place, (period, T::default()));
-                place
-            }),
-        };
+        match self.0.last() {
+            Some((last, _)) if *last == period => {
+                let place = self.0.len() - 1;
+                &mut self.0[place].1
+            }
+            _ => self.find_or_add(period),
+        }
+    }
+
+    #[cold]
+    fn find_or_add(&mut self, period: u32) -> &mut T {
+        let place = self.0.binary_search_by_key(&period, |(period, _)| *period).unwrap_or_else(|place| {
+            self.0.insert(place, (period, T::default()));
+            place
+        });
         &mut self.0[place].1
     }
 

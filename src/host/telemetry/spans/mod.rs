@@ -292,12 +292,6 @@ impl Simulation {
         self.core.spans = is_kept.then(Box::default);
     }
 
-    /// Takes the evidence of nodes' mistakes; `None` if no spans are kept.
-    #[doc(hidden)]
-    pub fn take_misuse(&mut self) -> Option<crate::MisuseLog> {
-        self.core.spans.as_mut().map(|spans| std::mem::take(&mut spans.misuse))
-    }
-
     /// Opens the root of the operation with this id, which was due at `intended`.
     #[doc(hidden)]
     pub fn begin_operation(&mut self, client: NodeId, id: (&str, u64), intended: Time) -> SpanId {

@@ -27,7 +27,8 @@ pub(crate) struct SpanRecorder {
     current: Option<(u64, u32)>,
     /// The last event whose further calls are incidental.
     incidental_event: Option<u64>,
-    computations: BTreeMap<(NodeId, ComputationId), u32>,
+    /// By node: the last span of each computation that has not ended.
+    computations: Vec<Table<ComputationId, u32>>,
     /// The open waits at entries and guards: the parent, the name of the guard, the node behind it, and the span.
     waits: BTreeSet<(u32, u32, NodeId, u32)>,
     /// For each change that a service has got, by [`message_key`]: its serving, and when a queue last gave it to a worker.
@@ -38,7 +39,6 @@ pub(crate) struct SpanRecorder {
     deliveries: Table<CallId, u32>,
     /// For each node that has crashed, the number of spans at that time.
     last_crashes: BTreeMap<NodeId, usize>,
-    pub(crate) misuse: crate::MisuseLog,
 }
 
 /// Identifies a request at a service, and the message that a queue makes of it.
@@ -125,6 +125,16 @@ impl SpanRecorder {
         self.names.get(name).copied().unwrap_or_else(|| *self.names.entry(name.to_owned()).or_insert(unused))
     }
 
+    #[inline]
+    fn computations(&mut self, node: NodeId) -> &mut Table<ComputationId, u32> {
+        let index = node.0 as usize;
+        if index >= self.computations.len() {
+            self.computations.resize_with(index + 1, Table::new);
+        }
+        &mut self.computations[index]
+    }
+
+    #[inline]
     fn of_call(&self, call: CallId) -> [u32; 2] {
         if call.is_probe() {
             return [NONE, self.probes.get(call).copied().unwrap_or(NONE)];
@@ -456,7 +466,7 @@ impl Core {
         let parent = spans.index(spans.current(event));
         if parent != NONE {
             let wait = spans.open(SpanKind::CoreWait, parent, (node, node), now);
-            spans.computations.insert((node, id), wait);
+            spans.computations(node).insert(id, wait);
         }
     }
 
@@ -464,14 +474,15 @@ impl Core {
     pub(crate) fn span_work(&mut self, node: NodeId, id: ComputationId, cost: Span) {
         let now = self.now();
         let Some(spans) = &mut self.spans else { return };
-        let Some(&wait) = spans.computations.get(&(node, id)) else { return };
+        let Some(&wait) = spans.computations(node).get(id) else { return };
         let Some(span) = spans.close(wait, SpanOutcome::Done, now) else { return };
         if span.start == now {
             (span.kind, span.end) = (SpanKind::Work, now + cost);
         } else if let parent = span.parent
             && spans.add_time(SpanKind::Work, parent, node, (now, now + cost)).is_some()
         {
-            spans.computations.insert((node, id), spans.spans.len() as u32 - 1);
+            let work = spans.spans.len() as u32 - 1;
+            spans.computations(node).insert(id, work);
         }
     }
 
@@ -479,7 +490,7 @@ impl Core {
     pub(crate) fn span_computed(&mut self, node: NodeId, id: ComputationId) {
         let (now, event) = (self.now(), self.moment.record);
         let Some(spans) = &mut self.spans else { return };
-        let Some(work) = spans.computations.remove(&(node, id)) else { return };
+        let Some(work) = spans.computations(node).remove(id) else { return };
         let RequestSpan { parent, end, .. } = spans.spans[work as usize];
         spans.add_time(SpanKind::HostWait, parent, node, (end, now));
         spans.current = Some((event, parent));
@@ -494,6 +505,6 @@ impl Core {
         for span in spans.spans[first..].iter_mut().filter(|span| span.node == node && span.end > now) {
             (span.outcome, span.end, span.name) = (SpanOutcome::Crashed, now, name);
         }
-        spans.computations.retain(|&(of, _), _| of != node);
+        spans.computations(node).clear();
     }
 }

@@ -111,11 +111,14 @@ impl<'a> Explainer<'a> {
     pub(crate) fn slowest(&self) -> Option<String> {
         let load = Time::ZERO + self.scenario.warm_up..Time::ZERO + self.scenario.duration;
         let counts = |it: &Operation| it.outcome.is_answered() && load.contains(&it.intended);
-        let mut answered = self.scenario.has_calls_between_services().then(|| self.operations(counts))?;
         let latency = |operation: &Operation| operation.completed.since(operation.intended);
+        let all = self.scenario.has_calls_between_services().then_some(&self.history.operations)?;
+        let mut latencies: Vec<_> = all.iter().filter(|it| counts(it)).map(latency).collect();
+        let count = latencies.len().div_ceil(SLOWEST);
+        let least = *latencies.select_nth_unstable_by_key(count.checked_sub(1)?, |&it| std::cmp::Reverse(it)).1;
+        let mut answered = self.operations(|it| counts(it) && latency(it) >= least);
         answered.sort_unstable_by_key(|&(operation, root)| (std::cmp::Reverse(latency(operation)), root));
-        answered.truncate(answered.len().div_ceil(SLOWEST));
-        let least = latency(answered.last()?.0);
+        answered.truncate(count);
         let shares = self.time_shares(answered.iter().map(|&(_, root)| root), |_| true).in_words(self)?;
         Some(format!("The slowest 1% of the answered requests took {least} or more: {shares}."))
     }

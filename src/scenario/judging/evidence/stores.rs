@@ -4,7 +4,9 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_check::{Check, Class, Evidence, Expectation, FinalState, Phase, Replica, Verdict, counted, lost_writes};
+use partita_check::{
+    Check, Class, Evidence, Expectation, FinalState, Phase, Replica, Verdict, counted, lost_writes_describing,
+};
 use partita_host::{Request, Simulation};
 use partita_kernel::{Gather, stable_hash};
 use partita_load::{History, Operation, Outcome};
@@ -74,7 +76,7 @@ pub(crate) fn captured_at(
 impl StoreEvidence<'_> {
     fn lost(&self, history: &History, service: &ServiceEvidence<'_>) -> BTreeSet<usize> {
         let end = FinalState::new(self.replicas.as_deref().unwrap_or_default());
-        let absent = lost_writes(history, &end).lost.into_iter().map(|lost| lost.write);
+        let absent = lost_writes_describing(history, &end, &|_| false).lost.into_iter().map(|lost| lost.write);
         absent.chain(service.discarded_writes(history, self.store)).gather()
     }
 }

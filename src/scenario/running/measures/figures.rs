@@ -96,7 +96,9 @@ fn of_callers(load: &LoadJudge<'_>, service: usize, shard: Option<u32>) -> Named
         true => (calls.inner_operations, calls.inner_operations_answered),
         false => (calls.inner_calls, calls.inner_calls_answered),
     };
-    for operation in &recording.history.operations {
+    let has_clients =
+        (0..recording.history.clients.len() as u32).any(|client| scenario.service_of(client) == Some(service));
+    for operation in if has_clients { &recording.history.operations[..] } else { &[] } {
         if callers.contains(scenario, recording, operation) && load.counts(operation.intended) {
             asked += 1;
             answered += u64::from(operation.outcome.is_answered());
