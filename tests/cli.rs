@@ -13,6 +13,7 @@ mod history;
 #[cfg(target_os = "linux")]
 mod interruption;
 mod list;
+mod long_runs;
 mod manual;
 mod page;
 mod paired;

@@ -157,7 +157,7 @@ pub fn resurrected(history: &History, end: &FinalState) -> Resurrected {
             continue;
         }
         let elements: BTreeSet<i64> = object.operations.iter().filter_map(|&write| object.element(write)).gather();
-        let seen = object.first_seen();
+        let (seen, held) = (object.first_seen(), HeldValues::new(&object, &values));
         for &write in &object.operations {
             let operation = &history.operations[write];
             let told = |says: &str| format!("{}{says}{}.", clause(history, write), end.holdings(key));
@@ -167,7 +167,7 @@ pub fn resurrected(history: &History, end: &FinalState) -> Resurrected {
                     Some(Written::Value(new)) if *new != Value::Nil && object.writers.of(new).is_empty() => {
                         Some(siblings(value).contains(new))
                     }
-                    Some(Written::Element(new)) if !elements.contains(&new) => Some(holds(value, new)),
+                    Some(Written::Element(new)) if !elements.contains(&new) => Some(held.has_element(new)),
                     _ => None,
                 };
                 let there: Vec<bool> = values.iter().filter_map(|&value| is_there(value)).collect();
@@ -177,7 +177,7 @@ pub fn resurrected(history: &History, end: &FinalState) -> Resurrected {
                 }
             } else if let Some(&read) = seen.get(&write) {
                 answer.examined += 1;
-                if values.iter().all(|value| object.is_older(value, write)) {
+                if held.are_older(write) {
                     let read_told = clause(history, read);
                     let says = format!(", which was seen: {read_told}; but at the end ");
                     answer.found.push(Resurrection { write, seen_by: Some(read), evidence: told(&says) });
@@ -287,6 +287,37 @@ impl ObjectWrites<'_> {
     }
 }
 
+/// The final values of an object on all replicas, prepared for comparison with many writes.
+struct HeldValues<'o> {
+    object: &'o ObjectWrites<'o>,
+    /// Each sibling with its writers.
+    siblings: Vec<(&'o Value, &'o [usize])>,
+    /// The elements of all logs and sets, ascending.
+    elements: Vec<i64>,
+}
+
+impl<'o> HeldValues<'o> {
+    fn new(object: &'o ObjectWrites<'o>, values: &[&'o Value]) -> Self {
+        let mut all: Vec<&Value> = values.iter().flat_map(|value| siblings(value)).collect();
+        all.dedup();
+        let mut elements: Vec<i64> = all.iter().filter_map(|value| elements(value)).flatten().copied().collect();
+        elements.sort_unstable();
+        Self { object, siblings: all.into_iter().map(|value| (value, object.writers.of(value))).collect(), elements }
+    }
+
+    fn has_element(&self, element: i64) -> bool {
+        self.elements.binary_search(&element).is_ok()
+    }
+
+    /// Whether each of them [is older](ObjectWrites::is_older) than a write.
+    fn are_older(&self, write: usize) -> bool {
+        match self.object.element(write) {
+            Some(element) => !self.has_element(element),
+            None => self.siblings.iter().all(|&(value, by)| self.object.was_written_before(value, by, write)),
+        }
+    }
+}
+
 impl LostWrites {
     fn add(
         &mut self,
@@ -305,18 +336,13 @@ impl LostWrites {
         (end, key): (&FinalState, Key),
         selected: &dyn Fn(usize) -> bool,
     ) {
-        let mut values = end.values(key);
-        values.dedup();
+        let values = end.values(key);
         let held = values.iter().flat_map(|value| siblings(value));
-        let newest = held.clone().max_by_key(|value| object.written_at(value)).unwrap_or(&Value::Nil);
-        let held: Vec<_> = held.map(|value| (value, object.writers.of(value))).collect();
+        let newest = held.max_by_key(|value| object.written_at(value)).unwrap_or(&Value::Nil);
+        let held = HeldValues::new(object, &values);
         for write in writes {
             self.examined += 1;
-            let is_lost = match object.element(write) {
-                Some(element) => !values.iter().any(|value| holds(value, element)),
-                None => held.iter().all(|&(value, writers)| object.was_written_before(value, writers, write)),
-            };
-            if is_lost {
+            if held.are_older(write) {
                 self.add((write, None), selected, &|| {
                     let (holdings, origin) = (end.holdings(key), object.origin(newest, write));
                     format!("{}, but at the end {holdings}{origin}", clause(object.history, write))

@@ -40,7 +40,7 @@ impl Purpose {
 /// Who uses a stream, and what for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StreamName {
-    purpose: Purpose,
+    purpose: &'static str,
     entity: Box<str>,
     number: u64,
 }
@@ -49,7 +49,7 @@ impl StreamName {
     /// The ChaCha stream that it selects.
     fn stream_id(&self) -> u64 {
         let mut hasher = StableHasher::new();
-        hasher.write(self.purpose.name().as_bytes());
+        hasher.write(self.purpose.as_bytes());
         hasher.write(self.entity.as_bytes());
         hasher.write_u64(self.number);
         hasher.finish()
@@ -58,7 +58,7 @@ impl StreamName {
 
 impl fmt::Display for StreamName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "`{}` of `{}`, number {}", self.purpose.name(), self.entity, self.number)
+        write!(f, "`{}` of `{}`, number {}", self.purpose, self.entity, self.number)
     }
 }
 
@@ -127,7 +127,7 @@ impl Streams {
     /// # Errors
     /// If it is open already, or if another name selects the same words.
     pub fn open_numbered(&mut self, purpose: Purpose, entity: &str, number: u64) -> Result<Stream, StreamClash> {
-        let name = StreamName { purpose, entity: entity.into(), number };
+        let name = StreamName { purpose: purpose.name(), entity: entity.into(), number };
         let id = name.stream_id();
         self.claim(id, name)?;
         Ok(Stream::new(self.key, id))
@@ -236,7 +236,7 @@ mod tests {
         assert_eq!(again.to_string(), "the random stream `keys` of `a`, number 0 is opened twice");
 
         // No two names with one hash are known, so the second is claimed under the first one's id.
-        let name = |entity: &str| StreamName { purpose: KEYS, entity: entity.into(), number: 0 };
+        let name = |entity: &str| StreamName { purpose: KEYS.name(), entity: entity.into(), number: 0 };
         let clash = streams.claim(name("a").stream_id(), name("b")).unwrap_err();
         assert_eq!(clash, StreamClash::SameStream { opened: name("a"), refused: name("b") });
         assert!(clash.to_string().ends_with("would draw the same words: rename one"));

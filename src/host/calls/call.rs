@@ -180,6 +180,8 @@ pub(crate) struct OpenCalls {
     orphaned_trails: Table<CallId, Trail>,
     /// Every call by its number, if they are kept.
     exchanges: Option<Vec<Exchange>>,
+    /// The numbers of those calls by callee.
+    pub(crate) exchanges_by_callee: Table<u32, Vec<usize>>,
     /// The headers of those calls, up to the last one that has any.
     pub(crate) kept_headers: Vec<Headers>,
     /// The log position that each session has seen, by the session and the first node of a group of replicas.
@@ -213,6 +215,7 @@ impl OpenCalls {
         made: Time,
     ) {
         if let Some(exchanges) = &mut self.exchanges {
+            self.exchanges_by_callee.get_or_default(callee.0).push(exchanges.len());
             exchanges.push(Exchange {
                 caller,
                 callee,
@@ -290,6 +293,7 @@ impl OpenCalls {
     }
 
     pub(crate) fn take_exchanges(&mut self) -> Vec<Exchange> {
+        self.exchanges_by_callee.clear();
         self.exchanges.take().unwrap_or_default()
     }
 
@@ -356,6 +360,7 @@ impl OpenCalls {
         self.open.clear();
         self.versions.clear();
         self.orphaned_trails.clear();
+        self.exchanges_by_callee.clear();
         self.kept_headers.clear();
         self.positions.clear();
         self.reply_headers.clear();

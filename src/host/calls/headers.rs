@@ -259,4 +259,15 @@ impl Simulation {
         let headers = self.core.calls.kept_headers.iter().copied().chain(std::iter::repeat(Headers::default()));
         self.exchanges().iter().zip(headers)
     }
+
+    /// Returns those that were made to the replicas of a service, each with its number.
+    #[doc(hidden)]
+    pub fn exchanges_to(&self, service: &str) -> impl Iterator<Item = (u64, (&Exchange, Headers))> + Clone + use<'_> {
+        let calls = &self.core.calls;
+        let by_replica = self.replicas(service).filter_map(|replica| calls.exchanges_by_callee.get(replica.0));
+        let mut numbers: Vec<usize> = by_replica.flatten().copied().collect();
+        numbers.sort();
+        let headers = |number: usize| calls.kept_headers.get(number).copied().unwrap_or_default();
+        numbers.into_iter().map(move |number| (number as u64, (&calls.exchanges()[number], headers(number))))
+    }
 }

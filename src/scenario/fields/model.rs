@@ -1,6 +1,6 @@
 //! A parsed and checked scenario, and the properties derived from it without a run.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -9,7 +9,7 @@ use serde_json::Value;
 use partita_check::Budget;
 use partita_fault::Plan;
 use partita_host::{EndpointId, Limits, Link, MachineUpgrade, NodeId, PrioritySettings, Simulation, ZoneId};
-use partita_kernel::{Span, Time};
+use partita_kernel::{Gather, Span, Time};
 use partita_load::{ClientSettings, Load};
 use partita_store::{Declaration, HealthChecks, SideCalls};
 
@@ -252,8 +252,8 @@ impl Scenario {
         if !self.has_unsafe_reads() {
             return called;
         }
-        let is_behind = |store: &usize| called.iter().any(|&service| self.routes.stores(service).contains(store));
-        (0..self.services.len()).filter(is_behind).collect()
+        let behind: BTreeSet<_> = called.into_iter().flat_map(|service| self.routes.stores(service)).gather();
+        behind.into_iter().collect()
     }
 
     /// The service that has the objects for which clients ask a service: itself, unless all requests lead to another one.
@@ -287,6 +287,11 @@ impl Scenario {
             Some(client) => Some(client.service),
             None => self.read_at_end().get(client - self.clients.len()).copied(),
         }
+    }
+
+    /// Returns [`Self::service_of`] for all these clients.
+    pub(crate) fn services_of_clients(&self) -> Vec<usize> {
+        self.clients.iter().map(|client| client.service).chain(self.read_at_end()).collect()
     }
 
     /// Returns the services with their names.

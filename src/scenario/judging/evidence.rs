@@ -321,7 +321,7 @@ impl<'a> ServiceEvidence<'a> {
 /// Where the operations stand in the history that are about the objects of one service.
 fn places(scenario: &Scenario, recording: &Recording, (service, scope): (usize, &ObjectScope)) -> Vec<usize> {
     let (history, is_about_objects) = (&recording.history, scenario.about_objects(service));
-    let called: Vec<_> = (0..).map_while(|client| scenario.service_of(client)).collect();
+    let called = scenario.services_of_clients();
     let source = scenario.only_source(service);
     let is_meant = |&index: &usize| {
         let operation = &history.operations[index];

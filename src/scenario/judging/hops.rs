@@ -159,11 +159,7 @@ fn numbered<'s>(
     simulation: &'s Simulation,
     service: &str,
 ) -> impl Iterator<Item = (u64, (&'s Exchange, Headers))> + Clone + use<'s> {
-    // The numbers of replicas follow each other.
-    let (first, last) = (simulation.replicas(service).next(), simulation.replicas(service).last());
-    (0..).zip(simulation.exchanges_with_headers()).filter(move |(_, (exchange, _))| {
-        (first..=last).contains(&Some(exchange.callee)) && exchange.asked.0.key() != Some(Key::PROBE)
-    })
+    simulation.exchanges_to(service).filter(|(_, (exchange, _))| exchange.asked.0.key() != Some(Key::PROBE))
 }
 
 /// A history of clients together with the `calls` of services, and where the operations of the former stand in the history of the

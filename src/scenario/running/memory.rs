@@ -162,10 +162,10 @@ impl Scenario {
         Forecast::new(self, &self.plan).large().is_some()
     }
 
-    /// Whether a run should keep its record of requests only if that is known to be needed.
+    /// Whether a run is so long, or so near its memory limit, that it should record its requests only if that proves necessary.
     #[doc(hidden)]
     pub fn is_long(&self) -> bool {
-        Forecast::new(self, &self.plan).bytes() >= LONG
+        Forecast::new(self, &self.plan).bytes() >= LONG.min(self.most_memory() / 4)
     }
 
     /// The number of simultaneous runs whose forecasts together stay within the memory limit; at least one.

@@ -376,12 +376,14 @@ impl RaftNode {
         let members = self.members.current();
         // A leader that is no longer a member does not count itself (section 4.2.2).
         let own = if members.contains(&cx.me()) { self.storage.durable() } else { 0 };
-        let is_held = |index: &u64| {
-            let holds = |peer: &&Peer| peer.matched >= *index && members.contains(&peer.id);
-            let holders = leadership.peers.iter().filter(holds).count() + usize::from(own >= *index);
-            holders >= self.members.majority()
+        // If a majority holds the entry after an index: up to where all of them hold the log.
+        let held_after = |&index: &u64| {
+            let peers = leadership.peers.iter().filter(|peer| peer.matched > index && members.contains(&peer.id));
+            let ends = peers.map(|peer| peer.matched).chain((own > index).then_some(own));
+            let (holders, least) = ends.fold((0, u64::MAX), |(holders, least), end| (holders + 1, least.min(end)));
+            (holders >= self.members.majority()).then_some(least)
         };
-        let Some(index) = (self.commit + 1..).take_while(is_held).last() else { return };
+        let Some(index) = std::iter::successors(held_after(&self.commit), held_after).last() else { return };
         if self.log.term_at(index) == Some(self.term) || !self.settings.has(RaftSafeguard::CommitOnlyOwnTerm) {
             self.commit_to(index, cx);
             self.after_commit(cx);

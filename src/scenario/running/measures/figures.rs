@@ -96,8 +96,8 @@ fn of_callers(load: &LoadJudge<'_>, service: usize, shard: Option<u32>) -> Named
         true => (calls.inner_operations, calls.inner_operations_answered),
         false => (calls.inner_calls, calls.inner_calls_answered),
     };
-    let has_clients =
-        (0..recording.history.clients.len() as u32).any(|client| scenario.service_of(client) == Some(service));
+    // Final reads come after the window.
+    let has_clients = scenario.clients.iter().any(|client| client.service == service);
     for operation in if has_clients { &recording.history.operations[..] } else { &[] } {
         if callers.contains(scenario, recording, operation) && load.counts(operation.intended) {
             asked += 1;
