@@ -3,13 +3,14 @@
 //!
 //! In `benches/`, `cargo bench --bench costs` prints it. All take turns, so that a machine that is shared and changes its speed
 //! treats them alike: the ratios say more than the times. `-- pending` repeats the rows with that word.
-//! Pin the process to one core: each sweep starts a thread.
+//! Pin the process to one core: each sweep starts a thread. Some rows need `valgrind`, or `python3` with `simpy`.
 
 #![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "a bench measures the wall clock")]
 
 #[path = "../engine/loops.rs"]
 mod loops;
 mod messages;
+mod services;
 
 use std::collections::BTreeSet;
 use std::hint::black_box;
@@ -17,7 +18,7 @@ use std::ops::ControlFlow;
 use std::sync::atomic::AtomicBool;
 
 use partita::explore::{Detail, GridPoint, Shard, Sweep};
-use partita::scenario::{Document, Registry, RunOptions, Scenario};
+use partita::scenario::{Document, Registry, Scenario};
 use simulacra::{Simulation, Time};
 
 use loops::{Bare, RAFT_200, Throws, echoes, per_unit, players, run};
@@ -34,7 +35,7 @@ const SLICE: u64 = 50_000;
 
 const LONG: &str = include_str!("../long.json");
 
-/// Does some work, and answers how long one unit of it took, in seconds.
+/// Does some work, and returns how long one unit of it took, in seconds.
 type Turn = Box<dyn FnMut() -> f64>;
 
 /// One kind of work, beside others that have names.
@@ -42,11 +43,12 @@ struct Row {
     what: String,
     ours: Turn,
     others: Vec<(&'static str, Turn)>,
+    turns: usize,
 }
 
 impl Row {
     fn new(what: impl Into<String>, ours: impl FnMut() -> f64 + 'static) -> Self {
-        Self { what: what.into(), ours: Box::new(ours), others: Vec::new() }
+        Self { what: what.into(), ours: Box::new(ours), others: Vec::new(), turns: TURNS }
     }
 
     fn beside(mut self, name: &'static str, other: impl FnMut() -> f64 + 'static) -> Self {
@@ -56,7 +58,7 @@ impl Row {
 
     fn print(mut self) {
         let mut times = vec![Vec::new(); 1 + self.others.len()];
-        for _ in 0..TURNS {
+        for _ in 0..self.turns {
             let others = self.others.iter_mut().map(|(_, turn)| turn);
             std::iter::once(&mut self.ours)
                 .chain(others)
@@ -65,7 +67,7 @@ impl Row {
         }
         let median = |mut times: Vec<f64>| {
             times.sort_unstable_by(f64::total_cmp);
-            times[TURNS / 2]
+            times[self.turns / 2]
         };
         let times: Vec<f64> = times.into_iter().map(median).collect();
         let others: Vec<_> =
@@ -145,22 +147,6 @@ fn quorum(replicas: u32) -> impl FnMut() -> f64 {
     sweep(&document.source().text, 1, REQUESTS)
 }
 
-/// The most memory that this process has had so far, in megabytes, where the system tells.
-fn peak() -> Option<u64> {
-    let status = std::fs::read_to_string("/proc/self/status").ok()?;
-    let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:"))?;
-    Some(peak.trim().strip_suffix("kB")?.trim().parse::<u64>().ok()? / 1_000)
-}
-
-/// A long run, before all others: the memory of the process never falls below its peak.
-fn memory(what: &str) {
-    let options = RunOptions { seed: 1, keep_trace: false };
-    let run = scenario(LONG).run(options).expect("a run");
-    let (messages, peak) =
-        (run.census.sent / 1_000_000, peak().map_or("unknown".to_owned(), |peak| format!("{peak} MB")));
-    println!("| {what}, {messages} million messages | {peak} | | |");
-}
-
 fn rows() -> Vec<Row> {
     let mut rows = Vec::new();
     for nodes in [5, 100] {
@@ -191,12 +177,14 @@ fn rows() -> Vec<Row> {
 const REQUESTS: u64 = 10_000;
 
 fn main() {
-    let words: Vec<String> = std::env::args().skip(1).filter(|word| !word.starts_with('-')).collect();
-    let is_wanted = |what: &str| words.iter().all(|word| what.contains(word.as_str()));
-    println!("| what | Partita | beside it | ratio to the fastest |\n|---|---|---|---|");
-    let long = "memory of a long run";
-    if is_wanted(long) {
-        memory(long);
+    let arguments: Vec<String> = std::env::args().skip(1).collect();
+    if let [first, name, size] = &arguments[..]
+        && first == services::JOB
+    {
+        return services::job(name, size.parse().expect("a number"));
     }
-    rows().into_iter().filter(|row| is_wanted(&row.what)).for_each(Row::print);
+    let is_wanted = |what: &str| arguments.iter().all(|word| word.starts_with('-') || what.contains(word.as_str()));
+    println!("| what | Partita | beside it | ratio to the fastest |\n|---|---|---|---|");
+    services::print_counted_rows(is_wanted);
+    services::speed_rows().into_iter().chain(rows()).filter(|row| is_wanted(&row.what)).for_each(Row::print);
 }
