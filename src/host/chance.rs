@@ -5,15 +5,6 @@ use partita_kernel::{Draw, FateKey, Purpose, SplitMix64, stable_hash};
 use crate::core::Core;
 use crate::{Context, IdempotencyKey, Node, NodeId, Simulation};
 
-/// The result of [`Context::chance_if`].
-struct OptionalDraws(Option<SplitMix64>);
-
-impl Draw for OptionalDraws {
-    fn next_u64(&mut self) -> u64 {
-        self.0.as_mut().expect("the caller has said that it draws nothing").next_u64()
-    }
-}
-
 /// The key of the draws that belong to no operation.
 const NO_KEY: IdempotencyKey = IdempotencyKey { session: 0, number: 0 };
 
@@ -54,19 +45,12 @@ impl<N: Node> Context<'_, N> {
         self.core.chance(self.first, purpose, key, place)
     }
 
-    /// As [`Self::chance`], for a place whose settings tell whether it ever draws. If it does not, the host need not count the
-    /// call, unless replicas with other settings may draw at the same place.
-    #[doc(hidden)]
-    #[inline]
-    pub fn chance_if(
-        &mut self,
-        is_random: bool,
-        purpose: Purpose,
-        key: Option<IdempotencyKey>,
-        place: u64,
-    ) -> impl Draw + use<N> {
-        let is_counted = is_random || !self.core.part(self.me).has_fixed_settings;
-        OptionalDraws(is_counted.then(|| self.core.chance(self.first, purpose, key, place)))
+    /// Whether all replicas of this service are known to keep the same settings for the whole run, so that no upgrade mixes
+    /// versions. Only then can a node omit a call of [`Self::chance`] whose numbers it does not use, without shifting the draws of
+    /// another version.
+    #[must_use]
+    pub fn has_fixed_settings(&self) -> bool {
+        self.core.parts[self.me.0 as usize].has_fixed_settings
     }
 }
 

@@ -6,7 +6,7 @@ use super::harness::{Folder, Printed};
 
 const REPEATING: &str = "repeating the run";
 
-/// Runs 2,000 requests through two handlers. Their history is estimated at 1.2 MB, and their record at 0.4 MB more.
+/// Runs 2,000 requests through two handlers. Their history is estimated at 1.2 MB, and their record at 0.2 MB more.
 fn run(test: &str, step: &str, memory: &str, code: i32) -> Printed {
     let step = if step == "fail" { json!("fail") } else { json!({ "work": step }) };
     let scenario = json!({
@@ -35,7 +35,7 @@ fn a_refuted_run_is_repeated_for_its_causes() {
 
 #[test]
 fn the_verdict_stands_if_the_record_does_not_fit() {
-    let printed = run("long-tight", "fail", "1450kB", 1);
+    let printed = run("long-tight", "fail", "1300kB", 1);
     assert!(
         printed.stderr.contains("no causes are given") && !printed.stdout.contains("`fail`"),
         "{}",

@@ -1,13 +1,13 @@
 //! The calls of a handler to other services, through their guards.
 
-use partita_call::{CallSite, Directive, Done, FailureKind, Guard, Reason};
-use partita_host::{CausalContext, Context, IdempotencyKey, Request, SpanId};
-use partita_kernel::{Draw, Span, Time};
+use partita_call::{CallSite, Directive, Done, FailureKind, Reason};
+use partita_host::{CausalContext, Context, Request, SpanId};
+use partita_kernel::{Span, Time};
 
 use super::super::{call_site, patience_without_deadline, refreshed};
+use super::draws::site_draws;
 use super::locked::GRACE;
-use super::node::{ActiveRequest, GUARDS, HandlerNode, HandlerTimer};
-use super::program::HandlerProgram;
+use super::node::{ActiveRequest, HandlerNode, HandlerTimer};
 use super::saga::can_be_undone;
 use super::side_call::{OutgoingRequest, outgoing};
 use super::strand::{Awaited, PartialAnswer};
@@ -15,18 +15,6 @@ use super::{CallStep, Deadlines};
 
 /// The timeout of a call that has neither a deadline nor a `timeout` guard.
 const DEFAULT_TIMEOUT: Span = Span::from_secs(60);
-
-/// Returns the random numbers for the guards and the balancer of the call at a place.
-pub(super) fn site_draws(
-    program: &HandlerProgram,
-    place: usize,
-    key: Option<IdempotencyKey>,
-    cx: &mut Context<'_, HandlerNode>,
-) -> impl Draw + use<> {
-    let CallStep { guards, balance, .. } = &program.calls[place];
-    // The guards at the entry have the lower places.
-    cx.chance_if(balance.is_random() || guards.iter().any(Guard::is_random), GUARDS, key, (1 << 16) + place as u64)
-}
 
 /// Returns the span for which a call is recorded.
 fn span_of(call: &CallStep, job: &ActiveRequest) -> SpanId {
@@ -58,7 +46,7 @@ impl HandlerNode {
             return self.fail(number, (&Reason::NoTimeLeft.to_string(), Some(FailureKind::Timeout)), cx);
         };
         let (request, terms) = strand.asks(job);
-        let mut draws = site_draws(&self.program, place, terms.idempotency, cx);
+        let mut draws = site_draws(&self.program.calls, place, terms.idempotency, cx);
         let reads = strand.sends().map_or(reads.unwrap_or(job.headers.reads()), |sent| sent.headers.reads());
         let call = site.begin_with_reads((request, reads), patience, None, Time::from_nanos(now), &mut draws);
         if self.program.calls[place].undo.is_some()

@@ -5,7 +5,8 @@ use partita_host::{Activity, Context, NotDone, REQUESTS, Reply, WAITING};
 use partita_kernel::Time;
 
 use super::Deadlines;
-use super::node::{ActiveRequest, EXPIRED, EXPIRED_IN_LINE, GUARDS, HandlerNode, HandlerTimer, REFUSED};
+use super::draws::guard_draws;
+use super::node::{ActiveRequest, EXPIRED, EXPIRED_IN_LINE, HandlerNode, HandlerTimer, REFUSED};
 
 impl HandlerNode {
     #[inline]
@@ -22,7 +23,7 @@ impl HandlerNode {
         while let Some(job) = self.jobs.get_mut(number) {
             let place = job.permits.len();
             let Some(line) = self.entry.get_mut(place) else { return self.serve(number, cx) };
-            let mut draws = cx.chance_if(self.is_entry_random, GUARDS, job.terms.idempotency, place as u64);
+            let mut draws = guard_draws(self.is_entry_random, place as u64, job.terms.idempotency, cx);
             match line.come(number, now, &mut draws) {
                 Came::Passes(_, permit) => job.permits.push(permit),
                 Came::Refused(_) => return self.refuse(number, cx),
@@ -85,7 +86,7 @@ impl HandlerNode {
     pub(super) fn admit_waiting(&mut self, cx: &mut Context<'_, Self>) {
         let now = Time::from_nanos(cx.monotonic_now());
         for place in (0..self.entry.len()).rev() {
-            let mut draws = cx.chance_if(self.is_entry_random, GUARDS, None, place as u64);
+            let mut draws = guard_draws(self.is_entry_random, place as u64, None, cx);
             while let Some((number, permit)) = self.entry[place].next(now, &mut draws) {
                 let Some(job) = self.jobs.get_mut(number) else { continue };
                 cx.cancel_timer(HandlerTimer::Job(number));

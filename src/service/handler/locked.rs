@@ -9,7 +9,7 @@ use partita_host::{Activity, CallId, Context, Headers, IdempotencyKey, Key, Requ
 use partita_kernel::{Draw, Purpose, Span, Time, stable_hash};
 
 use super::super::{patience_without_deadline, refreshed};
-use super::calls::site_draws;
+use super::draws::site_draws;
 use super::node::{HandlerNode, HandlerTimer};
 use super::side_call::OutgoingRequest;
 use super::strand::{Parent, Strand};
@@ -150,7 +150,7 @@ impl HandlerNode {
             let (place, Some((token, _))) = (claim.place, claim.grant) else { continue };
             let release = claim.next(Request::Release { key: claim.key, token });
             let patience = patience_without_deadline(&self.program.calls[place].guards, RELEASE_TIMEOUT);
-            let mut draws = site_draws(&self.program, place, release.terms.idempotency, cx);
+            let mut draws = site_draws(&self.program.calls, place, release.terms.idempotency, cx);
             let now = Time::from_nanos(cx.monotonic_now());
             let Some(site) = refreshed(&mut self.sites[place], cx) else { continue };
             let call = site.begin(&release.request, patience, None, now, &mut draws);

@@ -9,6 +9,7 @@ mod calls;
 mod consumer;
 mod declaration;
 mod dependencies;
+mod draws;
 mod entry;
 mod frozen;
 mod group_link;

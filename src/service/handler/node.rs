@@ -9,12 +9,12 @@ use partita_host::{
     Birth, CallError, CallId, CausalContext, ComputationId, Context, EXPIRED_AT_WORK, GuardAccount, Headers,
     IdempotencyKey, Node, NodeId, NotDone, Reply, Request, RequestId, SpanId, Terms, Trail, View,
 };
-use partita_kernel::{Purpose, Span, Table, Time};
+use partita_kernel::{Span, Table, Time};
 
 use super::super::circuits::Circuits;
 use super::super::refreshed;
-use super::calls::site_draws;
 use super::consumer::{Consumer, ConsumerSpec};
+use super::draws::site_draws;
 use super::group_link::GroupLink;
 use super::heartbeat::Heartbeats;
 use super::program::HandlerProgram;
@@ -36,9 +36,6 @@ pub(super) const EXPIRED_IN_LINE: &str = "expired_while_waiting";
 
 /// How many services may pass a request on: it goes round in a circle, and would do so for ever.
 const MOST_HOPS: u32 = 100;
-
-/// The random choices of guards.
-pub(super) const GUARDS: Purpose = Purpose::new("handler guards");
 
 /// A replica of [`Handler`](super::Handler).
 #[derive(Clone, Debug)]
@@ -278,7 +275,7 @@ impl HandlerNode {
                 Awaited::Cache(call) => drop(self.looks.remove(call)),
                 Awaited::Call(place, call) => {
                     if self.calling[place].remove(call).is_some() {
-                        let mut draws = site_draws(&self.program, place, job.terms.idempotency, cx);
+                        let mut draws = site_draws(&self.program.calls, place, job.terms.idempotency, cx);
                         refreshed(&mut self.sites[place], cx)
                             .into_iter()
                             .for_each(|site| site.give_up(call, now, &mut draws));
@@ -358,7 +355,7 @@ impl Node for HandlerNode {
         self.last_answered = Some(call);
         let now = Time::from_nanos(cx.monotonic_now());
         let seen = cx.terms().seen.as_ref();
-        let mut draws = site_draws(&self.program, place, None, cx);
+        let mut draws = site_draws(&self.program.calls, place, None, cx);
         refreshed(&mut self.sites[place], cx)
             .into_iter()
             .for_each(|site| site.answered(ticket, result, now, &mut draws));
@@ -399,7 +396,7 @@ impl Node for HandlerNode {
             HandlerTimer::Call(place, ticket) => {
                 let place = place as usize;
                 let now = Time::from_nanos(cx.monotonic_now());
-                let mut draws = site_draws(&self.program, place, None, cx);
+                let mut draws = site_draws(&self.program.calls, place, None, cx);
                 refreshed(&mut self.sites[place], cx)
                     .into_iter()
                     .for_each(|site| site.woken(ticket, now, &mut draws));

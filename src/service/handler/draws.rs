@@ -1,0 +1,43 @@
+//! The random numbers of a handler's guards. Most guards draw none, and then the host need not remember that they were offered any.
+
+use partita_call::Guard;
+use partita_host::{Context, IdempotencyKey};
+use partita_kernel::{Draw, Purpose};
+
+use super::CallStep;
+use super::node::HandlerNode;
+
+const GUARDS: Purpose = Purpose::new("handler guards");
+
+/// The places of calls begin here; the guards at the entry have the lower ones.
+const FIRST_CALL: u64 = 1 << 16;
+
+struct OptionalDraws<D>(Option<D>);
+
+impl<D: Draw> Draw for OptionalDraws<D> {
+    fn next_u64(&mut self) -> u64 {
+        self.0.as_mut().expect("only guards and balancers that are random draw").next_u64()
+    }
+}
+
+/// Returns the random numbers for the guards at a place; `is_random` says whether they may use any.
+#[inline]
+pub(super) fn guard_draws(
+    is_random: bool,
+    place: u64,
+    key: Option<IdempotencyKey>,
+    cx: &mut Context<'_, HandlerNode>,
+) -> impl Draw + use<> {
+    OptionalDraws((is_random || !cx.has_fixed_settings()).then(|| cx.chance(GUARDS, key, place)))
+}
+
+/// Returns the random numbers for the guards and the balancer of one of these calls.
+pub(super) fn site_draws(
+    calls: &[CallStep],
+    place: usize,
+    key: Option<IdempotencyKey>,
+    cx: &mut Context<'_, HandlerNode>,
+) -> impl Draw + use<> {
+    let CallStep { guards, balance, .. } = &calls[place];
+    guard_draws(balance.is_random() || guards.iter().any(Guard::is_random), FIRST_CALL + place as u64, key, cx)
+}
