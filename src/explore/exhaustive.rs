@@ -14,6 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
+use partita_host::panic_message;
 use partita_kernel::{Gather, Span, stable_hash_str};
 use partita_scenario::{Choice, Run, RunError, RunInProgress, Scenario};
 
@@ -209,10 +210,8 @@ fn advance(run: &mut RunInProgress<'_>) -> Result<Option<Choice>, ExploreError> 
 /// Turns the panic of a node's `clone`, as that of a [`NoClone`](partita_host::NoClone), into an error. The host catches the panics
 /// of all other callbacks.
 fn cloning<T>(act: impl FnOnce() -> T) -> Result<T, ExploreError> {
-    catch_unwind(AssertUnwindSafe(act)).map_err(|panic| {
-        let message = panic.downcast_ref::<String>().map(String::as_str).or(panic.downcast_ref::<&str>().copied());
-        ExploreError::Run(RunError::NotCloneable(message.unwrap_or("`clone` panicked").to_owned()))
-    })
+    catch_unwind(AssertUnwindSafe(act))
+        .map_err(|panic| ExploreError::Run(RunError::NotCloneable(panic_message(&*panic).to_owned())))
 }
 
 /// A search under way.

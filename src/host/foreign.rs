@@ -143,6 +143,10 @@ fn intern(kinds: &Kinds, kind: &str) -> &'static str {
         return known;
     }
     let mut kinds = kinds.write().unwrap_or_else(PoisonError::into_inner);
+    // Another thread may have added it between the two locks.
+    if let Some(known) = kinds.get(kind) {
+        return known;
+    }
     assert!(
         kinds.len() < MOST_KINDS,
         "more than {MOST_KINDS} kinds of message, the last one {kind:?}: a kind names the type of a message, not its content"

@@ -41,6 +41,7 @@ mod foreign;
 mod network;
 mod node;
 mod node_set;
+mod panics;
 mod point;
 mod pool;
 mod processes;
@@ -94,6 +95,8 @@ pub use network::priorities::PrioritySettings;
 pub use network::{DropCause, Link};
 pub use node::{Message, Node, NodeId, View};
 pub use node_set::NodeSet;
+#[doc(hidden)]
+pub use panics::panic_message;
 pub use point::Point;
 pub use processes::ailments::{MemoryLimit, PanicOn, PlantedPanic};
 pub use processes::computations::ComputationId;

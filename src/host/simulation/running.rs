@@ -3,6 +3,7 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use super::{CurrentEvent, End, Simulation, Step, Time};
+use crate::panics::panic_message;
 
 impl Simulation {
     /// Runs until there is a step to report. A panic in a node's code ends the run and names the node.
@@ -36,15 +37,11 @@ impl Simulation {
         self.catching(Self::step)
     }
 
-    /// Lets events happen. A panic is a step, too.
+    /// Calls `act`, and turns a panic into the end of the run.
     fn catching<T: From<Step>>(&mut self, act: impl FnOnce(&mut Self) -> T) -> T {
         let outcome = catch_unwind(AssertUnwindSafe(|| act(self)));
         outcome.unwrap_or_else(|panic| {
-            let message = panic
-                .downcast_ref::<&str>()
-                .map(|text| (*text).to_owned())
-                .or_else(|| panic.downcast_ref::<String>().cloned())
-                .unwrap_or_else(|| "a panic without a message".to_owned());
+            let message = panic_message(&*panic).to_owned();
             let CurrentEvent { node, record, .. } = self.core.moment;
             let end = End::Panic { node, record, message };
             self.core.ended = Some(end.clone());
