@@ -1,4 +1,4 @@
-//! What each safeguard of each store is there for, measured under faults that know nothing of it.
+//! Generates `docs/safeguards.md`: how quickly random faults find the removal of each safeguard.
 //!
 //!     cargo run --profile ci --example safeguards > docs/safeguards.md     # the whole table: ten minutes of one core
 //!     cargo run --profile ci --example safeguards -- sample                # what CI runs: a minute of one core
@@ -519,7 +519,7 @@ fn parameters(profile: &str) -> Outcome<String> {
     let (_, text) = read(profile)?;
     let file: Value = serde_json::from_slice(&text)?;
     let swarm = &file["swarm"];
-    let level = swarm["level"].as_str().map(|level| format!("a {level} swarm"));
+    let level = swarm.as_str().or(swarm["level"].as_str()).map(|level| format!("a {level} swarm"));
     let members = |value: &Value| value.as_object().cloned().unwrap_or_default().into_iter();
     let drawn = members(&swarm["vary"]).map(|(pointer, values)| format!("`{pointer}` from `{values}`"));
     let storms = members(&file["nemesis"]).map(|(name, storm)| format!("`{name}`: `{storm}`"));
@@ -578,41 +578,49 @@ fn cpu_seconds() -> f64 {
     text.split(' ').next().and_then(|nanos| nanos.parse::<f64>().ok()).unwrap_or_default() / 1e9
 }
 
-const PAGE: &str = "# What each safeguard is there for
+const PAGE: &str = "# What each safeguard prevents
 
-Every store here can be run without one of its safeguards (`\"without\"`), and every service without a guard. This page says how long
-it takes to notice, by searching under faults that know nothing of it. It is printed by one command, some minutes of two cores:
+Each built-in store can run without one of its safeguards (`\"without\"`), and each service without a guard. This page shows how many
+seeds it takes to find the resulting failure with random faults, and how far that failure shrinks. Generating it takes several
+minutes on two cores:
 
     cargo run --profile ci --example safeguards > docs/safeguards.md
     cargo run --profile ci --example safeguards -- renew raft-leases    # only the rows of a store, a profile or a safeguard
 
-A profile is a scenario under `examples/safeguards/`, the same for all safeguards of a store but for the one line that takes one away. The
-first profile of each store is a harsh swarm: every family of faults that the store tolerates and every point in its code is in or out with
-probability one half, and the seed also draws sizes, timings, settings and mixes of operations. The others are for what the general one
-seldom or never finds: storms of leaders that are cut off, slow clocks under leases, members that join at once, and quorum stores in which
-only one of the three ways to repair is left, because any one of them makes up for the others. Guards, caches, and queues that may forget
-meet the trouble that they are for, at random times.
+A profile is a scenario in `examples/safeguards/`. It is run unchanged except for the removal of one safeguard. The general profile of
+a store is a harsh swarm: each fault family that the store tolerates, and each [point](points.md) in its code, is enabled with
+probability one half. The seed may also draw sizes, timings, settings and the mix of operations.
+
+The other profiles target failures that the general one rarely or never finds: repeated isolation of the leader, slow clocks under
+leases, and concurrent membership changes. Those of the quorum store leave only one of its three repair mechanisms enabled, because
+each compensates for the others. Guards, caches and non-durable queues get the faults that concern them, at random times.
 
 ## Without a safeguard
 
-`first` is the first of SEEDS seeds that is refuted, counted from 0. `seed` is the one whose run was shrunk: of the first eight that are
-refuted the one with the fewest faults, or where that would not become small in half of the budget, the next with what is left. Sizes are
-faults / operations, at first and when shrunk (at most 5 / 12 is wanted, and 5 / 100 for `hedge`, whose failure needs ten requests that are
-slow by a chance of 4%); `what is left` has also the single messages and the
-[points](points.md) that matter; `runs` is what shrinking spent in all, of 2,000 at most; processor seconds are for finding the first and for
-shrinking. All but these is the same whenever the page is printed.
+| column | meaning |
+|---|---|
+| found by | the profile |
+| first | the first refuted seed, of SEEDS seeds from 0 |
+| seed | the seed that was shrunk. Of the first eight refuted seeds, it is the one with the fewest faults; if that one misses the target size within half of the budget, the next one is tried |
+| before, after | faults / operations before and after shrinking. The target is at most 5 / 12, or 5 / 100 for `hedge`, whose failure needs ten slow requests at a probability of 4% each |
+| what is left | the remaining faults, including those of single messages, and the points that the failure needs |
+| runs | the runs used for shrinking, at most 2,000 |
+| processor seconds | the time to find the first seed + the time to shrink. All other columns are deterministic |
 
 | store | without | found by | first | seed | refuted by | before | after | what is left | runs | processor seconds |
 |---|---|---|---|---|---|---|---|---|---|---|
 ROWS
 
-To see a row again: `partita run examples/safeguards/raft.json --seed N --set '/services/store/raft/without=[\"persist_vote\"]'`, and
-`partita shrink` likewise.
+To reproduce a row, pass its profile, seed and safeguard to `run` or `shrink`:
 
-## Intact
+    partita run examples/safeguards/raft.json --seed N --set '/services/store/raft/without=[\"persist_vote\"]'
 
-Of SEEDS seeds from 0 how many hold, liveness included (but for `quorum-hints` and `quorum-trees`, where it would read and so repair). Of each family:
-how many faults touched something, and how much all of them touched together (messages, processes, disk operations, clock readings).
+For guards, queues, caches, sagas and `locked`, `examples/safeguards.rs` has the setting that is changed.
+
+## With all safeguards
+
+These are the verdicts of SEEDS seeds from 0, under each profile's own hypothesis. For each fault family, the last column has the number
+of faults that had an effect and, in parentheses, their total effects (messages, processes, disk operations, clock readings).
 
 | profile | hold | inconclusive | refuted | processor seconds | what faults touched |
 |---|---|---|---|---|---|
@@ -620,10 +628,10 @@ INTACT
 
 ## Profiles
 
-What each draws or does. In a harsh swarm each family's numbers lie between the first and the last of those in [chaos.md](chaos.md#chaos),
-on a logarithmic scale; what one seed has drawn, `partita run` prints.
+This list has the values that each profile draws, and its nemeses. In a harsh swarm, the parameters of each fault family are drawn
+between the calm and harsh values in [chaos](chaos.md#families), on a logarithmic scale. `partita run --details` prints the draws of a seed.
 
 PROFILES
 
-CI runs 20 seeds of every profile intact, and shrinks the seed of every row above: `cargo run --profile ci --example safeguards -- sample`.
+CI runs 20 seeds of every profile with all safeguards, and shrinks the seed of every row above: `cargo run --profile ci --example safeguards -- sample`.
 ";
