@@ -82,7 +82,7 @@ impl Simulation {
         events.iter().filter(|event| self.node_of(event) == Some(next.to)).count() > 1
     }
 
-    /// Delays the next message to arrive, as a fault of this single message would have. It can be delayed again at its new time.
+    /// Delays the next message to arrive, as a `message` fault would. It can be delayed again at its new arrival time.
     pub fn hold_back(&mut self, fault: FaultId, name: &str, delivery: &Delivery, by: Span) {
         let Some((_, _, &Event::Arrive(Packet { from, to, number, body, .. }))) = self.core.agenda.peek() else {
             return;

@@ -138,13 +138,13 @@ impl<'a, N: Node> Context<'a, N> {
         self.terms
     }
 
-    /// Answers a request.
+    /// Replies to a request.
     pub fn reply(&mut self, id: RequestId, reply: Reply) {
         self.answer(id, reply, None);
     }
 
-    /// Answers a request, and gives the client a causal context for the object. The client sends it with its next
-    /// request on that object ([`Terms::seen`]).
+    /// Replies to a request, and gives the client a causal context for the object. The client sends it with its next request on that
+    /// object ([`Terms::seen`]).
     pub fn reply_seen(&mut self, id: RequestId, reply: Reply, seen: CausalContext) {
         self.answer(id, reply, Some(seen));
     }
@@ -159,8 +159,8 @@ impl<'a, N: Node> Context<'a, N> {
         call
     }
 
-    /// Answers a request with the result of [`Self::forward`], including its causal context; call it in [`Node::answer`].
-    /// A refusal or redirect becomes [`NotDone::Failed`], since this caller cannot act on it; [`NotDone::Unsupported`] stays.
+    /// Replies to a request with the result of [`Self::forward`], including its causal context; call it in [`Node::answer`]. A
+    /// refusal or redirect becomes [`NotDone::Failed`], since this caller cannot act on it; [`NotDone::Unsupported`] is kept.
     pub fn pass_back(&mut self, id: RequestId, result: Result<&Reply, CallError>) {
         let reply = match result {
             Ok(Reply::NotDone(NotDone::Unsupported)) => Reply::NotDone(NotDone::Unsupported),
@@ -303,7 +303,7 @@ impl<'a, N: Node> Context<'a, N> {
         id
     }
 
-    /// Whether a computation that has ended began too late for [`compute_until`](Self::compute_until), and so took no time.
+    /// Returns whether a finished computation was skipped because it missed its deadline ([`compute_until`](Self::compute_until)).
     pub fn was_skipped(&mut self, computation: ComputationId) -> bool {
         self.core.part(self.me).computations.was_skipped(computation)
     }

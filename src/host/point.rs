@@ -68,7 +68,7 @@ impl Core {
 }
 
 impl Simulation {
-    /// The points of [`crate::Context::maybe`] that are switched on, by name.
+    /// Returns the enabled points of [`crate::Context::maybe`], sorted by name.
     pub fn maybes(&self) -> impl Iterator<Item = (&str, Point)> {
         self.core.maybes.iter().map(|(name, &point)| (name.as_str(), point))
     }

@@ -127,41 +127,41 @@ impl Declaration {
         Self { function: Function::Queue { replies, max_deliveries }, ..self }
     }
 
-    /// It acknowledges the messages of its queue before it works on them.
+    /// Declares that it acknowledges the messages of its queue before it processes them.
     #[must_use]
     pub fn acknowledging_before_work(self) -> Self {
         Self { acknowledges_before_work: true, ..self }
     }
 
-    /// It never uses a core, so the autoscaler cannot follow its load by `busy`.
+    /// Declares that it uses no processor time, so it cannot be scaled by `busy`.
     #[must_use]
     pub fn without_computation(self) -> Self {
         Self { never_computes: true, ..self }
     }
 
-    /// It uses these services as look-aside caches.
+    /// Declares that it uses these services as look-aside caches.
     #[must_use]
     pub fn using_caches(mut self, services: impl IntoIterator<Item = impl Into<String>>) -> Self {
         self.caches.extend(services.into_iter().map(Into::into));
         self
     }
 
-    /// A failover may discard acknowledged writes. Its [`Protocol::order`] then watches every run, and
-    /// [reports them](partita_host::Watch::discarded).
+    /// Declares that a failover may discard acknowledged writes. The watch of [`Protocol::order`] then observes every run, and
+    /// [reports these writes](partita_host::Watch::discarded).
     #[must_use]
     pub fn discarding_writes(self) -> Self {
         Self { discards_writes: true, ..self }
     }
 
-    /// It keeps a fence for each object, and refuses requests with an older
-    /// [fencing token](partita_host::Headers::fencing_token). Only calls that lead to such stores may have `fencing`.
+    /// Declares that it stores the highest [fencing token](partita_host::Headers::fencing_token) of each object, and refuses
+    /// requests with a lower one. Only calls that lead to such stores may have `fencing`.
     #[must_use]
     pub fn with_fences(self) -> Self {
         Self { has_fences: true, ..self }
     }
 
-    /// Its replicas may count events of these names ([`Context::count`](partita_host::Context::count)). The expectation `figure`
-    /// takes such a count as 0 in a run without the event; any other missing figure is inconclusive.
+    /// Declares the counters that its replicas may increment ([`Context::count`](partita_host::Context::count)). The expectation
+    /// `figure` reads a declared counter as 0 in a run without the event; any other missing figure is inconclusive.
     #[must_use]
     pub fn counting(mut self, names: impl IntoIterator<Item = impl Into<String>>) -> Self {
         self.counts.extend(names.into_iter().map(Into::into));

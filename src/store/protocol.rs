@@ -7,82 +7,82 @@ use partita_kernel::Span;
 use crate::declaration::Declaration;
 use crate::onward::{CallSelection, OnwardCalls, RoutedRequest};
 
-/// A kind of service with its settings: builds replicas, and declares what may be expected of them.
+/// A kind of service with its settings. It builds the replicas, and declares their guarantees.
 ///
-/// Declarations are checked, not trusted: a promise is what a checker tests. `can_serve` explains an unanswered
-/// operation, and excuses it from `liveness`. Both are pure functions of their arguments. A kind that declares nothing
-/// promises nothing.
+/// Declarations are checked, not trusted: a checker tests each [`Promise`]. [`can_serve`](Self::can_serve) explains an unanswered
+/// operation, and exempts it from `liveness`. Both must be deterministic and free of side effects. Only [`node`](Self::node) is
+/// required; by default a kind promises nothing and tolerates no faults.
 pub trait Protocol: Send + Sync + 'static {
-    /// Its replicas.
+    /// The type of a replica.
     type Node: Node;
 
-    /// Builds a replica, at every start.
+    /// Builds a replica. It is called at every start and restart.
     fn node(&self, birth: Birth) -> Self::Node;
 
-    /// What the service is with these settings: a store, a router, a cache or a queue, and what it counts. By default a store, with
-    /// what the other methods declare. Start from [`Declaration::of`].
+    /// Describes the service: whether it is a store, a router, a cache or a queue, and which counters it has. The default describes
+    /// a store, and uses the other methods of this trait. To override it, start from [`Declaration::of`].
     fn declaration(&self) -> Declaration {
         Declaration::of(self)
     }
 
-    /// What it promises with these settings; by default nothing.
+    /// Returns the guarantees of the service with these settings; by default none.
     fn promises(&self) -> Vec<Promise> {
         Vec::new()
     }
 
-    /// The faults under which its promises hold; by default none.
+    /// Returns the faults under which the promises hold; by default none. `chaos` and `swarm` inject only these faults.
     fn tolerates(&self) -> Tolerance {
         Tolerance::NOTHING
     }
 
-    /// Whether its replicas read the wall clock ([`Context::wall_now`](partita_host::Context::wall_now)): if not, faults of wall
-    /// clocks have nothing to act on, and `chaos` leaves them out. By default they may.
+    /// Returns whether replicas read the wall clock ([`Context::wall_now`](partita_host::Context::wall_now)); by default `true`. If
+    /// they do not, `chaos` omits faults of the wall clock, which would have no effect.
     fn reads_wall_clock(&self) -> bool {
         true
     }
 
-    /// The approximate memory use that a replica declares ([`Context::holds`](partita_host::Context::holds)), in bytes, when
-    /// clients use this many objects: `chaos` bases memory limits on it. By default `None`, and `chaos` sets no limit.
-    /// A much lower limit would only be a crash loop, which is a family of its own: `chaos` goes down to half.
+    /// Returns the approximate memory use in bytes that a replica reports ([`Context::holds`](partita_host::Context::holds)) when
+    /// clients use this many objects. `chaos` derives memory limits from it, down to half of this value; a much lower limit would
+    /// only cause a crash loop, which is a separate fault. By default `None`, and `chaos` sets no limit.
     fn memory_bytes(&self, objects: u64) -> Option<u64> {
         let _ = objects;
         None
     }
 
-    /// Why a service of this kind cannot have this many replicas with these settings, if it cannot.
+    /// Validates the number of replicas. Returns an error message if these settings do not allow it; by default `None`.
     fn refuses(&self, replicas: u32) -> Option<String> {
         let _ = replicas;
         None
     }
 
-    /// The invariants of its replicas, checked after every event if a scenario asks for that; by default none.
+    /// Returns a watch that checks the replicas' invariants after every event, in scenarios that expect `invariants`; by default
+    /// `None`.
     fn invariants(&self) -> Option<Box<dyn Watch<Self::Node>>> {
         None
     }
 
-    /// A watch that records the order in which its replicas apply requests ([`Watch::applied`]), to cross-check a
-    /// checker's refutation; by default none. It has no other use, and must be cheap: it is the
-    /// only watch of a service without checked invariants.
+    /// Returns a watch that records the order in which replicas apply requests ([`Watch::applied`]); by default `None`. The order is
+    /// used only to cross-check a violation that a checker reports. The watch must be cheap, because it runs even if invariants are
+    /// not checked.
     fn order(&self) -> Option<Box<dyn Watch<Self::Node>>> {
         None
     }
 
-    /// The rare paths that its replicas may reach ([`Context::reached`](partita_host::Context::reached)), with whatever settings, so that a
-    /// sweep can say which were never reached; by default none is known.
+    /// Returns the names of all rare code paths ([`Context::reached`](partita_host::Context::reached)) under any settings, so that a
+    /// sweep can list those that no run reached; by default none.
     fn rare_paths(&self) -> &'static [&'static str] {
         &[]
     }
 
-    /// The roles that its replicas may take on ([`Context::role`](partita_host::Context::role)), so that a sweep can list those
+    /// Returns the roles that a replica can have ([`Context::role`](partita_host::Context::role)), so that a sweep can list those
     /// that no replica had, and those that no fault hit; by default none.
     fn roles(&self) -> &'static [&'static str] {
         &[]
     }
 
-    /// The points in the code of its replicas where a rare thing may happen ([`Context::maybe`](partita_host::Context::maybe)), with
-    /// whatever settings: scenario files may name these and no others, and `chaos` and a `swarm` switch them on. By default none
-    /// is known, and then scenario files may name what they like.
-    /// There is no `self`, because the list of kinds and the schema ask before there is a service.
+    /// Returns all points of this kind ([`Context::maybe`](partita_host::Context::maybe)) under any settings. Scenario files may
+    /// name only these, and `chaos` and `swarm` enable them. By default the list is empty, and scenario files may then use any name.
+    /// There is no `self`, because the list of kinds and the schema need the points before a service exists.
     #[must_use]
     fn rare_points() -> &'static [RarePoint]
     where
@@ -91,63 +91,65 @@ pub trait Protocol: Send + Sync + 'static {
         &[]
     }
 
-    /// Whether a replica that has started is not ready at once ([`Context::ready`](partita_host::Context::ready)), so that a sweep can say
-    /// whether a fault ever hit one that still recovers; by default it is ready.
+    /// Returns whether a replica has a recovery phase between its start and [`Context::ready`](partita_host::Context::ready); by
+    /// default `false`. A sweep then reports whether any fault hit a replica during recovery.
     fn recovers(&self) -> bool {
         false
     }
 
-    /// Whether `replica`, one of all `replicas`, is to hold the object; by default each of them is.
+    /// Returns whether `replica`, one of `replicas`, should store the object `key`. By default every replica stores every object.
     fn holds(&self, key: Key, replica: NodeId, replicas: &[NodeId]) -> bool {
         let _ = (key, replica, replicas);
         true
     }
 
-    /// For each of `keys`, the replicas that [hold](Self::holds) it. Override it if many keys share work, such as building a ring.
+    /// Returns the replicas that [store](Self::holds) each of `keys`. Override it if the keys can share work, such as building a
+    /// hash ring.
     fn holders(&self, keys: &[Key], replicas: &[NodeId]) -> Vec<NodeSet> {
         let holders = |&key: &Key| replicas.iter().copied().filter(|&node| self.holds(key, node, replicas)).collect();
         keys.iter().map(holders).collect()
     }
 
-    /// Whether a request may read or change objects, so that checks of objects have to understand it; by default each is. One
-    /// that changes who the members are, say, is not.
+    /// Returns whether a request may read or change objects, so that the checkers have to model it; by default `true`. Return
+    /// `false` for administrative requests, such as a membership change.
     fn is_about_objects(&self, request: &Request) -> bool {
         let _ = request;
         true
     }
 
-    /// Whether its replicas support this operation, whatever an object holds; by default they support all. A scenario warns
-    /// about clients that request unsupported ones.
+    /// Returns whether replicas support this operation, regardless of the object's value; by default `true`. A scenario warns about
+    /// clients that send unsupported operations.
     fn understands(&self, request: &Request) -> bool {
         let _ = request;
         true
     }
 
-    /// The services that its replicas call with these settings; by default none. Names are checked, and so the graph of a scenario
-    /// is known.
+    /// Returns the services that replicas call with these settings; by default none. The names are validated, and form the
+    /// scenario's call graph.
     fn calls(&self) -> Vec<Dependency> {
         Vec::new()
     }
 
-    /// The services that must answer before this request can be answered; by default all that it calls.
+    /// Returns the services that must reply before this request can be answered; by default all of [`calls`](Self::calls).
     fn needs(&self, request: &Request) -> Vec<Dependency> {
         let _ = request;
         self.calls()
     }
 
-    /// The same if its replicas have just started, and remember nothing: then a cache needs its source. By default as [usual](Self::needs).
+    /// Like [`needs`](Self::needs), for replicas that have just started and have no state: a cold cache needs its source. The
+    /// default calls `needs`.
     fn needs_at_first(&self, request: &Request) -> Vec<Dependency> {
         self.needs(request)
     }
 
-    /// The service that stores the objects of its clients, if it forwards requests unchanged. Checks read the final
-    /// state there. By default it holds them itself.
+    /// Returns the service that stores the clients' objects, if this one forwards requests unchanged. Checks read the final state
+    /// there. By default `None`: this service stores the objects.
     fn passes_on_to(&self) -> Option<String> {
         None
     }
 
-    /// The services whose answers may be its own, which depends on the request: by default only [that](Self::passes_on_to) to which all
-    /// requests pass.
+    /// Returns the services whose replies this one may forward as its own, depending on the request. By default only the service of
+    /// [`passes_on_to`](Self::passes_on_to).
     fn answers_from(&self) -> Vec<String> {
         self.passes_on_to().into_iter().collect()
     }
@@ -165,18 +167,18 @@ pub trait Protocol: Send + Sync + 'static {
         OnwardCalls::unchanged(asked, services)
     }
 
-    /// The queue whose messages its replicas work on, if they do.
+    /// Returns the queue from which replicas consume messages; by default `None`.
     fn takes_from(&self) -> Option<String> {
         None
     }
 
-    /// Whether replicas may come and go with the load, since they hold nothing; by default not.
+    /// Returns whether replicas are stateless, so that an autoscaler may add and remove them; by default `false`.
     fn scales(&self) -> bool {
         false
     }
 
-    /// Whether it applies an operation once however often it arrives with the same
-    /// [`IdempotencyKey`](partita_host::IdempotencyKey); by default each arrival may have an effect.
+    /// Returns whether the service deduplicates requests with the same [`IdempotencyKey`](partita_host::IdempotencyKey). By default
+    /// `false`: every copy may take effect.
     fn applies_once(&self) -> bool {
         false
     }
@@ -187,15 +189,15 @@ pub trait Protocol: Send + Sync + 'static {
         self.applies_once()
     }
 
-    /// Whether a request has to reach the leader, if replicas redirect to one; by default each does. Callers with guards spread the
-    /// others over all replicas.
+    /// Returns whether a request must go to the leader, in a protocol that has one; by default `true`. Callers with guards balance
+    /// the other requests over all replicas.
     fn needs_leader(&self, request: &Request) -> bool {
         let _ = request;
         true
     }
 
-    /// Whether a client that talks to `contact` could be served, if `contact` can talk to `reachable` of all `replicas`:
-    /// itself, unless it is down, and others. By default a replica that is up serves alone.
+    /// Returns whether the replica `contact` could serve a request if it can reach only `reachable` of all `replicas`. That set
+    /// includes `contact` unless it is down. By default any running replica can serve on its own.
     fn can_serve(&self, request: &Request, contact: NodeId, reachable: &NodeSet, replicas: &[NodeId]) -> bool {
         let _ = (request, replicas);
         reachable.contains(contact)
@@ -206,30 +208,31 @@ pub trait Protocol: Send + Sync + 'static {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Dependency {
-    /// Its name.
+    /// The name of the called service.
     pub service: String,
-    /// How many requests it may get for one request to its caller, because of retries.
+    /// The maximum number of requests that it gets for one request to its caller, including retries.
     pub attempts: u64,
-    /// How long its caller waits at most; `None`: as long as its own caller does.
+    /// The caller's timeout for all attempts together. `None` means that it waits as long as its own caller does.
     pub patience: Option<Span>,
-    /// The longest time of one attempt.
+    /// The timeout of one attempt.
     pub attempt: Option<Span>,
 }
 
-/// A point in the code of a kind's replicas where a rare thing may happen: [`Context::maybe`](partita_host::Context::maybe).
+/// A place in a replica's code where a scenario can trigger rare behaviour with [`Context::maybe`](partita_host::Context::maybe),
+/// like BUGGIFY in FoundationDB.
 ///
-/// The behaviour must be legal: a kind keeps its promises with any of its points switched on. Otherwise runs that switch
-/// them on prove nothing.
+/// The behaviour must be legal: a kind has to keep its promises with any of its points enabled. Otherwise a violation in such a run
+/// proves nothing.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct RarePoint {
-    /// Its name in scenario files: `raft.short_append`. It begins with `a-z` and goes on with `a-z`, `0-9`, `_`, `-` and `.`.
+    /// The name in scenario files, such as `raft.short_append`. It starts with `a-z`, followed by `a-z`, `0-9`, `_`, `-` and `.`.
     pub name: &'static str,
     /// One sentence that describes the rare behaviour.
     pub doc: &'static str,
 }
 
-/// Something that a checker can test.
+/// A guarantee of a service that a checker can test.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[non_exhaustive]
 pub enum Promise {
@@ -237,17 +240,17 @@ pub enum Promise {
     Linearizable,
     /// No acknowledged write is lost.
     Durable,
-    /// No read returns what had been overwritten before it began.
+    /// No read returns a value that was overwritten before the read began.
     Fresh,
-    /// Replicas hold the same once faults and load have ended.
+    /// All replicas reach the same state once faults and load have ended.
     Convergent,
-    /// Transactions take effect one after the other, in real time.
+    /// Transactions appear to run one at a time, in an order that respects real time.
     StrictSerializable,
-    /// Each transaction reads one state of the store, and none overwrites what it has not seen.
+    /// Each transaction reads from one snapshot, and no two concurrent transactions commit writes to the same object.
     SnapshotIsolation,
-    /// Transactions read what is committed.
+    /// Transactions read only committed data.
     ReadCommitted,
-    /// Writes of transactions do not mix.
+    /// Transactions write all objects in one consistent order: there are no dirty writes.
     ReadUncommitted,
 }
 
@@ -263,7 +266,7 @@ pub enum Crashes {
     All,
 }
 
-/// Under which faults the promises hold. Availability is another matter.
+/// The faults under which a service keeps its promises. It need not stay available under them.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Tolerance {
@@ -271,23 +274,22 @@ pub struct Tolerance {
     pub crashes: Crashes,
     /// Partitions of any shape.
     pub partitions: bool,
-    /// Messages lost, repeated and reordered.
+    /// Lost, duplicated and reordered messages.
     pub messages: bool,
     /// Pauses of any length.
     pub pauses: bool,
-    /// Wall clocks that are wrong beyond the error bound that they claim.
+    /// Wall clocks that are off by more than their stated error bound.
     pub clocks: bool,
     /// Clocks that run fast or slow by up to this many parts per billion.
     pub drift_ppb: u64,
-    /// Disks that do not keep what was synced: bit rot and misdirected writes.
+    /// Corruption of synced data: bit rot and misdirected writes.
     pub damage: bool,
-    /// Replicas that differ in these settings, each a span of time: their names in scenario files, as
-    /// `"election_timeout/min"`.
+    /// The duration settings that may differ between replicas, by their names in scenario files, such as `"election_timeout/min"`.
     pub timings: &'static [&'static str],
 }
 
 impl Tolerance {
-    /// Clocks that run as fast or slow as they like.
+    /// The value of `drift_ppb` that tolerates any clock drift.
     pub const ANY_DRIFT: u64 = u64::MAX;
 
     /// No fault of any kind.
@@ -302,8 +304,8 @@ impl Tolerance {
         timings: &[],
     };
 
-    /// The tolerance of an asynchronous protocol, which trusts neither clocks nor the network, with the given crashes. Disks
-    /// keep what was synced, and settings agree.
+    /// Returns the tolerance of an asynchronous protocol, which trusts neither clocks nor the network, with the given crashes. It
+    /// assumes that disks keep synced data, and that all replicas have the same settings.
     #[must_use]
     pub const fn asynchronous(crashes: Crashes) -> Self {
         Self {

@@ -105,16 +105,16 @@ impl Clock {
         WallTime { nanos, error: self.error_bound + Span::from_nanos(grown) }
     }
 
-    /// The earliest instant, not before `now`, at which the monotonic clock shows `target` nanoseconds or more if
-    /// its rate stays; [`Time::MAX`] if that is not before the end of time.
+    /// Returns the earliest time from `now` on at which the monotonic clock reaches `target` nanoseconds at its current rate;
+    /// [`Time::MAX`] on overflow.
     #[inline]
     #[must_use]
     pub fn when_monotonic(&self, now: Time, target: u64) -> Time {
         if self.is_true() { now.max(Time::from_nanos(target)) } else { self.earliest(now, i128::from(target)) }
     }
 
-    /// The earliest instant, not before `now`, at which the wall clock shows `target` nanoseconds since 1970 or
-    /// more if it is neither stepped nor changes its rate; [`Time::MAX`] if that is not before the end of time.
+    /// Returns the earliest time from `now` on at which the wall clock reaches `target` nanoseconds since 1970, assuming no step or
+    /// rate change; [`Time::MAX`] on overflow.
     #[must_use]
     pub fn when_wall(&self, now: Time, target: u64) -> Time {
         if target == 0 { now } else { self.earliest(now, i128::from(target) - self.wall_ahead()) }

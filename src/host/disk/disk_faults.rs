@@ -131,7 +131,7 @@ impl Simulation {
         self.run_or_wait(node, Task::Disk { operation, result, cause });
     }
 
-    /// Keeps a copy of what is durable on a node's disk now, to restore it from ([`crate::CrashKeeps::Backup`]).
+    /// Backs up the durable content of a node's disk, for a later restore ([`crate::CrashKeeps::Backup`]).
     pub fn back_up_disk(&mut self, node: NodeId) {
         let now = self.now();
         self.core.part(node).drive.disk.back_up(now);

@@ -8,7 +8,7 @@ use crate::{NodeId, NodeSet};
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Links(
-    /// Senders and receivers: every link from one of the former to one of the latter.
+    /// Pairs of senders and receivers. Each pair stands for all links from the first set to the second.
     pub Vec<(NodeSet, NodeSet)>,
 );
 
@@ -32,7 +32,7 @@ impl Links {
 pub enum Cut {
     /// Every link between two different groups; a node in no group keeps all its links.
     Groups(Vec<NodeSet>),
-    /// Every link from one of these nodes to one of those, in that direction only.
+    /// Every link from a node in `from` to a node in `to`, in that direction only.
     OneWay {
         /// The senders.
         from: NodeSet,
@@ -168,9 +168,9 @@ pub enum OldPlace {
     Taken(NodeId),
 }
 
-/// Loss in bursts, as a chain of two states that takes a step with each message of a link (Gilbert, Capacity of a
-/// Burst-Noise Channel, 1960; Elliott, Estimates of Error Rates for Codes on Burst-Noise Channels, 1963). All in
-/// parts per billion. A link starts outside of a burst.
+/// Loss in bursts: a two-state Markov chain that takes a step with each message on a link (Gilbert, Capacity of a Burst-Noise
+/// Channel, 1960; Elliott, Estimates of Error Rates for Codes on Burst-Noise Channels, 1963). Probabilities are in parts per
+/// billion. A link starts outside a burst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct BurstLoss {

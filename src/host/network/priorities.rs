@@ -27,15 +27,15 @@ use partita_kernel::{Draw, FateKey, Purpose, Span, stable_hash_str};
 
 use crate::network::Journey;
 
-/// How messages are scheduled by priorities.
+/// The settings for scheduling messages by random priorities, after probabilistic concurrency testing (PCT).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct PrioritySettings {
-    /// The depth of the bugs that are looked for: one more than there are change points; at least 1.
+    /// The targeted bug depth, which is the number of priority change points plus one; at least 1.
     pub depth: u32,
-    /// The change points lie among this many messages, the first of the run; at least 1.
+    /// The number of messages at the start of the run among which the change points are placed; at least 1.
     pub messages: u64,
-    /// Chains hold messages for up to this, change points for up to twice as long; above zero.
+    /// The maximum delay that a priority adds to a message; a change point adds up to twice as much. It must be above zero.
     pub spread: Span,
 }
 

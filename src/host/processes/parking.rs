@@ -6,7 +6,7 @@ use crate::{Context, CrashKeeps, CrashSettings, FaultId, Node, NodeId, REQUESTS,
 const PARKED: FaultId = FaultId(0);
 
 impl Simulation {
-    /// Stops a replica, or does not start it: it is not needed. Faults that choose replicas leave it out.
+    /// Stops a replica that is not needed, or keeps it from starting, as an autoscaler does. Faults do not select it.
     pub fn park(&mut self, node: NodeId) {
         self.crash(PARKED, node, CrashSettings { silent: false, keeps: CrashKeeps::Everything });
     }

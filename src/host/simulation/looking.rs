@@ -47,7 +47,7 @@ impl Simulation {
         self.view(node, View::default())
     }
 
-    /// [`Self::observe`] for checks, which read no facts.
+    /// Like [`Self::observe`], but for checks: the node may omit [`View::facts`].
     #[doc(hidden)]
     pub fn inspect(&self, node: NodeId) -> View {
         self.view(node, View { is_for_checks: true, ..View::default() })
@@ -140,7 +140,7 @@ impl Simulation {
         groups.into_iter().filter_map(|group| Some(&**self.services.get(group as usize)?)).collect()
     }
 
-    /// Returns the acknowledged writes that a service has discarded, as its watch says.
+    /// Returns the acknowledged writes that a service has discarded, as reported by its watch.
     #[doc(hidden)]
     #[must_use]
     pub fn discarded_by(&self, service: &str) -> Vec<crate::DiscardedWrite> {
@@ -154,7 +154,7 @@ impl Simulation {
         self.core.calls.exchanges()
     }
 
-    /// The notices that have arrived, in the order of time: see [`Context::notify`](crate::Context::notify).
+    /// Returns the delivered notices in chronological order: see [`Context::notify`](crate::Context::notify).
     #[must_use]
     pub fn notices(&self) -> &[Notice] {
         self.core.calls.notices()

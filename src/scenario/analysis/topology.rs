@@ -25,13 +25,13 @@ pub struct Topology {
     pub calls: Vec<Connection>,
     /// The cycles of services that call each other.
     pub circles: Vec<Vec<String>>,
-    /// The replicas and zones without which some client gets no full answer.
+    /// The replicas and zones whose loss leaves some client with failed or degraded answers.
     pub single_points: Vec<SinglePoint>,
-    /// The services without which some client gets no full answer, however many replicas they have.
+    /// The services whose loss leaves some client with failed or degraded answers, regardless of their number of replicas.
     pub indispensable: Vec<SinglePoint>,
-    /// The calls that may wait longer than a client whose request they serve.
+    /// The calls whose timeout is longer than that of an upstream caller.
     pub late: Vec<LateCall>,
-    /// For each client, the service that may get the most requests for one of its operations, if that is more than one.
+    /// For each client, the service with the highest retry amplification, if it is above one.
     pub multiplied: Vec<Multiplied>,
 }
 
@@ -45,7 +45,7 @@ pub struct Participant {
     pub replicas: Option<u32>,
     /// The team that runs it.
     pub team: Option<String>,
-    /// The clients and services that may call it; `None`: all.
+    /// The clients and services that may call it; `None` allows all.
     pub callers: Option<Vec<String>>,
 }
 
@@ -57,11 +57,11 @@ pub struct Connection {
     pub from: String,
     /// The service.
     pub to: String,
-    /// The largest number of attempts at one call.
+    /// The maximum number of attempts per call.
     pub attempts: u64,
-    /// The longest time of one call; `None`: as long as the caller's own caller waits.
+    /// The timeout of a whole call; `None` if it waits as long as the caller's own caller.
     pub longest: Option<Span>,
-    /// The longest time of one attempt.
+    /// The timeout of one attempt.
     pub attempt: Option<Span>,
     /// Whether the service refuses this caller.
     pub is_refused: bool,
@@ -73,11 +73,11 @@ pub struct Connection {
 pub struct SinglePoint {
     /// The name of the replica, service or zone.
     pub name: String,
-    /// The requests that get no full answer without it: `reads of shoppers`.
+    /// The requests that fail or are degraded without it, such as `reads of shoppers`.
     pub needed_for: Vec<String>,
 }
 
-/// A call that may take longer than a client or service waits for the request that it is part of.
+/// A call that may take longer than an upstream client or service waits for the request.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct LateCall {
@@ -85,9 +85,9 @@ pub struct LateCall {
     pub from: String,
     /// The service that it calls.
     pub to: String,
-    /// The longest time of the call.
+    /// The timeout of the call.
     pub longest: Span,
-    /// The client or service that waits least.
+    /// The upstream client or service with the shortest timeout.
     pub client: String,
     /// Its timeout for one attempt.
     pub patience: Span,
@@ -97,7 +97,7 @@ pub struct LateCall {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Multiplied {
-    /// From a client to a service.
+    /// The path from a client to a service.
     pub path: Vec<String>,
     /// The largest number of requests at the end of the path for one operation.
     pub requests: u64,
@@ -178,9 +178,9 @@ impl Scenario {
         calls
     }
 
-    /// The probability that each client is served, by its name and the kind of request, if each replica is up with the probability
-    /// that `replica` returns for its service, independently of all others. Services of more than 20 replicas count as if enough
-    /// were always up.
+    /// Returns the probability that each client is served, by client name and kind of request. Each replica is assumed to be up
+    /// independently, with the probability that `replica` returns for its service. Services with more than 20 replicas count as
+    /// always available.
     #[must_use]
     pub fn expected_availability(&self, replica: impl Fn(&str) -> f64) -> Vec<(String, &'static str, f64)> {
         let mut expected = Vec::new();

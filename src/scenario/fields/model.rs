@@ -159,8 +159,8 @@ pub struct Home {
 }
 
 impl Scenario {
-    /// The same scenario, whose runs are aborted soon after this flag is set: they end with
-    /// [`RunError::Cancelled`](crate::RunError::Cancelled). The results of other runs do not depend on it.
+    /// Returns this scenario with a cancellation flag. Soon after the flag is set, runs in progress end with
+    /// [`RunError::Cancelled`](crate::RunError::Cancelled). The flag does not affect runs that finish.
     #[must_use]
     pub const fn cancelled_by(mut self, flag: &'static AtomicBool) -> Self {
         self.cancelled = Some(flag);

@@ -136,7 +136,7 @@ pub(crate) fn note(simulation: &Simulation, written: &[Switch]) -> Option<String
     (!idle.is_empty()).then(|| format!("Points that were switched on and never taken: {}.", idle.join(", ")))
 }
 
-/// The page `docs/points.md`: the points of every kind that declares some.
+/// Generates the Markdown of `docs/points.md`, which lists the points of each kind.
 #[must_use]
 pub fn points_page(registry: &Registry) -> String {
     let mut page = String::from(

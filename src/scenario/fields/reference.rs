@@ -24,7 +24,7 @@ parts work together, and the [units](scenario-format.md#values).
 /// An object with more rows has a table of its own.
 const MOST_ROWS: usize = 10;
 
-/// The page `docs/scenario-reference.md`, for scenarios with these kinds of service.
+/// Generates the Markdown of `docs/scenario-reference.md` for the kinds of service in this registry.
 #[must_use]
 pub fn reference_page(registry: &Registry) -> String {
     let schema = Scenario::schema(registry);

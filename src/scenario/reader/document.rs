@@ -64,7 +64,7 @@ impl Document {
         Self { source, tree: Tree::of_value(value, &(0..0)), is_changed: false, included: Arc::default() }
     }
 
-    /// The text and its name.
+    /// Returns the source text with its file name.
     #[must_use]
     pub fn source(&self) -> &Arc<Source> {
         &self.source
@@ -113,8 +113,8 @@ impl Document {
         Ok(Self { is_changed: true, included: Arc::clone(&self.included), ..changed })
     }
 
-    /// Sets several values, given as pointers and JSON texts, in their order. Removals by `null` come last, starting from the end
-    /// of a list, so that all pointers refer to the unchanged file.
+    /// Sets several values in order, each given as a pointer and serialised JSON. Removals by `null` come last, starting from the
+    /// end of a list, so that all pointers refer to the unchanged file.
     ///
     /// # Errors
     /// The first change that cannot be made, as `/pointer=JSON`, and why.

@@ -136,7 +136,7 @@ pub(crate) fn quoted(name: &str) -> String {
 /// How many problems a message shows.
 const SHOWN: usize = 100;
 
-/// All the problems of one file, in the order of the text, each once.
+/// The problems of one file, sorted by position and without duplicates.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Problems {
     source: Arc<Source>,
@@ -225,14 +225,14 @@ impl Problems {
         self.iter().take(SHOWN)
     }
 
-    /// `and 3 more problems`, if there are more than are shown.
+    /// Returns a line such as `and 3 more problems` if [`Self::shown`] omits any.
     #[must_use]
     pub fn not_shown(&self) -> Option<String> {
         let more = self.len().checked_sub(SHOWN).filter(|&more| more > 0)?;
         Some(format!("and {more} more {}", if more == 1 { "problem" } else { "problems" }))
     }
 
-    /// `name:line:column (at /pointer)` of a problem.
+    /// Formats the position of a problem as `name:line:column (at /pointer)`.
     #[must_use]
     pub fn locate(&self, problem: &Problem) -> String {
         let (line, column) = self.source.line_and_column(problem.place.span.start);

@@ -13,8 +13,8 @@ use number::{Decimal, Misfit, gcd, signed, split_number, split_sign, unknown_uni
 pub(crate) use time::{amount_in, signed_duration};
 pub use time::{duration, in_one_unit};
 
-/// An average rate: `events` in every `per`, in lowest terms, so `"0.5/s"` is 1 in 2 s. It is at most one event per nanosecond,
-/// and at least one in the longest span.
+/// An average rate of `events` per `per`, in lowest terms: `"0.5/s"` is 1 per 2 s. It lies between one event per nanosecond and one
+/// per maximum [`Span`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Frequency {

@@ -1,9 +1,8 @@
 //! The byte format of a record log, and the recovery of its readable part after a crash.
 //!
-//! A record is the length of its payload (4 bytes), a checksum (8 bytes) and the payload, numbers little-endian. The
-//! checksum covers the payload and the checksum of the record before it. So a record counts only behind the very
-//! record that it was written behind: what a crash leaves of a torn tail cannot pass for the continuation of what is
-//! written over it later.
+//! A record consists of the length of its payload (4 bytes), a checksum (8 bytes) and the payload; numbers are little-endian. The
+//! checksum covers the payload and the previous record's checksum. So a record is valid only after its original predecessor, and the
+//! remains of a torn tail cannot be mistaken for a continuation of the records that later overwrite it.
 
 use std::hash::Hasher;
 
@@ -15,16 +14,16 @@ pub trait LogRecord: Clone + 'static {
     /// Appends the record's bytes.
     fn encode(&self, bytes: &mut Vec<u8>);
 
-    /// Reads a record back; `None` if no record has these bytes.
+    /// Decodes a record; returns `None` if the bytes are invalid.
     fn decode(fields: &mut RecordReader<'_>) -> Option<Self>;
 }
 
-/// What a log ends with: the first record follows 0.
+/// The checksum of a record. The first record of a log uses 0 as that of its predecessor.
 pub(super) type Checksum = u64;
 
 const HEADER_BYTES: usize = 12;
 
-/// Appends a record that follows the one with checksum `previous`, and answers its own checksum.
+/// Appends a record after the one with checksum `previous`, and returns the new checksum.
 pub(super) fn write_record(record: &impl LogRecord, previous: Checksum, bytes: &mut Vec<u8>) -> Checksum {
     let header = bytes.len();
     bytes.resize(header + HEADER_BYTES, 0);
@@ -44,21 +43,21 @@ fn checksum(previous: Checksum, payload: &[u8]) -> Checksum {
     hasher.finish()
 }
 
-/// Reads a log in pieces, from its beginning to its end or to the first byte that is damaged.
+/// Reads a log in chunks, up to its end or the first damaged record.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LogReader {
-    /// Bytes of whole, valid records so far.
+    /// The total length in bytes of the complete, valid records so far.
     pub(super) valid: u64,
     /// The checksum of the last of them.
     pub(super) last: Checksum,
-    /// Whether what follows is no record.
+    /// Whether the bytes after them are invalid.
     pub(super) damaged: bool,
-    /// Bytes behind them that may yet become a record.
+    /// The bytes after them, which the next chunk may complete to a record.
     rest: Vec<u8>,
 }
 
 impl LogReader {
-    /// Reads the next piece and answers the records that it completes.
+    /// Reads the next chunk, and returns the records that it completes.
     pub(super) fn feed<R: LogRecord>(&mut self, piece: &[u8]) -> Vec<R> {
         self.rest.extend_from_slice(piece);
         let mut records = Vec::new();
@@ -80,7 +79,7 @@ impl LogReader {
         records
     }
 
-    /// Whether something follows the valid records.
+    /// Returns whether any bytes follow the valid records.
     pub(super) const fn has_tail(&self) -> bool {
         !self.rest.is_empty()
     }
@@ -91,7 +90,7 @@ impl LogReader {
     }
 }
 
-/// The payload and checksum of the first record; `None` if it is not whole.
+/// Returns the payload and checksum of the first record, or `None` if it is incomplete.
 fn split_record(bytes: &[u8]) -> Option<(&[u8], Checksum)> {
     let (length, rest) = bytes.split_first_chunk::<4>()?;
     let (checksum, rest) = rest.split_first_chunk::<8>()?;
@@ -111,12 +110,12 @@ pub struct RecordReader<'a> {
 }
 
 impl<'a> RecordReader<'a> {
-    /// The fields in these bytes.
+    /// Returns a reader of these bytes.
     pub const fn new(bytes: &'a [u8]) -> Self {
         Self { rest: bytes }
     }
 
-    /// As many bytes as [`put_bytes`] has put there.
+    /// Reads a byte string written by [`put_bytes`].
     pub fn bytes(&mut self) -> Option<&'a [u8]> {
         let length = usize::try_from(self.number()?).ok()?;
         let (bytes, rest) = self.rest.split_at_checked(length)?;
@@ -130,14 +129,14 @@ impl<'a> RecordReader<'a> {
         Some(byte)
     }
 
-    /// A number of 64 bits.
+    /// Reads a 64-bit number.
     pub fn number(&mut self) -> Option<u64> {
         let (bytes, rest) = self.rest.split_first_chunk::<8>()?;
         self.rest = rest;
         Some(u64::from_le_bytes(*bytes))
     }
 
-    /// What an object holds.
+    /// Reads the value of an object.
     pub fn value(&mut self) -> Option<Value> {
         match self.byte()? {
             SIBLINGS => self.plain_values().map(Value::Siblings),
@@ -146,7 +145,7 @@ impl<'a> RecordReader<'a> {
         }
     }
 
-    /// Several values, none of which is several values itself.
+    /// Reads a list of values that are not lists themselves.
     fn plain_values(&mut self) -> Option<Vec<Value>> {
         let count = self.number()?;
         (0..count).map(|_| self.plain_value()).collect()

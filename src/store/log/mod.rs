@@ -1,11 +1,11 @@
 //! A log of checksummed records in one file of a node's disk, with group commit: the durable part of a store.
 //!
-//! Records that are pushed while the disk is busy go to it together, in one append and one sync (group commit: DeWitt
-//! and others, Implementation Techniques for Main Memory Database Systems, SIGMOD 1984). At most one group is
-//! under way, so that a group which fails takes with it those pushed after it, and none that was accepted.
+//! Records that are pushed while the disk is busy are written together, in one append and one sync (group commit: DeWitt and others,
+//! Implementation Techniques for Main Memory Database Systems, SIGMOD 1984). At most one group is in progress, so a failed group
+//! discards the records pushed after it, but never an accepted one.
 //!
-//! The log grows with every record until the disk is full, unless it is [replaced](Log::replace) by a shorter one: that is
-//! written to a file of its own, which takes the log's name when it is durable, so that a crash finds the one or the other.
+//! The log grows until the disk is full, unless it is [replaced](Log::replace) by a shorter one. The replacement is written to a
+//! separate file and renamed once it is durable, so recovery finds either the old log or the new one.
 
 mod format;
 mod write_ahead;
@@ -28,49 +28,49 @@ pub const SHORT_GROUP: RarePoint = RarePoint {
     doc: "Only one of several pending records is written; the others wait for the next group commit.",
 };
 
-/// What most records take at most.
+/// The usual upper bound on the size of a record.
 const RECORD_BYTES: usize = 128;
 
-/// How much is read at once when a log is replayed.
+/// The size of each read during recovery.
 const CHUNK_BYTES: u64 = 64 << 10;
 
 /// When a record is accepted, and whether the log syncs on its own.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Acceptance {
-    /// Each group is synced, and accepted then.
+    /// A group is accepted after it is synced.
     Durable,
-    /// Each group is accepted when it is in the file, and synced then.
+    /// A group is accepted once it is written, and synced afterwards.
     WrittenThenSynced,
-    /// Each group is accepted when it is in the file. Only [`Log::sync`] makes it durable.
+    /// A group is accepted once it is written. Only [`Log::sync`] makes it durable.
     Written,
 }
 
-/// What the completion of a disk operation means to the user of the log.
+/// The result of a completed disk operation for the user of the log.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum LogEvent<R> {
     /// Nothing yet.
     Nothing,
     /// These records were found on the disk, in this order, each with its number in the log, from 1.
     Recovered(Vec<(u64, R)>),
-    /// All that the disk holds was recovered and is durable: records can be pushed from now on.
+    /// Recovery is complete and its records are durable. The log now takes new records.
     Opened,
     /// These records are accepted, in this order.
     Accepted(Vec<(u64, R)>),
-    /// Nothing that was pushed and not accepted will be.
+    /// All pending records are discarded.
     Failed(LogFailure),
 }
 
-/// What is certain of the records of a failed log.
+/// The state of the pending records after a failure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LogFailure {
-    /// They are not in the file. The log takes others.
+    /// They are not in the file. The log still takes new records.
     NotWritten,
-    /// They may or may not be durable. The log takes no others: after a failed sync it is unknown what the file holds
+    /// They may or may not be durable. The log rejects new records, because the file's content is unknown after a failed sync
     /// (Rebello and others, Can Applications Recover from fsync Failures?, USENIX ATC 2020). A restart reads it again.
     Unknown,
 }
 
-/// See the module.
+/// A log of checksummed records with group commit; see the module's documentation.
 #[derive(Clone, Debug)]
 pub struct Log<R> {
     file: &'static str,
@@ -80,15 +80,15 @@ pub struct Log<R> {
     last: Checksum,
     /// How many records were accepted.
     accepted: u64,
-    /// The records of the group that is under way, then those that wait for the next.
+    /// The records of the group in progress, followed by those of the next group.
     pending: VecDeque<R>,
-    /// How many of them are under way.
+    /// The number of records in the group in progress.
     under_way: usize,
-    /// What the whole log is to be replaced by, and how many of the records that wait now stand before that.
+    /// A pending replacement: the number of pending records that precede it, and its records.
     replacement: Option<(usize, Vec<R>)>,
 }
 
-/// What the log waits for.
+/// The disk operation that the log waits for.
 #[derive(Clone, Debug)]
 enum LogState {
     Closed,
@@ -105,10 +105,10 @@ enum LogState {
     Broken,
 }
 
-/// How far a replacement is.
+/// The current step of a replacement.
 #[derive(Clone, Copy, Debug)]
 enum LogStep {
-    /// What an earlier replacement left is being removed, if it left anything.
+    /// Any file left by an earlier replacement is being removed.
     Clearing,
     Writing,
     /// The new file is synced.
@@ -119,14 +119,14 @@ enum LogStep {
 }
 
 impl<R: LogRecord> Log<R> {
-    /// The log in that file, which is made with the first record.
+    /// Returns a log in this file, which the first record creates.
     pub const fn new(file: &'static str, acceptance: Acceptance) -> Self {
         let pending = VecDeque::new();
         let (state, replacement) = (LogState::Closed, None);
         Self { file, acceptance, state, last: 0, accepted: 0, pending, under_way: 0, replacement }
     }
 
-    /// Begins to read what the disk holds; to be called once, at the node's start.
+    /// Starts recovery. Call it once, when the node starts.
     pub fn open<N: Node>(&mut self, cx: &mut Context<'_, N>) {
         self.read_on(LogReader::default(), cx);
     }
@@ -137,8 +137,8 @@ impl<R: LogRecord> Log<R> {
         self.state = LogState::Reading(read, replay);
     }
 
-    /// Adds a record and answers its number, by which it will be accepted; `None` if the log takes none now, because
-    /// it is not open yet or is broken.
+    /// Adds a record and returns its number, which [`LogEvent::Accepted`] reports later. Returns `None` if the log is not open yet
+    /// or is broken.
     pub fn push<N: Node>(&mut self, record: R, cx: &mut Context<'_, N>) -> Option<u64> {
         if !self.is_open() {
             return None;
@@ -149,9 +149,8 @@ impl<R: LogRecord> Log<R> {
         Some(number)
     }
 
-    /// Replaces everything that was pushed so far by these records, which count as one: they are accepted together, after
-    /// what waits now and before what is pushed later. Answers the number by which they will be; `None` if the log takes
-    /// none now, because it is not open yet, is broken, or is being replaced.
+    /// Replaces all records so far with these, which count as one record: they are accepted together, after the pending records and
+    /// before any later ones. Returns their number, or `None` if the log is not open yet, is broken, or is already being replaced.
     pub fn replace<N: Node>(&mut self, records: Vec<R>, cx: &mut Context<'_, N>) -> Option<u64> {
         if !self.is_open() || self.is_being_replaced() {
             return None;
@@ -162,7 +161,7 @@ impl<R: LogRecord> Log<R> {
         Some(number)
     }
 
-    /// Whether a replacement waits or is under way.
+    /// Returns whether a replacement is pending or in progress.
     pub const fn is_being_replaced(&self) -> bool {
         self.replacement.is_some()
     }
@@ -184,7 +183,7 @@ impl<R: LogRecord> Log<R> {
         self.accepted + self.pending.len() as u64 + u64::from(self.is_being_replaced())
     }
 
-    /// The records that were pushed and not accepted yet, with their numbers, in the order of these.
+    /// Returns the pending records with their numbers, in order.
     pub fn pending(&self) -> impl DoubleEndedIterator<Item = (u64, &R)> {
         let first = self.accepted + 1;
         // A replacement has a number among theirs.
@@ -193,7 +192,7 @@ impl<R: LogRecord> Log<R> {
         self.pending.iter().enumerate().map(move |(place, record)| (number(place), record))
     }
 
-    /// Why the log takes no records, if it does not.
+    /// Returns the reason if the log currently rejects records.
     pub const fn waits_for(&self) -> Option<&'static str> {
         match self.state {
             LogState::Closed | LogState::Reading(..) => Some("its log to be read"),
@@ -216,7 +215,7 @@ impl<R: LogRecord> Log<R> {
         }
     }
 
-    /// Makes durable what is in the file by now.
+    /// Syncs the records written so far.
     pub fn sync<N: Node>(&self, cx: &mut Context<'_, N>) {
         self.start_sync(cx);
     }
@@ -225,7 +224,7 @@ impl<R: LogRecord> Log<R> {
         cx.disk(DiskOperation::Sync { file: self.file.to_owned() })
     }
 
-    /// Takes note of a completed disk operation. The node must have no others than those of this log.
+    /// Handles a completed disk operation. All disk operations of the node must belong to this log.
     pub fn disk<N: Node>(&mut self, done: DiskId, result: &DiskResult, cx: &mut Context<'_, N>) -> LogEvent<R> {
         match (std::mem::replace(&mut self.state, LogState::Idle), result) {
             (LogState::Reading(read, replay), _) if read == done => self.after_read(replay, result, cx),
@@ -280,8 +279,8 @@ impl<R: LogRecord> Log<R> {
         if found.is_empty() { LogEvent::Nothing } else { LogEvent::Recovered(number(&mut self.accepted, found)) }
     }
 
-    /// Cuts off what no record begins with, and makes what was read durable before it is used: the process that
-    /// wrote it may have died before its sync.
+    /// Truncates a torn tail, and syncs the recovered records before they are used: the process that wrote them may have crashed
+    /// before its sync.
     fn end_reading<N: Node>(&mut self, replay: &LogReader, cx: &mut Context<'_, N>) {
         self.last = replay.last;
         self.state = if replay.has_tail() {
@@ -316,12 +315,12 @@ impl<R: LogRecord> Log<R> {
         self.state = LogState::Appending(cx.disk(DiskOperation::Append { file: self.file.to_owned(), data }), last);
     }
 
-    /// Where a replacement is written.
+    /// Returns the name of the temporary file for a replacement.
     fn new_file(&self) -> String {
         format!("{}.new", self.file)
     }
 
-    /// A step of a replacement is done: takes the next one.
+    /// Starts the step of a replacement that follows `done`.
     fn replace_on<N: Node>(&mut self, done: LogStep, mut last: Checksum, cx: &mut Context<'_, N>) -> LogEvent<R> {
         let (operation, step) = match done {
             LogStep::Clearing => {
@@ -396,18 +395,18 @@ fn number<R>(accepted: &mut u64, records: impl IntoIterator<Item = R>) -> Vec<(u
     records.into_iter().map(numbered).collect()
 }
 
-/// Which records of a log were seen by an observer that looks at it after every handler of its node: no record is accepted within the
-/// handler that pushes it, so that each is pending at some look.
+/// A cursor for an observer that inspects a log after every handler of its node. No record is accepted in the handler that pushes
+/// it, so the observer sees each one while it is pending.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct SeenRecords(u64);
 
 impl SeenRecords {
-    /// Whether nothing was pushed or taken away since the last look.
+    /// Returns whether no record was pushed or discarded since the last call of `look`.
     pub fn is_all_of<R: LogRecord>(&self, log: &Log<R>) -> bool {
         self.0 == log.last()
     }
 
-    /// The records that were pushed since the last look, with their numbers.
+    /// Returns the records pushed since the last call, with their numbers.
     pub fn look<'l, R: LogRecord>(&mut self, log: &'l Log<R>) -> impl Iterator<Item = (u64, &'l R)> + use<'l, R> {
         let last = log.last();
         // What a crash or a failed disk took has left its numbers to others.

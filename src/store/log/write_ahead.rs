@@ -1,4 +1,4 @@
-//! The public form of the log: records of bytes, and outputs that wait until these are durable.
+//! The public interface of the log: records are byte strings, and outputs are held back until the records are durable.
 
 use std::collections::VecDeque;
 
@@ -14,7 +14,7 @@ use super::{Acceptance, Log, LogEvent, LogRecord, LogState, RecordReader, put_by
 ///
 /// After a crash, recovery returns a prefix of the records that includes all durable ones; a record is never torn. If a disk
 /// operation fails, the log [ends the process](Context::exit), so that no later record follows a gap. Like most logs, it
-/// takes any damage for a torn tail: after bit rot it silently drops the records from there on, so do not declare
+/// treats any damage as a torn tail: after bit rot it silently drops the records from there on, so do not declare
 /// [`Tolerance::damage`](crate::Tolerance::damage).
 ///
 /// ```

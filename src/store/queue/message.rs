@@ -6,7 +6,7 @@ use std::hash::{Hash, Hasher};
 use crate::log::{LogRecord, RecordReader, put_number, put_value};
 use partita_host::{Headers, IdempotencyKey, Key, NodeId, ReplyTo, Request, Terms};
 
-/// A request that waits to be done.
+/// A request in a queue.
 #[derive(Clone, PartialEq, Eq)]
 pub struct QueueItem {
     pub(crate) request: Request,

@@ -99,7 +99,7 @@ pub struct Quorum {
     pub w: u32,
     /// How writes are ordered.
     pub versions: Versioning,
-    /// Whether to use a sloppy quorum: the first N *reachable* replicas, instead of only those of the preference list. It needs
+    /// Whether to use a sloppy quorum: the first N *reachable* replicas, instead of only those of the preference list. It requires
     /// hinted handoff.
     pub sloppy: bool,
     /// What happens when too few replicas seem to be alive.

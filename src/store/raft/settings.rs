@@ -33,9 +33,9 @@ pub enum RaftSafeguard {
     PersistLog,
     /// A vote goes only to a candidate whose log is at least as up to date (section 3.6.1).
     ElectionRestriction,
-    /// A leader commits by counting only entries of its own term (section 3.6.2, figure 3.7).
+    /// A leader counts replicas only to commit entries of its own term (section 3.6.2, figure 3.7).
     CommitOnlyOwnTerm,
-    /// An operation that arrives again is not applied again (section 6.3).
+    /// A duplicate of an operation is not applied again (section 6.3).
     SessionDeduplication,
     /// A leader that reads without the log makes sure that it still leads (section 6.4).
     ReadIndexConfirmation,

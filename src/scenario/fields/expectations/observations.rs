@@ -100,20 +100,20 @@ pub struct Assessment {
 }
 
 impl Assessment {
-    /// The expectation was tested, and held.
+    /// The expectation was tested and holds.
     #[must_use]
     pub fn holds(observed: impl Into<String>, explanation: impl Into<String>) -> Self {
         Self::new(Verdict::Holds, observed.into(), explanation.into())
     }
 
-    /// It did not hold. In the phase `before`, a refutation of availability or latency becomes inconclusive, because the steady
-    /// state was never reached.
+    /// The expectation is violated. In the phase `before`, a violation of availability or latency becomes inconclusive, because the
+    /// steady state was never reached.
     #[must_use]
     pub fn refuted(class: Class, observed: impl Into<String>, explanation: impl Into<String>) -> Self {
         Self::new(Verdict::Refuted(class), observed.into(), explanation.into())
     }
 
-    /// The run could not have refuted it.
+    /// The run did not test the expectation: it could not have failed.
     #[must_use]
     pub fn inconclusive(observed: impl Into<String>, explanation: impl Into<String>) -> Self {
         Self::new(Verdict::Inconclusive, observed.into(), explanation.into())

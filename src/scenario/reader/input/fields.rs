@@ -116,8 +116,8 @@ impl Fields<'_> {
         field.value
     }
 
-    /// A field with a default, given in the notation of the file. A default that the shape cannot read is
-    /// reported like a value of the file, so any test that reads the object finds it.
+    /// Reads a field with a default, which is written as it would be in a file. An invalid default is reported like an invalid
+    /// value, so any test that reads the object finds it.
     pub fn optional<T: 'static>(
         &mut self,
         name: &str,
@@ -218,8 +218,8 @@ impl Fields<'_> {
         }
     }
 
-    /// Runs a check of several fields together, which may add problems; it gets the place of the object. It does
-    /// not run when the object is described.
+    /// Runs a validation across several fields. The closure gets the position of the object, and may add problems. It does not run
+    /// while the schema is generated.
     pub fn check(&mut self, check: impl FnOnce(&Place, &mut Problems)) {
         if let Mode::Reading(members) = &mut self.0 {
             check(&members.place, members.problems);

@@ -184,7 +184,7 @@ fn number_in(node: &TreeValue, is_number: impl Fn(&str) -> bool) -> Result<&str,
     }
 }
 
-/// A whole number in a range of numbers from 0 up.
+/// A non-negative integer in a range.
 ///
 /// # Panics
 /// If the range begins below 0.
@@ -227,7 +227,7 @@ impl Scalar<u64> for CountForm {
     }
 }
 
-/// A whole number in a range.
+/// A signed integer in a range.
 #[must_use]
 pub fn integer(range: RangeInclusive<i64>) -> Shape<i64> {
     Shape::new(ScalarForm(Integer(range)))
@@ -254,7 +254,7 @@ impl Scalar<i64> for Integer {
     }
 }
 
-/// A number in a range. For ratios that decide an event use [`ratio`], which is exact.
+/// A floating-point number in a range. For probabilities use [`ratio`], which is exact.
 #[must_use]
 pub fn number(range: RangeInclusive<f64>) -> Shape<f64> {
     Shape::new(ScalarForm(Number(range)))

@@ -58,11 +58,11 @@ impl TimeUnit {
     }
 }
 
-/// A duration such as `250ms`, `1.5s`, `2 min` or `1h30m`.
+/// Parses a duration such as `250ms`, `1.5s`, `2 min` or `1h30m`.
 ///
 /// # Errors
 ///
-/// What is wrong with the text, and how to write a duration.
+/// If the string is invalid. The message says why, and shows the syntax.
 pub fn duration(text: &str) -> Result<Span, String> {
     sum_of_parts(text).map(|(nanos, _)| Span::from_nanos(nanos))
 }
