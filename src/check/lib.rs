@@ -83,4 +83,4 @@ pub use StateEffect as Effect;
 #[doc(hidden)]
 pub use QueueModel as Queue;
 #[doc(hidden)]
-pub use sentence::count as counted;
+pub use sentence::{by_number, count as counted};

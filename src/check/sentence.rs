@@ -99,8 +99,13 @@ pub(super) fn list<T: Display>(items: &[T], shown: usize) -> String {
 }
 
 /// `1 operation`, `2 operations`.
-pub fn count(number: usize, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+pub fn count<N: Copy + Display + PartialEq + From<u8>>(number: N, noun: &str) -> String {
+    format!("{number} {noun}{}", by_number(number, "", "s"))
+}
+
+/// Returns the form of a word that agrees with a number: `by_number(n, "was", "were")`.
+pub fn by_number<'a, N: Copy + PartialEq + From<u8>>(number: N, singular: &'a str, plural: &'a str) -> &'a str {
+    if number == N::from(1) { singular } else { plural }
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@ use std::path::Path;
 
 use clap::Args;
 
+use crate::check::{by_number, counted};
 use crate::explore::Sweep;
 use crate::report::shell_word;
 
@@ -73,9 +74,16 @@ impl ClusterOptions {
             return Ok(BatchEnd { is_interrupted: !plan.missing().is_empty(), ..BatchEnd::default() });
         }
         let (program, folder, shards) = (output.program.clone(), shell_word(&folder.to_string_lossy()), plan.shards);
+        let runs = sweep.len() - done;
+        let planned = format!(
+            "{} {} planned in {}",
+            counted(runs, "run"),
+            by_number(runs, "is", "are"),
+            counted(shards, "shard")
+        );
         output.say(&format!(
-            "{} runs are planned in {shards} shards.\nfor I from 1 to {shards}:  {program} shard {folder} I\nthen:  {program} collect {folder}\nand for plots:  {program} plot {folder}\n",
-            sweep.len() - done
+            "{planned}.\nfor I from 1 to {shards}:  {program} shard {folder} I\n\
+             then:  {program} collect {folder}\nand for plots:  {program} plot {folder}\n"
         ))?;
         Ok(BatchEnd::default())
     }

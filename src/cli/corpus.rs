@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering;
 
 use clap::{Args, Subcommand};
 
-use crate::check::Verdict;
+use crate::check::{Verdict, counted};
 use crate::explore::{CorpusEntry, Summary, Sweep, merge};
 use crate::kernel::{Gather, NotText, decode};
 use crate::report::{Replayed, corpus_document, corpus_story};
@@ -138,8 +138,7 @@ fn write(path: &Path, entries: Vec<CorpusEntry>, output: &mut Output<'_>) -> Res
     let merged = merge(entries);
     let text: String = merged.iter().map(|entry| entry.line() + "\n").collect();
     files::write(path, text.as_bytes())?;
-    let runs = if merged.len() == 1 { "1 run".to_owned() } else { format!("{} runs", merged.len()) };
-    output.hint(&format!("{}: {runs} kept", path.display()));
+    output.hint(&format!("{}: {} kept", path.display(), counted(merged.len(), "run")));
     Ok(())
 }
 
@@ -181,7 +180,7 @@ fn run(registry: &Registry, arguments: &CorpusRunArguments, output: &mut Output<
     let (mut replayed, all) = (Vec::new(), entries.len());
     for (place, entry, scenario) in entries {
         if interrupted().load(Ordering::Relaxed) {
-            output.hint(&format!("interrupted: {} of {all} runs were replayed", replayed.len()));
+            output.hint(&format!("interrupted: {} of {} replayed", replayed.len(), counted(all, "run")));
             break;
         }
         match quietly(|| Ok(entry.replay(&scenario.cancelled_by(cancelled()))))?.0 {

@@ -5,6 +5,7 @@ use std::sync::atomic::Ordering;
 use clap::Args;
 use serde_json::json;
 
+use crate::check::by_number;
 use crate::explore::{CrashPoint, CrashPoints, crash_points_and_rest};
 use crate::kernel::Span;
 use crate::load::Outcome;
@@ -118,7 +119,8 @@ fn story(found: &CrashPoints, left_out: usize) -> String {
     }
     let refuting: Vec<_> = crashes.iter().filter(|crash| !crash.refuted.is_empty()).collect();
     let what = if already.is_empty() { "the hypothesis" } else { "anything else" };
-    text += &format!("\n{} of {} crashes refute {what}.\n", refuting.len(), crashes.len());
+    let (noun, verb) = (by_number(crashes.len(), "crash", "crashes"), by_number(refuting.len(), "refutes", "refute"));
+    text += &format!("\n{} of {} {noun} {verb} {what}.\n", refuting.len(), crashes.len());
     if let Some((name, explanation)) = refuting.first().and_then(|crash| crash.refuted.first()) {
         text += &format!("The first: {name}. {explanation}\n");
     }

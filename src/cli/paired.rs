@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use serde_json::{Map, Value, json};
 
+use crate::check::{by_number, counted};
 use crate::explore::{Detail, Paired, Shard, Sweep};
 use crate::report::{Pair, Runs, paired_changed, paired_document, paired_table, point_name, results};
 use crate::scenario::{Registry, Scenario};
@@ -116,7 +117,8 @@ pub(super) fn paired(
     let points: Vec<PairedPoint> = combinations.into_iter().zip(0..).map(pair_up).collect();
     if ended.is_interrupted {
         let done = points.iter().map(|(_, paired)| paired.seeds).min().unwrap_or(0);
-        output.hint(&format!("interrupted: {done} of {per_point} seeds have run under both"));
+        let (seeds, have) = (counted(per_point, "seed"), by_number(done, "has", "have"));
+        output.hint(&format!("interrupted: {done} of {seeds} {have} run under both"));
     }
     let Compared { names, changes, changes_b } = compared;
     let pair = Pair { program: &output.program.clone(), names, changes, confidence: effort.confidence };

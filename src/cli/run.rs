@@ -7,7 +7,7 @@ use std::time::Duration;
 use clap::Args;
 use serde_json::json;
 
-use crate::check::Verdict;
+use crate::check::{Verdict, counted};
 use crate::explore::{Detail, Row, check_determinism};
 use crate::host::End;
 use crate::kernel::Time;
@@ -143,8 +143,8 @@ fn keep_part(
     elapsed: Duration,
     output: &mut Output<'_>,
 ) -> Result<u8, CommandError> {
-    let operations = run.history().operations.len();
-    output.hint(&format!("interrupted after {operations} operations: {}", how_far(run.simulated, scenario.duration)));
+    let operations = counted(run.history().operations.len(), "operation");
+    output.hint(&format!("interrupted after {operations}: {}", how_far(run.simulated, scenario.duration)));
     write_files(scenario, arguments, traces, run, Some(elapsed))?;
     let paths = arguments.out.iter().chain(&arguments.report).chain(traces.iter().map(|wish| &wish.path));
     let paths: Vec<_> = paths.map(|path| path.display().to_string()).collect();

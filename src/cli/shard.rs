@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use crate::check::Verdict;
+use crate::check::{Verdict, counted};
 use crate::explore::{Shard, SweepError};
 use crate::scenario::Registry;
 
@@ -80,10 +80,10 @@ pub(super) fn shard(
         return many::stopped(error, origin, OutputFormat::Human, output);
     }
     if ended.is_interrupted {
-        output.hint(&format!("interrupted after {} runs; the same command continues", rows.len()));
+        output.hint(&format!("interrupted after {}; the same command continues", counted(rows.len(), "run")));
         return Ok(INTERRUPTED);
     }
     journal.finish(&rows)?;
-    output.say(&format!("shard {number} of {} is finished: {} runs\n", plan.shards, rows.len()))?;
+    output.say(&format!("shard {number} of {} is finished: {}\n", plan.shards, counted(rows.len(), "run")))?;
     Ok(0)
 }

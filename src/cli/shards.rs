@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use serde_json::json;
 
-use crate::check::Verdict;
+use crate::check::{Verdict, by_number, counted};
 use crate::explore::Row;
 use crate::report::integer;
 
@@ -81,7 +81,9 @@ pub(super) fn whole(folders: &[PathBuf]) -> Result<Whole, CommandError> {
             format!("; missing or unfinished shards of {of}: {}", ranges(&missing))
         });
         return Err(CommandError::usage(format!(
-            "error: {missing} of {all} runs are in none of these folders{shards}"
+            "error: {missing} of {} {} in none of these folders{shards}",
+            counted(all, "run"),
+            by_number(missing, "is", "are")
         )));
     }
     Ok(Whole { header, rows, contradiction })

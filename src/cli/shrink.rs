@@ -8,7 +8,7 @@ use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::{Value, json};
 
-use crate::check::Verdict;
+use crate::check::{Verdict, by_number, counted};
 use crate::explore::{self, FailureGroup, ShrinkError, Shrinking, Shrunk, Size, Summary, Sweep};
 use crate::kernel::Span;
 use crate::report::{integer, shell_word, shrunk_story};
@@ -185,7 +185,9 @@ pub(super) fn lowest_of_groups(
     }
     if is_over() {
         output.hint(&format!(
-            "interrupted: {left} failures were not shrunk, and the last one may be only partly shrunk"
+            "interrupted: {} {} not shrunk, and the last one may be only partly shrunk",
+            counted(left, "failure"),
+            by_number(left, "was", "were")
         ));
     }
     Ok(reduced)

@@ -8,7 +8,7 @@ use std::sync::atomic::Ordering;
 use clap::Args;
 use serde_json::json;
 
-use crate::check::Verdict;
+use crate::check::{Verdict, by_number, counted};
 use crate::explore::{Coverage, Detail, GridPoint, Plateau, Row, Shard, Summary, Sweep, histogram_log, pooled, rate};
 use crate::kernel::{Gather, Span, stable_hash_str};
 use crate::report::{
@@ -183,7 +183,8 @@ pub(super) fn sweep(
     let mut shrunk = Vec::new();
     if ended.is_interrupted {
         let missing = sweep.runs().saturating_sub(rows.len() as u64);
-        output.hint(&format!("interrupted: {} runs are done, {missing} are not", rows.len()));
+        let (done, are) = (counted(rows.len(), "run"), by_number(rows.len(), "is", "are"));
+        output.hint(&format!("interrupted: {done} {are} done, {missing} {} not", by_number(missing, "is", "are")));
         if let Some(folder) = &arguments.out {
             let resume = if is_delegated { "" } else { " and --resume" };
             output.hint(&format!(
@@ -206,7 +207,13 @@ pub(super) fn sweep(
             drawn::unknown_figure(&header.plotted, &rows)
                 .into_iter()
                 .for_each(|says| output.hint(&format!("warning: {says}")));
-            output.hint(&format!("{} plots are in {}", drawn::write(&out, plots)?.len(), out.display()));
+            let plots = drawn::write(&out, plots)?.len();
+            output.hint(&format!(
+                "{} {} in {}",
+                counted(plots, "plot"),
+                by_number(plots, "is", "are"),
+                out.display()
+            ));
         }
         if arguments.shrink {
             if exit_code(&rows) == 1 {

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 
+use crate::check::counted;
 use crate::explore::{
     Detail, Endurance, GridPoint, Scale, Search, SequentialTest, Shard, Sweep, TestedPoint, ToleranceResult, Trial,
 };
@@ -88,7 +89,7 @@ pub(super) fn tolerate(
                 return many::stopped(&error, origin, arguments.format, output);
             }
         };
-        output.hint(&format!("{pointer} = {value}: {} after {} runs", endurance.name(), rows.len()));
+        output.hint(&format!("{pointer} = {value}: {} after {}", endurance.name(), counted(rows.len(), "run")));
         search.record(step, endurance);
         let confidence = arguments.effort.confidence;
         points.push((step, TestedPoint::new(value, endurance, rows.values(), confidence)));

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::Value;
 
-use crate::check::{Check, Class, Phase, Quantity, Subject, Verdict, served_by_phase};
+use crate::check::{Check, Class, Phase, Quantity, Subject, Verdict, by_number, counted, served_by_phase};
 use crate::fault::FaultReport;
 use crate::kernel::{Arrange, Span, Time};
 use crate::load::{Operation, Outcome};
@@ -122,15 +122,16 @@ fn served(run: &Run, width: usize) -> Part {
     // One line says it all.
     if answered == all || phases.len() * rows.len() <= 1 {
         let mut text = String::new();
+        let share = format!("{answered} of {} {}", counted(all, "operation"), by_number(answered, "was", "were"));
         let says = match all {
             0 => String::new(),
             1 if answered == 1 => "The one operation was answered.".to_owned(),
             _ if answered == all => format!("All {all} operations were answered."),
             _ if fails_only_at_start(run) => format!(
-                "{answered} of {all} operations were answered. The others were sent before the first answer; \
+                "{share} answered. The others were sent before the first answer; \
                  \"warm_up\" leaves them out."
             ),
-            _ => format!("{answered} of {all} operations were answered."),
+            _ => format!("{share} answered."),
         };
         wrap(&mut text, (says + &unstarted).trim_start(), "  ", width);
         return Part::whole(text);
@@ -307,7 +308,7 @@ fn others(run: &Run, failed: &[&Check], first: Option<&Check>, (width, paint): (
 
 /// Returns `1 more fault` or `2 more faults`.
 fn more(count: usize, noun: &str) -> String {
-    format!("{count} more {noun}{}", if count == 1 { "" } else { "s" })
+    counted(count, &format!("more {noun}"))
 }
 
 /// A line that begins so, or more lines if it is too long for one.

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::{Class, Verdict};
+use crate::check::{Class, Verdict, by_number, counted};
 use crate::explore::{CorpusEntry, Failure, Replay, ReplayOutcome};
 
 use super::json::{digest, integer};
@@ -79,7 +79,8 @@ pub fn corpus_story(replayed: &[Replayed]) -> String {
         }
     }
     let as_kept = replayed.iter().filter(|one| one.verdict() == Verdict::Holds).count();
-    let _ = writeln!(text, "{as_kept} of {} runs match their saved results", replayed.len());
+    let matches = by_number(as_kept, "matches its saved result", "match their saved results");
+    let _ = writeln!(text, "{as_kept} of {} {matches}", counted(replayed.len(), "run"));
     text
 }
 

@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
+use crate::check::counted;
 use crate::explore::{DeviationLevel, Exploration, Extent, FoundFailure};
 
 use super::audience::{output_file, shell_word};
@@ -20,8 +21,7 @@ pub fn exploration_story(
     files: Option<&[String]>,
 ) -> String {
     let mut text = String::new();
-    let runs = found.runs();
-    let _ = writeln!(text, "{scenario}: {runs} {} with up to {bound} {}", runs_of(runs), deviations_of(bound.into()));
+    let _ = writeln!(text, "{scenario}: {} with up to {}", counted(found.runs(), "run"), counted(bound, "deviation"));
     let _ = writeln!(text, "  {:<16}{}", "choices", found.choices);
     let levels: Vec<_> = found.levels.iter().map(level).collect();
     let _ = writeln!(text, "  {:<16}{}", "by deviations", levels.join(", "));
@@ -30,17 +30,20 @@ pub fn exploration_story(
     let Exploration { digests, outcomes, final_states, .. } = found;
     let _ = writeln!(
         text,
-        "  {:<16}{digests} digests, {outcomes} outcomes for clients, {final_states} final states",
-        "distinct"
+        "  {:<16}{}, {} for clients, {}",
+        "distinct",
+        counted(*digests, "digest"),
+        counted(*outcomes, "outcome"),
+        counted(*final_states, "final state")
     );
     let _ = writeln!(text, "  {:<16}{}", "extent", extent(found));
     for (number, failure) in found.failures.iter().enumerate() {
         let FoundFailure { failure, runs, deviations, first } = failure;
         let _ = writeln!(
             text,
-            "\n{failure}: {runs} {}, the first with {deviations} {}\n",
-            runs_of(*runs),
-            deviations_of(u64::from(*deviations))
+            "\n{failure}: {}, the first with {}\n",
+            counted(*runs, "run"),
+            counted(*deviations, "deviation")
         );
         text.push_str(&failed_story(first));
         if let Some(file) = files.and_then(|files| files.get(number)) {
@@ -65,7 +68,7 @@ fn extent(found: &Exploration) -> String {
     let last = found.levels.last().map_or(0, |level| level.deviations);
     let complete = found.levels.iter().filter(|level| level.is_complete).map(|level| level.deviations).max();
     let not = match complete {
-        Some(deviations) => format!("incomplete above {deviations} {}", deviations_of(deviations.into())),
+        Some(deviations) => format!("incomplete above {}", counted(deviations, "deviation")),
         None => "not even the scenario's own run".to_owned(),
     };
     match found.extent {
@@ -73,20 +76,12 @@ fn extent(found: &Exploration) -> String {
             "only the scenario's own run: it allows no deviation".to_owned()
         }
         Extent::Exhausted if found.levels.last().is_some_and(|level| level.runs == 0) => {
-            format!("every run: none has {last} deviations")
+            format!("every run: none has {}", counted(last, "deviation"))
         }
-        Extent::Exhausted => format!("every run with up to {last} {}", deviations_of(last.into())),
+        Extent::Exhausted => format!("every run with up to {}", counted(last, "deviation")),
         Extent::BudgetSpent => format!("{not}: the budget is spent"),
         Extent::Interrupted => format!("{not}: interrupted"),
     }
-}
-
-const fn runs_of(count: u64) -> &'static str {
-    if count == 1 { "run" } else { "runs" }
-}
-
-const fn deviations_of(count: u64) -> &'static str {
-    if count == 1 { "deviation" } else { "deviations" }
 }
 
 /// The same as one document.

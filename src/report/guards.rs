@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Map, Value, json};
 
-use crate::check::Phase;
+use crate::check::{Phase, by_number, counted};
 use crate::kernel::{Span, Time};
 use crate::scenario::{GuardUse, Run};
 
@@ -75,20 +75,20 @@ fn summary(replicas: &[&GuardUse]) -> Option<String> {
     let sum = |of: fn(&GuardUse) -> u64| replicas.iter().map(|replica| of(replica)).sum::<u64>();
     let (requests, failed, deeds) =
         (sum(|one| one.did.requests), sum(|one| one.did.failed), sum(|one| one.did.deeds.1));
+    let requests = counted(requests, "request");
     let mut says = Vec::new();
     let deed = first.deeds.0.replace('_', " ");
     match (deeds, first.deeds.0) {
         (0, _) => {}
         // One request may get several further attempts.
-        (1, "repeated") => says.push(format!("made 1 more attempt for {requests} requests")),
-        (_, "repeated") => says.push(format!("made {deeds} more attempts for {requests} requests")),
-        _ => says.push(format!("{deed} {deeds} of {requests} requests")),
+        (_, "repeated") => says.push(format!("made {} for {requests}", counted(deeds, "more attempt"))),
+        _ => says.push(format!("{deed} {deeds} of {requests}")),
     }
     if failed > 0 {
         // The name of the guard stands before the first clause.
         says.push(match says.is_empty() {
-            true => format!("saw {failed} of {requests} requests fail or be given up"),
-            false => format!("{failed} failed or were given up"),
+            true => format!("saw {failed} of {requests} fail or be given up"),
+            false => format!("{failed} failed or {} given up", by_number(failed, "was", "were")),
         });
     }
     let mut states: Vec<(&str, Span, u64)> = Vec::new();

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::LATENCY_TREND;
+use crate::check::{LATENCY_TREND, by_number};
 use crate::explore::{Estimate, FigureMean, figure_name, pooled_quantile};
 
 use super::dimensions::VariedColumns;
@@ -75,7 +75,11 @@ pub(super) fn write_means(text: &mut String, subject: SummarySubject<'_>, figure
     let _ = writeln!(text, "  mean per run, or quantile of all runs together, with its interval");
     for figure @ FigureMean { column, runs, without, mean, .. } in figures {
         let is_partial = *without > 0 && mean.value.is_finite() && !is_pooled(figure, figures);
-        let without = if is_partial { format!(", of {runs} runs; {without} have no value") } else { String::new() };
+        let without = if is_partial {
+            format!(", of {runs} runs; {without} {} no value", by_number(*without, "has", "have"))
+        } else {
+            String::new()
+        };
         let caveat = caveat(figure, figures).map_or_else(String::new, |caveat| format!("; {caveat}"));
         let _ = writeln!(text, "    {column:<width$}  {}{without}{caveat}", estimated(figure));
     }

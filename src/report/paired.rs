@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
+use crate::check::counted;
 use crate::explore::{Estimate, Paired, PairedFigure, Unit, rate};
 use crate::kernel::Span;
 
@@ -41,12 +42,12 @@ pub(crate) fn paired_changed(pair: Pair<'_>, changes_b: &[String], paired: &Pair
     let mut text = String::new();
     let [one, other] = pair.names;
     let with = with(changes_b);
-    let _ = writeln!(text, "A  {one}\nB  {other}{with}\n{} seeds, each run with both\n", paired.seeds);
+    let _ = writeln!(text, "A  {one}\nB  {other}{with}\n{}, each run with both\n", counted(paired.seeds, "seed"));
     if has_verdicts || paired.holding.both < paired.seeds {
         holding(&mut text, pair, paired);
     }
     figures(&mut text, pair, paired);
-    let _ = write!(text, "unchanged under every seed: {} figures", paired.same);
+    let _ = write!(text, "unchanged under every seed: {}", counted(paired.same, "figure"));
     if !paired.one_sided.is_empty() {
         let _ = write!(text, "; only in one scenario: {}", paired.one_sided.join(", "));
     }
@@ -80,7 +81,7 @@ fn holding(text: &mut String, pair: Pair<'_>, paired: &Paired) {
             if p < 1e-4 { "< 0.0001".to_owned() } else { format!("= {p:.4}") }
         );
     }
-    let _ = writeln!(text, "the verdict changes under {} of {} seeds", paired.changed(), paired.seeds);
+    let _ = writeln!(text, "the verdict changes under {} of {}", paired.changed(), counted(paired.seeds, "seed"));
     for ((one, other), seeds) in paired.verdicts.iter().filter(|((one, other), _)| one != other) {
         let shown: Vec<_> = seeds.iter().take(SEEDS_SHOWN).map(u64::to_string).collect();
         let more = if seeds.len() > SEEDS_SHOWN { " ..." } else { "" };
@@ -119,7 +120,7 @@ fn cells(figure: &PairedFigure) -> [String; 5] {
         interval += " *";
     }
     if *without != [0, 0] {
-        let _ = write!(interval, " ({pairs} pairs; no value: A {}, B {})", without[0], without[1]);
+        let _ = write!(interval, " ({}; no value: A {}, B {})", counted(*pairs, "pair"), without[0], without[1]);
     }
     [column.clone(), in_words(means[0]), in_words(means[1]), in_words(value), interval]
 }

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 
 use serde_json::Value;
 
+use crate::check::counted;
 use crate::explore::Shrunk;
 use crate::fault::FaultReport;
 use crate::host::{NodeId, Passage, SentMessage, Tag};
@@ -29,7 +30,7 @@ const MOST_STEPS: usize = 40;
 pub fn shrunk_story(shrunk: &Shrunk) -> String {
     let mut text = String::new();
     let failure = &shrunk.failure;
-    let _ = writeln!(text, "{failure}, shrunk in {} runs{}", shrunk.runs, budget(shrunk));
+    let _ = writeln!(text, "{failure}, shrunk in {}{}", counted(shrunk.runs, "run"), budget(shrunk));
     let _ = writeln!(text, "before     {}", shrunk.before);
     let _ = writeln!(text, "after      {}", shrunk.after);
     if !shrunk.irrelevant.is_empty() {

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::{Check, Figure, Quantity, Subject};
+use crate::check::{Check, Figure, Quantity, Subject, counted};
 use crate::scenario::{Run, Scenario};
 
 use super::audience::{shell_word, verdict, wrap};
@@ -111,7 +111,7 @@ pub(crate) fn changed_beside(
     }
     let same = figures.len() - differing.len();
     let agreed = checks.iter().filter(|row| row[1] == row[2]).count();
-    let _ = writeln!(text, "unchanged: {same} figures, {agreed} expectations");
+    let _ = writeln!(text, "unchanged: {}, {}", counted(same, "figure"), counted(agreed, "expectation"));
     text.push('\n');
     for (letter, side) in ["A", "B"].into_iter().zip(&sides) {
         let run = side.run;

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::Verdict;
+use crate::check::{Verdict, counted};
 use crate::explore::{Coverage, FailureGroup, FigureMean, Summary, trials_for_width};
 
 use super::audience::shell_word;
@@ -26,7 +26,7 @@ pub(crate) fn sweep_text(subject: SummarySubject<'_>, points: &[PointSummary], o
     let mut text = String::new();
     for PointSummary { values, summary } in points {
         let at = if values.is_empty() { subject.scenario.to_owned() } else { point_name(values) };
-        let _ = writeln!(text, "{at}: {} runs", summary.runs);
+        let _ = writeln!(text, "{at}: {}", counted(summary.runs, "run"));
         let verdicts = summary.verdicts.iter().map(|(verdict, count)| format!("{count} {verdict}"));
         let has_verdicts = !only_measures || !summary.failures.is_empty();
         if has_verdicts {
@@ -89,7 +89,7 @@ pub(super) fn latency(summary: &Summary) -> Vec<String> {
 
 fn failure(text: &mut String, subject: SummarySubject<'_>, values: &[(String, String)], group: &FailureGroup) {
     let FailureGroup { failure, runs, lowest_seed, shortest_seed, shortest_events } = group;
-    let runs = if *runs == 1 { "1 run".to_owned() } else { format!("{runs} runs") };
+    let runs = counted(*runs, "run");
     let _ = writeln!(
         text,
         "  {failure}: {runs}; lowest seed {lowest_seed}, shortest run {shortest_seed} ({shortest_events} events)\n    {}",

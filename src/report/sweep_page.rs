@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::Value;
 
+use crate::check::counted;
 use crate::explore::{Estimate, FailureGroup, FigureMean};
 
 use super::dimensions::point_name;
@@ -34,7 +35,13 @@ pub(crate) fn sweep_page(sweep: SweepPage<'_>) -> String {
     let text = |field: &str| in_html(scenario[field].as_str().unwrap_or_default());
     let title = text("title");
     let runs: u64 = points.iter().map(|point| point.summary.runs).sum();
-    let byline = format!("{} · seeds {} to {} · {runs} runs", subject.scenario, seeds.0, seeds.1.saturating_sub(1));
+    let byline = format!(
+        "{} · seeds {} to {} · {}",
+        subject.scenario,
+        seeds.0,
+        seeds.1.saturating_sub(1),
+        counted(runs, "run")
+    );
     let mut page = format!(
         "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\

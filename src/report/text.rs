@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use crate::check::{Check, Quantity, Subject, Verdict};
+use crate::check::{Check, Quantity, Subject, Verdict, counted};
 use crate::kernel::{Arrange, Span};
 use crate::load::{Operation, Outcome};
 use crate::scenario::{Run, Scenario};
@@ -53,12 +53,11 @@ pub fn details(scenario: &Scenario, run: &Run, audience: &Audience<'_>) -> Strin
 fn happened(text: &mut String, scenario: &Scenario, run: &Run) {
     for (name, service) in scenario.services() {
         let replicas = service.replicas() / service.shards().unwrap_or(1);
-        let shards =
-            service.shards().map_or(String::new(), |shards| format!("{} with ", count(shards.into(), "shard")));
+        let shards = service.shards().map_or(String::new(), |shards| format!("{} with ", counted(shards, "shard")));
         let _ = writeln!(
             text,
             "service   {name}: {shards}{} of {}{}",
-            count(u64::from(replicas), "replica"),
+            counted(replicas, "replica"),
             scenario.kind_of(name).unwrap_or("?"),
             if service.shards() > Some(1) { " each" } else { "" }
         );
@@ -74,7 +73,7 @@ fn happened(text: &mut String, scenario: &Scenario, run: &Run) {
     let _ = writeln!(
         text,
         "clients   {} in {}: {} ok{}, {} no{}, {} failed, {} unknown{never}",
-        count(all, "operation"),
+        counted(all, "operation"),
         scenario.duration,
         of(run, |outcome| matches!(outcome, Outcome::Ok(_))),
         if degraded > 0 { format!(", {degraded} degraded") } else { String::new() },
@@ -86,7 +85,7 @@ fn happened(text: &mut String, scenario: &Scenario, run: &Run) {
     match early(run) {
         0 => {}
         early => {
-            let (early, warm_up) = (count(early, "operation"), scenario.warm_up);
+            let (early, warm_up) = (counted(early, "operation"), scenario.warm_up);
             let _ = writeln!(
                 text,
                 "          {early} in the warm-up of {warm_up}: excluded below, except from guards and calls"
@@ -99,7 +98,7 @@ fn happened(text: &mut String, scenario: &Scenario, run: &Run) {
             0 => String::new(),
             unanswered => format!(", {unanswered} without an answer"),
         };
-        let _ = writeln!(text, "          {} at the end{unanswered}", count(run.final_reads as u64, "final read"));
+        let _ = writeln!(text, "          {} at the end{unanswered}", counted(run.final_reads, "final read"));
     }
     let by_design = run.unavailable_by_design.iter().filter(|&&by_design| by_design).count();
     if by_design > 0 {
@@ -114,7 +113,7 @@ fn happened(text: &mut String, scenario: &Scenario, run: &Run) {
     let _ = writeln!(
         text,
         "network   {} sent, {} duplicated, {} delivered, {dropped} dropped{causes}, {} in flight",
-        count(census.sent, "message"),
+        counted(census.sent, "message"),
         census.duplicated,
         census.delivered,
         census.in_flight
@@ -165,10 +164,10 @@ fn measured(text: &mut String, scenario: &Scenario, run: &Run) {
             Quantity::Never => Some("replicas differ at the end".to_owned()),
             _ => None,
         };
-        let (stale, lost) = (count(stale, "stale read"), count(lost, "lost write"));
-        let _ = writeln!(text, "data      {name}: {stale}{by}, {lost}, {}", count(conflicting, "conflicting read"));
+        let (stale, lost) = (counted(stale, "stale read"), counted(lost, "lost write"));
+        let _ = writeln!(text, "data      {name}: {stale}{by}, {lost}, {}", counted(conflicting, "conflicting read"));
         let dead = match of("dead_letters") {
-            Quantity::Count(dead) if dead > 0 => Some(count(dead, "dead letter")),
+            Quantity::Count(dead) if dead > 0 => Some(counted(dead, "dead letter")),
             _ => None,
         };
         let lag = Some(of("replication_lag")).filter(|lag| matches!(lag, Quantity::Time(_)));
@@ -197,7 +196,7 @@ pub(super) fn broke(text: &mut String, run: &Run) {
             fault.id,
             start,
             if names.is_empty() { "no node".to_owned() } else { names.join(", ") },
-            count(fault.touched, "effect"),
+            counted(fault.touched, "effect"),
             if fault.touched > 0 { format!(" ({})", fault.tally) } else { String::new() },
         );
     }
@@ -296,8 +295,4 @@ fn next_commands(text: &mut String, run: &Run, audience: &Audience<'_>) {
 
 fn of(run: &Run, is: fn(&Outcome) -> bool) -> usize {
     run.load_operations().iter().filter(|operation| is(&operation.outcome)).count()
-}
-
-fn count(number: u64, noun: &str) -> String {
-    if number == 1 { format!("1 {noun}") } else { format!("{number} {noun}s") }
 }

@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
+use crate::check::counted;
 use crate::explore::{Endurance, Estimate, TestedPoint, ToleranceResult};
 
 use super::audience::shell_word;
@@ -23,7 +24,7 @@ pub fn tolerance_story(subject: SummarySubject<'_>, tolerance: &ToleranceResult)
         let rate = point.holding.map_or(0.0, |holding| holding.value);
         let bar = "#".repeat((rate * BAR) as usize);
         let share = point.holding.map_or("-".to_owned(), |holding| format!("{:.1}%", holding.value * 1e2));
-        let runs = format!("{} runs", point.summary.runs);
+        let runs = counted(point.summary.runs, "run");
         let _ = writeln!(
             text,
             "  {:>width$}  {:<10} {share:>6} of {runs:<9} |{bar:<40}|",
@@ -46,11 +47,11 @@ pub fn tolerance_story(subject: SummarySubject<'_>, tolerance: &ToleranceResult)
     if let Some((point, group)) = broken.and_then(|point| Some((point, point.gives_way()?))) {
         let _ = writeln!(
             text,
-            "\nFailure at {}: {}, {} of {} runs.",
+            "\nFailure at {}: {}, {} of {}.",
             plain(point),
             group.failure,
             group.runs,
-            point.summary.runs
+            counted(point.summary.runs, "run")
         );
         let (seed, set) = (group.lowest_seed.to_string(), format!("{}={}", tolerance.pointer, point.value));
         let changes = subject.changes.iter().chain([&set]).flat_map(|change| ["--set", change]);

@@ -65,7 +65,7 @@ fn a_run_that_is_under_way_is_given_up() {
     check("explore endless.json", "not even the scenario's own run: interrupted");
     check("shrink endless.json --out x.json", "interrupted before the first run of endless.json ended");
     folder.write("corpus.jsonl", corpus());
-    check("corpus run corpus.jsonl", " of 2 runs were replayed");
+    check("corpus run corpus.jsonl", " of 2 runs replayed");
     assert!(!folder.files(".").contains(&"x.json".to_owned()));
 }
 
@@ -139,8 +139,8 @@ fn an_interrupted_comparison_says_what_it_knows() {
     let folder = Folder::new("interrupted-compare");
     folder.write("small.json", SMALL);
     let printed = interrupted(&folder, &format!("compare small.json small.json --seeds {MANY} --jobs 1"), hears);
-    assert!(printed.stderr.contains("of 2000000000 seeds have run under both"), "{}", printed.stderr);
-    assert!(printed.stdout.contains(" seeds, each run with both"), "{}", printed.stdout);
+    assert!(printed.stderr.contains(" of 2000000000 seeds "), "{}", printed.stderr);
+    assert!(printed.stdout.contains(", each run with both"), "{}", printed.stdout);
 }
 
 #[test]
@@ -171,7 +171,7 @@ fn an_interruption_ends_the_shrinking_of_a_sweep() {
     folder.write("lost.json", REFUTED);
     let shrunk = folder.path("out/shrunk");
     let printed = interrupted(&folder, "sweep lost.json --seeds 3..5 --shrink --out out", |_| shrunk.exists());
-    assert!(printed.stderr.contains("were not shrunk"), "{}", printed.stderr);
+    assert!(printed.stderr.contains(" not shrunk"), "{}", printed.stderr);
     assert!(folder.files("out").contains(&"results.csv".to_owned()), "the sweep itself is over");
 }
 
@@ -181,7 +181,8 @@ fn an_interrupted_run_keeps_its_history() {
     folder.write("endless.json", ENDLESS);
     let printed = interrupted(&folder, "run endless.json --out out", hears);
     let operations = folder.read("out/history.jsonl").lines().count();
-    for part in [&format!("interrupted after {operations} operations: "), " simulated (0%)", "so far are in out"] {
+    let noun = if operations == 1 { "operation" } else { "operations" };
+    for part in [&format!("interrupted after {operations} {noun}: "), " simulated (0%)", "so far are in out"] {
         assert!(printed.stderr.contains(part), "{}", printed.stderr);
     }
     let manifest: Value = serde_json::from_str(&folder.read("out/manifest.json")).expect("JSON");

@@ -187,7 +187,7 @@ fn workloads_of_public_test_suites_are_judged() {
     let read = |process: u64, x: &str, y: &str| {
         done(process, "read", "[[:r :x nil] [:r :y nil]]", &format!("[[:r :x {x}] [:r :y {y}]]"))
     };
-    check("--model long-fork", 0, read(0, "1", "nil") + &read(1, "1", "1"), "1 of 2 reads show an order");
+    check("--model long-fork", 0, read(0, "1", "nil") + &read(1, "1", "1"), "1 of 2 reads shows an order");
     check(
         "--model long-fork",
         1,

@@ -165,7 +165,9 @@ fn attempts_are_those_of_the_list_of_calls() {
                 (sent, operations) = (sent + counts, operations + counts * u64::from(first == number));
             }
             if operations > 0 {
-                assert_eq!(check.explanation, format!("{sent} requests were sent for {operations} operations."));
+                let requests = if sent == 1 { "request was" } else { "requests were" };
+                let noun = if operations == 1 { "operation" } else { "operations" };
+                assert_eq!(check.explanation, format!("{sent} {requests} sent for {operations} {noun}."));
             }
         }
         true

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::{AVAILABILITY_ALLOWANCE, Evidence, Finding, NAMED};
 use crate::metrics::{Metrics, percent, reaches};
-use crate::sentence::{clause, list};
+use crate::sentence::{by_number, clause, count, list};
 use crate::verdict::Class;
 use crate::window::Phase;
 use partita_kernel::{Arrange, Span};
@@ -30,7 +30,12 @@ impl Evidence<'_> {
             }
             None => String::new(),
         };
-        let story = format!("Of {invoked} operations due {}, {answered} were answered.{others}", phase.words());
+        let story = format!(
+            "Of {} due {}, {answered} {} answered.{others}",
+            count(invoked, "operation"),
+            phase.words(),
+            by_number(answered, "was", "were")
+        );
         Finding::of_share(reached, Class::Availability, format!("{ratio} ({answered} of {invoked})"), bad, story)
     }
 
@@ -77,8 +82,10 @@ impl Evidence<'_> {
             None => String::new(),
         };
         let story = format!(
-            "Of {invoked} operations due {}, {slow} took longer than {at_most} or were never answered{slowest}.",
-            phase.words()
+            "Of {} due {}, {slow} took longer than {at_most} or {} never answered{slowest}.",
+            count(invoked, "operation"),
+            phase.words(),
+            by_number(slow, "was", "were")
         );
         Finding::of_share(reached, Class::Latency, latency, bad, story)
     }

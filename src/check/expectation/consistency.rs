@@ -3,7 +3,7 @@
 use super::{Evidence, Finding, NAMED};
 use crate::consistency::{Consistency, Consistent};
 use crate::linearizable::{Linearizability, Refutation, linearizes};
-use crate::sentence::{count, list};
+use crate::sentence::{by_number, count, list};
 use crate::verdict::{Class, Prefix, Verdict};
 use partita_host::Key;
 
@@ -45,7 +45,11 @@ impl Evidence<'_> {
             Linearizability::Unknown { why } => Finding::inconclusive("unknown", format!("Undecided: {why}.")),
             Linearizability::Linearizable => {
                 let answered = self.history.operations.iter().filter(|o| o.outcome.is_answered()).count();
-                let story = format!("{} have an order that explains them.", count(answered, "answered operation"));
+                let story = format!(
+                    "{} {}.",
+                    count(answered, "answered operation"),
+                    by_number(answered, "has an order that explains it", "have an order that explains them")
+                );
                 if let Some(model) = self.model {
                     return match model.could_see_another(self.history) {
                         true => Finding::holds("linearizable", story),

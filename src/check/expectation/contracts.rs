@@ -99,7 +99,10 @@ impl Evidence<'_> {
                 "Fewer than two ids were issued, so there could be no duplicate.",
             );
         }
-        let explanation = format!("{} ids were issued, all distinct.", ids.given);
+        let explanation = match ids.given {
+            1 => "1 id was issued.".to_owned(),
+            given => format!("{given} ids were issued, all distinct."),
+        };
         Finding::holds(observed, explanation)
     }
 

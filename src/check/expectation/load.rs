@@ -1,7 +1,7 @@
 //! Verdicts on degraded answers and on the load of services.
 
 use super::super::metrics::{BILLION, percent, share_of};
-use super::super::sentence::clause;
+use super::super::sentence::{by_number, clause, count};
 use super::super::verdict::{Check, Class, Verdict};
 use super::super::window::Phase;
 use super::finding::Finding;
@@ -78,7 +78,12 @@ impl Evidence<'_> {
         let (part, whole) = (degraded.len() as u64, reads.len() as u64);
         let first =
             degraded.first().map_or(String::new(), |&first| format!("; the first: {}", clause(self.history, first)));
-        let story = format!("Of {whole} answers to reads due {}, {part} were degraded{first}.", phase.words());
+        let story = format!(
+            "Of {} to reads due {}, {part} {} degraded{first}.",
+            count(whole, "answer"),
+            phase.words(),
+            by_number(part, "was", "were")
+        );
         let observed = format!("{} ({part} of {whole})", percent(share_of(part, whole)));
         match is_above(part, whole, at_most) {
             false => Finding::holds(observed, story),
@@ -144,7 +149,8 @@ impl Strain {
         Some(match (self, expectation) {
             (Self::Attempts { sent, operations }, Expectation::Attempts { at_most }) => {
                 let (holds, each) = share(*sent, *operations, *at_most)?;
-                (holds, times(each), format!("{sent} requests were sent for {operations} operations."))
+                let (requests, were) = (count(*sent, "request"), by_number(*sent, "was", "were"));
+                (holds, times(each), format!("{requests} {were} sent for {}.", count(*operations, "operation")))
             }
             (Self::Busy { computed, cores }, Expectation::Busy { at_most }) => {
                 let (holds, share) = share(computed.as_nanos(), cores.as_nanos(), *at_most)?;
@@ -161,11 +167,12 @@ impl Strain {
                 let causes = causes.into_iter().filter(|(count, _)| **count > 0);
                 let causes: Vec<_> = causes.map(|(count, cause)| format!("{count} {cause}")).collect();
                 let causes = if causes.is_empty() { "none was wasted".to_owned() } else { causes.join(", ") };
-                (holds, percent(share), format!("Of {served} requests, {causes}."))
+                (holds, percent(share), format!("Of {}, {causes}.", count(served, "request")))
             }
             (Self::Hits { hits, reads }, Expectation::Hits { at_least }) => {
                 let ratio = share_of(*hits, Some(*reads).filter(|&reads| reads > 0)?);
-                (ratio >= *at_least, percent(ratio), format!("Of {reads} reads, {hits} were answered from memory."))
+                let (reads, were) = (count(*reads, "read"), by_number(*hits, "was", "were"));
+                (ratio >= *at_least, percent(ratio), format!("Of {reads}, {hits} {were} answered from memory."))
             }
             (Self::Waiting(most, at), Expectation::Waiting { at_most }) => {
                 let story = format!("At most {most} waited at one replica{}.", place(at.as_ref()));
@@ -182,7 +189,9 @@ impl Strain {
                 let share = share_of(*in_time, Some(*captured).filter(|&captured| captured > 0)?);
                 let late = captured - in_time - never;
                 let story = format!(
-                    "Of {captured} captured requests, {in_time} were notified in time, {late} late, {never} never."
+                    "Of {}, {in_time} {} notified in time, {late} late, {never} never.",
+                    count(*captured, "captured request"),
+                    by_number(*in_time, "was", "were")
                 );
                 (share >= *at_least, format!("{} ({never} never)", percent(share)), story)
             }

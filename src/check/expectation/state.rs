@@ -6,7 +6,7 @@ use super::{Evidence, Finding, NAMED};
 use crate::convergence::{Divergence, diverged_as_asked};
 use crate::durability::{FinalState, lost_writes};
 use crate::liveness::Liveness;
-use crate::sentence::{count, list};
+use crate::sentence::{by_number, count, list};
 use crate::verdict::{Class, Edge, Verdict};
 use crate::window::Phase;
 use crate::writes::can_be_lost;
@@ -62,7 +62,8 @@ impl Evidence<'_> {
                 format!("{node} holds {value} (version {version})")
             };
             let held: Vec<String> = held.iter().map(says).collect();
-            let observed = format!("{} differ", count(diverged.len(), "object"));
+            let observed =
+                format!("{} {}", count(diverged.len(), "object"), by_number(diverged.len(), "differs", "differ"));
             let explanation = format!("At the end the replicas differ on {key}: {}.", list(&held, NAMED));
             return Finding::refuted(Class::Safety, observed, explanation, Vec::new());
         }

@@ -3,7 +3,7 @@
 
 use super::{Evidence, Expectation};
 use crate::durability::{FinalState, lost_writes};
-use crate::sentence::count;
+use crate::sentence::{by_number, count};
 use crate::verdict::{Check, Verdict};
 use crate::window::Phase;
 use crate::writes::can_be_lost;
@@ -35,6 +35,7 @@ impl Evidence<'_> {
     fn unread_writes(&self) -> Option<String> {
         let all = self.history.operations.iter().filter(|operation| can_be_lost(operation)).count();
         let unread = all - lost_writes(self.history, &FinalState::default()).examined;
-        (unread > 0).then(|| format!("{unread} of {} were not read later", count(all, "acknowledged write")))
+        let were = by_number(unread, "was", "were");
+        (unread > 0).then(|| format!("{unread} of {} {were} not read later", count(all, "acknowledged write")))
     }
 }

@@ -5,8 +5,8 @@ use std::fmt;
 use serde_json::{Value as Json, json};
 
 use crate::check::{
-    BankAnomaly, Consistent, ElementFate, FinalState, QueueAnomaly, QueueLimits, SetElement, bank, counter_bounds,
-    long_forks, lost_writes, mutual_exclusion, queue_contract, set_full, unique_ids,
+    BankAnomaly, Consistent, ElementFate, FinalState, QueueAnomaly, QueueLimits, SetElement, bank, by_number,
+    counted, counter_bounds, long_forks, lost_writes, mutual_exclusion, queue_contract, set_full, unique_ids,
 };
 use crate::host::Request;
 use crate::kernel::Time;
@@ -122,7 +122,7 @@ fn queue(history: &History, limits: QueueLimits) -> Consistent {
     if report.left > limits.lost {
         let why = format!(
             "{} may be lost or still queued: the queue was never found empty",
-            count(report.left, "acknowledged element")
+            counted(report.left, "acknowledged element")
         );
         return Consistent::Unknown { why };
     }
@@ -146,7 +146,7 @@ fn ids(history: &History) -> Consistent {
 fn exclusion(history: &History) -> Consistent {
     let found = mutual_exclusion(history);
     let Some((anomaly, explanation, operations)) = found.worst(history) else {
-        return Consistent::Yes(Some(count(found.acquisitions, "acquisition")));
+        return Consistent::Yes(Some(counted(found.acquisitions, "acquisition")));
     };
     Consistent::No { anomaly: Some(anomaly.to_owned()), explanation, operations: operations.to_vec() }
 }
@@ -154,7 +154,7 @@ fn exclusion(history: &History) -> Consistent {
 fn durability(history: &History) -> Consistent {
     let found = lost_writes(history, &FinalState::default());
     if let Some(first) = found.lost.first() {
-        let lost = count(found.lost.len() as u64, "acknowledged write");
+        let lost = counted(found.lost.len(), "acknowledged write");
         return Consistent::No {
             anomaly: Some("lost write".to_owned()),
             explanation: format!("{lost} lost; the first: {}", first.evidence),
@@ -168,7 +168,7 @@ fn durability(history: &History) -> Consistent {
         let why = "no acknowledged write was read later, so it is unknown whether writes were lost";
         return Consistent::Unknown { why: why.to_owned() };
     }
-    let examined = count(found.examined as u64, "acknowledged write");
+    let examined = counted(found.examined, "acknowledged write");
     Consistent::Yes(Some(format!("{examined} compared with the last reads")))
 }
 
@@ -184,7 +184,7 @@ fn elements(history: &History, is_strict: bool) -> Consistent {
     let stale = found.elements.iter().filter(|element| element.stale.is_some()).count();
     let counts = format!(
         "{} present at the end, {stale} of them stale for a while, {unread} never read",
-        count(lasting, "element")
+        counted(lasting, "element")
     );
     Consistent::Yes(Some(counts))
 }
@@ -196,7 +196,7 @@ fn accounts(history: &History, total: Option<i64>, allows_negative: bool) -> Con
         return Consistent::No { anomaly: Some(anomaly.name().to_owned()), explanation, operations };
     }
     match found.total.filter(|_| found.reads > 0) {
-        Some(total) => Consistent::Yes(Some(format!("a total of {total} in {}", count(found.reads, "read")))),
+        Some(total) => Consistent::Yes(Some(format!("a total of {total} in {}", counted(found.reads, "read")))),
         None => Consistent::Unknown { why: "no read of the accounts was answered".to_owned() },
     }
 }
@@ -215,10 +215,10 @@ fn forks(history: &History) -> Consistent {
         let why = "no read saw some but not all of the writes to its registers, so none could contradict another";
         return Consistent::Unknown { why: why.to_owned() };
     }
-    Consistent::Yes(Some(format!("{} of {} show an order", found.telling, count(found.reads, "read"))))
-}
-
-/// `1 write`, `2 writes`.
-fn count(number: u64, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+    Consistent::Yes(Some(format!(
+        "{} of {} {} an order",
+        found.telling,
+        counted(found.reads, "read"),
+        by_number(found.telling, "shows", "show")
+    )))
 }

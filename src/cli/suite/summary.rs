@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
+use crate::check::counted;
 use crate::report::integer;
 
 use super::case::{CaseStatus, SuiteCase, count};
@@ -28,8 +29,7 @@ pub(super) fn ending(cases: &[SuiteCase]) -> String {
     let totals = CaseStatus::ALL.into_iter().map(|status| (count(cases, status), status.name()));
     let totals: Vec<_> =
         totals.filter(|&(count, _)| count > 0).map(|(count, name)| format!("{count} {name}")).collect();
-    let noun = if cases.len() == 1 { "scenario" } else { "scenarios" };
-    format!("{text}\n{} {noun}: {}\n", cases.len(), totals.join(", "))
+    format!("{text}\n{}: {}\n", counted(cases.len(), "scenario"), totals.join(", "))
 }
 
 /// Returns the JSON document. It has no wall-clock times, so it is the same on every machine.

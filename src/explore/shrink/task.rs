@@ -4,6 +4,7 @@ use std::fmt;
 
 use serde_json::Value;
 
+use partita_check::counted;
 use partita_scenario::{Problems, Registry, Run, RunError};
 
 use super::super::row::Failure;
@@ -50,7 +51,6 @@ pub struct Size {
 
 impl fmt::Display for Size {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let count = |number: u64, noun| format!("{number} {noun}{}", if number == 1 { "" } else { "s" });
         let Self { faults, messages, operations, clients, replicas } = *self;
         let named = (messages > 0).then_some((messages as u64, "single message"));
         let counts = [(faults as u64, "fault")].into_iter().chain(named).chain([
@@ -58,7 +58,7 @@ impl fmt::Display for Size {
             (clients as u64, "client"),
             (replicas, "replica"),
         ]);
-        f.write_str(&counts.map(|(number, noun)| count(number, noun)).collect::<Vec<_>>().join(", "))
+        f.write_str(&counts.map(|(number, noun)| counted(number, noun)).collect::<Vec<_>>().join(", "))
     }
 }
 

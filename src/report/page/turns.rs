@@ -1,6 +1,6 @@
 //! Turning points of a run as sentences.
 
-use crate::check::Quantity;
+use crate::check::{Quantity, by_number};
 use crate::host::{FOR_CORE, MESSAGES, Request};
 use crate::kernel::Span;
 use crate::load::{Operation, Outcome};
@@ -14,11 +14,7 @@ pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
     let operation = |index: usize| run.history().operations.get(index);
     match &turn.change {
         TurnEvent::Beginning { answered, of, usually } => {
-            let share = if answered == of {
-                "every request is".to_owned()
-            } else {
-                format!("{} of {} requests are", count(*answered), count(*of))
-            };
+            let share = if answered == of { "every request is".to_owned() } else { share(*answered, *of) };
             let when = if *answered > 0 { format!(", usually after {}", duration(*usually)) } else { String::new() };
             format!("At first {share} answered{when}.")
         }
@@ -64,13 +60,12 @@ pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
             _ => format!("{} requests wait for admission at {of}, the peak of the run.", count(*length)),
         },
         TurnEvent::Worst { answered, of } => {
-            format!("The worst moment: {} of {} requests are answered.", count(*answered), count(*of))
+            format!("The worst moment: {} answered.", share(*answered, *of))
         }
         TurnEvent::Lasting { healed, answered, of } => format!(
-            "{} after the fault has ended, {} of {} requests are answered: the trigger is gone, but the failure persists.",
+            "{} after the fault has ended, {} answered: the trigger is gone, but the failure persists.",
             duration(*healed),
-            count(*answered),
-            count(*of)
+            share(*answered, *of)
         ),
         TurnEvent::Recovered => "From here on everything is answered again.".to_owned(),
         TurnEvent::Again(index) => operation(*index)
@@ -85,9 +80,10 @@ pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
         }),
         TurnEvent::Tail { slow, of } => {
             format!(
-                "In all, {} of {} answers take three times as long as usual, or longer.",
+                "In all, {} of {} answers {} three times as long as usual, or longer.",
                 count(*slow),
-                count(*of)
+                count(*of),
+                by_number(*slow, "takes", "take")
             )
         }
         TurnEvent::Usual(index) => operation(*index).map_or_else(String::new, |it| {
@@ -99,6 +95,17 @@ pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
             format!("{}: {}, {often}.", run.name(*node), rare(path))
         }
     }
+}
+
+/// Returns `1 of 20 requests is` or `2 of 20 requests are`.
+fn share(part: u64, whole: u64) -> String {
+    format!(
+        "{} of {} {} {}",
+        count(part),
+        count(whole),
+        by_number(whole, "request", "requests"),
+        by_number(part, "is", "are")
+    )
 }
 
 /// A rare path in words; those of the stores are words already.

@@ -2,6 +2,8 @@
 
 use std::fmt::Write as _;
 
+use crate::check::counted;
+
 use super::file::TraceFile;
 
 /// How many causes of an event are shown.
@@ -13,14 +15,19 @@ const CAUSES: usize = 6;
 pub fn difference(one: &TraceFile, other: &TraceFile) -> Option<String> {
     let first = one.trace.first_difference(&other.trace)?;
     let at = one.records().get(first).or(other.records().get(first)).map(|record| record.fact.time);
+    let equal = if first == 1 {
+        "The first event is equal".to_owned()
+    } else {
+        format!("The first {first} events are equal")
+    };
     let mut text = match at {
-        Some(at) => format!("The first {first} events are equal; the runs differ from {at} on.\n"),
-        None => format!("The first {first} events are equal.\n"),
+        Some(at) => format!("{equal}; the runs differ from {at} on.\n"),
+        None => format!("{equal}.\n"),
     };
     for (side, trace) in [("first", one), ("second", other)] {
         let _ = writeln!(text, "\n{side}:");
         if first >= trace.len() {
-            let _ = writeln!(text, "  the trace ends after {} events", trace.len());
+            let _ = writeln!(text, "  the trace ends after {}", counted(trace.len(), "event"));
             continue;
         }
         let causes = std::iter::successors(Some(first), |&number| trace.cause(number));

@@ -5,6 +5,7 @@ use std::ops::Range;
 
 use std::sync::Arc;
 
+use partita_check::counted;
 use partita_fault::{Ground, Selector};
 use partita_host::{MachineSize, MachineUpgrade, NodeId, ZoneId, parse_shard_name};
 use partita_kernel::Span;
@@ -89,7 +90,10 @@ impl Layout {
         if other.replicas() != settings[0].replicas() {
             let (replicas, each) =
                 (settings[0].replicas() / shards.unwrap_or(1), shards.map_or("", |_| " per shard"));
-            return Err(format!("has {replicas} replicas{each}, and these settings need the same number"));
+            return Err(format!(
+                "has {}{each}, and these settings need the same number",
+                counted(replicas, "replica")
+            ));
         }
         if other.declaration().group_source() != settings[0].declaration().group_source() {
             return Err("cannot change its number of partitions during a run".to_owned());

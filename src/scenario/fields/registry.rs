@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::ops::{Range, RangeInclusive};
 use std::sync::{Arc, LazyLock};
 
-use partita_check::{AnyModel, Model};
+use partita_check::{AnyModel, Model, counted};
 use partita_host::{Birth, Builder, HostSettings, Invariants, Key, NodeId, NodeSet, Request, ZoneId, shard_of_key};
 use partita_store::{
     CallSelection, Declaration, Dependency, OnwardCalls, Promise, Protocol, RarePoint, RoutedRequest, Tolerance,
@@ -444,9 +444,8 @@ impl Registry {
         })
     }
 
-    /// As [`Registry::with`], for a kind whose objects Partita does not know: `model` describes them, and the expectation
-    /// `linearizable` judges them by it. With [`Model::object`], custom requests can address them. The model is separate from the
-    /// protocol, since layer 3 knows no checkers.
+    /// Like [`Registry::with`], for a kind with its own type of objects. `model` is their sequential specification, against which
+    /// `linearizable` checks histories. Implement [`Model::object`] so that custom requests can address them.
     #[must_use]
     pub fn with_model<P: Protocol>(
         self,
@@ -462,8 +461,8 @@ impl Registry {
         })
     }
 
-    /// Adds an expectation: `name` is its key in a `hypothesis` and `doc` one sentence about it; `read` asks for its settings and
-    /// makes its judge. An expectation of the same name is replaced.
+    /// Adds an expectation, or replaces the one of that name. `name` is its key in a `hypothesis` and `doc` one sentence about it.
+    /// `read` reads its settings and returns its [`Judge`].
     ///
     /// ```
     /// # mod partita { pub use partita_check as check; pub use partita_scenario as scenario; }
@@ -547,7 +546,9 @@ impl Registry {
             let replicas = fields.optional("replicas", "The number of replicas.", count(replicas.clone()), default);
             let protocol = read(fields);
             let (protocol, replicas) = (protocol?, replicas?);
-            let refuse = |reason| fields.refuse("replicas", format!("there cannot be {replicas} replicas: {reason}"));
+            let refuse = |reason| {
+                fields.refuse("replicas", format!("there cannot be {}: {reason}", counted(replicas, "replica")))
+            };
             deploy(protocol, replicas).map_err(refuse).ok()
         });
         self.kinds.insert(name.to_owned(), kind(name, doc, settings));

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_check::{Check, Class, Evidence, Expectation, Figure, Phase, Recovery, Verdict, Windows};
+use partita_check::{Check, Class, Evidence, Expectation, Figure, Phase, Recovery, Verdict, Windows, counted};
 use partita_fault::{Demand, Effect, FaultReport, Targets};
 use partita_host::{End, NodeId, NodeSet, Point, Simulation};
 use partita_kernel::Gather;
@@ -396,7 +396,7 @@ fn idle_point((name, point): (&str, Point)) -> Check {
         service: None,
         phase: Phase::Always,
         verdict: Verdict::Inconclusive,
-        observed: format!("passed {passed} times, never taken"),
+        observed: format!("passed {}, never taken", counted(passed, "time")),
         expected: "every point that is switched on is taken".to_owned(),
         explanation: match passed {
             0 => format!(

@@ -6,6 +6,7 @@
 
 use std::collections::VecDeque;
 
+use partita_check::counted;
 use partita_host::{NodeId, NodeSet, Simulation, class};
 use partita_kernel::{Span, Time};
 
@@ -215,6 +216,6 @@ impl ReplicaSet {
 pub(crate) fn changes_in_words(changes: &[(Time, u32)]) -> String {
     const LISTED: usize = 8;
     let mut parts: Vec<_> = changes.iter().take(LISTED).map(|(at, count)| format!("{count} from {at}")).collect();
-    parts.extend((changes.len() > LISTED).then(|| format!("and {} more changes", changes.len() - LISTED)));
+    parts.extend((changes.len() > LISTED).then(|| format!("and {}", counted(changes.len() - LISTED, "more change"))));
     parts.join(", ")
 }

@@ -59,7 +59,7 @@ impl Judge for CompletionLimit {
 impl CompletionLimit {
     fn judge_job(&self, job: &BatchProgress<'_>, observations: &Observations<'_>) -> Assessment {
         let &BatchProgress { client, items, start, answered, failed, lost, last_end, stop } = job;
-        let (name, all) = (quoted(client), counted(items as usize, "item"));
+        let (name, all) = (quoted(client), counted(items, "item"));
         let with_cause = |says: String| match (observations.explain_batch)(job) {
             Some(cause) => format!("{says} {cause}"),
             None => says,

@@ -35,7 +35,7 @@ struct LagLimit(u64);
 
 impl Judge for LagLimit {
     fn expected(&self) -> String {
-        format!("a lag of at most {}", counted(self.0 as usize, "message"))
+        format!("a lag of at most {}", counted(self.0, "message"))
     }
 
     fn judge(&self, observations: &Observations<'_>) -> Assessment {
@@ -44,7 +44,7 @@ impl Judge for LagLimit {
                 "There is no lag to judge. It takes a handler in a consumer group, and messages in this phase.";
             return Assessment::inconclusive("no lag", says);
         };
-        let (observed, name) = (counted(lag as usize, "message"), quoted(service));
+        let (observed, name) = (counted(lag, "message"), quoted(service));
         let says = format!("The group of {name} was up to {observed} behind.");
         if lag <= self.0 {
             return Assessment::holds(observed, says);
@@ -54,7 +54,7 @@ impl Judge for LagLimit {
             .all_figures()
             .find(|&(of, known, _)| known == figure && *of == subject)?
         {
-            (.., Quantity::Count(count @ 1..)) => Some(counted(count as usize, noun)),
+            (.., Quantity::Count(count @ 1..)) => Some(counted(count, noun)),
             _ => None,
         };
         let says = match &REASONS.into_iter().filter_map(count).collect::<Vec<_>>()[..] {

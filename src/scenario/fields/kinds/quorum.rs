@@ -1,5 +1,6 @@
 //! The settings of the kind `quorum`.
 
+use partita_check::by_number;
 use partita_kernel::Span;
 use partita_store::{Quorum, QuorumSafeguard, TooFew, Versioning};
 
@@ -96,7 +97,7 @@ pub(super) fn quorum(fields: &mut Fields<'_>) -> Option<Quorum> {
     let (n, r, w) = (n?, r?, w?);
     for (name, answers) in [("r", r), ("w", w)] {
         if answers > n {
-            fields.refuse(name, format!("no more than n = {n} replicas can answer"));
+            fields.refuse(name, format!("no more than n = {n} {} can answer", by_number(n, "replica", "replicas")));
         }
     }
     (r.max(w) <= n).then_some(())?;

@@ -47,7 +47,7 @@ impl ServiceEvidence<'_> {
         let is_last = |service: &usize| way.iter().all(|delivery| delivery.from != Some(*service));
         way.iter().map(|delivery| delivery.to).filter(is_last).find_map(|service| {
             let rejected = self.deliveries().counted(service, NOT_UNDERSTOOD);
-            let attempts = counted(usize::try_from(rejected).ok().filter(|&it| it > 0)?, "attempt");
+            let attempts = (rejected > 0).then(|| counted(rejected, "attempt"))?;
             Some(format!("{} rejected the version in {attempts}: see its `understands`.", self.quoted(service)))
         })
     }
@@ -87,7 +87,7 @@ impl ServiceEvidence<'_> {
             }
             let messages = |event| {
                 let count = self.deliveries().counted(consumer, event);
-                (count > 0).then(|| counted(usize::try_from(count).unwrap_or(usize::MAX), "message"))
+                (count > 0).then(|| counted(count, "message"))
             };
             let (name, from) = (self.quoted(consumer), self.quoted(source));
             let is_fetched = way.iter().any(|it| it.to == consumer);
@@ -158,7 +158,7 @@ impl ServiceEvidence<'_> {
         queues.sort_unstable();
         queues.dedup();
         for queue in queues {
-            let dead = usize::try_from(self.deliveries().counted(queue, DEAD_LETTERS)).unwrap_or(usize::MAX);
+            let dead = self.deliveries().counted(queue, DEAD_LETTERS);
             sentences.extend(
                 (dead > 0)
                     .then(|| format!("{} has {} at the end.", self.quoted(queue), counted(dead, "dead letter"))),
