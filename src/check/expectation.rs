@@ -287,7 +287,7 @@ impl Expectation {
             Self::Wasted { at_most } => format!("at most {} of the answers wasted", percent(*at_most)),
             Self::Hits { at_least } => format!("at least {} of the reads from memory", percent(*at_least)),
             Self::Waiting { at_most: 0 } => "nothing waits".into(),
-            Self::Waiting { at_most } => format!("at most {at_most} wait"),
+            Self::Waiting { at_most } => format!("at most {at_most} waiting"),
             Self::Waited { at_most } => format!("no wait longer than {at_most}"),
             Self::Notified { within, at_least } => {
                 let within = within.map_or(String::new(), |within| format!(" within {within}"));

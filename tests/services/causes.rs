@@ -97,7 +97,7 @@ fn packet_loss_is_not_called_queueing() {
     let found = failures(&works("2ms"), two_reads(), json!({ "network": { "loss": "100%" } }));
     assert_eq!(
         found,
-        "All 2 unanswered requests timed out because the network's `loss` lost a message to or from api-0."
+        "Both unanswered requests timed out because the network's `loss` lost a message to or from api-0."
     );
 }
 
@@ -140,7 +140,7 @@ fn the_cause_is_the_deepest_failure() {
     let faults = json!({ "faults": [{ "id": "down", "crash": { "where": ["email-0"], "at": "500ms" } }] });
     assert_eq!(
         failures(&services, two_reads(), faults),
-        "All 2 unanswered requests were sent to email-0, which was down: the fault \"down\" (crash)."
+        "Both unanswered requests were sent to email-0, which was down: the fault \"down\" (crash)."
     );
 }
 
@@ -151,7 +151,7 @@ fn a_lost_majority_is_called_that() {
     for kind in ["majority_register", "raft"] {
         assert_eq!(
             failures(&json!({ "api": { kind: { "replicas": 5 } } }), two_reads(), faults.clone()),
-            "All 2 unanswered requests found no majority: only 2 of the 5 replicas of \"api\" were up and in reach, due to the fault \"most\" (crash).",
+            "Both unanswered requests found no majority: only 2 of the 5 replicas of \"api\" were up and in reach, due to the fault \"most\" (crash).",
         );
     }
 }
@@ -209,7 +209,7 @@ fn the_first_election_is_due_to_no_fault() {
     let client = json!({ "operations": script("read", &[50, 60]), "guards": [] });
     let found = failures(&json!({ "api": { "raft": {} } }), client, faults);
     assert!(
-        found.starts_with("All 2 unanswered requests found no leader") && found.ends_with("from the start."),
+        found.starts_with("Both unanswered requests found no leader") && found.ends_with("from the start."),
         "{found}"
     );
 }
@@ -325,4 +325,19 @@ fn a_wait_that_outlasts_the_run_is_named() {
     });
     let said = failures(&guarded, client, json!({}));
     assert!(said.starts_with(waiting) && said.contains("bulkhead of api-0"), "{said}");
+}
+
+/// Three attempts of 20 ms and two backoffs of at least 200 ms: the `wait` has less than a sixth of a request's time.
+#[test]
+fn the_time_of_an_attempt_is_not_called_that_of_the_request() {
+    let services = json!({ "api": { "handler": { "steps": [{ "wait": "100ms" }] } } });
+    let with_backoff = |initial: &str| {
+        let retry = json!({ "retry": { "attempts": 3, "backoff": { "initial": initial, "jitter": "none" } } });
+        let client = json!({ "operations": script("read", &[100]), "guards": [retry, { "timeout": "20ms" }] });
+        failures(&services, client, json!({}))
+    };
+    let (long, short) = (with_backoff("200ms"), with_backoff("1ms"));
+    let place = "time was spent in a `wait` of api-0.";
+    assert!(long.ends_with(&format!("In the call that timed out, the longest part of the {place}")), "{long}");
+    assert!(short.ends_with(&format!("The longest part of its {place}")), "{short}");
 }

@@ -81,7 +81,7 @@ fn a_write_that_times_out_in_the_pool_was_not_done() {
 fn idle_connections_count_against_the_limit() {
     let run = run(&pooled(3, 5, 10), &reads(&[100, 200, 300, 400, 500, 600], json!([])));
     assert_eq!((unanswered(&run), count(&run, "refused_connections"), count(&run, "most_connections")), (2, 2, 10));
-    let expected = "All 2 unanswered requests were refused by db-0, which was out of connections (`max_connections`). At the last of \
+    let expected = "Both unanswered requests were refused by db-0, which was out of connections (`max_connections`). At the last of \
                     these refusals, the pools of 2 replicas held 10 of the 10 connections of db-0, 10 of them idle.";
     let found = &check(&run, "availability").explanation;
     assert!(found.starts_with(expected), "{found}");

@@ -26,7 +26,8 @@ impl Evidence<'_> {
         let others = match bad.first() {
             Some(&first) => {
                 let why = self.reasons(self.operations_in(phase).filter(is_unanswered));
-                format!(" The others: {why}. The first was {}.", clause(self.history, first))
+                let label = if answered == 0 { "The reasons" } else { "The others" };
+                format!(" {label}: {why}. The first was {}.", clause(self.history, first))
             }
             None => String::new(),
         };

@@ -135,11 +135,6 @@ pub(super) fn times(ppb: u64) -> String {
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 
-/// Where and when, in a clause.
-fn place(place: Option<&(String, Time)>) -> String {
-    place.map_or(String::new(), |(node, at)| format!(" at {node}, {at}"))
-}
-
 impl Strain {
     /// Whether it is within the limits of an expectation, what was observed, and a sentence. `None` if there was nothing to measure.
     fn against(&self, expectation: &Expectation) -> Option<(bool, String, String)> {
@@ -175,7 +170,8 @@ impl Strain {
                 (ratio >= *at_least, percent(ratio), format!("Of {reads}, {hits} {were} answered from memory."))
             }
             (Self::Waiting(most, at), Expectation::Waiting { at_most }) => {
-                let story = format!("At most {most} waited at one replica{}.", place(at.as_ref()));
+                let place = at.as_ref().map_or(String::new(), |(node, at)| format!(", first at {node} at {at}"));
+                let story = format!("The largest number waiting at one replica was {most}{place}.");
                 (most <= at_most, most.to_string(), story)
             }
             (Self::Waited(longest, at), Expectation::Waited { at_most }) => {

@@ -328,7 +328,7 @@ fn idle(fault: &FaultReport) -> Check {
         phase: Phase::Always,
         verdict: Verdict::Inconclusive,
         observed: "had no effect".to_owned(),
-        expected: "every fault touches something".to_owned(),
+        expected: "every fault to have an effect".to_owned(),
         explanation: match fault.start {
             None => format!("The trigger of the fault \"{}\" ({}) never occurred.", fault.id, fault.kind),
             Some(start) if fault.targets.is_empty() => format!(

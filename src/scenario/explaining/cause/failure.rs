@@ -45,6 +45,9 @@ pub(super) struct Cause<'a> {
     pub(super) from: Time,
     pub(super) to: Time,
     pub(super) request: &'a Request,
+    /// For a timeout, whether the longest part is only that of the call that timed out. The request as a whole took longer for
+    /// something else, such as a backoff.
+    pub(super) is_of_call_only: bool,
 }
 
 /// The next step of the search.
@@ -65,6 +68,11 @@ impl<'a> Explainer<'a> {
                 SearchStep::Found(cause) if self.was_killed(&cause) => {
                     return Cause { kind: CauseKind::Killed, ..cause };
                 }
+                SearchStep::Found(cause @ Cause { kind: CauseKind::Slow(used), node, .. }) if next.0 != span => {
+                    let path = self.critical_path(span);
+                    let longest = self.longest_part(&path).map(|part| (part.used, self.service(part.node)));
+                    return Cause { is_of_call_only: longest != Some((used, self.service(node))), ..cause };
+                }
                 SearchStep::Found(cause) => return cause,
             }
         }
@@ -84,7 +92,7 @@ impl<'a> Explainer<'a> {
         request: &'a Request,
     ) -> Cause<'a> {
         let name = self.trees.name_of(span);
-        Cause { kind, node, behind: span.peer, name, from: span.start, to: span.end, request }
+        Cause { kind, node, behind: span.peer, name, from: span.start, to: span.end, request, is_of_call_only: false }
     }
 
     fn search(&self, (index, until): (usize, Time), request: &'a Request) -> SearchStep<'a> {
@@ -194,7 +202,7 @@ impl<'a> Explainer<'a> {
         let part = &spans[segment.span];
         let name = self.trees.name_of(part).filter(|_| part.kind == SpanKind::GuardWait);
         let PathSegment { used, node, from, to, .. } = segment;
-        let cause = Cause { kind: CauseKind::Slow(used), node, behind: part.peer, name, from, to, request };
+        let cause = Cause { name, from, to, ..self.cause_at(CauseKind::Slow(used), node, part, request) };
         let serve = part.parent().filter(|_| part.kind == SpanKind::HostWait).map_or(part, |parent| &spans[parent]);
         let call = serve.parent().filter(|_| serve.kind == SpanKind::Serve);
         SearchStep::Found(call.map_or(cause, |call| self.of_whole_service(cause, call)))

@@ -50,6 +50,7 @@ impl<'a> Explainer<'a> {
                 from: *at,
                 to: *at,
                 request: &PROBE_READ,
+                is_of_call_only: false,
             }),
         }
     }

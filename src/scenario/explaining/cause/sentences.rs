@@ -99,6 +99,9 @@ impl<'a> Account<'_, 'a> {
             let count = group.len();
             let counted = match subject {
                 FailureSubject::Requests(adjective) if total == 1 => format!("The one {adjective} request"),
+                FailureSubject::Requests(adjective) if (count, total) == (2, 2) => {
+                    format!("Both {adjective} requests")
+                }
                 FailureSubject::Requests(adjective) if count == total => format!("All {total} {adjective} requests"),
                 FailureSubject::Requests(adjective) if count == told => {
                     format!("{count} of {total} {adjective} requests")
@@ -240,7 +243,12 @@ impl<'a> Account<'_, 'a> {
                 let is_line =
                     matches!(used, TimeUse::Within(SpanKind::EntryWait | SpanKind::GuardWait)) && condition == ".";
                 let behind = if is_line { behind() } else { String::new() };
-                format!("timed out. The longest part of {their} time was spent {place}{condition}{behind}")
+                let time = match (group.iter().any(|cause| cause.is_of_call_only), group.len()) {
+                    (false, _) => format!("The longest part of {their} time"),
+                    (true, 1) => "In the call that timed out, the longest part of the time".to_owned(),
+                    (true, _) => "In the calls that timed out, the longest part of the time".to_owned(),
+                };
+                format!("timed out. {time} was spent {place}{condition}{behind}")
             }
             CauseKind::Ended(outcome) => match (outcome, first.name) {
                 (SpanOutcome::ConnectionReset, _) => {
