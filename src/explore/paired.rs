@@ -13,6 +13,11 @@ use super::statistics::{Estimate, PairedCounts, mean, mean_of_runs};
 /// Equal differences have no variance to test against. A sign test needs this many of them at 95%.
 const LEAST_EQUAL_PAIRS: usize = 6;
 
+/// Whether differences are equal but for rounding: that of floats, or that of shares to parts per billion.
+fn are_equal(differences: &[f64]) -> bool {
+    differences.windows(2).all(|pair| (pair[0] - pair[1]).abs() <= (pair[0].abs() * 1e-9).max(3e-9))
+}
+
 /// The results of two scenarios under the same seeds.
 #[derive(Clone, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
@@ -119,8 +124,7 @@ impl PairedFigure {
         // Leaving out the runs in which something never ended would make the worse scenario look better.
         let (difference, is_clear) = if means.iter().all(|mean| mean.is_finite()) {
             let strictly = mean(&differences, strict)?;
-            let may_be_chance = differences.len() < LEAST_EQUAL_PAIRS
-                && differences.windows(2).all(|it| it[0].total_cmp(&it[1]).is_eq());
+            let may_be_chance = differences.len() < LEAST_EQUAL_PAIRS && are_equal(&differences);
             let is_clear = !may_be_chance && (strictly.low > 0.0 || strictly.high < 0.0);
             (mean_of_runs(&differences, confidence)?.within(-most, most), is_clear)
         } else {
@@ -223,6 +227,13 @@ mod tests {
         }
         // 1 - 0.95^20 is 64%, and 5% are allowed.
         assert!(alone > 45 && together < 15, "{alone} {together}");
+    }
+
+    #[test]
+    fn rounding_does_not_make_differences_unequal() {
+        assert!(are_equal(&[100.2 - 100.3, 100.3 - 100.4, 7.2 - 7.3]));
+        assert!(are_equal(&[0.666_666_666 - 0.333_333_333, 1.0 - 0.666_666_666]));
+        assert!(!are_equal(&[1_000_000.0, 1_000_001.0]) && !are_equal(&[0.001, 0.001_001]));
     }
 
     #[test]
