@@ -11,7 +11,7 @@ use crate::fault::FaultReport;
 use crate::host::{NodeId, Passage, SentMessage, Tag};
 use crate::kernel::{Arrange, Gather, Time};
 use crate::load::{Operation, Outcome};
-use crate::scenario::Run;
+use crate::scenario::{Run, duration};
 
 use super::history::is_custom_result;
 
@@ -194,20 +194,31 @@ fn faults(run: &Run) -> impl Iterator<Item = StoryLine> {
     run.faults.iter().filter_map(|fault| Some((fault, fault.start?))).flat_map(|(fault, start)| {
         let says = hit(run, fault);
         let over = fault.end.filter(|&end| end > start);
-        let over = over.map(|at| StoryLine {
-            at,
-            says: format!("{} \"{}\" is over", fault.kind, fault.id),
-            about: StepSubject::Fault,
+        let over = over.map(|at| {
+            let span = |value: &Value| duration(value.as_str()?).ok();
+            let is_short = span(&settings(run, fault)["for"]).is_some_and(|planned| at.since(start) < planned);
+            let is_after_load = span(&run.resolved["duration"]).is_some_and(|load| at.since(Time::ZERO) >= load);
+            let early = if is_short && is_after_load { " early: faults heal when the load has ended" } else { "" };
+            StoryLine {
+                at,
+                says: format!("{} \"{}\" is over{early}", fault.kind, fault.id),
+                about: StepSubject::Fault,
+            }
         });
         [StoryLine { at: start, says, about: StepSubject::Fault }].into_iter().chain(over)
     })
 }
 
-/// What a fault does, and its targets.
-fn hit(run: &Run, fault: &FaultReport) -> String {
+/// Returns the settings of a fault in the resolved scenario, or null.
+fn settings<'a>(run: &'a Run, fault: &FaultReport) -> &'a Value {
     let entries = run.resolved["faults"].as_array().into_iter().flatten();
     let settings = entries.filter(|entry| entry["id"] == *fault.id).map(|entry| &entry[fault.kind]).next();
-    let settings = settings.unwrap_or(&Value::Null);
+    settings.unwrap_or(&Value::Null)
+}
+
+/// What a fault does, and its targets.
+fn hit(run: &Run, fault: &FaultReport) -> String {
+    let settings = settings(run, fault);
     if fault.kind == "message" {
         let word = |field: &str| settings[field].as_str().unwrap_or("message");
         let deed = match (settings["delay"].as_str(), settings["duplicate"].as_str()) {

@@ -75,3 +75,19 @@ fn a_place_that_cannot_be_written_is_found_before_the_first_run() {
         ("precious", vec!["file".into(), "lost.json".into()])
     );
 }
+
+#[test]
+fn the_story_accounts_for_dropped_settings_and_an_early_healing() {
+    let file = serde_json::json!({
+        "version": 1, "title": "Down", "duration": "10s", "network": { "latency": "1ms" },
+        "services": { "api": { "handler": { "steps": [{ "wait": "1ms" }] } } },
+        "clients": { "u": { "calls": "api", "arrivals": { "constant": "100/s" }, "operations": { "read": 1 }, "guards": [] } },
+        "faults": [{ "crash": { "where": ["api-0"], "at": "4005ms", "for": "2s" } }],
+        "hypothesis": { "always": [{ "availability": { "at_least": "90%" } }] },
+    });
+    let folder = Folder::new("shrink-story");
+    let story = folder.write("down.json", file.to_string()).run("shrink down.json --out small.json", 0).stdout;
+    assert!(!folder.read("small.json").contains("guards"));
+    assert!(story.contains("; the setting /clients/u/guards\n"), "{story}");
+    assert!(story.contains("is over early: faults heal when the load has ended"), "{story}");
+}

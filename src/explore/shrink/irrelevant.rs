@@ -6,13 +6,13 @@ use serde_json::Value;
 
 use partita_kernel::Gather;
 use partita_load::SURGE;
-use partita_scenario::duration as parse_duration;
+use partita_scenario::{duration as parse_duration, escaped};
 
-use super::edit::{Scripted, limits, members, scripts, size};
+use super::edit::{Scripted, kinds, limits, members, names_at, scripts, size};
 use super::task::Size;
 
-/// What is left out, in a few words each.
-pub(super) fn irrelevant(original: &Value, smaller: &Value) -> Vec<String> {
+/// Returns the removed parts, in a few words each. `resolved` is the smaller scenario with its defaults.
+pub(super) fn irrelevant(original: &Value, smaller: &Value, resolved: &Value) -> Vec<String> {
     let mut said = Vec::new();
     let (mut families, left) = (families(original), families(smaller));
     // The operations of a surge are in the scripts, so the surge may matter although its fault is gone.
@@ -40,7 +40,27 @@ pub(super) fn irrelevant(original: &Value, smaller: &Value) -> Vec<String> {
     let was_set =
         |name: &&str| original[*name] != smaller[*name] && smaller[*name].is_null() && !is_plain(&original[*name]);
     said.extend(names.into_iter().filter(was_set).map(|name| format!("\"{name}\"")));
+    match &reset_settings(original, smaller, resolved)[..] {
+        [] => {}
+        [only] => said.push(format!("the setting {only}")),
+        several => said.push(format!("the settings {}", several.join(", "))),
+    }
     said
+}
+
+/// Returns the pointers of the settings that the remaining parts have lost, and whose defaults differ from the original values.
+fn reset_settings(original: &Value, smaller: &Value, resolved: &Value) -> Vec<String> {
+    let below = |pointer: &str| -> Vec<String> {
+        names_at(original, pointer).iter().map(|name| format!("{pointer}/{}", escaped(name))).collect()
+    };
+    let parts = [below("/services"), kinds(original), below("/clients")].concat();
+    let of_parts = parts.iter().filter(|part| smaller.pointer(part).is_some()).flat_map(|part| below(part));
+    let top = ["/settle", "/heal", "/limits"].map(str::to_owned).into_iter().chain(below("/maybe"));
+    let is_reset = |pointer: &String| {
+        let [before, after] = [original, resolved].map(|it| it.pointer(pointer).unwrap_or(&Value::Null));
+        smaller.pointer(pointer).is_none() && before != after && !pointer.ends_with("/note")
+    };
+    of_parts.chain(top).filter(is_reset).collect()
 }
 
 fn counts(before: Size, after: Size) -> impl Iterator<Item = String> {

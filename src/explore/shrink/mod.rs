@@ -58,7 +58,7 @@ impl Shrinking<'_> {
         Ok(Shrunk {
             failure: (self.judge)(&shrinker.run).unwrap_or_else(|| shrinker.target().clone()),
             after: shrinker.size(),
-            irrelevant: irrelevant::irrelevant(&original, &shrinker.best),
+            irrelevant: irrelevant::irrelevant(&original, &shrinker.best, &shrinker.run.resolved),
             before,
             runs: shrinker.runs,
             is_exhausted,
