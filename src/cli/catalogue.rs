@@ -51,17 +51,32 @@ impl CatalogueEntry {
         distinct(listed.chain(generated))
     }
 
-    /// Whether every word occurs in its name, title, story, question, kinds, guards or faults.
+    /// Returns the names of its expectations.
+    fn expectations(&self) -> Vec<&str> {
+        let phases = self.file["hypothesis"].as_object().into_iter().flat_map(|phases| phases.values());
+        phases.filter_map(Value::as_array).flatten().flat_map(tags).collect()
+    }
+
+    /// Whether the stem of every word occurs in its name, title, story, question, kinds, guards, faults or expectations.
     pub(super) fn matches(&self, words: &[String], registry: &Registry) -> bool {
         let prose = vec![self.name, self.title(), self.text("story"), self.text("question")];
-        let text = normalised(&[prose, self.kinds(registry), self.guards(), self.faults()].concat().join("\n"));
-        words.iter().all(|word| text.contains(&normalised(word)))
+        let text = normalised(
+            &[prose, self.kinds(registry), self.guards(), self.faults(), self.expectations()].concat().join("\n"),
+        );
+        words.iter().all(|word| text.contains(stem(&normalised(word))))
     }
 }
 
 /// Makes `circuit_breaker`, `circuit-breaker` and `Circuit breaker` equal.
 fn normalised(text: &str) -> String {
     text.to_lowercase().replace(['_', '-'], " ")
+}
+
+/// Removes an English ending, so that `retry` finds `retries`, and `autoscaling` finds `autoscaler`.
+fn stem(word: &str) -> &str {
+    const SHORTEST: usize = 4;
+    let endings = ["ability", "able", "ies", "ied", "ing", "ers", "er", "ed", "es", "s", "y", "e"];
+    endings.iter().filter_map(|ending| word.strip_suffix(ending)).find(|stem| stem.len() >= SHORTEST).unwrap_or(word)
 }
 
 /// Returns the names that may select a kind: a bare string, or the keys of an object.

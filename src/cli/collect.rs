@@ -56,6 +56,7 @@ pub(super) fn collect(arguments: &CollectArguments, output: &mut Output<'_>) -> 
     let plan = plan.filter(|plan| plan.folder == out);
     if plan.is_none() {
         journal::check_empty(&out)?;
+        leftovers::check(&out, false, false)?;
         leftovers::clear(&out)?;
         resolved::copy(&arguments.shards[0], &out)?;
     }

@@ -14,6 +14,7 @@ use super::ending::{INTERRUPTED, interrupted};
 use super::files;
 use super::many;
 use super::output::{CommandError, Output, OutputFormat};
+use super::overwrite;
 use super::paired::{Compared, PairedOptions, paired};
 use super::progress::{how_far, watched};
 
@@ -83,6 +84,7 @@ pub(super) fn both(
     output: &mut Output<'_>,
 ) -> Result<u8, CommandError> {
     let [one, other] = compared.scenarios(registry)?;
+    report.map_or(Ok(()), |path| overwrite::check_report("--report", path))?;
     let Compared { names, changes, changes_b } = compared;
     let seed = seed.unwrap_or(one.seed);
     if seed != other.seed {

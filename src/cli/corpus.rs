@@ -17,6 +17,7 @@ use super::ending::{cancelled, interrupted};
 use super::files::{self, Chosen};
 use super::many::Rows;
 use super::output::{CommandError, Output, OutputFormat};
+use super::overwrite;
 use super::timed::quietly;
 
 /// Saves runs in a corpus file, and replays them as regression tests.
@@ -79,6 +80,7 @@ pub(super) fn corpus(
     match &arguments.command {
         CorpusCommand::Run(arguments) => run(registry, arguments, output),
         CorpusCommand::Merge(arguments) => {
+            overwrite::check_corpus("--out", &arguments.out)?;
             let mut entries = Vec::new();
             for path in &arguments.files {
                 entries.extend(read(path)?.into_iter().map(|(_, entry)| entry));

@@ -6,29 +6,40 @@ use std::path::{Path, PathBuf};
 
 use crate::kernel::Arrange;
 
+use super::files::RESOLVED;
+use super::leftovers;
 use super::output::{CommandError, Output};
+use super::overwrite::{is_scenario, is_stdout};
 
-/// Replaces each folder among the arguments by the scenario files in it, sorted by path. Other arguments stay, and so does a folder
-/// of results, which stands for its own scenario. Duplicates are removed.
+/// Replaces each folder among the arguments by the scenario files in it, sorted by path. A folder of results also stands for its
+/// own scenario. Other arguments stay. Duplicates are removed.
 pub(super) fn scenarios(arguments: &[String], output: &mut Output<'_>) -> Result<Vec<String>, CommandError> {
     let mut names = Vec::new();
     for argument in arguments {
         let path = Path::new(argument);
-        if !path.is_dir() || holds_results(path) {
+        if !path.is_dir() {
             names.push(argument.clone());
             continue;
         }
         let mut files = Vec::new();
-        collect(path, &mut files, output)?;
-        if files.is_empty() {
+        collect(path, &[], &mut files, output)?;
+        if holds_results(path) && (files.is_empty() || path.join(RESOLVED).exists()) {
+            names.push(argument.clone());
+        } else if files.is_empty() {
             return Err(CommandError::usage(format!("error: the folder {argument} has no scenario files (*.json)")));
         }
         files.arrange();
         names.extend(files.iter().map(|file| file.display().to_string()));
     }
     let mut seen = BTreeSet::new();
-    names.retain(|name| seen.insert(name.clone()));
+    names.retain(|name| seen.insert(identity(Path::new(name))));
     Ok(names)
+}
+
+/// Returns the same path for all spellings of a name. A link to a file stays distinct, since its schedules may be other files.
+fn identity(path: &Path) -> PathBuf {
+    let folder = path.parent().filter(|_| path.exists()).and_then(|it| Path::new(".").join(it).canonicalize().ok());
+    folder.zip(path.file_name()).map_or_else(|| path.to_owned(), |(folder, name)| folder.join(name))
 }
 
 /// Whether `--out` of a run or a sweep has written this folder.
@@ -36,22 +47,46 @@ fn holds_results(folder: &Path) -> bool {
     ["manifest.json", "results.csv"].iter().all(|file| folder.join(file).is_file())
 }
 
-/// Adds the JSON files below a folder, except for hidden files, schemas and results. Links to folders are not followed, since they
-/// may form a cycle.
-fn collect(folder: &Path, files: &mut Vec<PathBuf>, output: &mut Output<'_>) -> Result<(), CommandError> {
+/// Adds the JSON files below a folder, except for hidden files, schemas and results, and prints a note for whatever else it skips.
+/// `results` are those of the enclosing folders. Links to folders are not followed, since they may form a cycle.
+fn collect(
+    folder: &Path,
+    results: &[PathBuf],
+    files: &mut Vec<PathBuf>,
+    output: &mut Output<'_>,
+) -> Result<(), CommandError> {
+    let own = if holds_results(folder) { leftovers::results(folder) } else { Vec::new() };
+    let results = [results, &own].concat();
     let failed = |error| CommandError::io("read", folder, &error);
     for entry in fs::read_dir(folder).map_err(failed)? {
         let entry = entry.map_err(failed)?;
         let (path, name) = (entry.path(), entry.file_name().to_string_lossy().to_lowercase());
-        if name.starts_with('.') {
-            continue;
-        }
-        if !entry.file_type().map_err(failed)?.is_dir() {
-            files.extend((name.ends_with(".json") && !name.ends_with(".schema.json")).then_some(path));
-        } else if holds_results(&path) {
-            output.hint(&format!("note: skipping {}, which holds results", path.display()));
+        let mut skip = |what: &str| output.hint(&format!("note: skipping {}, which is {what}", path.display()));
+        let is_hidden = name.starts_with('.');
+        if path.is_dir() {
+            if is_hidden {
+                continue;
+            }
+            if entry.file_type().map_err(failed)?.is_symlink() {
+                skip("a link to a folder");
+                continue;
+            }
+            if holds_results(&path) {
+                output.hint(&format!("note: skipping the results in {}", path.display()));
+            }
+            collect(&path, &results, files, output)?;
+        } else if !name.ends_with(".json") || results.contains(&path) {
+        } else if is_hidden || name.ends_with(".schema.json") {
+            if is_scenario(&path) {
+                skip(if is_hidden { "hidden" } else { "named like a schema" });
+            }
+        } else if is_stdout(&path) {
+            skip("the output of this command");
+        } else if !results.is_empty() && !is_scenario(&path) {
+            // Traces and reports are often kept with the results.
+            skip("not a scenario");
         } else {
-            collect(&path, files, output)?;
+            files.push(path);
         }
     }
     Ok(())

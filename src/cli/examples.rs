@@ -94,7 +94,7 @@ const EXAMPLES: &[(&str, &[(&str, &str)])] = &[
         "explore",
         &[(
             "Try every schedule with up to two late messages",
-            "explore schedules/late-store --deliveries 2ms --bound 2",
+            "explore schedules/late-store --deliveries 10ms --bound 2",
         )],
     ),
     ("crashes", &[("Crash a process after each step of a request", "crashes patterns/mail-sent-twice")]),
@@ -152,7 +152,14 @@ const EXAMPLES: &[(&str, &[(&str, &str)])] = &[
             ("Install completions for fish", "completions fish > ~/.config/fish/completions/PROGRAM.fish"),
         ],
     ),
-    ("man", &[("Read the main page", "man | man -l -"), ("Install all pages", "man --out ~/.local/share/man/man1")]),
+    (
+        "man",
+        &[
+            ("Read the main page", "man | man -l -"),
+            ("Read the page of a command", "man sweep | man -l -"),
+            ("Install all pages", "man --out ~/.local/share/man/man1"),
+        ],
+    ),
 ];
 
 /// Adds the examples to the help of a command and all its subcommands.

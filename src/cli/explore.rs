@@ -58,6 +58,7 @@ pub(super) fn explore(
 ) -> Result<u8, CommandError> {
     let ExploreArguments { chosen, bound, budget, moved, .. } = arguments;
     let (scenario, seed) = chosen.read(registry)?;
+    arguments.out.iter().try_for_each(|folder| leftovers::check_exploration(folder))?;
     let name = &chosen.scenario;
     let exhaustive =
         Exhaustive { seed, bound: *bound, budget: *budget, within: arguments.deliveries.unwrap_or_default(), moved };
@@ -69,7 +70,7 @@ pub(super) fn explore(
     let files = arguments.out.as_ref().map(|folder| write(folder, name, *bound, &found)).transpose()?;
     let files = files.as_deref();
     match arguments.format {
-        OutputFormat::Json => output.say(&format!("{:#}\n", exploration_document(name, *bound, &found, files)))?,
+        OutputFormat::Json => output.say(&format!("{:#}\n", document(name, *bound, &found, files)))?,
         OutputFormat::Human => {
             let program = output.program.clone();
             output.say(&exploration_story(name, *bound, &found, &program, files))?;
@@ -95,7 +96,13 @@ fn exit_code(found: &Exploration) -> u8 {
     }
 }
 
-/// Writes the results; answers where the failures are, for a shell.
+/// Returns the JSON document, in which the files of the failures are quoted for a shell.
+fn document(name: &str, bound: u32, found: &Exploration, files: Option<&[String]>) -> serde_json::Value {
+    let quoted: Option<Vec<_>> = files.map(|files| files.iter().map(|file| shell_word(file)).collect());
+    exploration_document(name, bound, found, quoted.as_deref())
+}
+
+/// Writes the results, and returns the files of the failures.
 fn write(folder: &Path, name: &str, bound: u32, found: &Exploration) -> Result<Vec<String>, CommandError> {
     std::fs::create_dir_all(folder).map_err(|error| CommandError::io("make the folder", folder, &error))?;
     leftovers::clear_exploration(folder)?;
@@ -104,9 +111,9 @@ fn write(folder: &Path, name: &str, bound: u32, found: &Exploration) -> Result<V
         let name = format!("{}-{}.json", failure.name(), failure.class);
         let file = folder.join(name.replace(|c: char| !c.is_ascii_alphanumeric() && !"-_.".contains(c), "-"));
         files::write(&file, format!("{:#}\n", first.resolved).as_bytes())?;
-        written.push(shell_word(&file.display().to_string()).to_string());
+        written.push(files::operand(&file.display().to_string()));
     }
-    let document = exploration_document(name, bound, found, Some(&written));
-    files::write(&folder.join("exploration.json"), format!("{document:#}\n").as_bytes())?;
+    let document = document(name, bound, found, Some(&written));
+    files::write(&folder.join(leftovers::EXPLORATION), format!("{document:#}\n").as_bytes())?;
     Ok(written)
 }

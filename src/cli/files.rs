@@ -5,21 +5,16 @@ use std::io::Read as _;
 use std::path::Path;
 use std::sync::OnceLock;
 
-use clap::Args;
+use clap::{Arg, Args};
 
 use crate::property::{probe, write_whole};
 use crate::scenario::{Document, Problem, Registry, Scenario, pointer_of};
 
 use super::ending::cancelled;
 use super::output::CommandError;
+use super::overwrite::{LARGEST_FILE, STDIN, record_input};
 use super::rates;
 use crate::course::bundled;
-
-/// A scenario file larger than this is a mistake.
-const LARGEST_FILE: u64 = 256 << 20;
-
-/// The file name that stands for standard input.
-const STDIN: &str = "-";
 
 /// What a folder of results holds of its scenario.
 pub(super) const RESOLVED: &str = "scenario.json";
@@ -50,6 +45,16 @@ impl Chosen {
         let seed = self.seed.unwrap_or(scenario.seed);
         Ok((scenario, seed))
     }
+}
+
+/// Whether an argument of a command names a scenario.
+pub(super) fn names_scenario(argument: &Arg) -> bool {
+    argument.get_value_names().is_some_and(|names| names[0].ends_with("FILE|NAME"))
+}
+
+/// Returns a file name that no command takes for an option.
+pub(super) fn operand(name: &str) -> String {
+    if name.starts_with('-') && name != STDIN { format!("./{name}") } else { name.to_owned() }
 }
 
 /// Where a folder of a sweep over a grid has the scenarios of its points.
@@ -164,6 +169,12 @@ fn source(name: &str) -> Result<Vec<u8>, CommandError> {
             return Err(CommandError::usage(format!("error: there is no file {name}; did you mean {with_ending}?")));
         }
         let names = bundled::SCENARIOS.iter().map(|bundled| bundled.name);
+        let topic = name.trim_end_matches('/');
+        if names.clone().any(|name| name.split_once('/').is_some_and(|(of, _)| of == topic)) {
+            return Err(CommandError::usage(format!(
+                "error: there is no file or folder {name}; `partita list --topic {topic}` lists the bundled scenarios of that topic"
+            )));
+        }
         let near = crate::scenario::closest(name, names);
         let hint = near.map_or("`partita list WORD` searches the bundled ones".to_owned(), |near| {
             format!("did you mean {near}?")
@@ -180,6 +191,7 @@ pub(super) fn input(path: &Path) -> Result<Vec<u8>, CommandError> {
     if path.as_os_str() != STDIN {
         return read(path);
     }
+    record_input(path);
     let bytes = BYTES.get_or_init(|| {
         let mut bytes = Vec::new();
         match std::io::stdin().lock().take(LARGEST_FILE + 1).read_to_end(&mut bytes) {
@@ -201,6 +213,7 @@ pub(super) fn read(path: &Path) -> Result<Vec<u8>, CommandError> {
 
 fn read_within_limit(path: &Path) -> Result<Vec<u8>, String> {
     let failed = |error| format!("cannot read {}: {error}", path.display());
+    record_input(path);
     match fs::metadata(path).map_err(failed)?.len() {
         size if size > LARGEST_FILE => {
             Err(format!("{} has {size} bytes; the limit is {LARGEST_FILE}", path.display()))

@@ -15,7 +15,8 @@ use super::output::{CommandError, Output};
 /// Without arguments it lists the topics and the kinds of service.
 #[derive(Args)]
 pub(super) struct ListArguments {
-    /// Lists the scenarios that have all these words in their name, title, story, question, kinds of service, guards or faults.
+    /// Lists the scenarios that have all these words, with any ending, in their name, title, story, question, kinds of service,
+    /// guards, faults or expectations.
     #[arg(value_name = "WORD", conflicts_with = "instead")]
     words: Vec<String>,
     /// Lists or searches the scenarios of one topic.

@@ -3,7 +3,7 @@
 use std::io;
 use std::path::PathBuf;
 
-use clap::{Arg, Args, Command, ValueHint};
+use clap::{Args, Command, ValueHint};
 use clap_complete::Shell;
 use clap_mangen::Man;
 use clap_mangen::roff::{Roff, roman};
@@ -22,6 +22,9 @@ pub(super) struct CompletionsArguments {
 /// Prints the manual page, or writes the pages of all commands.
 #[derive(Args)]
 pub(super) struct ManArguments {
+    /// The command whose page is printed, such as `sweep` or `corpus add`; by default the main page.
+    #[arg(value_name = "COMMAND", conflicts_with = "out")]
+    words: Vec<String>,
     /// Writes one page for each command into this folder.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
@@ -45,9 +48,12 @@ pub(super) fn completions(
 
 /// Lets shells complete paths for scenarios. They are strings, because they may be names of bundled scenarios.
 fn with_path_hints(command: Command) -> Command {
-    let is_scenario = |argument: &Arg| argument.get_value_names().is_some_and(|it| it[0].ends_with("FILE|NAME"));
     command
-        .mut_args(|argument| if is_scenario(&argument) { argument.value_hint(ValueHint::AnyPath) } else { argument })
+        .mut_args(
+            |argument| {
+                if files::names_scenario(&argument) { argument.value_hint(ValueHint::AnyPath) } else { argument }
+            },
+        )
         .mut_subcommands(with_path_hints)
 }
 
@@ -55,7 +61,14 @@ pub(super) fn man(command: Command, arguments: &ManArguments, output: &mut Outpu
     let mut command = command.name(output.program.clone()).disable_help_subcommand(true);
     command.build();
     let Some(folder) = &arguments.out else {
-        return output.say(&page(&command)).map(|()| 0);
+        let Some(chosen) = arguments.words.iter().try_fold(&command, |outer, word| outer.find_subcommand(word))
+        else {
+            let (name, program) = (arguments.words.join(" "), &output.program);
+            return Err(CommandError::usage(format!(
+                "error: there is no command {name}; `{program} --help` lists them"
+            )));
+        };
+        return output.say(&page(chosen)).map(|()| 0);
     };
     files::prepare_folder(folder)?;
     let mut commands = vec![&command];

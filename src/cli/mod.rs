@@ -30,6 +30,7 @@ mod manual;
 mod many;
 mod new;
 mod output;
+mod overwrite;
 mod paired;
 mod plan;
 mod plot;
@@ -55,6 +56,7 @@ use std::io::{IsTerminal, Write};
 use std::path::Path;
 use std::process::ExitCode;
 
+use clap::builder::{StringValueParser, TypedValueParser};
 use clap::error::{ContextKind, ContextValue};
 use clap::{ColorChoice, CommandFactory, FromArgMatches, Parser, Subcommand};
 
@@ -109,7 +111,17 @@ enum Command {
 
 /// Returns the definition of the command line for a program of this name.
 fn definition(program: &str) -> clap::Command {
-    examples::with_examples(Arguments::command().bin_name(program.to_owned()), program)
+    examples::with_examples(with_operands(Arguments::command()).bin_name(program.to_owned()), program)
+}
+
+/// Reads the scenario `-x.json` as `./-x.json`, so that suggested commands can repeat the name.
+fn with_operands(command: clap::Command) -> clap::Command {
+    let parser = || StringValueParser::new().map(|name| files::operand(&name));
+    command
+        .mut_args(
+            |argument| if files::names_scenario(&argument) { argument.value_parser(parser()) } else { argument },
+        )
+        .mut_subcommands(with_operands)
 }
 
 /// Runs the command line of this process with these kinds of service: all that a user's binary needs.
@@ -162,7 +174,7 @@ fn run_on(
     let arguments: Vec<_> = arguments.into_iter().collect();
     let program = program(arguments.first());
     let parsed = definition(&program).try_get_matches_from(arguments);
-    let mut output = Output { program, stdout, stderr, colour, width, is_interactive };
+    let mut output = Output { program, stdout, stderr, colour, width, is_interactive, suggests_stdin: false };
     let outcome = match parsed.and_then(|found| Arguments::from_arg_matches(&found)) {
         Ok(Arguments { command, color }) => {
             output.colour = match color {
@@ -170,7 +182,8 @@ fn run_on(
                 ColorChoice::Always => true,
                 ColorChoice::Never => false,
             };
-            dispatch(registry, command, &mut output)
+            overwrite::start_command();
+            dispatch(registry, command, &mut output).inspect(|_| output.explain_stdin())
         }
         Err(error) if error.use_stderr() => Err(CommandError::usage(usage(error, &output.program))),
         Err(help) => output.say(&help.render().to_string()).map(|()| 0),

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 
+use crate::report::shell_word;
 use crate::scenario::closest;
 
 use super::files;
@@ -32,7 +33,8 @@ pub(super) fn new(arguments: &NewArguments, output: &mut Output<'_>) -> Result<u
     }
     files::write(&path, text.as_bytes())?;
     output.say(&format!("{}\n", path.display()))?;
-    output.hint(&format!("run it: {} run {}", output.program, path.display()));
+    let file = files::operand(&path.display().to_string());
+    output.hint(&format!("run it: {} run {}", shell_word(&output.program), shell_word(&file)));
     Ok(0)
 }
 

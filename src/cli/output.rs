@@ -38,6 +38,8 @@ pub(super) struct Output<'a> {
     pub(super) width: usize,
     /// Whether a terminal can answer.
     pub(super) is_interactive: bool,
+    /// Whether a result has suggested a command whose scenario is `-`.
+    pub(super) suggests_stdin: bool,
 }
 
 /// Why a command cannot go on.
@@ -86,7 +88,16 @@ impl Output<'_> {
 
     /// Prints a result that has colours, and no other control characters.
     pub(super) fn say_in_colour(&mut self, text: &str) -> Result<(), CommandError> {
+        self.suggests_stdin |= text.contains(&format!("{} run - ", self.program))
+            || text.contains(&format!("{} compare - ", self.program));
         written(self.stdout.write_all(text.as_bytes()))
+    }
+
+    /// Says what suggested commands with `-` need, if there were any.
+    pub(super) fn explain_stdin(&mut self) {
+        if self.suggests_stdin {
+            self.hint("note: `-` in these commands is standard input: pipe the scenario into them again");
+        }
     }
 
     /// Waits for the enter key, if there is a terminal.

@@ -17,6 +17,7 @@ use super::files;
 use super::grid;
 use super::many::{self, Effort, Rows};
 use super::output::{CommandError, Output, OutputFormat};
+use super::overwrite;
 
 /// Two scenarios as the command line names them.
 #[derive(Clone, Copy)]
@@ -58,6 +59,8 @@ pub(super) struct PairedOptions {
 }
 
 const DOCUMENT: &str = "compare.json";
+const DIFFERENCES: &str = "compare.csv";
+const RUNS: &str = "compare-runs.csv";
 
 /// The values of a point, and the comparison there.
 type PairedPoint = (Vec<(String, String)>, Paired);
@@ -96,6 +99,7 @@ pub(super) fn paired(
                 folder.display()
             )));
         }
+        overwrite::check_folder(folder, &[DIFFERENCES, RUNS].map(|file| folder.join(file)), false)?;
         files::prepare_folder(folder)?;
     }
     let (mut rows, progress) = (Rows::new(), many::progress(sweep.len()));
@@ -167,7 +171,7 @@ fn document(pair: Pair<'_>, changes_b: &[String], points: &[PairedPoint]) -> Val
 }
 
 fn write_tables(folder: &Path, pair: Pair<'_>, points: &[PairedPoint], rows: &Rows) -> Result<(), CommandError> {
-    files::write(&folder.join("compare.csv"), paired_table(points, pair.confidence).as_bytes())?;
+    files::write(&folder.join(DIFFERENCES), paired_table(points, pair.confidence).as_bytes())?;
     let varied: Vec<String> =
         points[0].0.iter().map(|(pointer, _)| pointer.clone()).chain(["side".to_owned()]).collect();
     let of_side = |values: &[(String, String)], side: &str| {
@@ -176,8 +180,5 @@ fn write_tables(folder: &Path, pair: Pair<'_>, points: &[PairedPoint], rows: &Ro
     let values: Vec<Vec<String>> =
         points.iter().flat_map(|(values, _)| [of_side(values, "A"), of_side(values, "B")]).collect();
     let (name, listed) = (pair.names.join(" against "), rows.values().collect::<Vec<_>>());
-    files::write(
-        &folder.join("compare-runs.csv"),
-        results(Runs::new(&name, &varied, &values, &listed), pair.confidence).as_bytes(),
-    )
+    files::write(&folder.join(RUNS), results(Runs::new(&name, &varied, &values, &listed), pair.confidence).as_bytes())
 }

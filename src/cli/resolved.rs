@@ -8,15 +8,19 @@ use crate::explore::GridPoint;
 
 use super::files;
 use super::output::CommandError;
+use super::overwrite;
 
 pub(super) fn path(folder: &Path, point: usize, of: usize) -> PathBuf {
     if of == 1 { folder.join(files::RESOLVED) } else { folder.join(files::GRID).join(format!("point-{point}.json")) }
 }
 
-/// Writes those of the points of a sweep.
+/// Writes the scenarios of the points of a sweep, except for one that the command has read.
 pub(super) fn write(folder: &Path, points: &[GridPoint]) -> Result<(), CommandError> {
     for (number, point) in points.iter().enumerate() {
         let path = path(folder, number, points.len());
+        if overwrite::is_input(&path) {
+            continue;
+        }
         make_parent(&path)?;
         files::write(&path, format!("{:#}\n", point.scenario.resolved_for(point.scenario.seed)).as_bytes())?;
     }

@@ -24,6 +24,7 @@ use super::files::{self, Chosen};
 use super::journal;
 use super::leftovers;
 use super::output::{CommandError, Output, OutputFormat};
+use super::overwrite;
 use super::paired::Compared;
 use super::progress::{how_far, watched};
 use super::timed::quietly;
@@ -102,6 +103,7 @@ pub(super) fn run(
          parts of it";
         return Err(CommandError::usage(says));
     }
+    check_outputs(arguments, &traces, seed == scenario.seed)?;
     if arguments.check_determinism {
         let (mut run, second, found) = quietly(|| check_determinism(&scenario, seed))?.0;
         if let Some(found) = found {
@@ -131,6 +133,13 @@ pub(super) fn run(
         return keep_part(&scenario, arguments, &traces, &run, elapsed, output);
     }
     finish(&scenario, arguments, &traces, &run, Some(elapsed), output)
+}
+
+fn check_outputs(arguments: &RunArguments, traces: &[TraceWish], has_own_seed: bool) -> Result<(), CommandError> {
+    traces.iter().try_for_each(|wish| overwrite::check_report("--trace", &wish.path))?;
+    arguments.report.iter().try_for_each(|path| overwrite::check_report("--report", path))?;
+    let keeps_scenario = has_own_seed && arguments.chosen.changes.is_empty() && !arguments.script;
+    arguments.out.iter().try_for_each(|folder| leftovers::check(folder, false, keeps_scenario))
 }
 
 /// Says how far an interrupted run came, and writes the files that were asked for. The scenario's answer is about a whole run, so
@@ -258,7 +267,9 @@ fn write_results(
     let name = &arguments.chosen.scenario;
     let write = |file: &str, text: String| files::write(&folder.join(file), text.as_bytes());
     let resolved = if arguments.script { scripted(run) } else { run.resolved.clone() };
-    write("scenario.json", format!("{resolved:#}\n"))?;
+    if !overwrite::is_input(&folder.join(files::RESOLVED)) {
+        write(files::RESOLVED, format!("{resolved:#}\n"))?;
+    }
     write("history.jsonl", history_lines_of(scenario, run))?;
     write("history.edn", history_edn_of(scenario, run))?;
     let objects = folder.join(leftovers::OBJECTS);

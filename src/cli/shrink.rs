@@ -19,6 +19,7 @@ use super::ending::{TimeLimit, interrupted};
 use super::files::{self, Chosen};
 use super::many::Rows;
 use super::output::{CommandError, Output};
+use super::overwrite;
 
 /// Reduces a failing run to a minimal scenario.
 ///
@@ -72,6 +73,7 @@ pub(super) fn run(
     output: &mut Output<'_>,
 ) -> Result<u8, CommandError> {
     let (scenario, seed) = arguments.chosen.read(registry)?;
+    overwrite::check_scenario("--out", &arguments.out)?;
     files::prepare(&arguments.out)?;
     let (runs, limit) = match arguments.budget {
         ShrinkLimits::Runs(runs) => (runs, None),
@@ -114,7 +116,7 @@ pub(super) fn run(
     let written = files::write(&arguments.out, format!("{:#}\n", shrunk.scenario).as_bytes());
     let said = output.say(&format!("{}\n", shrunk_story(&shrunk)));
     written.and(said)?;
-    let out = arguments.out.display().to_string();
+    let out = files::operand(&arguments.out.display().to_string());
     output.say(&format!("again:    {} run {}\n", shell_word(&output.program.clone()), shell_word(&out)))?;
     if is_interrupted {
         output.hint(&format!("interrupted: the result so far is in {out}; shrink that file to continue"));
@@ -201,7 +203,7 @@ impl Reduced {
             "shrunk: {failure}, seed {lowest_seed}: {} left of {}\n    {program} run {}\n",
             shrunk.after,
             shrunk.before,
-            shell_word(&file.display().to_string())
+            shell_word(&files::operand(&file.display().to_string()))
         )
     }
 

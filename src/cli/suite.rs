@@ -17,6 +17,7 @@ use super::ending::INTERRUPTED;
 use super::files;
 use super::many::{self, Jobs};
 use super::output::{CommandError, Output, OutputFormat};
+use super::overwrite;
 use case::{CaseStatus, SuiteCase};
 
 /// Runs all scenarios in a folder as tests, each against the verdict that it expects.
@@ -50,10 +51,11 @@ pub(super) fn suite(
     output: &mut Output<'_>,
 ) -> Result<u8, CommandError> {
     let names = discovery::scenarios(&arguments.scenarios, output)?;
+    let scenarios: Vec<_> = names.iter().map(|name| files::scenario(registry, name, &arguments.changes)).collect();
     if let Some(path) = &arguments.junit {
+        overwrite::check_report("--junit", path)?;
         files::prepare(path)?;
     }
-    let scenarios: Vec<_> = names.iter().map(|name| files::scenario(registry, name, &arguments.changes)).collect();
     let program = output.program.clone();
     let settings = runs::SuiteSettings {
         program: &program,

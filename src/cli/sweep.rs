@@ -25,9 +25,11 @@ use super::ending::interrupted;
 use super::files;
 use super::grid::{PlannedGrid, points};
 use super::growth;
-use super::journal::{Journal, JournalHeader, Until};
+use super::journal::{self, Journal, JournalHeader, Until};
+use super::leftovers;
 use super::many::{self, BatchEnd, Effort, Precision, Rows, bounded, exit_code, progress, seeds, share, stopped};
 use super::output::{CommandError, Output, OutputFormat};
+use super::overwrite;
 use super::plan::SweepPlan;
 use super::resolved;
 use super::shrink::{self, Reduced};
@@ -134,6 +136,7 @@ pub(super) fn sweep(
         detail: Detail { bucket_ns, requests: arguments.requests },
     };
     bounded(&sweep)?;
+    check_outputs(arguments)?;
     let (header, cluster) = (header(arguments, &sweep, plotted), &arguments.cluster);
     let mut plan = arguments.out.as_ref().map(|folder| cluster.earlier_plan(folder, &header)).transpose()?.flatten();
     let is_delegated = cluster.slurm || cluster.plan;
@@ -233,6 +236,16 @@ pub(super) fn sweep(
     report((arguments.format, arguments.coverage), subject, &header, &rows, &shrunk, output)?;
     let is_interrupted = ended.is_interrupted || arguments.shrink && interrupted().load(Ordering::Relaxed);
     Ok(if is_interrupted { INTERRUPTED } else { exit_code(&rows) })
+}
+
+fn check_outputs(arguments: &SweepArguments) -> Result<(), CommandError> {
+    arguments.report.iter().try_for_each(|path| overwrite::check_report("--report", path))?;
+    arguments.corpus.iter().try_for_each(|path| overwrite::check_corpus("--corpus", path))?;
+    // The journal refuses any other scenario than that of its sweep.
+    arguments.out.iter().try_for_each(|folder| {
+        let has_sweep = journal::is_there(folder);
+        leftovers::check(folder, has_sweep, has_sweep)
+    })
 }
 
 /// Refuses to go on with a sweep of another version that runs its seeds otherwise: makes the first run at each point again.

@@ -18,6 +18,7 @@ use super::ending::INTERRUPTED;
 use super::files;
 use super::many::{self, Effort, Rows};
 use super::output::{CommandError, Output, OutputFormat};
+use super::overwrite;
 
 /// Finds the value of a setting, such as message loss, at which the hypothesis starts to fail.
 ///
@@ -57,6 +58,9 @@ pub(super) struct TolerateArguments {
     format: OutputFormat,
 }
 
+const TABLE: &str = "tolerance.csv";
+const DOCUMENT: &str = "tolerance.json";
+
 pub(super) fn tolerate(
     registry: &Registry,
     arguments: &TolerateArguments,
@@ -68,7 +72,10 @@ pub(super) fn tolerate(
     }
     // What is wrong with the far end, or with the folder, is said before the first run.
     scenario(registry, arguments, (&pointer, &scale.value(scale.steps())))?;
-    arguments.out.as_ref().map_or(Ok(()), |folder| files::prepare_folder(folder))?;
+    if let Some(folder) = &arguments.out {
+        overwrite::check_folder(folder, &[TABLE, DOCUMENT].map(|file| folder.join(file)), false)?;
+        files::prepare_folder(folder)?;
+    }
     let mut search = Search::new(scale.steps());
     // Errors of many tests add up, so the points share the allowed one.
     let error = (1.0 - arguments.effort.confidence) / search.points() as f64;
@@ -125,8 +132,8 @@ fn show(
     };
     let document = format!("{:#}\n", tolerance_document(subject, tolerance));
     let written = arguments.out.as_ref().map_or(Ok(()), |folder| {
-        files::write(&folder.join("tolerance.csv"), tolerance_table(tolerance).as_bytes())?;
-        files::write(&folder.join("tolerance.json"), document.as_bytes())
+        files::write(&folder.join(TABLE), tolerance_table(tolerance).as_bytes())?;
+        files::write(&folder.join(DOCUMENT), document.as_bytes())
     });
     match arguments.format {
         OutputFormat::Json => output.say(&document)?,

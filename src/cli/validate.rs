@@ -36,6 +36,10 @@ pub(super) fn validate(
                 output.say(&format!("{name}: ok\n"))?;
             }
             Err(CommandError::ClosedPipe) => return Err(CommandError::ClosedPipe),
+            // An error in an override does not name the file.
+            Err(CommandError::Usage(says)) if says.starts_with("error: --set") => {
+                code = output.fail(&CommandError::usage(says.replacen("error:", &format!("error: {name}:"), 1)));
+            }
             Err(failure) => code = output.fail(&failure),
         }
     }

@@ -1,6 +1,7 @@
 //! The reader of a report: the width of the terminal, its colours, and the commands that were typed.
 
 use std::fmt::Write as _;
+use std::path::Path;
 
 use crate::check::Verdict;
 
@@ -40,30 +41,25 @@ pub(super) fn typed(audience: &Audience<'_>, command: &str, seed: Option<u64>) -
     words.chain(options.iter().copied().map(shell_word)).collect::<Vec<_>>().join(" ")
 }
 
-/// The command that shrinks the run.
-pub(super) fn shrink_line(audience: &Audience<'_>, seed: Option<u64>) -> String {
-    let out = output_file(audience.scenario, "small", "json");
-    format!("shrink:   {} --out {out}\n", typed(audience, "shrink", seed))
+/// The command that shrinks the run. `label` ends the name of its output file.
+pub(super) fn shrink_line(audience: &Audience<'_>, seed: Option<u64>, label: &str) -> String {
+    format!("shrink:   {} --out {}\n", typed(audience, "shrink", seed), output_file("small", label, "json"))
 }
 
-/// The command that writes the page of the run.
-pub(super) fn look_line(audience: &Audience<'_>, seed: Option<u64>) -> String {
-    format!("look:     {} --report {}\n", typed(audience, "run", seed), output_file(audience.scenario, "run", "html"))
+/// The command that writes the page of the run. `label` ends the name of its output file.
+pub(super) fn look_line(audience: &Audience<'_>, seed: Option<u64>, label: &str) -> String {
+    format!("look:     {} --report {}\n", typed(audience, "run", seed), output_file("run", label, "html"))
 }
 
-/// Returns the output file for a suggested command, which never has the name of its input: `small.json`, but `small-2.json` for the
-/// input `small.json`, `small-3.json` for that one, and so on. Case is ignored, as some file systems do.
-pub(super) fn output_file(input: &str, stem: &str, extension: &str) -> String {
-    let name = input.rsplit(['/', '\\']).next().unwrap_or(input).to_lowercase();
-    let suffix = name.strip_prefix(stem).and_then(|rest| rest.strip_suffix(extension)?.strip_suffix('.'));
-    let number = suffix.and_then(|suffix| match suffix {
-        "" => Some(1),
-        _ => suffix.strip_prefix('-')?.parse::<u32>().ok(),
-    });
-    number.map_or_else(
-        || format!("{stem}.{extension}"),
-        |number| format!("{stem}-{}.{extension}", u64::from(number) + 1),
-    )
+/// Returns the output file of a suggested command, quoted for a shell: the first of `small.json`, `small-2.json` and so on that does
+/// not exist in the current folder.
+pub(super) fn output_file(stem: &str, label: &str, extension: &str) -> String {
+    let (mut name, mut number) = (format!("{stem}{label}.{extension}"), 1);
+    while Path::new(&name).exists() {
+        number += 1;
+        name = format!("{stem}{label}-{number}.{extension}");
+    }
+    shell_word(&name)
 }
 
 /// A word as a POSIX shell reads it: in single quotes if anything in it could mean something else.
@@ -106,18 +102,6 @@ mod tests {
         check("my file.json", "'my file.json'");
         check("/title=\"it's\"", "'/title=\"it'\\''s\"'");
         check("$HOME", "'$HOME'");
-    }
-
-    #[test]
-    fn a_suggested_output_is_never_the_input() {
-        let check =
-            |input: &str, expected: &str| assert_eq!(output_file(input, "small", "json"), expected, "{input}");
-        check("first/one-node", "small.json");
-        check("smaller.json", "small.json");
-        check("small.json", "small-2.json");
-        check("./Small.JSON", "small-2.json");
-        check("C:\\tests\\small.json", "small-2.json");
-        check("../here/small-9.json", "small-10.json");
     }
 
     #[test]

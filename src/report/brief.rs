@@ -6,6 +6,7 @@ use serde_json::Value;
 
 use crate::check::{Check, Class, Phase, Quantity, Subject, Verdict, by_number, counted, served_by_phase};
 use crate::fault::FaultReport;
+use crate::host::End;
 use crate::kernel::{Arrange, Span, Time};
 use crate::load::{Operation, Outcome};
 use crate::scenario::{Run, Scenario, duration, escaped};
@@ -54,21 +55,34 @@ pub fn opening(scenario: &Scenario, seed: u64, audience: &Audience<'_>) -> Strin
 /// What came out, in the lines that the opening leaves of a screen.
 #[must_use]
 pub fn outcome(scenario: &Scenario, run: &Run, audience: &Audience<'_>) -> String {
+    labelled_outcome(scenario, run, audience, "")
+}
+
+/// Whether a run was refused at its start, because its load would exceed the memory limit.
+pub(super) fn was_not_started(run: &Run) -> bool {
+    run.ended_early == Some(End::MemorySpent) && run.simulated == Time::ZERO
+}
+
+/// Like [`outcome`], for one report among several: `label` ends the names of the files that its suggested commands write.
+pub(crate) fn labelled_outcome(scenario: &Scenario, run: &Run, audience: &Audience<'_>, label: &str) -> String {
     let (paint, width) = (Paint(audience.colour), audience.width);
     let before = height(&opening(scenario, run.seed, &Audience { colour: false, ..*audience }), width);
     let failed: Vec<&Check> = run.checks.iter().filter(|check| check.verdict != Verdict::Holds).collect();
     let mut answer = String::new();
     wrap(&mut answer, &answered(scenario, run), "  ", width);
-    let mut parts = vec![Part::whole(answer), served(run, width), broke(run, width)];
-    parts.extend(scenario.only_measures().then(|| measured(run, width)));
+    let (mut parts, has_started) = (Vec::new(), !was_not_started(run));
+    if has_started {
+        parts.extend([Part::whole(answer), served(run, width), broke(run, width)]);
+        parts.extend(scenario.only_measures().then(|| measured(run, width)));
+    }
     // What is refuted matters more than what was not put to the test.
     let decides = |check: &&&Check| check.verdict == run.verdict;
     let first = failed.iter().find(decides).or_else(|| failed.first()).copied();
     parts.extend(first.map(|check| explained(run, check, (width, paint))));
     parts.push(others(run, &failed, first, (width, paint)));
     parts.extend(bottleneck(run, width));
-    parts.push(noted(run, width));
-    parts.push(end(scenario, run, audience, failed.len()));
+    parts.extend(has_started.then(|| noted(run, width)));
+    parts.push(end(scenario, run, audience, label));
     // One line is for the prompt between the two.
     paint.finish(&fitted(parts, (LINES.saturating_sub(before + 1).max(LEAST), width)))
 }
@@ -192,6 +206,9 @@ fn broke(run: &Run, width: usize) -> Part {
             (Some(start), Some(end)) if end == start => format!("at {}", brief(start)),
             (Some(start), Some(end)) => format!("{} to {}", brief(start), brief(end)),
         };
+        if !fault.started && fault.start.is_some() && run.ended_early.is_some() {
+            return format!("{when}: {} \"{}\" was due, but the run ended first", fault.kind, fault.id);
+        }
         let idle = if fault.touched == 0 { "; had no effect" } else { "" };
         format!("{when}: {} \"{}\" of {}{idle}", fault.kind, fault.id, targets(run, fault))
     };
@@ -363,9 +380,14 @@ fn noted(run: &Run, width: usize) -> Part {
 }
 
 /// The verdict, and the next commands.
-fn end(scenario: &Scenario, run: &Run, audience: &Audience<'_>, failed: usize) -> Part {
-    let all = run.checks.len();
-    let holds = match (all - failed, all) {
+fn end(scenario: &Scenario, run: &Run, audience: &Audience<'_>, label: &str) -> Part {
+    // The check of a fault without an effect is not among the expectations that the user wrote.
+    let (idle, written): (Vec<_>, Vec<_>) = run.checks.iter().partition(|check| check.name.starts_with("touched:"));
+    let idle =
+        if idle.is_empty() { String::new() } else { format!(" {} had no effect.", counted(idle.len(), "fault")) };
+    let holds = match (written.iter().filter(|check| check.verdict == Verdict::Holds).count(), written.len()) {
+        _ if was_not_started(run) => "Nothing was tested.".to_owned(),
+        (_, 0) => "The scenario has no hypothesis.".to_owned(),
         (1, 1) if scenario.only_measures() => "The scenario has no hypothesis.".to_owned(),
         (1, 1) => "The expectation holds.".to_owned(),
         (2, 2) => "Both expectations hold.".to_owned(),
@@ -380,8 +402,12 @@ fn end(scenario: &Scenario, run: &Run, audience: &Audience<'_>, failed: usize) -
         true => "MEASURED  ".to_owned(),
         false => format!("{}  ", verdict(run.verdict, Paint(audience.colour))),
     };
-    let mut text = line(&verdict, &format!("{holds}{} Use --details for more.", dead_letters(run)), audience.width);
-    text.push_str(&look_line(audience, seed));
+    let mut text =
+        line(&verdict, &format!("{holds}{idle}{} Use --details for more.", dead_letters(run)), audience.width);
+    if was_not_started(run) {
+        return Part::whole(text);
+    }
+    text.push_str(&look_line(audience, seed, label));
     let changed = turned(scenario).or_else(|| change(run).filter(|_| !scenario.has_parameters())).map_or(
         String::new(),
         |change| {
@@ -391,7 +417,7 @@ fn end(scenario: &Scenario, run: &Run, audience: &Audience<'_>, failed: usize) -
     );
     let mut forms = vec![format!("{text}{changed}"), text];
     if let Verdict::Refuted(_) = run.verdict {
-        let shrink = format!("{}{}", forms[0], shrink_line(audience, seed));
+        let shrink = format!("{}{}", forms[0], shrink_line(audience, seed, label));
         forms.insert(0, shrink);
     }
     Part { spare: forms.len(), forms, weight: 2 }
@@ -425,7 +451,8 @@ fn change(run: &Run) -> Option<String> {
         kinds.map(|(kind, _)| format!("/services/{}/{kind}/without=[]", escaped(name)))
     });
     let shorter = || {
-        let fault = run.faults.first().filter(|fault| fault.nemesis.is_none() && run.chaos.is_none())?;
+        let fault =
+            run.faults.first().filter(|fault| fault.touched > 0 && fault.nemesis.is_none() && run.chaos.is_none())?;
         let written = &run.resolved["faults"][0];
         let lasts = duration(written[fault.kind]["for"].as_str()?).ok()?;
         let half = Span::from_nanos(lasts.as_nanos() / 2);

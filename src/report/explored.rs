@@ -47,7 +47,8 @@ pub fn exploration_story(
         );
         text.push_str(&failed_story(first));
         if let Some(file) = files.and_then(|files| files.get(number)) {
-            let (out, file) = (output_file(file, "small", "json"), shell_word(file));
+            let label = if found.failures.len() > 1 { format!(".{}", number + 1) } else { String::new() };
+            let (out, file) = (output_file("small", &label, "json"), shell_word(file));
             let _ = writeln!(text, "\nlook:     {program} run {file}");
             let _ = writeln!(text, "shrink:   {program} shrink {file} --out {out}");
         }

@@ -39,6 +39,8 @@ pub use audience::Audience;
 pub(crate) use audience::shell_word;
 #[cfg(feature = "cli")]
 pub(crate) use audience::wrap;
+#[cfg(feature = "cli")]
+pub(crate) use brief::labelled_outcome;
 pub use brief::{opening, outcome};
 pub use corpus::{Replayed, corpus_document, corpus_story};
 pub use coverage::coverage_story;

@@ -9,7 +9,7 @@ use crate::load::{Operation, Outcome};
 use crate::scenario::{Run, Scenario};
 
 use super::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict, wrap};
-use super::brief::{opening, outcome};
+use super::brief::{opening, outcome, was_not_started};
 use super::figures::{early, quantity, words};
 use super::history::is_custom_result;
 use super::visible::Paint;
@@ -28,11 +28,13 @@ pub fn story(scenario: &Scenario, run: &Run, audience: &Audience<'_>) -> String 
 pub fn details(scenario: &Scenario, run: &Run, audience: &Audience<'_>) -> String {
     let mut text = String::new();
     let paint = Paint(audience.colour);
-    happened(&mut text, scenario, run);
-    if let Some(chaos) = &run.chaos {
-        wrap(&mut text, chaos, "", audience.width);
+    if !was_not_started(run) {
+        happened(&mut text, scenario, run);
+        if let Some(chaos) = &run.chaos {
+            wrap(&mut text, chaos, "", audience.width);
+        }
+        broke(&mut text, run);
     }
-    broke(&mut text, run);
     took(&mut text, run, audience);
     super::load::lines(&mut text, run);
     if let Some(bottleneck) = super::load::bottleneck(run) {
@@ -187,6 +189,11 @@ pub(super) fn broke(text: &mut String, run: &Run) {
             let _ = writeln!(text, "{head:<9} {} \"{}\" was never triggered", fault.kind, fault.id);
             continue;
         };
+        if !fault.started && run.ended_early.is_some() {
+            let _ =
+                writeln!(text, "{head:<9} {} \"{}\" was due at {start}; the run ended first", fault.kind, fault.id);
+            continue;
+        }
         let names: Vec<_> = fault.targets.iter().map(|&node| run.name(node)).collect();
         let end = fault.end.map_or("the end".to_owned(), |end| end.to_string());
         let _ = writeln!(
@@ -287,9 +294,9 @@ fn next_commands(text: &mut String, run: &Run, audience: &Audience<'_>) {
     if run.verdict != Verdict::Holds {
         let _ = writeln!(text, "again:    {again}");
     }
-    text.push_str(&look_line(audience, Some(run.seed)));
+    text.push_str(&look_line(audience, Some(run.seed), ""));
     if let Verdict::Refuted(_) = run.verdict {
-        text.push_str(&shrink_line(audience, Some(run.seed)));
+        text.push_str(&shrink_line(audience, Some(run.seed), ""));
     }
 }
 

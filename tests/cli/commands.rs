@@ -15,7 +15,7 @@ fn a_scenario_is_run_by_file_and_by_name() {
         "  1s to 2s: crash \"crash-1\" of store-0\n",
         "  refuted  linearizable: ",
         "\nlook:     partita run lost.json --report run.html\n",
-        "\nshrink:   partita shrink lost.json --out small.json\n",
+        "\nshrink:   partita shrink lost.json --out small-2.json\n",
     ] {
         assert!(printed.stdout.contains(line), "no {line:?} in:\n{}", printed.stdout);
     }

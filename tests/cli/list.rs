@@ -35,6 +35,8 @@ fn a_search_needs_all_words_and_sees_guards_and_faults() {
     assert!(has("stale-name", "fallacies/5-topology"));
     assert!(has("majority_register crash", "first/majority-lost"));
     assert!(!has("majority_register tampering", "first/majority-lost"));
+    assert!(has("retry", "fallacies/1-reliable-mended") && has("autoscaling", "patterns/scale-swings"));
+    assert!(has("linearizability", "first/unsynced"));
     let in_topic = listed(&folder, "--topic cap partition");
     assert!(in_topic.len() > 1 && in_topic.iter().all(|name| name.starts_with("cap/")), "{in_topic:?}");
     folder.check("list xyzzy", 0, "", "no scenario matches");

@@ -52,3 +52,10 @@ fn every_command_has_a_manual_page() {
         assert!(page.contains(".SH EXAMPLES\n.nf\n") && page.ends_with(".fi\n"), "{page}");
     }
 }
+
+#[test]
+fn the_page_of_one_command_is_printed() {
+    let folder = Folder::new("man-of-command");
+    folder.check("man corpus add", 0, ".TH partita-corpus-add 1", "");
+    folder.check("man nothing", 2, "", "there is no command nothing");
+}

@@ -168,5 +168,7 @@ fn a_trace_beyond_the_memory_limit_does_not_cost_the_verdict() {
 fn a_run_that_does_not_start_answers_no_question() {
     let folder = Folder::new("load-too-large");
     let printed = folder.check(r#"run patterns/hedge --set /duration="100d""#, 3, "was not started", "1728 million");
-    assert!(!printed.stdout.contains("instead of 300 ms"), "{}", printed.stdout);
+    for false_part in ["instead of 300 ms", "never started", "had no effect", "note:", "look:"] {
+        assert!(!printed.stdout.contains(false_part), "{}", printed.stdout);
+    }
 }

@@ -68,7 +68,7 @@ fn a_failure_comes_with_the_command_that_repeats_it() {
     let printed = folder.check("suite all --seeds 3..6 --set /settle=\"2s\"", 1, "\n1 scenario: 1 failed\n", "");
     for part in [
         "refuted (safety) under all 3 seeds; expected holds\n",
-        "lost.json --seed 3 --set '/settle=\"2s\"' --report run.html\n",
+        "lost.json --seed 3 --set '/settle=\"2s\"' --report run-lost.html\n",
     ] {
         assert!(printed.stdout.contains(part), "{part}:\n{}", printed.stdout);
     }
@@ -80,7 +80,7 @@ fn folders_are_searched_for_scenarios_only() {
     folder.write("all/b.json", SMALL).write("all/a/deep.json", SMALL);
     folder.write("all/.hidden.json", "").write("all/scenario.schema.json", "{}").write("all/notes.md", "");
     folder.run("run all/b.json --out all/results", 0);
-    let printed = folder.check("suite all all", 0, "\n2 scenarios: 2 passed\n", "results, which holds results");
+    let printed = folder.check("suite all all", 0, "\n2 scenarios: 2 passed\n", "note: skipping the results in all");
     assert!(printed.stdout.find("deep.json") < printed.stdout.find("b.json"), "{}", printed.stdout);
     assert_eq!(folder.run("validate all", 0).stdout.matches(": ok\n").count(), 2);
     folder.check("validate all --set /duration=7", 2, "", "(from --set /duration)");
@@ -103,11 +103,37 @@ fn the_junit_report_is_well_formed_and_counts_every_scenario() {
     assert!(!xml.contains(['\u{1}', '\u{ffff}']) && !xml.contains("]]>"), "{xml}");
     let elements = elements(&xml);
     let names: Vec<_> = elements.iter().map(|(name, _)| name).collect();
-    assert_eq!(names, ["testsuites", "testsuite", "testcase", "testcase", "failure", "testcase", "error"]);
+    let cases = ["testcase", "system-out", "testcase", "failure", "system-out", "testcase", "error"];
+    assert_eq!(names, [&["testsuites", "testsuite"][..], &cases].concat());
+    let title = serde_json::from_str::<Value>(SMALL).expect("JSON")["title"].clone();
+    assert!(xml.contains(&format!("<system-out>{}<", title.as_str().expect("a title"))), "{xml}");
     for (_, totals) in &elements[..2] {
         assert_eq!([&totals["tests"], &totals["failures"], &totals["errors"]], ["3", "1", "1"]);
     }
     assert_eq!(elements[2].1["name"], format!("all{}a&b's.json", std::path::MAIN_SEPARATOR));
     assert_eq!(elements[2].1["classname"], "all");
-    assert_eq!(elements[4].1["message"], "refuted (safety) under seed 1; expected holds");
+    assert_eq!(elements[5].1["message"], "refuted (safety) under seed 1; expected holds");
+}
+
+#[test]
+fn results_hide_no_scenario_that_lies_among_them() {
+    let folder = Folder::new("suite-among-results");
+    folder.write("all/sub/good.json", SMALL).write("all/sub/deep/bad.json", REFUTED).write("all/.off.json", SMALL);
+    folder.run("run all/sub/good.json --out all/sub --trace chrome=all/sub/trace.json", 0);
+    let printed = folder.check("suite all", 1, "\n2 scenarios: 1 passed, 1 failed\n", ".off.json, which is hidden");
+    assert!(printed.stderr.contains("trace.json, which is not a scenario"), "{}", printed.stderr);
+    // The third is the stored scenario.
+    folder.check("suite all/sub", 1, "\n3 scenarios: 2 passed, 1 failed\n", "trace.json");
+    folder.check("suite all/sub/good.json ./all/sub/deep/../good.json", 0, "\n1 scenario: 1 passed\n", "");
+    let errors = folder.run("validate all --set w=3", 2).stderr;
+    assert!(errors.contains("good.json: --set") && errors.contains("bad.json: --set"), "{errors}");
+}
+
+#[test]
+fn a_suite_does_not_read_its_own_output() {
+    let folder = Folder::new("suite-own-output");
+    folder.write("all/a.json", SMALL);
+    let output = std::fs::File::create(folder.path("all/out.json")).expect("a file");
+    let ended = folder.command("suite all --format json").stdout(output).output().expect("the binary runs");
+    assert!(ended.status.success(), "{}", folder.read("all/out.json"));
 }

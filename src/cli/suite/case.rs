@@ -45,6 +45,8 @@ pub(super) struct CaseVerdict {
 /// One scenario of a suite, with its result.
 pub(super) struct SuiteCase {
     pub(super) name: String,
+    /// Empty if the scenario cannot be read.
+    pub(super) title: String,
     pub(super) status: CaseStatus,
     /// `None` if the scenario is invalid or was skipped.
     pub(super) verdict: Option<CaseVerdict>,

@@ -47,14 +47,20 @@ fn write_case(writer: &mut Writer<Vec<u8>>, case: &SuiteCase) -> io::Result<()> 
         ("time", &seconds(case.elapsed)),
     ]);
     let tag = match case.status {
-        CaseStatus::Passed => return element.write_empty().map(drop),
-        CaseStatus::Failed => "failure",
-        CaseStatus::Invalid => "error",
-        CaseStatus::Skipped => "skipped",
+        CaseStatus::Passed => None,
+        CaseStatus::Failed => Some("failure"),
+        CaseStatus::Invalid => Some("error"),
+        CaseStatus::Skipped => Some("skipped"),
     };
     element.write_inner_content(|writer| {
-        let inner = writer.create_element(tag).with_attribute(("message", &*visible(&case.message())));
-        inner.write_text_content(BytesText::new(&visible(&case.details))).map(drop)
+        if let Some(tag) = tag {
+            let inner = writer.create_element(tag).with_attribute(("message", &*visible(&case.message())));
+            inner.write_text_content(BytesText::new(&visible(&case.details)))?;
+        }
+        if !case.title.is_empty() {
+            writer.create_element("system-out").write_text_content(BytesText::new(&visible(&case.title)))?;
+        }
+        Ok(())
     })?;
     Ok(())
 }

@@ -1,6 +1,7 @@
 //! Parallel execution of the runs of a suite.
 
 use std::ops::Range;
+use std::path::Path;
 use std::sync::atomic::Ordering;
 use std::sync::{Mutex, PoisonError, mpsc};
 use std::time::Duration;
@@ -9,7 +10,7 @@ use crate::cli::ending::interrupted;
 use crate::cli::many::MOST_RUNS;
 use crate::cli::output::CommandError;
 use crate::cli::timed::quietly;
-use crate::report::{Audience, outcome};
+use crate::report::{Audience, labelled_outcome, wrap};
 use crate::scenario::{RunOptions, Scenario};
 
 use super::case::{CaseStatus, CaseVerdict, SuiteCase};
@@ -96,7 +97,7 @@ pub(super) fn run_all(
             if !is_over && scenarios[index].is_ok() && progress[index].finished < each {
                 break;
             }
-            let case = conclude(&names[index], &scenarios[index], &progress[index], settings);
+            let case = conclude((names, index), &scenarios[index], &progress[index], settings);
             finished(&case);
             cases.push(case);
         }
@@ -131,7 +132,7 @@ fn run_one(scenario: &Scenario, seed: u64) -> Result<(CaseVerdict, Duration), Co
 }
 
 fn conclude(
-    name: &str,
+    (names, index): (&[String], usize),
     scenario: &Result<Scenario, CommandError>,
     progress: &CaseProgress,
     settings: &SuiteSettings<'_>,
@@ -143,18 +144,41 @@ fn conclude(
         (_, Some((_, error)), _) => (CaseStatus::Invalid, error.clone()),
         (_, _, None) => (CaseStatus::Skipped, String::new()),
         (_, _, Some(verdict)) if verdict.expected.matches(verdict.actual) => (CaseStatus::Passed, String::new()),
-        (Ok(scenario), _, Some(verdict)) => (CaseStatus::Failed, explain(name, scenario, verdict.seed, settings)),
+        (Ok(scenario), _, Some(verdict)) => {
+            (CaseStatus::Failed, explain((names, index), scenario, verdict.seed, settings))
+        }
     };
-    SuiteCase { name: name.to_owned(), status, verdict, details, elapsed: progress.elapsed }
+    let title = scenario.as_ref().map(|scenario| scenario.title.clone()).unwrap_or_default();
+    SuiteCase { name: names[index].clone(), title, status, verdict, details, elapsed: progress.elapsed }
 }
 
 /// Returns the report of one run. The run is repeated, because the runs of a suite keep no explanations.
-fn explain(name: &str, scenario: &Scenario, seed: u64, settings: &SuiteSettings<'_>) -> String {
+fn explain(
+    (names, index): (&[String], usize),
+    scenario: &Scenario,
+    seed: u64,
+    settings: &SuiteSettings<'_>,
+) -> String {
     let SuiteSettings { program, changes, width, .. } = *settings;
     let options: Vec<_> = changes.iter().flat_map(|change| ["--set", change]).collect();
-    let audience = Audience { program, scenario: name, width, colour: false, options: &options };
+    let audience = Audience { program, scenario: &names[index], width, colour: false, options: &options };
     let run = quietly(|| scenario.run(RunOptions { seed, keep_trace: false }));
-    run.map(|(run, _)| outcome(scenario, &run, &audience)).unwrap_or_default()
+    let mut text = String::new();
+    wrap(&mut text, &scenario.title, "", width);
+    // The report begins with the answer.
+    if !scenario.answer_for(seed).is_empty() {
+        wrap(&mut text, &scenario.question, "  ", width);
+    }
+    let label = label(names, index);
+    run.map(|(run, _)| text + &labelled_outcome(scenario, &run, &audience, &label)).unwrap_or_default()
+}
+
+/// Returns the ending that distinguishes the suggested output files of a scenario: its name, and its position if others share that.
+fn label(names: &[String], index: usize) -> String {
+    let stem = |name: &String| Path::new(name).file_stem().unwrap_or_default().to_string_lossy().to_lowercase();
+    let own = stem(&names[index]);
+    let is_shared = names.iter().filter(|name| stem(name) == own).count() > 1;
+    if is_shared { format!("-{own}.{}", index + 1) } else { format!("-{own}") }
 }
 
 #[cfg(test)]

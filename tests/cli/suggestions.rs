@@ -1,0 +1,56 @@
+//! Suggested commands work when they are pasted, and replace no file.
+
+use std::fs::{self, File};
+use std::path::Path;
+
+use super::harness::{Folder, Printed, REFUTED};
+
+#[test]
+fn suggested_files_are_new_and_distinct() {
+    let folder = Folder::new("suggested-files");
+    for name in ["small.json", "small-2.json", "run.html", "all/a.json", "all/b/a.json", "all/c.json"] {
+        folder.write(name, REFUTED);
+    }
+    for (command, parts) in [
+        ("run small.json", &["--out small-3.json\n", "--report run-2.html\n"][..]),
+        ("suite all", &["--out small-a.1.json\n", "--out small-a.2.json\n", "--out small-c.json\n"]),
+    ] {
+        let printed = folder.run(command, 1).stdout;
+        assert!(parts.iter().all(|part| printed.contains(part)), "{printed}");
+    }
+}
+
+#[test]
+fn odd_names_can_be_pasted() {
+    let folder = Folder::new("suggested-names");
+    folder.write("-x.json", REFUTED);
+    folder.check("run -- -x.json", 1, "partita shrink ./-x.json --out", "");
+    folder.check("new -", 0, "-.json", "partita run ./-.json\n");
+    folder.check("new a&b", 0, "a&b.json", "partita run 'a&b.json'\n");
+    let explore = "explore schedules/late-store --deliveries 10ms --bound 1 --out a&b";
+    folder.check(explore, 1, "partita run 'a&b/linearizable-safety.json'\n", "");
+    let stdin = File::open(folder.path("-x.json")).expect("the input");
+    let printed = Printed::of(&folder.command("run -").stdin(stdin).output().expect("the binary runs"), "run -", 1);
+    assert!(printed.stderr.contains("pipe the scenario into them again"), "{}", printed.stderr);
+}
+
+#[test]
+fn the_explorations_of_answers_and_of_the_help_find_a_failure() {
+    let folder = Folder::new("suggested-explorations");
+    let mut texts = vec![folder.run("help explore", 0).stdout];
+    let topics = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios")).expect("a folder");
+    let files = topics.flatten().filter_map(|topic| fs::read_dir(topic.path()).ok()).flatten().flatten();
+    texts.extend(files.filter_map(|file| fs::read_to_string(file.path()).ok()));
+    let parts = texts.iter().flat_map(|text| text.split(['`', '\n']));
+    let commands: Vec<_> = parts.filter_map(|part| part.trim().strip_prefix("partita explore ")).collect();
+    assert!(commands.len() >= 3, "{commands:?}");
+    for arguments in commands {
+        folder.run(&format!("explore {arguments}"), 1);
+    }
+}
+
+#[test]
+fn a_fault_without_an_effect_is_neither_an_expectation_nor_worth_halving() {
+    let printed = Folder::new("suggested-idle").run("run vacuous/idle-link", 3).stdout;
+    assert!(printed.contains(" 1 fault had no effect.") && !printed.contains("/for="), "{printed}");
+}
