@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use serde_json::{Map, Value, json};
 
+use crate::check::{by_number, counted};
 use crate::explore::{Detail, Paired, Shard, Sweep};
 use crate::report::{Pair, Runs, paired_changed, paired_document, paired_table, point_name, results};
 use crate::scenario::{Registry, Scenario};
@@ -16,6 +17,7 @@ use super::files;
 use super::grid;
 use super::many::{self, Effort, Rows};
 use super::output::{CommandError, Output, OutputFormat};
+use super::overwrite;
 
 /// Two scenarios as the command line names them.
 #[derive(Clone, Copy)]
@@ -57,6 +59,8 @@ pub(super) struct PairedOptions {
 }
 
 const DOCUMENT: &str = "compare.json";
+const DIFFERENCES: &str = "compare.csv";
+const RUNS: &str = "compare-runs.csv";
 
 /// The values of a point, and the comparison there.
 type PairedPoint = (Vec<(String, String)>, Paired);
@@ -95,6 +99,7 @@ pub(super) fn paired(
                 folder.display()
             )));
         }
+        overwrite::check_folder(folder, &[DIFFERENCES, RUNS].map(|file| folder.join(file)), false)?;
         files::prepare_folder(folder)?;
     }
     let (mut rows, progress) = (Rows::new(), many::progress(sweep.len()));
@@ -116,7 +121,8 @@ pub(super) fn paired(
     let points: Vec<PairedPoint> = combinations.into_iter().zip(0..).map(pair_up).collect();
     if ended.is_interrupted {
         let done = points.iter().map(|(_, paired)| paired.seeds).min().unwrap_or(0);
-        output.hint(&format!("interrupted: {done} of {per_point} seeds have run under both"));
+        let (seeds, have) = (counted(per_point, "seed"), by_number(done, "has", "have"));
+        output.hint(&format!("interrupted: {done} of {seeds} {have} run under both"));
     }
     let Compared { names, changes, changes_b } = compared;
     let pair = Pair { program: &output.program.clone(), names, changes, confidence: effort.confidence };
@@ -165,7 +171,7 @@ fn document(pair: Pair<'_>, changes_b: &[String], points: &[PairedPoint]) -> Val
 }
 
 fn write_tables(folder: &Path, pair: Pair<'_>, points: &[PairedPoint], rows: &Rows) -> Result<(), CommandError> {
-    files::write(&folder.join("compare.csv"), paired_table(points, pair.confidence).as_bytes())?;
+    files::write(&folder.join(DIFFERENCES), paired_table(points, pair.confidence).as_bytes())?;
     let varied: Vec<String> =
         points[0].0.iter().map(|(pointer, _)| pointer.clone()).chain(["side".to_owned()]).collect();
     let of_side = |values: &[(String, String)], side: &str| {
@@ -174,8 +180,5 @@ fn write_tables(folder: &Path, pair: Pair<'_>, points: &[PairedPoint], rows: &Ro
     let values: Vec<Vec<String>> =
         points.iter().flat_map(|(values, _)| [of_side(values, "A"), of_side(values, "B")]).collect();
     let (name, listed) = (pair.names.join(" against "), rows.values().collect::<Vec<_>>());
-    files::write(
-        &folder.join("compare-runs.csv"),
-        results(Runs::new(&name, &varied, &values, &listed), pair.confidence).as_bytes(),
-    )
+    files::write(&folder.join(RUNS), results(Runs::new(&name, &varied, &values, &listed), pair.confidence).as_bytes())
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use clap::Args;
 use serde_json::json;
 
-use crate::check::Verdict;
+use crate::check::{Verdict, counted};
 use crate::explore::{Detail, Row, check_determinism};
 use crate::host::End;
 use crate::kernel::Time;
@@ -24,6 +24,7 @@ use super::files::{self, Chosen};
 use super::journal;
 use super::leftovers;
 use super::output::{CommandError, Output, OutputFormat};
+use super::overwrite;
 use super::paired::Compared;
 use super::progress::{how_far, watched, watched_recording};
 use super::timed::quietly;
@@ -102,6 +103,7 @@ pub(super) fn run(
          parts of it";
         return Err(CommandError::usage(says));
     }
+    check_outputs(arguments, &traces, seed == scenario.seed)?;
     if arguments.check_determinism {
         let (mut run, second, found) = quietly(|| check_determinism(&scenario, seed))?.0;
         if let Some(found) = found {
@@ -145,6 +147,13 @@ pub(super) fn run(
     finish(&scenario, arguments, &traces, &run, Some(elapsed), output)
 }
 
+fn check_outputs(arguments: &RunArguments, traces: &[TraceWish], has_own_seed: bool) -> Result<(), CommandError> {
+    traces.iter().try_for_each(|wish| overwrite::check_report("--trace", &wish.path))?;
+    arguments.report.iter().try_for_each(|path| overwrite::check_report("--report", path))?;
+    let keeps_scenario = has_own_seed && arguments.chosen.changes.is_empty() && !arguments.script;
+    arguments.out.iter().try_for_each(|folder| leftovers::check(folder, false, keeps_scenario))
+}
+
 /// Says how far an interrupted run came, and writes the files that were asked for. The scenario's answer is about a whole run, so
 /// the report is not printed.
 fn keep_part(
@@ -155,8 +164,8 @@ fn keep_part(
     elapsed: Duration,
     output: &mut Output<'_>,
 ) -> Result<u8, CommandError> {
-    let operations = run.history().operations.len();
-    output.hint(&format!("interrupted after {operations} operations: {}", how_far(run.simulated, scenario.duration)));
+    let operations = counted(run.history().operations.len(), "operation");
+    output.hint(&format!("interrupted after {operations}: {}", how_far(run.simulated, scenario.duration)));
     write_files(scenario, arguments, traces, run, Some(elapsed))?;
     let paths = arguments.out.iter().chain(&arguments.report).chain(traces.iter().map(|wish| &wish.path));
     let paths: Vec<_> = paths.map(|path| path.display().to_string()).collect();
@@ -270,7 +279,9 @@ fn write_results(
     let name = &arguments.chosen.scenario;
     let write = |file: &str, text: String| files::write(&folder.join(file), text.as_bytes());
     let resolved = if arguments.script { scripted(run) } else { run.resolved.clone() };
-    write("scenario.json", format!("{resolved:#}\n"))?;
+    if !overwrite::is_input(&folder.join(files::RESOLVED)) {
+        write(files::RESOLVED, format!("{resolved:#}\n"))?;
+    }
     write("history.jsonl", history_lines_of(scenario, run))?;
     write("history.edn", history_edn_of(scenario, run))?;
     let objects = folder.join(leftovers::OBJECTS);

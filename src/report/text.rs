@@ -3,13 +3,13 @@
 
 use std::fmt::Write as _;
 
-use crate::check::{Check, Quantity, Subject, Verdict};
+use crate::check::{Check, Quantity, Subject, Verdict, counted};
 use crate::kernel::{Arrange, Span};
 use crate::load::{Operation, Outcome};
 use crate::scenario::{Run, Scenario};
 
 use super::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict, wrap};
-use super::brief::{opening, outcome};
+use super::brief::{opening, outcome, was_not_started};
 use super::figures::{early, quantity, words};
 use super::history::is_custom_result;
 use super::visible::Paint;
@@ -28,11 +28,13 @@ pub fn story(scenario: &Scenario, run: &Run, audience: &Audience<'_>) -> String 
 pub fn details(scenario: &Scenario, run: &Run, audience: &Audience<'_>) -> String {
     let mut text = String::new();
     let paint = Paint(audience.colour);
-    happened(&mut text, scenario, run);
-    if let Some(chaos) = &run.chaos {
-        wrap(&mut text, chaos, "", audience.width);
+    if !was_not_started(run) {
+        happened(&mut text, scenario, run);
+        if let Some(chaos) = &run.chaos {
+            wrap(&mut text, chaos, "", audience.width);
+        }
+        broke(&mut text, run);
     }
-    broke(&mut text, run);
     took(&mut text, run, audience);
     super::load::lines(&mut text, run);
     if let Some(bottleneck) = super::load::bottleneck(run) {
@@ -53,12 +55,11 @@ pub fn details(scenario: &Scenario, run: &Run, audience: &Audience<'_>) -> Strin
 fn happened(text: &mut String, scenario: &Scenario, run: &Run) {
     for (name, service) in scenario.services() {
         let replicas = service.replicas() / service.shards().unwrap_or(1);
-        let shards =
-            service.shards().map_or(String::new(), |shards| format!("{} with ", count(shards.into(), "shard")));
+        let shards = service.shards().map_or(String::new(), |shards| format!("{} with ", counted(shards, "shard")));
         let _ = writeln!(
             text,
             "service   {name}: {shards}{} of {}{}",
-            count(u64::from(replicas), "replica"),
+            counted(replicas, "replica"),
             scenario.kind_of(name).unwrap_or("?"),
             if service.shards() > Some(1) { " each" } else { "" }
         );
@@ -74,7 +75,7 @@ fn happened(text: &mut String, scenario: &Scenario, run: &Run) {
     let _ = writeln!(
         text,
         "clients   {} in {}: {} ok{}, {} no{}, {} failed, {} unknown{never}",
-        count(all, "operation"),
+        counted(all, "operation"),
         scenario.duration,
         of(run, |outcome| matches!(outcome, Outcome::Ok(_))),
         if degraded > 0 { format!(", {degraded} degraded") } else { String::new() },
@@ -86,7 +87,7 @@ fn happened(text: &mut String, scenario: &Scenario, run: &Run) {
     match early(run) {
         0 => {}
         early => {
-            let (early, warm_up) = (count(early, "operation"), scenario.warm_up);
+            let (early, warm_up) = (counted(early, "operation"), scenario.warm_up);
             let _ = writeln!(
                 text,
                 "          {early} in the warm-up of {warm_up}: excluded below, except from guards and calls"
@@ -99,7 +100,7 @@ fn happened(text: &mut String, scenario: &Scenario, run: &Run) {
             0 => String::new(),
             unanswered => format!(", {unanswered} without an answer"),
         };
-        let _ = writeln!(text, "          {} at the end{unanswered}", count(run.final_reads as u64, "final read"));
+        let _ = writeln!(text, "          {} at the end{unanswered}", counted(run.final_reads, "final read"));
     }
     let by_design = run.unavailable_by_design.iter().filter(|&&by_design| by_design).count();
     if by_design > 0 {
@@ -114,7 +115,7 @@ fn happened(text: &mut String, scenario: &Scenario, run: &Run) {
     let _ = writeln!(
         text,
         "network   {} sent, {} duplicated, {} delivered, {dropped} dropped{causes}, {} in flight",
-        count(census.sent, "message"),
+        counted(census.sent, "message"),
         census.duplicated,
         census.delivered,
         census.in_flight
@@ -165,10 +166,10 @@ fn measured(text: &mut String, scenario: &Scenario, run: &Run) {
             Quantity::Never => Some("replicas differ at the end".to_owned()),
             _ => None,
         };
-        let (stale, lost) = (count(stale, "stale read"), count(lost, "lost write"));
-        let _ = writeln!(text, "data      {name}: {stale}{by}, {lost}, {}", count(conflicting, "conflicting read"));
+        let (stale, lost) = (counted(stale, "stale read"), counted(lost, "lost write"));
+        let _ = writeln!(text, "data      {name}: {stale}{by}, {lost}, {}", counted(conflicting, "conflicting read"));
         let dead = match of("dead_letters") {
-            Quantity::Count(dead) if dead > 0 => Some(count(dead, "dead letter")),
+            Quantity::Count(dead) if dead > 0 => Some(counted(dead, "dead letter")),
             _ => None,
         };
         let lag = Some(of("replication_lag")).filter(|lag| matches!(lag, Quantity::Time(_)));
@@ -188,6 +189,11 @@ pub(super) fn broke(text: &mut String, run: &Run) {
             let _ = writeln!(text, "{head:<9} {} \"{}\" was never triggered", fault.kind, fault.id);
             continue;
         };
+        if !fault.started && run.ended_early.is_some() {
+            let _ =
+                writeln!(text, "{head:<9} {} \"{}\" was due at {start}; the run ended first", fault.kind, fault.id);
+            continue;
+        }
         let names: Vec<_> = fault.targets.iter().map(|&node| run.name(node)).collect();
         let end = fault.end.map_or("the end".to_owned(), |end| end.to_string());
         let _ = writeln!(
@@ -197,7 +203,7 @@ pub(super) fn broke(text: &mut String, run: &Run) {
             fault.id,
             start,
             if names.is_empty() { "no node".to_owned() } else { names.join(", ") },
-            count(fault.touched, "effect"),
+            counted(fault.touched, "effect"),
             if fault.touched > 0 { format!(" ({})", fault.tally) } else { String::new() },
         );
     }
@@ -288,16 +294,12 @@ fn next_commands(text: &mut String, run: &Run, audience: &Audience<'_>) {
     if run.verdict != Verdict::Holds {
         let _ = writeln!(text, "again:    {again}");
     }
-    text.push_str(&look_line(audience, Some(run.seed)));
+    text.push_str(&look_line(audience, Some(run.seed), ""));
     if let Verdict::Refuted(_) = run.verdict {
-        text.push_str(&shrink_line(audience, Some(run.seed)));
+        text.push_str(&shrink_line(audience, Some(run.seed), ""));
     }
 }
 
 fn of(run: &Run, is: fn(&Outcome) -> bool) -> usize {
     run.load_operations().iter().filter(|operation| is(&operation.outcome)).count()
-}
-
-fn count(number: u64, noun: &str) -> String {
-    if number == 1 { format!("1 {noun}") } else { format!("{number} {noun}s") }
 }
