@@ -8,7 +8,7 @@ use clap::Args;
 use crate::check::Verdict;
 use crate::explore::{Exhaustive, Exploration, Extent, FoundFailure};
 use crate::kernel::Span;
-use crate::report::{exploration_document, exploration_story, shell_word};
+use crate::report::{exploration_document, exploration_story};
 use crate::scenario::{Registry, duration};
 
 use super::ending::INTERRUPTED;
@@ -95,7 +95,7 @@ fn exit_code(found: &Exploration) -> u8 {
     }
 }
 
-/// Writes the results; answers where the failures are, for a shell.
+/// Writes the results, and returns the paths of the failing scenarios.
 fn write(folder: &Path, name: &str, bound: u32, found: &Exploration) -> Result<Vec<String>, CommandError> {
     std::fs::create_dir_all(folder).map_err(|error| CommandError::io("make the folder", folder, &error))?;
     leftovers::clear_exploration(folder)?;
@@ -104,7 +104,7 @@ fn write(folder: &Path, name: &str, bound: u32, found: &Exploration) -> Result<V
         let name = format!("{}-{}.json", failure.name(), failure.class);
         let file = folder.join(name.replace(|c: char| !c.is_ascii_alphanumeric() && !"-_.".contains(c), "-"));
         files::write(&file, format!("{:#}\n", first.resolved).as_bytes())?;
-        written.push(shell_word(&file.display().to_string()).to_string());
+        written.push(file.display().to_string());
     }
     let document = exploration_document(name, bound, found, Some(&written));
     files::write(&folder.join("exploration.json"), format!("{document:#}\n").as_bytes())?;

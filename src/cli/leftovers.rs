@@ -67,7 +67,7 @@ pub(super) fn clear_exploration(folder: &Path) -> Result<(), CommandError> {
     let before = document(&path);
     remove(&path)?;
     for failure in before["failures"].as_array().into_iter().flatten() {
-        // The file's name is a shell's word; of the path only the end matters, since the folder may have another name by now.
+        // Earlier versions quoted the path for a shell. Only its end matters, since the folder may have been renamed.
         let file = failure["file"].as_str().map(|file| file.trim_matches('\'')).map(Path::new);
         if let Some(name) = file.and_then(Path::file_name) {
             remove(&folder.join(name))?;

@@ -1,6 +1,6 @@
 //! Exhaustive exploration: what it finds is written as a scenario, and the exit code says how much was looked at.
 
-use super::harness::Folder;
+use super::harness::{Folder, slashed};
 
 const LATE: &str = "explore schedules/late-store --deliveries 10ms";
 
@@ -13,10 +13,19 @@ fn a_failing_run_is_written_and_replays() {
     let again = folder.document("run found/linearizable-safety.json", 1);
     assert_eq!(again["digest"], found["failures"][0]["digest"]);
     let says = folder.run(&format!("{LATE} --out found"), 1).stdout;
-    assert!(says.contains("run found/linearizable-safety.json\n"), "{says}");
+    assert!(slashed(&says).replace('"', "").contains("run found/linearizable-safety.json\n"), "{says}");
     folder.run("shrink found/linearizable-safety.json --out smaller.json", 0);
     // The same whatever it is asked for twice.
     assert_eq!(folder.run(LATE, 1).stdout, folder.run(LATE, 1).stdout);
+}
+
+#[test]
+fn a_path_is_quoted_once_in_commands_and_not_in_json() {
+    let folder = Folder::new("explore-quotes");
+    let says = slashed(&folder.run(&format!("{LATE} --out a&b"), 1).stdout);
+    assert!(says.contains(" run 'a&b/linearizable-safety.json'\n"), "{says}");
+    let found: serde_json::Value = serde_json::from_str(&folder.read("a&b/exploration.json")).expect("JSON");
+    assert_eq!(slashed(found["failures"][0]["file"].as_str().expect("a path")), "a&b/linearizable-safety.json");
 }
 
 #[test]

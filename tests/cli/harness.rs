@@ -61,7 +61,7 @@ impl Folder {
     pub fn check(&self, arguments: &str, code: i32, stdout: &str, stderr: &str) -> Printed {
         let printed = self.run(arguments, code);
         for (stream, text, part) in [("stdout", &printed.stdout, stdout), ("stderr", &printed.stderr, stderr)] {
-            let found = if part.is_empty() { text.is_empty() } else { text.contains(part) };
+            let found = if part.is_empty() { text.is_empty() } else { slashed(text).contains(&slashed(part)) };
             assert!(found, "partita {arguments}: {stream} has no {part:?}:\n{text}");
         }
         printed
@@ -80,6 +80,14 @@ impl Folder {
             .unwrap_or_else(|error| panic!("{arguments}: {error}\n{}", String::from_utf8_lossy(&output.stderr)));
         document["digest"].as_str().expect("a digest").to_owned()
     }
+}
+
+/// An apostrophe within the single quotes of a suggested command.
+pub const APOSTROPHE: &str = if cfg!(windows) { "''" } else { r"'\''" };
+
+/// Returns a text with the separators that its paths have on Unix.
+pub fn slashed(text: &str) -> String {
+    text.replace(std::path::MAIN_SEPARATOR, "/")
 }
 
 /// What the binary printed.
