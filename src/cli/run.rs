@@ -203,6 +203,10 @@ fn write_files(
     run: &Run,
     elapsed: Option<Duration>,
 ) -> Result<(), CommandError> {
+    // The report and the traces may go into this folder.
+    if let Some(folder) = &arguments.out {
+        std::fs::create_dir_all(folder).map_err(|error| CommandError::io("make the folder", folder, &error))?;
+    }
     for wish in traces {
         wish.write(arguments, run)?;
     }
@@ -253,7 +257,6 @@ fn write_results(
     run: &Run,
     elapsed: Option<Duration>,
 ) -> Result<(), CommandError> {
-    std::fs::create_dir_all(folder).map_err(|error| CommandError::io("make the folder", folder, &error))?;
     leftovers::clear(folder)?;
     let name = &arguments.chosen.scenario;
     let write = |file: &str, text: String| files::write(&folder.join(file), text.as_bytes());

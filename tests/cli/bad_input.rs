@@ -209,7 +209,6 @@ fn no_file_contains_the_control_characters_of_a_scenario() {
     folder.run("sweep a.json --seeds 0..2 --series 250ms --out swept", 0);
     folder.run("plot swept", 0);
     let traces = ["jsonl", "chrome", "otlp", "shiviz", "dot"].map(|form| format!("--trace {form}=run/trace.{form}"));
-    folder.write("run/trace.dot", "");
     folder.run(&format!("run a.json --out run --report run/run.html {}", traces.join(" ")), 0);
     let mut drawn = String::new();
     for inner in ["swept", "swept/plots", "run"] {
