@@ -7,6 +7,8 @@ use std::sync::{Mutex, PoisonError};
 use partita::prelude::*;
 use partita::scenario::input::one_of;
 
+use crate::cli::harness::APOSTROPHE;
+
 /// How a node misbehaves.
 #[derive(Clone, Copy, Debug)]
 enum Vice {
@@ -219,7 +221,9 @@ fn many_runs_end_at_two_that_differ() {
     let commands: [(&[&str], &str); 3] = [
         (
             &["sweep", &file, "--seeds", "4..9", "--set", "/title=\"it's\"", "--vary", vary],
-            "--seed 4 --set '/title=\"it'\\''s\"' --set '/clients/a/arrivals/constant=\"10/s\"' --check-determinism\n",
+            &format!(
+                "--seed 4 --set '/title=\"it{APOSTROPHE}s\"' --set '/clients/a/arrivals/constant=\"10/s\"' --check-determinism\n"
+            ),
         ),
         (&["compare", &sound, &file, "--seeds", "4..9"], "--seed 4 --check-determinism\n"),
         (
@@ -230,7 +234,8 @@ fn many_runs_end_at_two_that_differ() {
     for (command, again) in commands {
         let (code, stdout, stderr) = run(&[command, &["--jobs", "1"]].concat());
         assert_eq!(code, 4, "{stdout}{stderr}");
-        let again = format!("\nlook:  mine run {file} {again}");
+        let quote = if cfg!(windows) { "\"" } else { "" };
+        let again = format!("\nlook:  mine run {quote}{file}{quote} {again}");
         for part in [
             "NONDETERMINISTIC\n\nTwo runs of seed 4",
             " differ in digest, ",

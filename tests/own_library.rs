@@ -125,7 +125,8 @@ fn explore_refuses_state_that_cannot_be_cloned_and_other_commands_work() {
     assert!(output.ends_with(expected), "{output}");
     assert_eq!(command("run", &scenario("none"), &["--check-determinism"]).0, 0);
     assert_eq!(command("sweep", &scenario("none"), &["--seeds", "0..5"]).0, 0);
-    let (code, output) = command("shrink", &scenario("never_ready"), &["--out", "/dev/null"]);
+    let small = concat!(env!("CARGO_TARGET_TMPDIR"), "/own-library-small.json");
+    let (code, output) = command("shrink", &scenario("never_ready"), &["--out", small]);
     assert!(output.contains("note: No replica of \"store\" became ready"), "{code} {output}");
 }
 

@@ -12,7 +12,7 @@ mod stored;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::cli::harness::Folder;
+use crate::cli::harness::{Folder, slashed};
 
 /// The folder of the files that each release stored, and the lists of the commands that wrote them.
 const RELEASES: [(&str, &[&str]); 2] =
@@ -32,7 +32,7 @@ fn files(folder: &Path) -> Vec<String> {
             if path.is_dir() {
                 folders.push(path);
             } else {
-                names.push(path.strip_prefix(folder).expect("below").to_str().expect("UTF-8").to_owned());
+                names.push(slashed(path.strip_prefix(folder).expect("below").to_str().expect("UTF-8")));
             }
         }
     }

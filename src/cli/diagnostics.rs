@@ -51,6 +51,7 @@ fn draw(renderer: &Renderer, level: &Level<'_>, problems: &Problems, problem: &P
 fn first_line(text: &str, span: &Range<usize>) -> (Range<usize>, Range<usize>) {
     let start = text[..span.start].rfind('\n').map_or(0, |newline| newline + 1);
     let end = text[span.start..].find('\n').map_or(text.len(), |newline| span.start + newline);
+    let end = if text[span.start..end].ends_with('\r') { end - 1 } else { end };
     (start..end, span.start..span.end.min(end))
 }
 
@@ -135,6 +136,10 @@ mod tests {
         check(
             b"{\"a\": \"\xff\xfe\"}",
             "error: the file is not UTF-8 text: byte 7 is 0xff\n --> x:1:8\n  |\n1 | {\"a\": \"\u{fffd}\u{fffd}\"}\n  |        ^ save the file as UTF-8\n",
+        );
+        check(
+            b"[1,]\r\n",
+            "error: a comma without anything after it\n --> x:1:3\n  |\n1 | [1,]\n  |   ^ remove it\n",
         );
         check(b"[1,]", "error: a comma without anything after it\n --> x:1:3\n  |\n1 | [1,]\n  |   ^ remove it\n");
     }

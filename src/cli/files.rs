@@ -115,6 +115,10 @@ fn with_origin(mut problem: Problem, flags: &[(&str, &str, &str)]) -> Problem {
 
 /// Returns the pointer and the JSON text of a change. It may name a parameter instead of a pointer.
 fn parts(change: &str) -> Result<(String, String), String> {
+    if change.starts_with("'/") {
+        let example = r#"--set "/duration=\"5s\"""#;
+        return Err(format!("{change}: the shell has kept the single quotes; in cmd.exe, write {example}"));
+    }
     let parts = change.split_once('=').ok_or_else(|| format!("{change}: write /pointer=JSON, as in --set /seed=7"));
     parts.map(|(key, value)| {
         (pointer_of(key), if pointer_of(key) == key { value.to_owned() } else { as_json(value).to_string() })

@@ -46,7 +46,10 @@ fn a_failure_is_shrunk_kept_and_replayed_first() {
     for part in [
         "mine::it works: safety by linearizable (no order), seed ",
         "after      1 fault, 2 operations",
-        "\nagain:    cargo test 'mine::it works'\n",
+        &format!(
+            "\nagain:    cargo test {quote}mine::it works{quote}\n",
+            quote = if cfg!(windows) { '"' } else { '\'' }
+        ),
         "\nlook:     PARTITA_TRACE=trace.jsonl cargo test",
     ] {
         assert!(told.contains(part), "no {part:?} in:\n{told}");
@@ -60,7 +63,10 @@ fn a_failure_is_shrunk_kept_and_replayed_first() {
     let safe = property().set("/services/store/single/sync", "\"always\"").program("mine");
     let replayed = story(|| safe.check_file(&file, 0..20)).expect("it is replayed");
     assert!(replayed.contains(&format!("as it was kept in {}", files[0].display())), "{replayed}");
-    assert!(replayed.contains(&format!("\nlook:     mine run {}", files[0].display())), "{replayed}");
+    assert!(
+        replayed.contains(&format!("\nlook:     mine run {}", shell_word(&files[0].to_string_lossy()))),
+        "{replayed}"
+    );
     assert_eq!(story(|| safe.clone().named("another").check_file(&file, 0..20)), None);
 }
 

@@ -66,13 +66,25 @@ pub(super) fn output_file(input: &str, stem: &str, extension: &str) -> String {
     )
 }
 
-/// A word as a POSIX shell reads it: in single quotes if anything in it could mean something else.
+/// Quotes a word of a suggested command for the shells of this platform, unless it needs no quotes.
 pub(crate) fn shell_word(word: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./=:,@%+".contains(c);
     if !word.is_empty() && word.chars().all(is_plain) {
         return word.to_owned();
     }
-    format!("'{}'", word.replace('\'', "'\\''"))
+    if cfg!(windows) { quoted_for_windows(word) } else { format!("'{}'", word.replace('\'', "'\\''")) }
+}
+
+/// Puts a usual path in double quotes, which cmd.exe, PowerShell and Git Bash read alike. Other words, such as JSON, have no common
+/// form, and get the single quotes of PowerShell.
+fn quoted_for_windows(word: &str) -> String {
+    let is_literal = |c: char| c.is_alphanumeric() || "\\ -_./:~()".contains(c);
+    if !word.is_empty() && word.chars().all(is_literal) && !word.ends_with('\\') {
+        return format!("\"{word}\"");
+    }
+    // PowerShell also ends a string at a typographic quote.
+    let doubled = |c: char| std::iter::repeat_n(c, if "'‘’‚‛".contains(c) { 2 } else { 1 });
+    format!("'{}'", word.chars().flat_map(doubled).collect::<String>())
 }
 
 /// Writes prose in lines of at most `width` columns, each after `indent`.
@@ -98,6 +110,17 @@ mod tests {
     use super::*;
 
     #[test]
+    fn words_survive_the_shells_of_windows() {
+        let check = |word: &str, expected: &str| assert_eq!(quoted_for_windows(word), expected);
+        check(r"C:\Users\Zoë\my file.json", r#""C:\Users\Zoë\my file.json""#);
+        // A last backslash would escape a double quote.
+        check(r"results\", r"'results\'");
+        check("/title=\"it's ’\"", "'/title=\"it''s ’’\"'");
+        check("$HOME", "'$HOME'");
+    }
+
+    #[test]
+    #[cfg(unix)]
     fn words_survive_a_shell() {
         let check = |word: &str, expected: &str| assert_eq!(shell_word(word), expected);
         check("first/one-node", "first/one-node");

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::harness::{Folder, REFUTED, SMALL};
+use super::harness::{APOSTROPHE, Folder, REFUTED, SMALL};
 
 #[test]
 fn a_scenario_is_run_by_file_and_by_name() {
@@ -20,7 +20,8 @@ fn a_scenario_is_run_by_file_and_by_name() {
         assert!(printed.stdout.contains(line), "no {line:?} in:\n{}", printed.stdout);
     }
     let printed = folder.run(r#"run lost.json --seed 9 --set /title="it's""#, 1);
-    let again = r#"look:     partita run lost.json --seed 9 --set '/title="it'\''s"' --report run.html"#;
+    let again =
+        &format!(r#"look:     partita run lost.json --seed 9 --set '/title="it{APOSTROPHE}s"' --report run.html"#);
     assert!(printed.stdout.contains(again), "no {again} in:\n{}", printed.stdout);
     let name = folder.digest("run first/majority-register");
     for same in ["first/majority-register.json", "scenarios/first/majority-register.json"] {
@@ -223,6 +224,7 @@ fn the_start_of_a_service_is_explained() {
     let pause = r#"/faults=[{"pause":{"where":{"leader":{"of":"ledger"}},"at":"2ms","for":"1s"}}]"#;
     folder.check(&format!("run ledger.json --set {pause}"), 3, "found no target at 2ms", "");
     folder.check("run ledger.json --set /duration=5s", 2, "", r#"as in '/POINTER="5s"'"#);
+    folder.check("run ledger.json --set '/duration=5s'", 2, "", r#"in cmd.exe, write --set "/duration=\"5s\"""#);
     // The warning comes before the run, which the limit ends at once.
     let large = r#"run ledger.json --set /duration="100h" --set /limits={"events":10}"#;
     folder.check(large, 3, "INCONCLUSIVE", "about 14 million operations, which need 8.6 GB");

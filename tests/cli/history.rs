@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::harness::{Folder, REFUTED, SMALL};
+use super::harness::{Folder, REFUTED, SMALL, slashed};
 
 const FINE: &str = "{:process 0, :type :invoke, :f :write, :value 3}
 {:process 0, :type :ok, :f :write, :value 3}
@@ -53,7 +53,7 @@ fn each_file_gets_a_line_and_the_gravest_decides() {
     let all = folder.run("history .", 1);
     let files = all.stdout.lines().filter(|line| !line.starts_with(' '));
     assert_eq!(files.count(), 4, "{}", all.stdout);
-    assert!(all.stdout.contains("store/test/20260101/history.edn: holds"), "{}", all.stdout);
+    assert!(slashed(&all.stdout).contains("store/test/20260101/history.edn: holds"), "{}", all.stdout);
 }
 
 #[test]

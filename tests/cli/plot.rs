@@ -55,9 +55,9 @@ fn a_sweep_is_drawn() {
 #[test]
 fn two_values_make_a_heat_map() {
     let folder = Folder::new("plot-heat");
-    folder.write("a<b.json", SMALL);
+    folder.write("a&b.json", SMALL);
     folder.run(
-        "sweep a<b.json --seeds 0..2 --vary /network/loss=[0,0.2] --vary /duration=[\"1s\",\"2s\",\"3s\"] --out two",
+        "sweep a&b.json --seeds 0..2 --vary /network/loss=[0,0.2] --vary /duration=[\"1s\",\"2s\",\"3s\"] --out two",
         0,
     );
     folder.run("plot two", 0);
@@ -66,7 +66,7 @@ fn two_values_make_a_heat_map() {
     let svg = folder.read("two/plots/holding-heat.svg");
     assert_eq!((count(&svg, "cell"), svg.matches(">100.0%<").count()), (6, 6));
     assert_eq!((count(&svg, "scale"), svg.matches(">50%<").count()), (20, 1));
-    assert!(svg.contains("a&lt;b.json"), "names are text, not markup:\n{svg}");
+    assert!(svg.contains("a&amp;b.json"), "names are text, not markup:\n{svg}");
     folder.write("empty/x", "");
     folder.check("plot empty", 2, "", "holds no sweep");
 }

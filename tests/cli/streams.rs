@@ -1,6 +1,5 @@
 //! Results go to stdout, everything else to stderr, and neither may be there.
 
-use std::fs::OpenOptions;
 use std::io::Read;
 use std::process::Stdio;
 
@@ -81,6 +80,7 @@ fn a_reader_who_goes_away_is_no_error() {
 #[test]
 #[cfg(target_os = "linux")]
 fn a_full_device_is_an_error() {
+    use std::fs::OpenOptions;
     let folder = Folder::new("full");
     folder.write("small.json", SMALL);
     for arguments in

@@ -68,7 +68,7 @@ fn a_failure_comes_with_the_command_that_repeats_it() {
     let printed = folder.check("suite all --seeds 3..6 --set /settle=\"2s\"", 1, "\n1 scenario: 1 failed\n", "");
     for part in [
         "refuted (safety) under all 3 seeds; expected holds\n",
-        "lost.json --seed 3 --set '/settle=\"2s\"' --report run.html\n",
+        " --seed 3 --set '/settle=\"2s\"' --report run.html\n",
     ] {
         assert!(printed.stdout.contains(part), "{part}:\n{}", printed.stdout);
     }

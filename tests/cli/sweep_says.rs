@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::harness::{Folder, Printed, REFUTED, SMALL};
+use super::harness::{APOSTROPHE, Folder, Printed, REFUTED, SMALL};
 
 #[test]
 fn every_sweep_makes_some_runs_twice_and_says_how_many() {
@@ -79,7 +79,7 @@ fn commands_to_type_next_can_be_typed() {
     let mut command = folder.command("sweep lost.json --seeds 3..4");
     let output = command.args(["--set", "/title=\"it's\""]).output().expect("the binary runs");
     let printed = Printed::of(&output, "sweep", 1).stdout;
-    assert!(printed.contains(r#" run lost.json --set '/title="it'\''s"' --seed 3"#), "{printed}");
+    assert!(printed.contains(&format!(r#" run lost.json --set '/title="it{APOSTROPHE}s"' --seed 3"#)), "{printed}");
 }
 
 #[test]
