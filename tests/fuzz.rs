@@ -4,7 +4,7 @@
 //! time. `PARTITA_FUZZ_CASES` says how many inputs each target tries, so that a long run is one environment variable
 //! away: `PARTITA_FUZZ_CASES=1000000 cargo test --test heavy fuzz`. A panic is shown with the smallest input that was found.
 //!
-//! The coverage of libFuzzer needs a nightly compiler. Here the forms of answers and error texts stand in for branches.
+//! Here the forms of results and error texts stand in for branches. `.ci/fuzz` has slower targets with the coverage of libFuzzer.
 
 mod fuzzer;
 
