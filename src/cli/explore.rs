@@ -8,7 +8,7 @@ use clap::Args;
 use crate::check::Verdict;
 use crate::explore::{Exhaustive, Exploration, Extent, FoundFailure};
 use crate::kernel::Span;
-use crate::report::{exploration_document, exploration_story, shell_word};
+use crate::report::{exploration_document, exploration_story};
 use crate::scenario::{Registry, duration};
 
 use super::ending::INTERRUPTED;
@@ -70,7 +70,7 @@ pub(super) fn explore(
     let files = arguments.out.as_ref().map(|folder| write(folder, name, *bound, &found)).transpose()?;
     let files = files.as_deref();
     match arguments.format {
-        OutputFormat::Json => output.say(&format!("{:#}\n", document(name, *bound, &found, files)))?,
+        OutputFormat::Json => output.say(&format!("{:#}\n", exploration_document(name, *bound, &found, files)))?,
         OutputFormat::Human => {
             let program = output.program.clone();
             output.say(&exploration_story(name, *bound, &found, &program, files))?;
@@ -96,13 +96,7 @@ fn exit_code(found: &Exploration) -> u8 {
     }
 }
 
-/// Returns the JSON document, in which the files of the failures are quoted for a shell.
-fn document(name: &str, bound: u32, found: &Exploration, files: Option<&[String]>) -> serde_json::Value {
-    let quoted: Option<Vec<_>> = files.map(|files| files.iter().map(|file| shell_word(file)).collect());
-    exploration_document(name, bound, found, quoted.as_deref())
-}
-
-/// Writes the results, and returns the files of the failures.
+/// Writes the results, and returns the paths of the failing scenarios.
 fn write(folder: &Path, name: &str, bound: u32, found: &Exploration) -> Result<Vec<String>, CommandError> {
     std::fs::create_dir_all(folder).map_err(|error| CommandError::io("make the folder", folder, &error))?;
     leftovers::clear_exploration(folder)?;
@@ -113,7 +107,7 @@ fn write(folder: &Path, name: &str, bound: u32, found: &Exploration) -> Result<V
         files::write(&file, format!("{:#}\n", first.resolved).as_bytes())?;
         written.push(files::operand(&file.display().to_string()));
     }
-    let document = document(name, bound, found, Some(&written));
+    let document = exploration_document(name, bound, found, Some(&written));
     files::write(&folder.join(leftovers::EXPLORATION), format!("{document:#}\n").as_bytes())?;
     Ok(written)
 }
