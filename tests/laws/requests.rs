@@ -104,6 +104,7 @@ fn the_counts_of_the_causes_sum_to_the_failed_requests() {
         let failed = counted(&run, file).iter().filter(|it| !it.outcome.is_answered()).count();
         let count = |sentence: &str| match sentence.split(' ').collect::<Vec<_>>()[..] {
             ["The", "one", "unanswered", ..] | ["One" | "Another", "request", ..] => Some(1),
+            ["Both", "unanswered", ..] => Some(2),
             ["All", count, "unanswered", ..] | [count, "of", _, "unanswered", ..] => count.parse::<usize>().ok(),
             ["Another", count, ..] | ["The", "other", count, ..] => count.parse().ok(),
             _ => None,
@@ -190,7 +191,8 @@ fn a_planted_cause_is_named_and_no_other() {
             return false;
         }
         let is_single = account.starts_with("The one ");
-        assert!(is_single || account.starts_with("All ") && account.contains(cause), "{cause}\n{account}");
+        let is_of_all = account.starts_with("All ") || account.starts_with("Both ");
+        assert!(is_single || is_of_all && account.contains(cause), "{cause}\n{account}");
         !is_single
     });
 }

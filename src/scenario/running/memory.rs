@@ -126,8 +126,7 @@ fn calls(scenario: &Scenario, service: usize, request: &Request, known: &mut BTr
 }
 
 /// Explains why a run has reached its limit: the largest load, and what most of the memory was needed for.
-pub(crate) fn reached(scenario: &Scenario, simulation: &Simulation) -> String {
-    let footprint = simulation.footprint();
+pub(crate) fn reached(scenario: &Scenario, simulation: &Simulation, footprint: Footprint) -> String {
     let parts = [
         (footprint.operations, "the history of operations"),
         (footprint.calls, "the calls to services, including retries"),

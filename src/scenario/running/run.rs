@@ -433,12 +433,9 @@ impl<'a> ActiveRun<'a> {
             is_reported,
             ..
         } = self;
-        let misuse = simulation.take_misuse();
+        let (misuse, footprint) = (simulation.take_misuse(), simulation.footprint());
         let (simulated, spans) = (simulation.now(), simulation.take_spans());
-        // The explanation of a run that has ended at its memory limit counts them.
-        if ended_early.is_none() {
-            simulation.forget_keys();
-        }
+        simulation.forget_keys();
         let mut settled = if let RunStage::Settling(settling) = stage { Some(settling) } else { None };
         let homes = scenario.homes();
         let guards = guard_uses(&homes, &simulation, load.guards(simulated));
@@ -495,7 +492,7 @@ impl<'a> ActiveRun<'a> {
         };
         let checks = match ended_early {
             Some(End::MemorySpent) => {
-                let explanation = excess.unwrap_or_else(|| memory::reached(scenario, &simulation));
+                let explanation = excess.unwrap_or_else(|| memory::reached(scenario, &simulation, footprint));
                 vec![incomplete("the memory limit was reached", explanation)]
             }
             Some(End::Cancelled) => {
