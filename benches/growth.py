@@ -3,7 +3,8 @@
     python3 benches/growth.py target/release/partita [WORD]
 
 For each folder of scenarios it prints the factors by which the time and the memory of an event grow, as median (maximum): 1 is
-linear, and 10 quadratic. WORD selects the files whose paths contain it. Each run is listed on the standard error. It needs Linux.
+linear, and 10 quadratic; less than 1 means that the original is too small to measure.
+WORD selects the files whose paths contain it. Each run is listed on the standard error. It needs Linux.
 """
 
 import json
