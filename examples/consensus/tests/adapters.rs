@@ -43,7 +43,8 @@ fn every_scenario_repeats() {
     }
 }
 
-/// The crates still have these bugs. When an upgrade fixes one, its file holds and can move to `tests/regressions`.
+/// Not every finding is a bug of its crate: see `docs/testing-a-library.md`. A file that holds after an upgrade can move to
+/// `tests/regressions`.
 #[test]
 fn the_findings_are_refuted() {
     for (name, class, check) in [

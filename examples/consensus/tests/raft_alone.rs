@@ -91,7 +91,7 @@ fn read_at_replaced_leader(duplicates_request: bool) -> (Option<u64>, u64) {
 
 /// With `ReadOnlyOption::Safe`, a leader confirms a read with heartbeats that carry the read's context, and a confirmation also
 /// releases all reads that were queued before it. A duplicated `MsgReadIndex` queues an old context again, so a late response to the
-/// old heartbeats releases newer reads.
+/// old heartbeats releases newer reads. etcd found this bug in the Go original: <https://github.com/etcd-io/etcd/issues/20418>.
 ///
 /// The log has the empty entries of both leaders at 1 and 2, and the write at 3.
 #[test]
@@ -105,7 +105,8 @@ fn without_the_duplicate_the_read_waits() {
 }
 
 /// With `ReadOnlyOption::LeaseBased`, a leader serves reads until it steps down. It checks its quorum once per election timeout, so
-/// it steps down between one and two timeouts after the last response, while a follower can be elected after one.
+/// it steps down between one and two timeouts after the last response, while a follower can be elected after one. This is a known
+/// limit: <https://github.com/etcd-io/raft/issues/166>.
 #[test]
 fn a_lease_outlasts_the_election_of_the_next_leader() {
     // All nodes tick together. The election timeout is 20 ticks; node 2 has drawn the shortest, and node 3 a longer one.
