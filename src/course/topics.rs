@@ -14,6 +14,6 @@ pub(crate) const TOPICS: &[(&str, &str)] = &[
     ("patterns", "Timeouts, retries, circuit breakers, queues, caches, balancing and scaling"),
     ("systems", "Applications: call graphs, sagas, health checks and capacity"),
     ("papers", "Published results, as studies for `sweep`"),
-    ("outages", "Published outages, each with its fix"),
+    ("outages", "Published outages and known failure modes, each with its fix"),
     ("transactions", "Isolation levels and their anomalies"),
 ];
