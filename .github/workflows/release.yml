@@ -17,14 +17,23 @@ jobs:
     strategy:
       matrix:
         include:
-          - { os: ubuntu-22.04, part: program }
-          - { os: ubuntu-22.04-arm, part: program }
+          # A program needs the glibc that it was linked with, or a later one. These containers have 2.35.
+          - { os: ubuntu-24.04, container: "ubuntu:22.04", part: program }
+          - { os: ubuntu-24.04-arm, container: "ubuntu:22.04", part: program }
           - { os: macos-latest, part: program }
           - { os: windows-latest, part: program }
           - { os: ubuntu-latest, part: playground }
     runs-on: ${{ matrix.os }}
+    container: ${{ matrix.container }}
     timeout-minutes: 120
     steps:
+      - name: Install a C compiler and rustup in the container
+        if: matrix.container
+        run: |
+          apt-get update -qq
+          DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends build-essential ca-certificates curl git
+          curl --proto '=https' --tlsv1.2 -sSf https://sh.rustup.rs | sh -s -- -y --no-modify-path --default-toolchain none
+          echo "$HOME/.cargo/bin" >>"$GITHUB_PATH"
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         if: matrix.part == 'playground'

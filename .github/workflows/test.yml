@@ -25,7 +25,10 @@ jobs:
   linux:
     runs-on: ubuntu-latest
     # The script installs Debian's packages as root.
-    container: rust:1-trixie
+    container:
+      image: rust:1-trixie
+      # tests/slurm/run needs a host name that resolves to loopback, and the container lacks the privilege to change its name.
+      options: --hostname localhost
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
@@ -64,5 +67,5 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v4
-      - run: cargo install --locked cargo-deny
-      - run: cargo deny --all-features check --config .ci/deny.toml licenses
+      - run: cargo install --locked cargo-deny --version '^0.20'
+      - run: cargo deny --all-features --config .ci/deny.toml check licenses
