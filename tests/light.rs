@@ -4,6 +4,7 @@
 mod architecture;
 mod cli;
 mod contracts;
+mod documents;
 mod families;
 mod faults;
 mod kinds;

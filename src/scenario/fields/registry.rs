@@ -1,7 +1,8 @@
 //! The registry of the kinds of service and the expectations that a scenario file can name.
 //!
-//! A kind is one entry: its name, what it is, how its settings are read, and the [`Protocol`] that they make. The
-//! built-in kinds have nothing that a user's cannot have.
+//! A kind is one entry: its name, what it is, how its settings are read, and the [`Protocol`] that they make. Some
+//! built-in kinds use private entry points that a user's kind cannot: to choose among protocols by their settings, or to have
+//! a default number of replicas above the minimum.
 
 use std::any::Any;
 use std::collections::BTreeMap;
