@@ -84,7 +84,7 @@ impl ClusterOptions {
         output.say(&format!(
             "{planned}.\nfor I from 1 to {shards}:  {program} shard {folder} I\n\
              then:  {program} collect {folder}\nand for plots:  {program} plot {folder}\n"
-        ))?;
+        ));
         Ok(BatchEnd::default())
     }
 }

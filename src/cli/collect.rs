@@ -43,7 +43,8 @@ pub(super) struct CollectArguments {
 pub(super) fn collect(arguments: &CollectArguments, output: &mut Output<'_>) -> Result<u8, CommandError> {
     let plan = if let [folder] = &arguments.shards[..] { SweepPlan::read(folder)? } else { None };
     if let Some(discord) = plan.as_ref().and_then(SweepPlan::discord) {
-        return output.say(&discord).map(|()| Verdict::Nondeterministic.exit_code());
+        output.say(&discord);
+        return Ok(Verdict::Nondeterministic.exit_code());
     }
     let Some(out) = arguments.out.as_ref().or(plan.as_ref().map(|plan| &plan.folder)).cloned() else {
         return Err(CommandError::usage("error: name the folder for the combined results with --out"));
@@ -51,7 +52,7 @@ pub(super) fn collect(arguments: &CollectArguments, output: &mut Output<'_>) -> 
     let Whole { header, rows, contradiction } =
         plan.as_ref().map_or_else(|| shards::whole(&arguments.shards), shards::of_plan)?;
     if let Some(contradiction) = contradiction {
-        return contradiction.report(&header, arguments.format, output);
+        return Ok(contradiction.report(&header, arguments.format, output));
     }
     let plan = plan.filter(|plan| plan.folder == out);
     if plan.is_none() {
@@ -71,6 +72,6 @@ pub(super) fn collect(arguments: &CollectArguments, output: &mut Output<'_>) -> 
     write_results(&out, subject, &header, &rows)?;
     journal::write_finished(&out, &header, &rows)?;
     plan.map(SweepPlan::remove).transpose()?;
-    report((arguments.format, arguments.coverage), subject, &header, &rows, &[], output)?;
+    report((arguments.format, arguments.coverage), subject, &header, &rows, &[], output);
     Ok(exit_code(&rows))
 }

@@ -106,13 +106,13 @@ pub(super) fn both(
         files::write(path, page(&[sides[0], Side { name: &name, ..sides[1] }]).as_bytes())?;
     }
     match format {
-        OutputFormat::Json => output.say(&format!("{:#}\n", side_by_side_document(sides)))?,
+        OutputFormat::Json => output.say(&format!("{:#}\n", side_by_side_document(sides))),
         OutputFormat::Human => {
             let options: Vec<_> = changes.iter().flat_map(|change| ["--set", change]).collect();
             let onlooker =
                 Onlooker { program: &output.program, width: output.width, colour: output.colour, options: &options };
             let text = changed_beside(sides, changes_b, details, &onlooker);
-            output.say_in_colour(&text)?;
+            output.say_in_colour(&text);
         }
     }
     Ok(runs[0].verdict.and(runs[1].verdict).exit_code())

@@ -39,8 +39,8 @@ enum CorpusCommand {
 /// Replays all saved runs, and compares their results with the saved ones.
 ///
 /// Exit code: 0 if every run holds or fails as before; 1 if one does not; 4 if one has a different digest although this version
-/// saved it; 2 if a line or its scenario is invalid; 130 if interrupted, with the results so far. Digests from other versions
-/// are not compared.
+/// saved it; 2 if a line or its scenario is invalid; 3 if the files have no run; 130 if interrupted, with the results so far. Digests
+/// from other versions are not compared.
 #[derive(Args)]
 struct CorpusRunArguments {
     /// The corpus files.
@@ -161,7 +161,11 @@ fn read(path: &Path) -> Result<Vec<(usize, CorpusEntry)>, CommandError> {
 fn run(registry: &Registry, arguments: &CorpusRunArguments, output: &mut Output<'_>) -> Result<u8, CommandError> {
     let mut entries = Vec::new();
     for path in &arguments.files {
-        for (number, entry) in read(path)? {
+        let saved = read(path)?;
+        if saved.is_empty() {
+            output.hint(&format!("warning: {} has no saved runs, so it tests nothing", path.display()));
+        }
+        for (number, entry) in saved {
             let place = format!("{}:{number}", path.display());
             let scenario = entry.read(registry).map_err(|problems| {
                 output.hint(&format!("{place}: the scenario of this entry is invalid:"));
@@ -192,10 +196,10 @@ fn run(registry: &Registry, arguments: &CorpusRunArguments, output: &mut Output<
         }
     }
     let is_interrupted = replayed.len() < all;
-    let verdict = replayed.iter().map(Replayed::verdict).reduce(Verdict::and).unwrap_or(Verdict::Holds);
+    let verdict = replayed.iter().map(Replayed::verdict).reduce(Verdict::and).unwrap_or(Verdict::Inconclusive);
     match arguments.format {
-        OutputFormat::Json => output.say(&format!("{:#}\n", corpus_document(&replayed, verdict)))?,
-        OutputFormat::Human => output.say(&corpus_story(&replayed))?,
+        OutputFormat::Json => output.say(&format!("{:#}\n", corpus_document(&replayed, verdict))),
+        OutputFormat::Human => output.say(&corpus_story(&replayed)),
     }
     Ok(if is_interrupted { INTERRUPTED } else { verdict.exit_code() })
 }

@@ -5,7 +5,7 @@ use std::sync::atomic::Ordering;
 use clap::Args;
 use serde_json::json;
 
-use crate::check::by_number;
+use crate::check::{Verdict, by_number, counted};
 use crate::explore::{CrashPoint, CrashPoints, crash_points_and_rest};
 use crate::kernel::Span;
 use crate::load::Outcome;
@@ -20,8 +20,9 @@ use super::output::{CommandError, Output, OutputFormat};
 /// Tests crash recovery by crashing a process after each step of one request.
 ///
 /// There is one run for each step that the request causes. The process that took the step is killed right after it, and restarts
-/// after --down. Steps after the end of `duration` are counted but not tested. Exit code: 0 if no crash refutes the hypothesis,
-/// 1 if any does, 130 if interrupted.
+/// after --down. Steps after the end of `duration` are counted but not tested. Exit code: 0 if the hypothesis holds after every
+/// crash; 1 if a crash refutes it; 3 if no crash was tried, a run is inconclusive, or the hypothesis is refuted even without a
+/// crash; 130 if interrupted.
 #[derive(Args)]
 pub(super) struct CrashesArguments {
     #[command(flatten)]
@@ -56,11 +57,32 @@ pub(super) fn crashes(
         crash_points_and_rest(&scenario, registry, seed, arguments.request.as_deref(), arguments.down, &is_over);
     let (found, left_out) = found.map_err(|error| CommandError::usage(format!("error: {error}")))?;
     match arguments.format {
-        OutputFormat::Human => output.say(&story(&found, left_out))?,
-        OutputFormat::Json => output.say(&format!("{:#}\n", document(&found, left_out)))?,
+        OutputFormat::Human => output.say(&story(&found, left_out)),
+        OutputFormat::Json => output.say(&format!("{:#}\n", document(&found, left_out))),
     }
-    let is_refuted = found.crashes.iter().any(|crash| !crash.refuted.is_empty());
-    Ok(if is_over() { INTERRUPTED } else { u8::from(is_refuted) })
+    if is_over() {
+        return Ok(INTERRUPTED);
+    }
+    if found.crashes.iter().any(|crash| !crash.refuted.is_empty()) {
+        return Ok(1);
+    }
+    let Some(reason) = why_inconclusive(&found) else { return Ok(0) };
+    output.hint(&format!("inconclusive: {reason}"));
+    Ok(Verdict::Inconclusive.exit_code())
+}
+
+/// Returns why crashes that refute nothing still do not show that the hypothesis holds.
+fn why_inconclusive(found: &CrashPoints) -> Option<String> {
+    let (all, undecided) =
+        (found.crashes.len(), found.crashes.iter().filter(|it| it.verdict != Verdict::Holds).count());
+    if all == 0 {
+        Some("no crash was tried".to_owned())
+    } else if !found.refuted.is_empty() {
+        Some("the hypothesis is refuted even without a crash; `run` shows why".to_owned())
+    } else {
+        (undecided > 0)
+            .then(|| format!("{undecided} of {} with a crash tested too little for a verdict", counted(all, "run")))
+    }
 }
 
 /// The outcome as the client knows it.

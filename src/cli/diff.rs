@@ -27,11 +27,11 @@ pub(super) fn diff(arguments: &DiffArguments, output: &mut Output<'_>) -> Result
     let (one, other) = (trace::read(&arguments.one)?, trace::read(&arguments.other)?);
     match difference(&one, &other) {
         None => {
-            output.say(&format!("The traces agree in all {} events.\n", one.len()))?;
+            output.say(&format!("The traces agree in all {} events.\n", one.len()));
             Ok(0)
         }
         Some(text) => {
-            output.say(&text)?;
+            output.say(&text);
             Ok(1)
         }
     }

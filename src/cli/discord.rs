@@ -7,7 +7,7 @@ use crate::explore::Difference;
 use crate::report::{CAUSES_OF_NONDETERMINISM, TraceFile, difference, document, shell_word};
 use crate::scenario::Run;
 
-use super::output::{CommandError, Output, OutputFormat};
+use super::output::{Output, OutputFormat};
 
 /// Which runs those are.
 #[derive(Clone, Copy)]
@@ -23,12 +23,7 @@ pub(super) struct Discordant<'a> {
 
 /// Shows the first event that differs, with what led to it in both runs; answers the exit code. `again` is the command that
 /// makes the two runs once more, where it is another than the one that was typed.
-pub(super) fn report(
-    of: Discordant<'_>,
-    again: Option<&str>,
-    format: OutputFormat,
-    output: &mut Output<'_>,
-) -> Result<u8, CommandError> {
+pub(super) fn report(of: Discordant<'_>, again: Option<&str>, format: OutputFormat, output: &mut Output<'_>) -> u8 {
     let Discordant { name, changes, runs: [one, other], found } = of;
     let trace = |run: &Run| TraceFile::of(name, run);
     let parts = trace(one).zip(trace(other)).and_then(|(one, other)| difference(&one, &other)).unwrap_or_default();
@@ -37,7 +32,7 @@ pub(super) fn report(
             let mut document = document(name, one);
             document["changes"] = json!(changes);
             document["difference"] = json!({ "what": found.what, "event": found.event, "story": parts });
-            output.say(&format!("{document:#}\n"))?;
+            output.say(&format!("{document:#}\n"));
         }
         OutputFormat::Human => {
             let set: Vec<_> = changes.iter().map(|change| change.replacen('=', " = ", 1)).collect();
@@ -47,10 +42,10 @@ pub(super) fn report(
                 "NONDETERMINISTIC\n\nTwo runs of seed {}{at} differ in {}.\n{parts}\n{CAUSES_OF_NONDETERMINISM}\n{again}",
                 one.seed,
                 found.what.join(", "),
-            ))?;
+            ));
         }
     }
-    Ok(Verdict::Nondeterministic.exit_code())
+    Verdict::Nondeterministic.exit_code()
 }
 
 /// The command that makes both runs again and compares them.

@@ -70,10 +70,10 @@ pub(super) fn explore(
     let files = arguments.out.as_ref().map(|folder| write(folder, name, *bound, &found)).transpose()?;
     let files = files.as_deref();
     match arguments.format {
-        OutputFormat::Json => output.say(&format!("{:#}\n", exploration_document(name, *bound, &found, files)))?,
+        OutputFormat::Json => output.say(&format!("{:#}\n", exploration_document(name, *bound, &found, files))),
         OutputFormat::Human => {
             let program = output.program.clone();
-            output.say(&exploration_story(name, *bound, &found, &program, files))?;
+            output.say(&exploration_story(name, *bound, &found, &program, files));
         }
     }
     if found.is_without_choice() {

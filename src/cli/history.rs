@@ -308,9 +308,9 @@ pub(super) fn history(arguments: &HistoryArguments, output: &mut Output<'_>) -> 
         };
         *counts.entry(word).or_default() += 1;
         match (arguments.format, judged) {
-            (Printed::Human, Some(Ok(judged))) => output.say(&told::line(path, &judged))?,
+            (Printed::Human, Some(Ok(judged))) => output.say(&told::line(path, &judged)),
             (Printed::Json, Some(Ok(judged))) => files.push(told::document(path, &judged)),
-            (Printed::Human, None) => output.say(&format!("{}: {word}: {LATE}\n", path.display()))?,
+            (Printed::Human, None) => output.say(&format!("{}: {word}: {LATE}\n", path.display())),
             (Printed::Json, None) => {
                 files.push(json!({ "file": path.display().to_string(), "verdict": word, "explanation": LATE }));
             }
@@ -332,7 +332,7 @@ pub(super) fn history(arguments: &HistoryArguments, output: &mut Output<'_>) -> 
             "verdicts": counts,
             "files": files,
         });
-        output.say(&format!("{document:#}\n"))?;
+        output.say(&format!("{document:#}\n"));
     }
     let codes = [("refuted", 1), ("unreadable", 2), ("unknown", 3)];
     Ok(codes.into_iter().find(|(word, _)| counts.contains_key(word)).map_or(0, |(_, code)| code))

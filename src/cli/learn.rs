@@ -31,10 +31,10 @@ pub(super) fn learn(arguments: &LearnArguments, output: &mut Output<'_>) -> Resu
     let program = output.program.clone();
     let course = halves();
     match arguments.lesson {
-        _ if arguments.markdown => output.say(&markdown(&course))?,
-        _ if arguments.words => output.say(&glossary(&course, output.width))?,
+        _ if arguments.markdown => output.say(&markdown(&course)),
+        _ if arguments.words => output.say(&glossary(&course, output.width)),
         None => {
-            output.say(&contents(&course))?;
+            output.say(&contents(&course));
             output.hint(&format!("\nbegin: {program} learn 1"));
         }
         Some(number) => {
@@ -45,7 +45,7 @@ pub(super) fn learn(arguments: &LearnArguments, output: &mut Output<'_>) -> Resu
                     "error: there is no lesson {number}; choose from 1 to {count}"
                 )));
             };
-            output.say(&screen(lesson, &program, output.width))?;
+            output.say(&screen(lesson, &program, output.width));
             if let Some(next) = rest.next() {
                 output.hint(&format!("\nnext: {program} learn {}", next.number));
             }

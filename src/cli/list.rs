@@ -50,12 +50,12 @@ pub(super) fn list(
         ListArguments { chaos: true, .. } => output.say(&chaos_page()),
         ListArguments { markdown: true, .. } => output.say(&catalogue_page(registry)),
         ListArguments { all: false, topic: None, words, .. } if words.is_empty() => overview(registry, output),
-        _ => search(registry, arguments, output),
+        _ => search(registry, arguments, output)?,
     }
-    .map(|()| 0)
+    Ok(0)
 }
 
-fn overview(registry: &Registry, output: &mut Output<'_>) -> Result<(), CommandError> {
+fn overview(registry: &Registry, output: &mut Output<'_>) {
     let topics = topics();
     let names = topics.iter().map(|topic| topic.name).chain(registry.names().map(|(name, _)| name));
     let widest = names.map(str::len).max().unwrap_or_default();
@@ -67,12 +67,11 @@ fn overview(registry: &Registry, output: &mut Output<'_>) -> Result<(), CommandE
     for (name, doc) in registry.names() {
         let _ = writeln!(text, "  {name:<widest$}  {doc}");
     }
-    output.say(&text)?;
+    output.say(&text);
     let program = &output.program;
     output.hint(&format!(
         "\na topic: {program} list --topic first\nsearch:  {program} list retry\nrun one: {program} run first/majority-register"
     ));
-    Ok(())
 }
 
 fn search(registry: &Registry, arguments: &ListArguments, output: &mut Output<'_>) -> Result<(), CommandError> {
@@ -89,7 +88,7 @@ fn search(registry: &Registry, arguments: &ListArguments, output: &mut Output<'_
         chosen.flat_map(|topic| &topic.entries).filter(|entry| entry.matches(&arguments.words, registry)).collect();
     let widest = found.iter().map(|entry| entry.name.len()).max().unwrap_or_default();
     for entry in &found {
-        output.say(&format!("{:<widest$}  {}\n", entry.name, entry.title()))?;
+        output.say(&format!("{:<widest$}  {}\n", entry.name, entry.title()));
     }
     let program = &output.program;
     output.hint(&match found.first() {

@@ -43,7 +43,8 @@ pub(super) fn completions(
     clap_complete::generate(arguments.shell, &mut with_path_hints(command), &name, &mut script);
     let script =
         String::from_utf8_lossy(&script).replace(&format!(" default {name}\n"), &format!(" default {program}\n"));
-    output.say(&script).map(|()| 0)
+    output.say(&script);
+    Ok(0)
 }
 
 /// Lets shells complete paths for scenarios. They are strings, because they may be names of bundled scenarios.
@@ -68,7 +69,8 @@ pub(super) fn man(command: Command, arguments: &ManArguments, output: &mut Outpu
                 "error: there is no command {name}; `{program} --help` lists them"
             )));
         };
-        return output.say(&page(chosen)).map(|()| 0);
+        output.say(&page(chosen));
+        return Ok(0);
     };
     files::prepare_folder(folder)?;
     let mut commands = vec![&command];

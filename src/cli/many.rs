@@ -128,7 +128,7 @@ pub(super) fn stopped(
             let (name, changes) = origin(*point);
             let again = discord::again(&output.program, &name, one.seed, &changes);
             let discordant = Discordant { name: &name, changes: &changes, runs: [one, other], found: difference };
-            discord::report(discordant, Some(&again), format, output)
+            Ok(discord::report(discordant, Some(&again), format, output))
         }
     }
 }

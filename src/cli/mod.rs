@@ -1,7 +1,7 @@
 //! Layer 9: the command line. One file per command; `main` is what a binary calls.
 //!
 //! stdout carries results only, stderr everything else. Exit codes: 0 holds, 1 refuted, 2 usage (bad command line,
-//! bad scenario file, a result that could not be written), 3 inconclusive, 4 nondeterministic. A closed pipe is 0.
+//! bad scenario file, a result that could not be written), 3 inconclusive, 4 nondeterministic. A closed pipe changes none of them.
 
 mod catalogue;
 mod cluster;
@@ -63,7 +63,7 @@ use clap::{ColorChoice, CommandFactory, FromArgMatches, Parser, Subcommand};
 use crate::scenario::Registry;
 
 pub use diagnostics::render;
-use output::{CommandError, Output, wants_colours};
+use output::{CommandError, Output, Terminal, wants_colours};
 
 /// A deterministic simulator of distributed systems.
 ///
@@ -144,14 +144,6 @@ pub fn main(registry: Registry) -> ExitCode {
     ExitCode::from(run_on(&registry, std::env::args_os(), &mut stdout, &mut stderr, terminal))
 }
 
-/// The properties of the terminal.
-#[derive(Clone, Copy)]
-struct Terminal {
-    colour: bool,
-    width: usize,
-    is_interactive: bool,
-}
-
 /// Runs a command line and returns the exit code. `arguments` begin with the program's path, whose file stem names the program in
 /// the output. `colour` says whether `--color auto` means colours.
 pub fn run_with(
@@ -169,30 +161,29 @@ fn run_on(
     arguments: impl IntoIterator<Item = OsString>,
     stdout: &mut dyn Write,
     stderr: &mut dyn Write,
-    Terminal { colour, width, is_interactive }: Terminal,
+    terminal: Terminal,
 ) -> u8 {
     let arguments: Vec<_> = arguments.into_iter().collect();
     let program = program(arguments.first());
     let parsed = definition(&program).try_get_matches_from(arguments);
-    let mut output = Output { program, stdout, stderr, colour, width, is_interactive, suggests_stdin: false };
+    let mut output = Output::new(program, stdout, stderr, terminal);
     let outcome = match parsed.and_then(|found| Arguments::from_arg_matches(&found)) {
         Ok(Arguments { command, color }) => {
             output.colour = match color {
-                ColorChoice::Auto => colour,
+                ColorChoice::Auto => terminal.colour,
                 ColorChoice::Always => true,
                 ColorChoice::Never => false,
             };
             overwrite::start_command();
-            dispatch(registry, command, &mut output).inspect(|_| output.explain_stdin())
+            dispatch(registry, command, &mut output)
         }
         Err(error) if error.use_stderr() => Err(CommandError::usage(usage(error, &output.program))),
-        Err(help) => output.say(&help.render().to_string()).map(|()| 0),
+        Err(help) => {
+            output.say(&help.render().to_string());
+            Ok(0)
+        }
     };
-    // Success is reported only after the output has been flushed.
-    match outcome.and_then(|code| output.flush().map(|()| code)) {
-        Ok(code) => code,
-        Err(failure) => output.fail(&failure),
-    }
+    output.finish(outcome)
 }
 
 /// The message for a wrong command line.

@@ -32,7 +32,7 @@ pub(super) fn new(arguments: &NewArguments, output: &mut Output<'_>) -> Result<u
         return Err(CommandError::usage(format!("error: {} exists; choose another name", path.display())));
     }
     files::write(&path, text.as_bytes())?;
-    output.say(&format!("{}\n", path.display()))?;
+    output.say(&format!("{}\n", path.display()));
     let file = files::operand(&path.display().to_string());
     output.hint(&format!("run it: {} run {}", shell_word(&output.program), shell_word(&file)));
     Ok(0)

@@ -29,24 +29,37 @@ pub(super) enum OutputFormat {
 }
 
 /// The two streams of a command, and the name under which it runs.
+///
+/// Printing cannot fail, so a command always finishes its work and reaches its verdict. [`Output::finish`] accounts for the
+/// results that were not written.
 pub(super) struct Output<'a> {
     pub(super) program: String,
-    pub(super) stdout: &'a mut dyn Write,
-    pub(super) stderr: &'a mut dyn Write,
+    stdout: &'a mut dyn Write,
+    stderr: &'a mut dyn Write,
     pub(super) colour: bool,
     /// The columns of texts.
     pub(super) width: usize,
-    /// Whether a terminal can answer.
-    pub(super) is_interactive: bool,
+    is_interactive: bool,
     /// Whether a result has suggested a command whose scenario is `-`.
-    pub(super) suggests_stdin: bool,
+    suggests_stdin: bool,
+    /// The first error of standard output. Nothing is printed there after it.
+    stdout_error: Option<io::Error>,
+    /// The errors of output files that were written after the work.
+    file_errors: Vec<CommandError>,
+}
+
+/// The properties of the terminal.
+#[derive(Clone, Copy)]
+pub(super) struct Terminal {
+    pub(super) colour: bool,
+    pub(super) width: usize,
+    /// Whether a user can answer a prompt.
+    pub(super) is_interactive: bool,
 }
 
 /// Why a command cannot go on.
 #[derive(Debug)]
 pub(super) enum CommandError {
-    /// The reader of the output has closed it, which is no error.
-    ClosedPipe,
     /// Something is wrong with the command line, a file, or a result's destination. Says what, where, and how to
     /// fix it.
     Usage(String),
@@ -73,42 +86,55 @@ impl CommandError {
     /// Returns the error message. Its only control characters are line breaks, tabs and colours.
     pub(super) fn message(&self, colour: bool) -> String {
         match self {
-            Self::ClosedPipe => String::new(),
             Self::Usage(says) => visible(says).into_owned(),
             Self::Problems(problems) => render(problems, WIDTH, colour),
         }
     }
 }
 
-impl Output<'_> {
+impl<'a> Output<'a> {
+    pub(super) fn new(
+        program: String,
+        stdout: &'a mut dyn Write,
+        stderr: &'a mut dyn Write,
+        Terminal { colour, width, is_interactive }: Terminal,
+    ) -> Self {
+        let (suggests_stdin, stdout_error, file_errors) = (false, None, Vec::new());
+        Self { program, stdout, stderr, colour, width, is_interactive, suggests_stdin, stdout_error, file_errors }
+    }
+
     /// Prints a result. Control characters are shown, as in a text of JSON: a terminal would obey them.
-    pub(super) fn say(&mut self, text: &str) -> Result<(), CommandError> {
-        self.say_in_colour(&visible(text))
+    pub(super) fn say(&mut self, text: &str) {
+        self.say_in_colour(&visible(text));
     }
 
     /// Prints a result that has colours, and no other control characters.
-    pub(super) fn say_in_colour(&mut self, text: &str) -> Result<(), CommandError> {
+    pub(super) fn say_in_colour(&mut self, text: &str) {
         self.suggests_stdin |= text.contains(&format!("{} run - ", self.program))
             || text.contains(&format!("{} compare - ", self.program));
-        written(self.stdout.write_all(text.as_bytes()))
+        self.use_stdout(|stdout| stdout.write_all(text.as_bytes()));
     }
 
-    /// Says what suggested commands with `-` need, if there were any.
-    pub(super) fn explain_stdin(&mut self) {
-        if self.suggests_stdin {
-            self.hint("note: `-` in these commands is standard input: pipe the scenario into them again");
+    fn use_stdout(&mut self, write: impl FnOnce(&mut dyn Write) -> io::Result<()>) {
+        if self.stdout_error.is_none() {
+            self.stdout_error = write(self.stdout).err();
         }
     }
 
     /// Waits for the enter key, if there is a terminal.
-    pub(super) fn ask(&mut self, prompt: &str) -> Result<(), CommandError> {
+    pub(super) fn ask(&mut self, prompt: &str) {
         if self.is_interactive {
-            self.say(prompt)?;
-            self.flush()?;
+            self.say(prompt);
+            self.use_stdout(|stdout| stdout.flush());
             let _ = io::stdin().read_line(&mut String::new());
-            self.say("\n")?;
+            self.say("\n");
         }
-        Ok(())
+    }
+
+    /// Takes the result of writing an output after the work. An error is reported at the end of the command, so that it costs
+    /// neither the other outputs nor the report.
+    pub(super) fn written<T>(&mut self, result: Result<T, CommandError>) -> Option<T> {
+        result.map_err(|error| self.file_errors.push(error)).ok()
     }
 
     /// Prints a hint, a warning or progress. That it cannot be printed is no reason to fail.
@@ -127,25 +153,33 @@ impl Output<'_> {
         }
     }
 
-    pub(super) fn flush(&mut self) -> Result<(), CommandError> {
-        written(self.stdout.flush())
-    }
-
     /// Reports a failure, and returns its exit code.
     pub(super) fn fail(&mut self, failure: &CommandError) -> u8 {
-        if matches!(failure, CommandError::ClosedPipe) {
-            return 0;
-        }
         self.hint_in_colour(&failure.message(self.colour));
         USAGE
     }
-}
 
-fn written(result: io::Result<()>) -> Result<(), CommandError> {
-    result.map_err(|error| match error.kind() {
-        ErrorKind::BrokenPipe => CommandError::ClosedPipe,
-        _ => CommandError::usage(format!("error: cannot write the result: {error}")),
-    })
+    /// Ends a command, and returns its exit code.
+    ///
+    /// A reader that has closed the pipe changes nothing. Any other error of standard output turns only a success into a failure,
+    /// so that it never hides a verdict.
+    pub(super) fn finish(mut self, outcome: Result<u8, CommandError>) -> u8 {
+        self.use_stdout(|stdout| stdout.flush());
+        if self.suggests_stdin {
+            self.hint("note: `-` in these commands is standard input: pipe the scenario into them again");
+        }
+        let mut code = outcome.unwrap_or_else(|failure| self.fail(&failure));
+        for failure in std::mem::take(&mut self.file_errors) {
+            code = self.fail(&failure);
+        }
+        match self.stdout_error.take().filter(|error| error.kind() != ErrorKind::BrokenPipe) {
+            Some(error) => {
+                self.hint(&format!("error: cannot write the result: {error}"));
+                if code == 0 { USAGE } else { code }
+            }
+            None => code,
+        }
+    }
 }
 
 #[cfg(test)]

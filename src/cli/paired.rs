@@ -140,8 +140,8 @@ pub(super) fn paired(
         head + &paired_changed(Pair { changes: &with(changes, values), ..pair }, changes_b, paired, has_verdicts)
     };
     match format {
-        OutputFormat::Json => output.say(&document)?,
-        OutputFormat::Human => output.say(&points.iter().map(story).collect::<Vec<_>>().join("\n"))?,
+        OutputFormat::Json => output.say(&document),
+        OutputFormat::Human => output.say(&points.iter().map(story).collect::<Vec<_>>().join("\n")),
     }
     Ok(if ended.is_interrupted { INTERRUPTED } else { many::exit_code(&rows) })
 }

@@ -47,7 +47,7 @@ pub(super) fn plot(arguments: &PlotArguments, output: &mut Output<'_>) -> Result
     let drawn = drawn(&header, &rows, &points, arguments.confidence, &resolved::first(folder));
     let out = arguments.out.clone().unwrap_or_else(|| folder.join(drawn::FOLDER));
     for path in drawn::write(&out, drawn)? {
-        output.say(&format!("{}\n", path.display()))?;
+        output.say(&format!("{}\n", path.display()));
     }
     Ok(0)
 }

@@ -111,7 +111,7 @@ pub(super) fn run(
             write_files(&scenario, arguments, &traces, &run, None)?;
             let (name, changes) = (&arguments.chosen.scenario, &arguments.chosen.changes);
             let discordant = Discordant { name, changes, runs: [&run, &second], found: &found };
-            return discord::report(discordant, None, arguments.format, output);
+            return Ok(discord::report(discordant, None, arguments.format, output));
         }
         output.hint("the second run agreed in digest, verdict, history, metrics and final state");
         return finish(&scenario, arguments, &traces, &run, None, output);
@@ -173,7 +173,7 @@ fn keep_part(
         output.hint(&format!("the results so far are in {}", paths.join(", ")));
     }
     if arguments.format == OutputFormat::Json {
-        output.say(&format!("{:#}\n", document(&arguments.chosen.scenario, run)))?;
+        output.say(&format!("{:#}\n", document(&arguments.chosen.scenario, run)));
     }
     Ok(INTERRUPTED)
 }
@@ -194,7 +194,7 @@ fn finish(
     }
     write_files(scenario, arguments, traces, run, elapsed)?;
     match arguments.format {
-        OutputFormat::Json => output.say(&format!("{:#}\n", document(&arguments.chosen.scenario, run)))?,
+        OutputFormat::Json => output.say(&format!("{:#}\n", document(&arguments.chosen.scenario, run))),
         OutputFormat::Human => {
             let options: Vec<_> = arguments.chosen.changes.iter().flat_map(|change| ["--set", change]).collect();
             let audience = Audience {
@@ -206,11 +206,11 @@ fn finish(
             };
             let outcome = if arguments.details { details } else { outcome };
             let (opening, outcome) = (opening(scenario, run.seed, &audience), outcome(scenario, run, &audience));
-            output.say_in_colour(&opening)?;
+            output.say_in_colour(&opening);
             if !scenario.answer_for(run.seed).is_empty() {
-                output.ask("  [enter: the answer]")?;
+                output.ask("  [enter: the answer]");
             }
-            output.say_in_colour(&outcome)?;
+            output.say_in_colour(&outcome);
         }
     }
     Ok(run.verdict.exit_code())

@@ -22,6 +22,6 @@ pub(super) fn schema(
 ) -> Result<u8, CommandError> {
     let printed =
         if arguments.markdown { reference_page(registry) } else { format!("{:#}\n", Scenario::schema(registry)) };
-    output.say(&printed)?;
+    output.say(&printed);
     Ok(0)
 }

@@ -84,6 +84,6 @@ pub(super) fn shard(
         return Ok(INTERRUPTED);
     }
     journal.finish(&rows)?;
-    output.say(&format!("shard {number} of {} is finished: {}\n", plan.shards, counted(rows.len(), "run")))?;
+    output.say(&format!("shard {number} of {} is finished: {}\n", plan.shards, counted(rows.len(), "run")));
     Ok(0)
 }

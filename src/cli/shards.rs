@@ -106,12 +106,7 @@ pub(super) fn of_plan(plan: &SweepPlan) -> Result<Whole, CommandError> {
 
 impl Contradiction {
     /// Says where the run differs; answers the exit code.
-    pub(super) fn report(
-        &self,
-        header: &JournalHeader,
-        format: OutputFormat,
-        output: &mut Output<'_>,
-    ) -> Result<u8, CommandError> {
+    pub(super) fn report(&self, header: &JournalHeader, format: OutputFormat, output: &mut Output<'_>) -> u8 {
         let Self { folders: [one, other], rows: [first, second] } = self;
         let changes = header.changes_at(first.point);
         let digests = [first, second].map(|row| format!("{:016x}", row.digest));
@@ -126,7 +121,7 @@ impl Contradiction {
                     "folders": [one, other],
                     "digests": digests,
                 });
-                output.say(&format!("{document:#}\n"))?;
+                output.say(&format!("{document:#}\n"));
             }
             OutputFormat::Human => {
                 let again = discord::again(&output.program, &header.scenario, first.seed, &changes);
@@ -139,9 +134,9 @@ impl Contradiction {
                     first.verdict,
                     other.display(),
                     second.verdict,
-                ))?;
+                ));
             }
         }
-        Ok(Verdict::Nondeterministic.exit_code())
+        Verdict::Nondeterministic.exit_code()
     }
 }

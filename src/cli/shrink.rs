@@ -112,12 +112,10 @@ pub(super) fn run(
         }
         error => CommandError::usage(format!("error: cannot shrink {name}: {error}")),
     })?;
-    // What was found is told even if it cannot be written.
-    let written = files::write(&arguments.out, format!("{:#}\n", shrunk.scenario).as_bytes());
-    let said = output.say(&format!("{}\n", shrunk_story(&shrunk)));
-    written.and(said)?;
+    output.say(&format!("{}\n", shrunk_story(&shrunk)));
+    files::write(&arguments.out, format!("{:#}\n", shrunk.scenario).as_bytes())?;
     let out = files::operand(&arguments.out.display().to_string());
-    output.say(&format!("again:    {} run {}\n", shell_word(&output.program.clone()), shell_word(&out)))?;
+    output.say(&format!("again:    {} run {}\n", shell_word(&output.program), shell_word(&out)));
     if is_interrupted {
         output.hint(&format!("interrupted: the result so far is in {out}; shrink that file to continue"));
         return Ok(INTERRUPTED);

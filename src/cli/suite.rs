@@ -66,22 +66,16 @@ pub(super) fn suite(
     };
     let is_human = arguments.format == OutputFormat::Human;
     let widest = names.iter().map(|name| name.chars().count()).max().unwrap_or_default();
-    // If the output fails, the suite still finishes and writes its JUnit file.
-    let mut printed = Ok(());
     let cases = runs::run_all(&names, &scenarios, &settings, |case| {
-        if is_human && printed.is_ok() {
-            printed = output.say(&summary::line(case, widest));
+        if is_human {
+            output.say(&summary::line(case, widest));
         }
     })?;
     if let Some(path) = &arguments.junit {
-        files::write(path, &junit::document(&cases))?;
+        output.written(files::write(path, &junit::document(&cases)));
     }
-    let ending = if is_human { summary::ending(&cases) } else { format!("{:#}\n", summary::document(&cases)) };
-    match printed.and_then(|()| output.say(&ending)) {
-        // In `suite | head`, a failed test must still fail the command.
-        Ok(()) | Err(CommandError::ClosedPipe) => Ok(exit_code(&cases)),
-        Err(error) => Err(error),
-    }
+    output.say(&if is_human { summary::ending(&cases) } else { format!("{:#}\n", summary::document(&cases)) });
+    Ok(exit_code(&cases))
 }
 
 fn exit_code(cases: &[SuiteCase]) -> u8 {

@@ -161,7 +161,8 @@ pub(super) fn sweep(
         }
     }
     if let Some(discord) = plan.as_ref().and_then(SweepPlan::discord) {
-        return output.say(&discord).map(|()| Verdict::Nondeterministic.exit_code());
+        output.say(&discord);
+        return Ok(Verdict::Nondeterministic.exit_code());
     }
     rows.extend(plan.as_ref().map(SweepPlan::rows).transpose()?.unwrap_or_default());
     if !is_delegated {
@@ -233,7 +234,7 @@ pub(super) fn sweep(
         let page = drawn::page(&header, &rows, &points, subject, &sweep.points[0].scenario.resolved);
         files::write(path, page.as_bytes())?;
     }
-    report((arguments.format, arguments.coverage), subject, &header, &rows, &shrunk, output)?;
+    report((arguments.format, arguments.coverage), subject, &header, &rows, &shrunk, output);
     let is_interrupted = ended.is_interrupted || arguments.shrink && interrupted().load(Ordering::Relaxed);
     Ok(if is_interrupted { INTERRUPTED } else { exit_code(&rows) })
 }
@@ -420,18 +421,18 @@ pub(super) fn report(
     rows: &Rows,
     shrunk: &[Reduced],
     output: &mut Output<'_>,
-) -> Result<(), CommandError> {
+) {
     let (points, coverage) = (summaries(header, rows, subject.confidence), covered(header, rows));
     match format {
         OutputFormat::Json => {
             let mut document = sweep_document(subject, &points, &coverage);
             document["shrunk"] = shrunk.iter().map(Reduced::document).collect();
-            output.say(&format!("{document:#}\n"))
+            output.say(&format!("{document:#}\n"));
         }
         OutputFormat::Human => {
             let shrunk: String = shrunk.iter().map(|reduced| reduced.story(subject.program)).collect();
             let coverage = coverage_story(&coverage, lists_coverage);
-            output.say(&(sweep_text(subject, &points, header.only_measures) + &coverage + &shrunk))
+            output.say(&(sweep_text(subject, &points, header.only_measures) + &coverage + &shrunk));
         }
     }
 }

@@ -136,8 +136,8 @@ fn show(
         files::write(&folder.join(DOCUMENT), document.as_bytes())
     });
     match arguments.format {
-        OutputFormat::Json => output.say(&document)?,
-        OutputFormat::Human => output.say(&tolerance_story(subject, tolerance))?,
+        OutputFormat::Json => output.say(&document),
+        OutputFormat::Human => output.say(&tolerance_story(subject, tolerance)),
     }
     written
 }

@@ -79,7 +79,7 @@ pub(super) fn topology(
         TopologyFormat::Human => output.say(&human(&topology, &expected, &measured)),
         TopologyFormat::Json => output.say(&format!("{:#}\n", document(&topology, &expected, &measured))),
         TopologyFormat::Dot => output.say(&dot(&topology)),
-    }?;
+    }
     Ok(0)
 }
 

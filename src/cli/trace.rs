@@ -91,7 +91,7 @@ pub(super) fn trace(arguments: &TraceArguments, output: &mut Output<'_>) -> Resu
             form.write_between(&file, *from, *until)
         }
     };
-    output.say(&text)?;
+    output.say(&text);
     Ok(0)
 }
 

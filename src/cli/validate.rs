@@ -33,9 +33,8 @@ pub(super) fn validate(
             Ok(scenario) => {
                 output.warn(&scenario.warnings);
                 remark(name, &scenario).into_iter().for_each(|says| output.hint(&says));
-                output.say(&format!("{name}: ok\n"))?;
+                output.say(&format!("{name}: ok\n"));
             }
-            Err(CommandError::ClosedPipe) => return Err(CommandError::ClosedPipe),
             // An error in an override does not name the file.
             Err(CommandError::Usage(says)) if says.starts_with("error: --set") => {
                 code = output.fail(&CommandError::usage(says.replacen("error:", &format!("error: {name}:"), 1)));
