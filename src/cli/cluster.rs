@@ -33,6 +33,11 @@ pub(super) struct ClusterOptions {
 }
 
 impl ClusterOptions {
+    /// Whether a scheduler makes the runs.
+    pub(super) const fn is_delegated(&self) -> bool {
+        self.slurm || self.plan
+    }
+
     /// Returns the plan that a folder has for this sweep. It refuses the plan of another one, and --slurm without Slurm.
     pub(super) fn earlier_plan(
         &self,

@@ -8,13 +8,14 @@ use crate::check::Verdict;
 use crate::report::SummarySubject;
 
 use super::journal;
-use super::leftovers;
+use super::layout::scenario_of_point;
 use super::many::{Precision, exit_code, share};
 use super::output::{CommandError, Output, OutputFormat};
 use super::plan::SweepPlan;
 use super::resolved;
 use super::shards::{self, Whole};
-use super::sweep::{report, write_results};
+use super::sweep::report;
+use super::sweep_folder::{self, FinishedSweep};
 
 /// Combines the shards of a sweep.
 ///
@@ -54,13 +55,14 @@ pub(super) fn collect(arguments: &CollectArguments, output: &mut Output<'_>) -> 
     if let Some(contradiction) = contradiction {
         return Ok(contradiction.report(&header, arguments.format, output));
     }
-    let plan = plan.filter(|plan| plan.folder == out);
-    if plan.is_none() {
-        journal::check_empty(&out)?;
-        leftovers::check(&out, false, false)?;
-        leftovers::clear(&out)?;
-        resolved::copy(&arguments.shards[0], &out)?;
+    let plan = plan.filter(|plan| same_file::is_same_file(&plan.folder, &out).unwrap_or(false));
+    if plan.is_none() && journal::is_there(&out) {
+        return Err(CommandError::usage(format!(
+            "error: {} already holds a sweep: choose another folder",
+            out.display()
+        )));
     }
+    let folder = sweep_folder::open(&out, &header, output)?;
     let subject = SummarySubject {
         program: &output.program.clone(),
         scenario: &header.scenario,
@@ -69,9 +71,13 @@ pub(super) fn collect(arguments: &CollectArguments, output: &mut Output<'_>) -> 
         wanted_width: arguments.precision.width,
         tells_figures: arguments.precision.figures,
     };
-    write_results(&out, subject, &header, &rows)?;
-    journal::write_finished(&out, &header, &rows)?;
-    plan.map(SweepPlan::remove).transpose()?;
-    report((arguments.format, arguments.coverage), subject, &header, &rows, &[], output);
-    Ok(exit_code(&rows))
+    // An interrupted shard has no scenarios, but another one may have made its missing runs.
+    let points = header.values.len();
+    let has_scenarios = |shard: &&PathBuf| shard.join(scenario_of_point(0, points)).exists();
+    let source = arguments.shards.iter().find(has_scenarios).unwrap_or(&arguments.shards[0]);
+    let (header, rows) = (&header, &rows);
+    let finished = FinishedSweep { subject, header, rows, plan, timing: None, wants_plots: false, shrinks: false };
+    finished.write(&folder, resolved::stored_in(source, points), output);
+    report((arguments.format, arguments.coverage), subject, header, rows, &[], output);
+    Ok(exit_code(rows))
 }

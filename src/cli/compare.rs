@@ -10,13 +10,13 @@ use clap::Args;
 use crate::report::{Onlooker, Side, changed_beside, page, side_by_side_document};
 use crate::scenario::{Registry, RunOptions};
 
+use super::destinations::Destination;
 use super::ending::{INTERRUPTED, interrupted};
-use super::files;
 use super::many;
 use super::output::{CommandError, Output, OutputFormat};
-use super::overwrite;
 use super::paired::{Compared, PairedOptions, paired};
 use super::progress::{how_far, watched};
+use super::writing;
 
 /// Compares two scenarios, or one scenario before and after a change.
 ///
@@ -84,7 +84,7 @@ pub(super) fn both(
     output: &mut Output<'_>,
 ) -> Result<u8, CommandError> {
     let [one, other] = compared.scenarios(registry)?;
-    report.map_or(Ok(()), |path| overwrite::check_report("--report", path))?;
+    report.map_or(Ok(()), |path| Destination::report("--report", path).check())?;
     let Compared { names, changes, changes_b } = compared;
     let seed = seed.unwrap_or(one.seed);
     if seed != other.seed {
@@ -103,7 +103,7 @@ pub(super) fn both(
     let sides = [side(names[0], &one, &runs[0]), side(names[1], &other, &runs[1])];
     if let Some(path) = report {
         let name = iter::once(names[1]).chain(changes_b.iter().map(String::as_str)).collect::<Vec<_>>().join(" ");
-        files::write(path, page(&[sides[0], Side { name: &name, ..sides[1] }]).as_bytes())?;
+        output.written(writing::write(path, page(&[sides[0], Side { name: &name, ..sides[1] }]).as_bytes()));
     }
     match format {
         OutputFormat::Json => output.say(&format!("{:#}\n", side_by_side_document(sides))),

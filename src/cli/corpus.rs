@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
+use std::time::Duration;
 
 use clap::{Args, Subcommand};
 
@@ -12,13 +13,16 @@ use crate::kernel::{Gather, NotText, decode};
 use crate::report::{Replayed, corpus_document, corpus_story};
 use crate::scenario::{Registry, RunError, RunOptions};
 
+use super::destinations::Destination;
 use super::ending::INTERRUPTED;
-use super::ending::{cancelled, interrupted};
-use super::files::{self, Chosen};
+use super::ending::{cancelled, interrupted, pause};
+use super::files::Chosen;
+use super::inputs;
+use super::lock::{Attempt, Lock};
 use super::many::Rows;
 use super::output::{CommandError, Output, OutputFormat};
-use super::overwrite;
 use super::timed::quietly;
+use super::writing;
 
 /// Saves runs in a corpus file, and replays them as regression tests.
 ///
@@ -80,7 +84,8 @@ pub(super) fn corpus(
     match &arguments.command {
         CorpusCommand::Run(arguments) => run(registry, arguments, output),
         CorpusCommand::Merge(arguments) => {
-            overwrite::check_corpus("--out", &arguments.out)?;
+            Destination::corpus("--out", &arguments.out).check()?;
+            let _lock = lock(&arguments.out, output)?;
             let mut entries = Vec::new();
             for path in &arguments.files {
                 entries.extend(read(path)?.into_iter().map(|(_, entry)| entry));
@@ -90,6 +95,8 @@ pub(super) fn corpus(
         }
         CorpusCommand::Add(arguments) => {
             let (scenario, seed) = arguments.chosen.read(registry)?;
+            Destination::corpus("the corpus", &arguments.corpus).check()?;
+            check_entries(&arguments.corpus)?;
             let options = RunOptions { seed, keep_trace: false };
             let played = quietly(|| Ok(scenario.run(options)))?.0;
             let played = played.map_err(|error| cannot_run(&arguments.chosen.scenario, &error))?;
@@ -126,27 +133,58 @@ pub(super) fn add_failures(
     add(path, entries, output)
 }
 
-/// Adds entries to a file, which need not be there yet. What it says of the same runs is out of date.
+/// Refuses an existing file to which no entry could be added, because it is not a valid corpus.
+pub(super) fn check_entries(path: &Path) -> Result<(), CommandError> {
+    earlier_entries(path).map(drop)
+}
+
+fn earlier_entries(path: &Path) -> Result<Vec<(usize, CorpusEntry)>, CommandError> {
+    if path.is_file() { read(path) } else { Ok(Vec::new()) }
+}
+
+/// Waits until no other command updates a corpus, so that parallel sweeps can add to one file. A device or a pipe needs no lock.
+fn lock(path: &Path, output: &mut Output<'_>) -> Result<Option<Lock>, CommandError> {
+    if writing::is_stream(path) {
+        return Ok(None);
+    }
+    let target = writing::target(path).map_err(|error| CommandError::io("write", path, &error))?;
+    let (folder, mut waited) = (target.parent().unwrap_or(&target), 0);
+    loop {
+        match Lock::attempt(folder, "corpus", output)? {
+            Attempt::Taken(lock) => return Ok(Some(lock)),
+            Attempt::Busy(holder) if interrupted().load(Ordering::Relaxed) => {
+                return Err(CommandError::usage(format!("error: {} is in use by {holder}", path.display())));
+            }
+            Attempt::Busy(holder) if waited == 20 => output.hint(&format!("waiting for {holder} to update a corpus")),
+            Attempt::Busy(_) => {}
+        }
+        pause(Duration::from_millis(100));
+        waited += 1;
+    }
+}
+
+/// Adds entries to a corpus, which is created if necessary. They replace earlier entries of the same runs.
 fn add(path: &Path, entries: Vec<CorpusEntry>, output: &mut Output<'_>) -> Result<(), CommandError> {
-    let old = if path.exists() { read(path)? } else { Vec::new() };
+    let _lock = lock(path, output)?;
+    let old = earlier_entries(path)?;
     let run = |entry: &CorpusEntry| (entry.scenario_digest, entry.seed);
     let added: BTreeSet<_> = entries.iter().map(run).gather();
     let old = old.into_iter().map(|(_, entry)| entry).filter(|entry| !added.contains(&run(entry)));
     write(path, old.chain(entries).collect(), output)
 }
 
-/// Writes entries, put together, whole or not at all.
+/// Merges entries, and writes them as a corpus.
 fn write(path: &Path, entries: Vec<CorpusEntry>, output: &mut Output<'_>) -> Result<(), CommandError> {
     let merged = merge(entries);
     let text: String = merged.iter().map(|entry| entry.line() + "\n").collect();
-    files::write(path, text.as_bytes())?;
+    writing::write(path, text.as_bytes())?;
     output.hint(&format!("{}: {} kept", path.display(), counted(merged.len(), "run")));
     Ok(())
 }
 
 /// The entries of a file, with the numbers of their lines. Empty lines are none.
 fn read(path: &Path) -> Result<Vec<(usize, CorpusEntry)>, CommandError> {
-    let bytes = files::read(path)?;
+    let bytes = inputs::read(path)?;
     let text = decode(&bytes)
         .map_err(|NotText { says, .. }| CommandError::usage(format!("error: {}: {says}", path.display())))?;
     let lines = text.lines().zip(1..).filter(|(line, _)| !line.trim().is_empty());

@@ -6,10 +6,10 @@ use std::path::{Path, PathBuf};
 
 use crate::kernel::Arrange;
 
-use super::files::RESOLVED;
-use super::leftovers;
+use super::inputs::is_printed_to;
+use super::layout::{self, RESOLVED};
 use super::output::{CommandError, Output};
-use super::overwrite::{is_scenario, is_stdout};
+use super::protection::is_scenario;
 
 /// Replaces each folder among the arguments by the scenario files in it, sorted by path. A folder of results also stands for its
 /// own scenario. Other arguments stay. Duplicates are removed.
@@ -22,9 +22,14 @@ pub(super) fn scenarios(arguments: &[String], output: &mut Output<'_>) -> Result
             continue;
         }
         let mut files = Vec::new();
-        collect(path, &[], &mut files, output)?;
-        if holds_results(path) && (files.is_empty() || path.join(RESOLVED).exists()) {
+        let results = results_in(path);
+        collect(path, &results, &mut files, output)?;
+        if results.contains(&path.join(RESOLVED)) {
             names.push(argument.clone());
+        } else if files.is_empty() && !results.is_empty() {
+            let says =
+                format!("error: the folder {argument} holds results, and no scenario to run; name its files instead");
+            return Err(CommandError::usage(says));
         } else if files.is_empty() {
             return Err(CommandError::usage(format!("error: the folder {argument} has no scenario files (*.json)")));
         }
@@ -42,21 +47,19 @@ fn identity(path: &Path) -> PathBuf {
     folder.zip(path.file_name()).map_or_else(|| path.to_owned(), |(folder, name)| folder.join(name))
 }
 
-/// Whether `--out` of a run or a sweep has written this folder.
-fn holds_results(folder: &Path) -> bool {
-    ["manifest.json", "results.csv"].iter().all(|file| folder.join(file).is_file())
+/// Returns the files that `--out` of any command has written into a folder.
+fn results_in(folder: &Path) -> BTreeSet<PathBuf> {
+    layout::all_results(folder).iter().map(|name| folder.join(name)).collect()
 }
 
 /// Adds the JSON files below a folder, except for hidden files, schemas and results, and prints a note for whatever else it skips.
-/// `results` are those of the enclosing folders. Links to folders are not followed, since they may form a cycle.
+/// `results` are those of this folder and the enclosing ones. Links to folders are not followed, since they may form a cycle.
 fn collect(
     folder: &Path,
-    results: &[PathBuf],
+    results: &BTreeSet<PathBuf>,
     files: &mut Vec<PathBuf>,
     output: &mut Output<'_>,
 ) -> Result<(), CommandError> {
-    let own = if holds_results(folder) { leftovers::results(folder) } else { Vec::new() };
-    let results = [results, &own].concat();
     let failed = |error| CommandError::io("read", folder, &error);
     for entry in fs::read_dir(folder).map_err(failed)? {
         let entry = entry.map_err(failed)?;
@@ -71,16 +74,17 @@ fn collect(
                 skip("a link to a folder");
                 continue;
             }
-            if holds_results(&path) {
+            let own = results_in(&path);
+            if !own.is_empty() {
                 output.hint(&format!("note: skipping the results in {}", path.display()));
             }
-            collect(&path, &results, files, output)?;
+            collect(&path, &(results | &own), files, output)?;
         } else if !name.ends_with(".json") || results.contains(&path) {
         } else if is_hidden || name.ends_with(".schema.json") {
             if is_scenario(&path) {
                 skip(if is_hidden { "hidden" } else { "named like a schema" });
             }
-        } else if is_stdout(&path) {
+        } else if is_printed_to(&path) {
             skip("the output of this command");
         } else if !results.is_empty() && !is_scenario(&path) {
             // Traces and reports are often kept with the results.

@@ -1,5 +1,6 @@
 //! The plots and the page of a sweep.
 
+use std::fs;
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
@@ -7,15 +8,16 @@ use serde_json::Value;
 use crate::explore::{Measure, Row, figure_columns, over_time, pooled};
 use crate::kernel::Span;
 use crate::report::{
-    PLOT_FILES, Plotted, PointSummary, SummarySubject, SweepPage, plots_of_figure, plots_with_faults, sweep_page,
+    PLOT_FILES, Plotted, PointSummary, SummarySubject, SweepPage, figure_file_stem, is_plot, plots_of_figure,
+    plots_with_faults, sweep_page,
 };
 use crate::scenario::{closest, duration};
 
-use super::files;
 use super::journal::JournalHeader;
-use super::leftovers;
 use super::many::Rows;
 use super::output::CommandError;
+use super::protection;
+use super::writing;
 
 /// The plots that the runs of a sweep allow, by the names of their files. `scenario` is the resolved one of a point.
 pub(super) fn drawn(
@@ -49,9 +51,6 @@ pub(super) fn drawn(
         .collect()
 }
 
-/// Where plots go within the folder of a sweep.
-pub(super) const FOLDER: &str = "plots";
-
 /// Returns a message if no run has one of these figures.
 pub(super) fn unknown_figure(columns: &[String], rows: &Rows) -> Option<String> {
     let known = figure_columns(rows.values());
@@ -61,15 +60,56 @@ pub(super) fn unknown_figure(columns: &[String], rows: &Rows) -> Option<String> 
     Some(format!("no run has the figure {unknown}; {advice}"))
 }
 
-/// Writes plots into a folder, and returns their paths. Earlier plots that these runs do not allow are removed.
-pub(super) fn write(folder: &Path, plots: Vec<(String, String)>) -> Result<Vec<PathBuf>, CommandError> {
-    std::fs::create_dir_all(folder).map_err(|error| CommandError::io("make the folder", folder, &error))?;
-    for name in PLOT_FILES.iter().filter(|&&name| plots.iter().all(|(file, _)| file != name)) {
-        leftovers::remove(&folder.join(name))?;
+/// Whether a file is a plot that Partita has written. One that an editor has saved is the user's.
+fn is_ours(path: &Path) -> bool {
+    path.is_file() && fs::read_to_string(path).is_ok_and(|text| is_plot(&text))
+}
+
+/// Whether something else than a plot of Partita has this path.
+pub(super) fn is_foreign(path: &Path) -> bool {
+    path.exists() && !is_ours(path)
+}
+
+/// Returns the names of the files that a sweep with plots of these figures may get.
+pub(super) fn possible_names(figures: &[String]) -> impl Iterator<Item = String> {
+    PLOT_FILES.iter().map(|&name| name.to_owned()).chain(figures.iter().flat_map(|column| figure_names(column)))
+}
+
+fn figure_names(column: &str) -> [String; 2] {
+    [".svg", "-cdf.svg"].map(|ending| figure_file_stem(column) + ending)
+}
+
+/// Checks that plots of these names can be written into a folder, which may not exist yet.
+pub(super) fn check(flag: &str, folder: &Path, names: impl Iterator<Item = String>) -> Result<(), CommandError> {
+    protection::check_name(flag, folder)?;
+    for path in names.map(|name| folder.join(name)).filter(|_| folder.is_dir()) {
+        protection::check_not_printed_to(flag, &path)?;
+        if is_foreign(&path) {
+            return Err(protection::refusal(flag, &path, "Partita did not write"));
+        }
+        writing::probe(&path)?;
     }
-    let write =
-        |(name, svg): (String, String)| files::write(&folder.join(&name), svg.as_bytes()).map(|()| folder.join(name));
-    plots.into_iter().map(write).collect()
+    Ok(())
+}
+
+/// Returns `None` if a folder has no plots of Partita, and else the figures of these runs that have plots of their own there.
+pub(super) fn earlier_figures(folder: &Path, rows: &Rows) -> Option<Vec<String>> {
+    let has = |name: &str| is_ours(&folder.join(name));
+    PLOT_FILES.iter().any(|name| has(name)).then(|| {
+        let is_plotted = |column: &&str| figure_names(column).iter().any(|name| has(name));
+        figure_columns(rows.values()).into_iter().filter(is_plotted).map(str::to_owned).collect()
+    })
+}
+
+/// Writes plots into a folder, and returns their paths. Earlier standard plots that these runs do not allow are removed.
+pub(super) fn write(folder: &Path, plots: &[(String, String)]) -> Result<Vec<PathBuf>, CommandError> {
+    writing::create_folder(folder)?;
+    let paths: Vec<_> = plots.iter().map(|(name, _)| folder.join(name)).collect();
+    paths.iter().zip(plots).try_for_each(|(path, (_, svg))| writing::write(path, svg.as_bytes()))?;
+    let mut stale =
+        PLOT_FILES.iter().map(|name| folder.join(name)).filter(|path| !paths.contains(path) && is_ours(path));
+    stale.try_for_each(|path| writing::remove(&path))?;
+    Ok(paths)
 }
 
 /// The page of a sweep.

@@ -1,6 +1,6 @@
 //! `partita explore`: every run of a small scenario within a bound of deviations.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::atomic::Ordering;
 
 use clap::Args;
@@ -14,9 +14,10 @@ use crate::scenario::{Registry, duration};
 use super::ending::INTERRUPTED;
 use super::ending::interrupted;
 use super::files::{self, Chosen};
-use super::leftovers;
+use super::layout::{self, EXPLORATION, Layout};
 use super::many::progress;
 use super::output::{CommandError, Output, OutputFormat};
+use super::results_folder::ResultsFolder;
 
 /// Systematically explores the schedules of a small scenario, up to a bound.
 ///
@@ -58,7 +59,8 @@ pub(super) fn explore(
 ) -> Result<u8, CommandError> {
     let ExploreArguments { chosen, bound, budget, moved, .. } = arguments;
     let (scenario, seed) = chosen.read(registry)?;
-    arguments.out.iter().try_for_each(|folder| leftovers::check_exploration(folder))?;
+    let open = |folder: &PathBuf| ResultsFolder::open(folder, Layout::Exploration, false, output);
+    let folder = arguments.out.as_ref().map(open).transpose()?;
     let name = &chosen.scenario;
     let exhaustive =
         Exhaustive { seed, bound: *bound, budget: *budget, within: arguments.deliveries.unwrap_or_default(), moved };
@@ -67,7 +69,7 @@ pub(super) fn explore(
     let explored = exhaustive.explore(&scenario, &is_over, &mut |_| bar.inc(1));
     bar.finish_and_clear();
     let found = explored.map_err(|error| CommandError::usage(format!("error: cannot explore {name}: {error}")))?;
-    let files = arguments.out.as_ref().map(|folder| write(folder, name, *bound, &found)).transpose()?;
+    let files = folder.and_then(|folder| write(&folder, name, *bound, &found, output));
     let files = files.as_deref();
     match arguments.format {
         OutputFormat::Json => output.say(&format!("{:#}\n", exploration_document(name, *bound, &found, files))),
@@ -96,18 +98,22 @@ fn exit_code(found: &Exploration) -> u8 {
     }
 }
 
-/// Writes the results, and returns the paths of the failing scenarios.
-fn write(folder: &Path, name: &str, bound: u32, found: &Exploration) -> Result<Vec<String>, CommandError> {
-    std::fs::create_dir_all(folder).map_err(|error| CommandError::io("make the folder", folder, &error))?;
-    leftovers::clear_exploration(folder)?;
-    let mut written = Vec::new();
-    for FoundFailure { failure, first, .. } in &found.failures {
-        let name = format!("{}-{}.json", failure.name(), failure.class);
-        let file = folder.join(name.replace(|c: char| !c.is_ascii_alphanumeric() && !"-_.".contains(c), "-"));
-        files::write(&file, format!("{:#}\n", first.resolved).as_bytes())?;
-        written.push(files::operand(&file.display().to_string()));
-    }
-    let document = exploration_document(name, bound, found, Some(&written));
-    files::write(&folder.join(leftovers::EXPLORATION), format!("{document:#}\n").as_bytes())?;
-    Ok(written)
+/// Writes the results. Returns the paths of the failing scenarios, if they were written.
+fn write(
+    folder: &ResultsFolder,
+    name: &str,
+    bound: u32,
+    found: &Exploration,
+    output: &mut Output<'_>,
+) -> Option<Vec<String>> {
+    let mut paths = Vec::new();
+    let is_written = folder.replace(found.extent == Extent::Interrupted, output, |staging| {
+        for FoundFailure { failure, first, .. } in &found.failures {
+            let file = layout::safe_name(&format!("{}-{}.json", failure.name(), failure.class));
+            staging.write(&file, format!("{:#}\n", first.resolved))?;
+            paths.push(files::operand(&folder.path.join(file).display().to_string()));
+        }
+        staging.write(EXPLORATION, format!("{:#}\n", exploration_document(name, bound, found, Some(&paths))))
+    });
+    is_written.then_some(paths)
 }

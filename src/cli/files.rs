@@ -1,23 +1,18 @@
-//! Reading scenarios and writing results.
+//! Reading the scenario that a command names.
 
-use std::fs;
-use std::io::Read as _;
 use std::path::Path;
-use std::sync::OnceLock;
+use std::rc::Rc;
 
 use clap::{Arg, Args};
 
-use crate::property::{probe, write_whole};
 use crate::scenario::{Document, Problem, Registry, Scenario, pointer_of};
 
 use super::ending::cancelled;
+use super::inputs::{self, STDIN};
+use super::layout::{self, GRID, MANIFEST, RESOLVED};
 use super::output::CommandError;
-use super::overwrite::{LARGEST_FILE, STDIN, record_input};
 use super::rates;
 use crate::course::bundled;
-
-/// What a folder of results holds of its scenario.
-pub(super) const RESOLVED: &str = "scenario.json";
 
 /// The scenario that a command is about, and its seed.
 #[derive(Args)]
@@ -57,9 +52,6 @@ pub(super) fn operand(name: &str) -> String {
     if name.starts_with('-') && name != STDIN { format!("./{name}") } else { name.to_owned() }
 }
 
-/// Where a folder of a sweep over a grid has the scenarios of its points.
-pub(super) const GRID: &str = "scenarios";
-
 /// Reads a scenario: a file, the folder of a run's results, or a bundled one by its name. `changes` are `/pointer=JSON` texts.
 pub(super) fn scenario(registry: &Registry, name: &str, changes: &[String]) -> Result<Scenario, CommandError> {
     varied(registry, name, changes, &[])
@@ -95,7 +87,7 @@ pub(super) fn varied(
     check(&document)?;
     for file in document.schedule_files() {
         let path = Path::new(name).parent().unwrap_or(Path::new("")).join(&file);
-        let rates = read_within_limit(&path).and_then(|bytes| rates::read(&file, &bytes));
+        let rates = inputs::read_once(&path).and_then(|bytes| rates::read(&file, &bytes));
         document.include(file, rates);
     }
     let scenario = Scenario::read(&document, registry).map_err(|problems| {
@@ -137,16 +129,17 @@ pub(super) fn as_json(text: &str) -> serde_json::Value {
 
 /// The digest of the run that a folder of results holds.
 pub(super) fn kept_digest(name: &str) -> Option<String> {
-    let manifest = fs::read(Path::new(name).join("manifest.json")).ok()?;
-    let manifest: serde_json::Value = serde_json::from_slice(&manifest).ok()?;
-    manifest["result"]["digest"].as_str().map(str::to_owned)
+    layout::first_value(&Path::new(name).join(MANIFEST))["result"]["digest"].as_str().map(str::to_owned)
 }
 
 /// The bytes of a scenario.
-fn source(name: &str) -> Result<Vec<u8>, CommandError> {
-    let path = Path::new(name);
+fn source(name: &str) -> Result<Rc<[u8]>, CommandError> {
+    let (path, read) = (Path::new(name), |path: &Path| inputs::read_once(path).map_err(inputs::unreadable));
+    if let Some(bytes) = inputs::already_read(path) {
+        return Ok(bytes);
+    }
     if name == STDIN {
-        return input(path);
+        return inputs::read_file_or_stdin(path).map(Rc::from);
     }
     if path.is_dir() {
         let resolved = path.join(RESOLVED);
@@ -166,7 +159,7 @@ fn source(name: &str) -> Result<Vec<u8>, CommandError> {
     }
     if !path.exists() {
         if let Some(bundled) = bundled::find(name) {
-            return Ok(bundled.text.as_bytes().to_vec());
+            return Ok(bundled.text.as_bytes().into());
         }
         let with_ending = format!("{name}.json");
         if Path::new(&with_ending).exists() {
@@ -186,69 +179,4 @@ fn source(name: &str) -> Result<Vec<u8>, CommandError> {
         return Err(CommandError::usage(format!("error: there is no file and no bundled scenario {name}; {hint}")));
     }
     read(path)
-}
-
-/// Returns the bytes of a file, or of standard input for `-`.
-pub(super) fn input(path: &Path) -> Result<Vec<u8>, CommandError> {
-    // A sweep reads its scenario once for each point of its grid.
-    static BYTES: OnceLock<Result<Vec<u8>, String>> = OnceLock::new();
-    if path.as_os_str() != STDIN {
-        return read(path);
-    }
-    record_input(path);
-    let bytes = BYTES.get_or_init(|| {
-        let mut bytes = Vec::new();
-        match std::io::stdin().lock().take(LARGEST_FILE + 1).read_to_end(&mut bytes) {
-            Err(error) => Err(format!("error: cannot read standard input: {error}")),
-            Ok(0) => Err("error: standard input is empty".to_owned()),
-            Ok(size) if size as u64 > LARGEST_FILE => {
-                Err(format!("error: standard input has more than {LARGEST_FILE} bytes, which is the limit"))
-            }
-            Ok(_) => Ok(bytes),
-        }
-    });
-    bytes.clone().map_err(CommandError::usage)
-}
-
-/// The bytes of a file.
-pub(super) fn read(path: &Path) -> Result<Vec<u8>, CommandError> {
-    read_within_limit(path).map_err(|says| CommandError::usage(format!("error: {says}")))
-}
-
-fn read_within_limit(path: &Path) -> Result<Vec<u8>, String> {
-    let failed = |error| format!("cannot read {}: {error}", path.display());
-    record_input(path);
-    match fs::metadata(path).map_err(failed)?.len() {
-        size if size > LARGEST_FILE => {
-            Err(format!("{} has {size} bytes; the limit is {LARGEST_FILE}", path.display()))
-        }
-        _ => fs::read(path).map_err(failed),
-    }
-}
-
-/// Makes the folder of a result, and sees whether one can write there: before the work, not after it.
-pub(super) fn prepare_folder(folder: &Path) -> Result<(), CommandError> {
-    fs::create_dir_all(folder).map_err(|error| CommandError::io("make the folder", folder, &error))?;
-    prepare(&folder.join("result"))
-}
-
-/// Sees whether a result can be written: before the work, not after it.
-pub(super) fn prepare(path: &Path) -> Result<(), CommandError> {
-    let failed = |error| CommandError::io("write", path, &error);
-    match path.metadata() {
-        Ok(metadata) if metadata.is_dir() => Err(failed(std::io::ErrorKind::IsADirectory.into())),
-        // A device or a pipe is written as it is.
-        Ok(metadata) if !metadata.is_file() => Ok(()),
-        _ => probe(path).map_err(failed),
-    }
-}
-
-/// Writes a result: whole or not at all.
-pub(super) fn write(path: &Path, bytes: &[u8]) -> Result<(), CommandError> {
-    let failed = |error| CommandError::io("write", path, &error);
-    if path.metadata().is_ok_and(|metadata| !metadata.is_file() && !metadata.is_dir()) {
-        // A device or a pipe has no name to be renamed to.
-        return fs::write(path, bytes).map_err(failed);
-    }
-    write_whole(path, bytes).map_err(failed)
 }

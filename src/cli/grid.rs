@@ -128,6 +128,7 @@ fn dimension(varied: &str) -> Result<Dimension, CommandError> {
             return Err(wrong("write a range as FROM..TO:STEP, or a list"));
         }
         None if pointer != key && !list.trim_start().starts_with('[') => {
+            check_commas(list).map_err(|says| CommandError::usage(format!("error: --vary {varied}: {says}")))?;
             list.split(',').map(files::as_json).collect()
         }
         None => serde_json::from_str(list).map_err(|error| wrong(&format!("not a JSON array ({error})")))?,
@@ -137,4 +138,21 @@ fn dimension(varied: &str) -> Result<Dimension, CommandError> {
     }
     check_pointer(pointer).map_err(|says| CommandError::usage(format!("error: --vary {varied}: {says}")))?;
     Ok(Dimension { pointer: pointer.to_owned(), values: list.iter().map(serde_json::Value::to_string).collect() })
+}
+
+/// Refuses a list in which a comma is probably no separator of values.
+fn check_commas(list: &str) -> Result<(), String> {
+    if list.split(',').any(|value| value.trim().is_empty()) {
+        return Err("the list has an empty value; remove the comma, or write a JSON array".to_owned());
+    }
+    // No number begins with a zero and a further digit, so `1,000` and `0,05` were meant as one.
+    let is_split_number = |(before, after): &(&str, &str)| {
+        before.ends_with(|c: char| c.is_ascii_digit()) && matches!(after.as_bytes(), [b'0', b'0'..=b'9', ..])
+    };
+    match list.split(',').zip(list.split(',').skip(1)).find(is_split_number) {
+        Some((before, after)) => Err(format!(
+            "a comma separates values, so {before},{after} would be two of them; write numbers as in 1000 or 0.05, or a JSON array"
+        )),
+        None => Ok(()),
+    }
 }

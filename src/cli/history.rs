@@ -25,7 +25,7 @@ use crate::kernel::Gather;
 use crate::load::History;
 
 use super::encoding::in_utf8;
-use super::files;
+use super::inputs;
 use super::output::{CommandError, Output};
 use contract::{Contract, allowed};
 use isolation::{Judgement, criterion};
@@ -424,7 +424,7 @@ impl HistoryArguments {
     }
 
     fn judge(&self, path: &Path, task: Inquiry, budget: Budget) -> Result<Judged, CommandError> {
-        let bytes = in_utf8(files::input(path)?);
+        let bytes = in_utf8(inputs::read_file_or_stdin(path)?);
         let format = self.input_format.map(|format| match format {
             FormatName::Jsonl => Format::Jsonl,
             FormatName::Edn => Format::Edn,

@@ -10,10 +10,10 @@ use serde_json::Value;
 use crate::explore::{Detail, Row};
 use crate::scenario::Covered;
 
-use super::files;
-use super::leftovers;
+use super::layout::{Layout, PARTIAL_ROWS, ROWS};
 use super::many::Rows;
 use super::output::CommandError;
+use super::writing;
 
 /// What a sweep is, in its first line: rows of different sweeps do not belong together.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -69,6 +69,18 @@ impl JournalHeader {
     /// How many runs the whole sweep has.
     pub(super) fn runs(&self) -> u64 {
         (self.values.len() as u64).saturating_mul(self.seeds_per_point())
+    }
+
+    /// Returns the files of the sweep's folder.
+    pub(super) const fn layout(&self) -> Layout {
+        let Detail { bucket_ns, requests } = self.detail;
+        Layout::Sweep { points: self.values.len(), has_series: bucket_ns.is_some(), has_requests: requests }
+    }
+
+    /// Adds figures to those that are plotted.
+    pub(super) fn plot_too(&mut self, columns: &[String]) {
+        self.plotted.retain(|column| !columns.contains(column));
+        self.plotted.extend_from_slice(columns);
     }
 
     /// Returns all changes of the scenario at a point, as `/pointer=JSON`.
@@ -128,11 +140,7 @@ impl JournalHeader {
     }
 }
 
-/// The file while a sweep runs, and its name when it is over: then it is sorted, and the same however it came about.
-const RUNNING: &str = "rows.partial.jsonl";
-const FINISHED: &str = "rows.jsonl";
-
-/// The file that the rows of a sweep go to.
+/// The file to which a running sweep appends its rows. The rows of a finished sweep are sorted, and have another name.
 pub(super) struct Journal {
     folder: PathBuf,
     header: JournalHeader,
@@ -148,14 +156,9 @@ impl Journal {
         resume: bool,
         grown: &dyn Fn(&JournalHeader, Rows) -> Option<Rows>,
     ) -> Result<(Self, Rows), CommandError> {
-        fs::create_dir_all(folder).map_err(|error| CommandError::io("make the folder", folder, &error))?;
-        let (mut header, mut has_grown) = (header.clone(), false);
+        let mut header = header.clone();
         let rows = match read(folder)? {
-            None => {
-                check_free(folder)?;
-                leftovers::clear(folder)?;
-                Rows::new()
-            }
+            None => Rows::new(),
             Some(_) if !resume => {
                 let says = format!(
                     "error: {} already holds a sweep: continue or extend it with --resume, or choose another folder",
@@ -172,8 +175,7 @@ impl Journal {
                     ..header.clone()
                 };
                 let differs = found.differs(if is_same_version { &header } else { &as_found });
-                has_grown = !differs.is_empty();
-                if has_grown {
+                if !differs.is_empty() {
                     grown(&found, rows).ok_or_else(|| {
                         CommandError::usage(format!(
                             "error: {} holds a different sweep: it differs in {}. A sweep can only gain seeds and values; choose \
@@ -189,12 +191,9 @@ impl Journal {
                 }
             }
         };
-        let path = folder.join(RUNNING);
+        let path = folder.join(PARTIAL_ROWS);
         // A line that an interruption cut short is gone by this.
-        files::write(&path, lines(&header, &rows).as_bytes())?;
-        if has_grown {
-            leftovers::clear(folder)?;
-        }
+        writing::write(&path, lines(&header, &rows).as_bytes())?;
         let opened = OpenOptions::new().append(true).open(&path);
         let file = opened.map_err(|error| CommandError::io("write", &path, &error))?;
         Ok((Self { folder: folder.to_owned(), header, file }, rows))
@@ -209,61 +208,29 @@ impl Journal {
     pub(super) fn add(&mut self, row: &Row) -> Result<(), CommandError> {
         let line = json(row) + "\n";
         let written = self.file.write_all(line.as_bytes());
-        written.map_err(|error| CommandError::io("write", &self.folder.join(RUNNING), &error))
+        written.map_err(|error| CommandError::io("write", &self.folder.join(PARTIAL_ROWS), &error))
     }
 
-    /// The sweep is over and came to these rows: writes them in their order under the last name.
+    /// Ends the journal of a shard, which has no tables: writes its rows in their order under the final name.
     pub(super) fn finish(self, rows: &Rows) -> Result<(), CommandError> {
-        write_finished(&self.folder, &self.header, rows)
+        writing::write(&self.folder.join(ROWS), lines(&self.header, rows).as_bytes())?;
+        writing::remove(&self.folder.join(PARTIAL_ROWS))
     }
-}
-
-/// Writes the rows of a sweep that is over, in their order.
-pub(super) fn write_finished(folder: &Path, header: &JournalHeader, rows: &Rows) -> Result<(), CommandError> {
-    files::write(&folder.join(FINISHED), lines(header, rows).as_bytes())?;
-    leftovers::remove(&folder.join(RUNNING))
 }
 
 /// Whether the sweep in a folder came to its end.
 pub(super) fn is_finished(folder: &Path) -> bool {
-    folder.join(FINISHED).exists() && !folder.join(RUNNING).exists()
-}
-
-/// Returns the file to which a running sweep appends its rows, one a line after the header.
-pub(super) fn running_file(folder: &Path) -> PathBuf {
-    folder.join(RUNNING)
+    folder.join(ROWS).exists() && !folder.join(PARTIAL_ROWS).exists()
 }
 
 /// Whether there is a sweep in a folder, running or finished.
 pub(super) fn is_there(folder: &Path) -> bool {
-    [RUNNING, FINISHED].iter().any(|name| folder.join(name).exists())
-}
-
-/// Refuses a folder that holds the results of something else than a sweep.
-fn check_free(folder: &Path) -> Result<(), CommandError> {
-    let Ok(manifest) = fs::read(folder.join("manifest.json")) else { return Ok(()) };
-    let is_of_a_sweep = serde_json::from_slice(&manifest).is_ok_and(|manifest: Value| manifest["sweep"].is_object());
-    // A manifest without rows is left of a sweep whose rows could not be written.
-    if is_of_a_sweep {
-        return Ok(());
-    }
-    Err(CommandError::usage(format!("error: {} holds the results of a run: choose another folder", folder.display())))
-}
-
-/// Refuses a folder that holds results: those of a sweep too.
-pub(super) fn check_empty(folder: &Path) -> Result<(), CommandError> {
-    if is_there(folder) {
-        return Err(CommandError::usage(format!(
-            "error: {} already holds a sweep: choose another folder",
-            folder.display()
-        )));
-    }
-    check_free(folder)
+    [PARTIAL_ROWS, ROWS].iter().any(|name| folder.join(name).exists())
 }
 
 /// The sweep in a folder, running or finished; `None` if there is none.
 pub(super) fn read(folder: &Path) -> Result<Option<(JournalHeader, Rows)>, CommandError> {
-    let paths = [RUNNING, FINISHED].map(|name| folder.join(name));
+    let paths = [PARTIAL_ROWS, ROWS].map(|name| folder.join(name));
     let Some(path) = paths.iter().find(|path| path.exists()) else { return Ok(None) };
     let bytes = fs::read(path).map_err(|error| CommandError::io("read", path, &error))?;
     let wrong = |number: usize, says: &dyn std::fmt::Display| {
@@ -298,7 +265,8 @@ pub(super) fn read(folder: &Path) -> Result<Option<(JournalHeader, Rows)>, Comma
     Ok(Some((header, rows)))
 }
 
-fn lines(header: &JournalHeader, rows: &Rows) -> String {
+/// Returns the content of a journal.
+pub(super) fn lines(header: &JournalHeader, rows: &Rows) -> String {
     std::iter::once(json(header)).chain(rows.values().map(json)).map(|line| line + "\n").collect()
 }
 

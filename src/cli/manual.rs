@@ -8,9 +8,12 @@ use clap_complete::Shell;
 use clap_mangen::Man;
 use clap_mangen::roff::{Roff, roman};
 
+use super::destinations::{self, Destination};
 use super::examples::HEADING;
 use super::files;
 use super::output::{CommandError, Output};
+use super::protection;
+use super::writing;
 
 /// Prints a completion script for a shell.
 #[derive(Args)]
@@ -72,15 +75,16 @@ pub(super) fn man(command: Command, arguments: &ManArguments, output: &mut Outpu
         output.say(&page(chosen));
         return Ok(0);
     };
-    files::prepare_folder(folder)?;
-    let mut commands = vec![&command];
-    let mut written = 0;
+    protection::check_name("--out", folder)?;
+    writing::create_folder(folder)?;
+    let (mut commands, mut pages) = (vec![&command], Vec::new());
     while let Some(next) = commands.pop() {
-        files::write(&folder.join(Man::new(next.clone()).get_filename()), page(next).as_bytes())?;
+        pages.push((folder.join(Man::new(next.clone()).get_filename()), page(next)));
         commands.extend(next.get_subcommands());
-        written += 1;
     }
-    output.hint(&format!("wrote {written} pages to {}", folder.display()));
+    destinations::check_all(pages.iter().map(|(path, _)| Destination::report("--out", path)), None, &|_| false)?;
+    pages.iter().try_for_each(|(path, page)| writing::write(path, page.as_bytes()))?;
+    output.hint(&format!("wrote {} pages to {}", pages.len(), folder.display()));
     Ok(0)
 }
 
@@ -93,8 +97,9 @@ fn page(command: &Command) -> String {
 
 fn render(command: &Command, bytes: &mut Vec<u8>) -> io::Result<()> {
     // `Man` would print the examples as running text, under the heading "EXTRA".
-    let source = concat!("Partita ", env!("CARGO_PKG_VERSION"));
-    Man::new(command.clone().after_help(None::<&str>)).source(source).render(bytes)?;
+    let man = Man::new(command.clone().after_help(None::<&str>));
+    // The pages are reproducible, so they have no date. Without its quotes the empty field would vanish, and the source take its place.
+    man.date(r#""""#).source(concat!("Partita ", env!("CARGO_PKG_VERSION"))).render(bytes)?;
     let examples = command.get_after_help().map(ToString::to_string).unwrap_or_default();
     let mut section = Roff::new();
     section.control("SH", ["EXAMPLES"]).control("nf", []);

@@ -9,6 +9,7 @@ mod collect;
 mod compare;
 mod corpus;
 mod crashes;
+mod destinations;
 mod diagnostics;
 mod diff;
 mod discord;
@@ -22,34 +23,41 @@ mod files;
 mod grid;
 mod growth;
 mod history;
+mod inputs;
 mod journal;
+mod layout;
 mod learn;
-mod leftovers;
 mod list;
+mod lock;
 mod manual;
 mod many;
 mod new;
 mod output;
-mod overwrite;
 mod paired;
 mod plan;
 mod plot;
 mod progress;
+mod protection;
 mod rates;
 mod resolved;
+mod results_folder;
 mod run;
 mod schema;
+mod series;
 mod shard;
 mod shards;
 mod shrink;
 mod slurm;
 mod suite;
 mod sweep;
+mod sweep_folder;
+mod tables;
 mod timed;
 mod tolerate;
 mod topology;
 mod trace;
 mod validate;
+mod writing;
 
 use std::ffi::OsString;
 use std::io::{IsTerminal, Write};
@@ -174,7 +182,7 @@ fn run_on(
                 ColorChoice::Always => true,
                 ColorChoice::Never => false,
             };
-            overwrite::start_command();
+            inputs::start_command();
             dispatch(registry, command, &mut output)
         }
         Err(error) if error.use_stderr() => Err(CommandError::usage(usage(error, &output.program))),

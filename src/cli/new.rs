@@ -9,6 +9,7 @@ use crate::scenario::closest;
 
 use super::files;
 use super::output::{CommandError, Output};
+use super::writing;
 use crate::course::bundled;
 
 /// Creates the scenario file NAME.json, from a commented template or a bundled scenario.
@@ -31,7 +32,7 @@ pub(super) fn new(arguments: &NewArguments, output: &mut Output<'_>) -> Result<u
     if path.exists() {
         return Err(CommandError::usage(format!("error: {} exists; choose another name", path.display())));
     }
-    files::write(&path, text.as_bytes())?;
+    writing::write(&path, text.as_bytes())?;
     output.say(&format!("{}\n", path.display()));
     let file = files::operand(&path.display().to_string());
     output.hint(&format!("run it: {} run {}", shell_word(&output.program), shell_word(&file)));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::ops::{ControlFlow, Range};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::Args;
 use serde_json::{Map, Value, json};
@@ -15,9 +15,10 @@ use crate::scenario::{Registry, Scenario};
 use super::ending::INTERRUPTED;
 use super::files;
 use super::grid;
+use super::layout::{COMPARED_RUNS, COMPARISON, DIFFERENCES, Layout};
 use super::many::{self, Effort, Rows};
 use super::output::{CommandError, Output, OutputFormat};
-use super::overwrite;
+use super::results_folder::{ResultsFolder, Staging};
 
 /// Two scenarios as the command line names them.
 #[derive(Clone, Copy)]
@@ -58,10 +59,6 @@ pub(super) struct PairedOptions {
     effort: Effort,
 }
 
-const DOCUMENT: &str = "compare.json";
-const DIFFERENCES: &str = "compare.csv";
-const RUNS: &str = "compare-runs.csv";
-
 /// The values of a point, and the comparison there.
 type PairedPoint = (Vec<(String, String)>, Paired);
 
@@ -92,15 +89,11 @@ pub(super) fn paired(
     let sweep =
         Sweep { points, seeds: seeds.clone(), shard: Shard::WHOLE, recheck_one_in, detail: Detail::default() };
     many::bounded(&sweep)?;
-    if let Some(folder) = &options.out {
-        if folder.join(DOCUMENT).exists() {
-            return Err(CommandError::usage(format!(
-                "error: {} already holds a comparison: choose another folder",
-                folder.display()
-            )));
-        }
-        overwrite::check_folder(folder, &[DIFFERENCES, RUNS].map(|file| folder.join(file)), false)?;
-        files::prepare_folder(folder)?;
+    let open = |folder: &PathBuf| ResultsFolder::open(folder, Layout::Comparison, false, output);
+    let folder = options.out.as_ref().map(open).transpose()?;
+    if let Some(folder) = folder.as_ref().filter(|folder| folder.earlier.is_whole) {
+        let says = format!("error: {} already holds a comparison: choose another folder", folder.path.display());
+        return Err(CommandError::usage(says));
     }
     let (mut rows, progress) = (Rows::new(), many::progress(sweep.len()));
     let ended = many::make(&sweep, effort, &BTreeSet::new(), &progress, |row| {
@@ -131,9 +124,11 @@ pub(super) fn paired(
         document["interrupted"] = true.into();
     }
     let (document, has_verdicts) = (format!("{document:#}\n"), !bases.iter().all(Scenario::only_measures));
-    if let Some(folder) = &options.out {
-        files::write(&folder.join(DOCUMENT), document.as_bytes())?;
-        write_tables(folder, pair, &points, &rows)?;
+    if let Some(folder) = folder {
+        folder.replace(ended.is_interrupted, output, |staging| {
+            stage_tables(staging, pair, &points, &rows)?;
+            staging.write(COMPARISON, &document)
+        });
     }
     let story = |(values, paired): &PairedPoint| {
         let head = if values.is_empty() { String::new() } else { format!("== {}\n", point_name(values)) };
@@ -170,8 +165,13 @@ fn document(pair: Pair<'_>, changes_b: &[String], points: &[PairedPoint]) -> Val
     }
 }
 
-fn write_tables(folder: &Path, pair: Pair<'_>, points: &[PairedPoint], rows: &Rows) -> Result<(), CommandError> {
-    files::write(&folder.join(DIFFERENCES), paired_table(points, pair.confidence).as_bytes())?;
+fn stage_tables(
+    staging: &mut Staging<'_>,
+    pair: Pair<'_>,
+    points: &[PairedPoint],
+    rows: &Rows,
+) -> Result<(), CommandError> {
+    staging.write(DIFFERENCES, paired_table(points, pair.confidence))?;
     let varied: Vec<String> =
         points[0].0.iter().map(|(pointer, _)| pointer.clone()).chain(["side".to_owned()]).collect();
     let of_side = |values: &[(String, String)], side: &str| {
@@ -180,5 +180,5 @@ fn write_tables(folder: &Path, pair: Pair<'_>, points: &[PairedPoint], rows: &Ro
     let values: Vec<Vec<String>> =
         points.iter().flat_map(|(values, _)| [of_side(values, "A"), of_side(values, "B")]).collect();
     let (name, listed) = (pair.names.join(" against "), rows.values().collect::<Vec<_>>());
-    files::write(&folder.join(RUNS), results(Runs::new(&name, &varied, &values, &listed), pair.confidence).as_bytes())
+    staging.write(COMPARED_RUNS, results(Runs::new(&name, &varied, &values, &listed), pair.confidence))
 }

@@ -11,14 +11,19 @@ use crate::explore::{GridPoint, Shard, Sweep};
 use crate::scenario::Registry;
 
 use super::files;
+use super::inputs;
 use super::journal::{self, JournalHeader};
-use super::leftovers;
+use super::layout::{self, Layout, MANIFEST, PARTIAL_ROWS, PLAN, ROWS, SHARDS};
+use super::lock;
 use super::many::Rows;
 use super::output::CommandError;
 use super::resolved;
+use super::writing;
 
-const FILE: &str = "plan.json";
-const SHARDS: &str = "shards";
+/// The file of a shard in which two runs of one seed differed.
+const NONDETERMINISM: &str = "nondeterministic.txt";
+/// The list of the jobs that a scheduler has accepted.
+const JOBS: &str = "jobs.txt";
 
 /// The most shards of a plan, and the largest job array that Slurm allows by default.
 pub(super) const MOST_SHARDS: u64 = 1_000;
@@ -42,22 +47,34 @@ impl SweepPlan {
     ) -> Result<Self, CommandError> {
         let (folder, shards) = (folder.to_owned(), shards.min(sweep.len()));
         let plan = Self { folder, sweep: header.clone(), shards, recheck: sweep.recheck_one_in };
-        files::prepare_folder(&plan.shards_folder())?;
-        resolved::write(&plan.folder, &sweep.points)?;
-        files::write(&plan.folder.join(FILE), format!("{:#}\n", serde_json::json!(plan)).as_bytes())?;
+        writing::create_folder(&plan.shards_folder())?;
+        for scenario in resolved::of_points(&sweep.points) {
+            let (name, bytes) = scenario?;
+            let path = plan.folder.join(name);
+            if !inputs::is_input(&path) {
+                writing::create_parent(&path)?;
+                writing::write(&path, &bytes)?;
+            }
+        }
+        writing::write(&plan.folder.join(PLAN), format!("{:#}\n", serde_json::json!(plan)).as_bytes())?;
         Ok(plan)
+    }
+
+    /// Whether a file is a plan, valid or not. The folder may have a file of the user's with that name.
+    pub(super) fn is_plan(path: &Path) -> bool {
+        Layout::of_sweep(&layout::first_value(path)["sweep"]).is_some()
     }
 
     /// Reads the plan in a folder, if there is one.
     pub(super) fn read(folder: &Path) -> Result<Option<Self>, CommandError> {
-        let path = folder.join(FILE);
-        if !path.exists() || !journal::is_there(folder) {
+        let path = folder.join(PLAN);
+        if !Self::is_plan(&path) || !journal::is_there(folder) {
             return Ok(None);
         }
         let wrong = |says: String| {
             CommandError::usage(format!("error: {} is not the plan of a sweep: {says}", path.display()))
         };
-        let plan: Self = serde_json::from_slice(&files::read(&path)?).map_err(|error| wrong(error.to_string()))?;
+        let plan: Self = serde_json::from_slice(&inputs::read(&path)?).map_err(|error| wrong(error.to_string()))?;
         if !(1..=MOST_SHARDS).contains(&plan.shards) {
             return Err(wrong(format!("it has {} shards", plan.shards)));
         }
@@ -74,7 +91,16 @@ impl SweepPlan {
 
     /// Returns the file that a shard writes if two runs of one seed differ.
     pub(super) fn discord_of(&self, shard: u64) -> PathBuf {
-        self.folder_of(shard).join("nondeterministic.txt")
+        self.folder_of(shard).join(NONDETERMINISM)
+    }
+
+    /// Returns the file that receives the output of a shard's job.
+    pub(super) fn log_of(&self, shard: u64) -> PathBuf {
+        self.folder_of(shard).with_extension("log")
+    }
+
+    pub(super) fn jobs_file(&self) -> PathBuf {
+        self.shards_folder().join(JOBS)
     }
 
     /// Returns the report of a shard in which two runs of one seed differed.
@@ -91,7 +117,7 @@ impl SweepPlan {
     pub(super) fn sweep_of(&self, registry: &Registry, shard: Shard) -> Result<Sweep, CommandError> {
         let JournalHeader { varied, values, seeds, detail, .. } = &self.sweep;
         let point = |(place, own): (usize, &Vec<String>)| {
-            let path = resolved::path(&self.folder, place, values.len());
+            let path = self.folder.join(layout::scenario_of_point(place, values.len()));
             let scenario = files::scenario(registry, &path.to_string_lossy(), &[])?;
             Ok(GridPoint { values: varied.iter().cloned().zip(own.iter().cloned()).collect(), scenario })
         };
@@ -114,13 +140,17 @@ impl SweepPlan {
         Ok(rows)
     }
 
+    /// Removes the plan and the files of its shards. Other files stay, with their folders.
     pub(super) fn remove(self) -> Result<(), CommandError> {
-        leftovers::remove(&self.folder.join(FILE))?;
+        writing::remove(&self.folder.join(PLAN))?;
+        let lock = lock::file_name(MANIFEST);
         for shard in 1..=self.shards {
-            // A job that has not ended yet may still hold its files.
-            let _ = fs::remove_dir_all(self.folder_of(shard));
-            let _ = fs::remove_file(self.folder_of(shard).with_extension("log"));
+            let files = [ROWS, PARTIAL_ROWS, NONDETERMINISM, &lock].map(|name| self.folder_of(shard).join(name));
+            // The results are whole, so a file that a job still holds is no reason to fail.
+            files.into_iter().chain([self.log_of(shard)]).for_each(|file| drop(fs::remove_file(file)));
+            let _ = fs::remove_dir(self.folder_of(shard));
         }
+        let _ = fs::remove_file(self.jobs_file());
         let _ = fs::remove_dir(self.shards_folder());
         Ok(())
     }

@@ -6,10 +6,11 @@ use clap::Args;
 
 use super::drawn::{self, drawn};
 use super::journal;
+use super::layout::PLOTS;
 use super::many::share;
 use super::output::{CommandError, Output};
 use super::resolved;
-use super::sweep::summaries;
+use super::tables::summaries;
 
 /// Plots the results of a sweep as SVG files.
 ///
@@ -41,12 +42,12 @@ pub(super) fn plot(arguments: &PlotArguments, output: &mut Output<'_>) -> Result
     if let Some(says) = drawn::unknown_figure(&arguments.figures, &rows) {
         return Err(CommandError::usage(format!("error: {says}")));
     }
-    header.plotted.retain(|column| !arguments.figures.contains(column));
-    header.plotted.extend(arguments.figures.iter().cloned());
+    header.plot_too(&arguments.figures);
     let points = summaries(&header, &rows, arguments.confidence);
-    let drawn = drawn(&header, &rows, &points, arguments.confidence, &resolved::first(folder));
-    let out = arguments.out.clone().unwrap_or_else(|| folder.join(drawn::FOLDER));
-    for path in drawn::write(&out, drawn)? {
+    let drawn = drawn(&header, &rows, &points, arguments.confidence, &resolved::first(folder, points.len()));
+    let out = arguments.out.clone().unwrap_or_else(|| folder.join(PLOTS));
+    drawn::check("plot", &out, drawn.iter().map(|(name, _)| name.clone()))?;
+    for path in drawn::write(&out, &drawn)? {
         output.say(&format!("{}\n", path.display()));
     }
     Ok(0)

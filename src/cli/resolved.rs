@@ -2,50 +2,34 @@
 //! order of its points. Each can be run.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use crate::explore::GridPoint;
 
-use super::files;
+use super::layout::{first_value, scenario_of_point};
 use super::output::CommandError;
-use super::overwrite;
 
-pub(super) fn path(folder: &Path, point: usize, of: usize) -> PathBuf {
-    if of == 1 { folder.join(files::RESOLVED) } else { folder.join(files::GRID).join(format!("point-{point}.json")) }
+/// The name of a resolved scenario within its folder, and its content.
+pub(super) type ResolvedFile = Result<(String, Vec<u8>), CommandError>;
+
+/// Returns the files of these points.
+pub(super) fn of_points(points: &[GridPoint]) -> impl Iterator<Item = ResolvedFile> {
+    points.iter().enumerate().map(|(number, GridPoint { scenario, .. })| {
+        let text = format!("{:#}\n", scenario.resolved_for(scenario.seed));
+        Ok((scenario_of_point(number, points.len()), text.into_bytes()))
+    })
 }
 
-/// Writes the scenarios of the points of a sweep, except for one that the command has read.
-pub(super) fn write(folder: &Path, points: &[GridPoint]) -> Result<(), CommandError> {
-    for (number, point) in points.iter().enumerate() {
-        let path = path(folder, number, points.len());
-        if overwrite::is_input(&path) {
-            continue;
-        }
-        make_parent(&path)?;
-        files::write(&path, format!("{:#}\n", point.scenario.resolved_for(point.scenario.seed)).as_bytes())?;
-    }
-    Ok(())
+/// Returns the files of a stored sweep with this number of points.
+pub(super) fn stored_in(folder: &Path, points: usize) -> impl Iterator<Item = ResolvedFile> {
+    (0..points).map(move |number| {
+        let name = scenario_of_point(number, points);
+        let path = folder.join(&name);
+        fs::read(&path).map(|bytes| (name, bytes)).map_err(|error| CommandError::io("read", &path, &error))
+    })
 }
 
-/// That of the first point, or null: an older folder may have none.
-pub(super) fn first(folder: &Path) -> serde_json::Value {
-    let found = [1, usize::MAX].into_iter().find_map(|of| fs::read(path(folder, 0, of)).ok());
-    found.and_then(|bytes| serde_json::from_slice(&bytes).ok()).unwrap_or_default()
-}
-
-/// Copies them from a folder to another.
-pub(super) fn copy(from: &Path, to: &Path) -> Result<(), CommandError> {
-    let points = (0..).take_while(|&point| path(from, point, usize::MAX).exists()).count().max(1);
-    for number in 0..points {
-        let [from, to] = [from, to].map(|folder| path(folder, number, points));
-        let bytes = files::read(&from)?;
-        make_parent(&to)?;
-        files::write(&to, &bytes)?;
-    }
-    Ok(())
-}
-
-fn make_parent(path: &Path) -> Result<(), CommandError> {
-    let Some(folder) = path.parent() else { return Ok(()) };
-    fs::create_dir_all(folder).map_err(|error| CommandError::io("make the folder", folder, &error))
+/// Returns the scenario of the first point of a stored sweep, or null: an older folder may have none.
+pub(super) fn first(folder: &Path, points: usize) -> serde_json::Value {
+    first_value(&folder.join(scenario_of_point(0, points)))
 }

@@ -1,6 +1,6 @@
 //! `partita run`: one run of a scenario, to a verdict.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
@@ -18,17 +18,19 @@ use crate::report::{
 use crate::scenario::{Registry, Run, RunOptions, Scenario, scripted};
 
 use super::compare;
+use super::destinations::{self, Destination};
 use super::discord::{self, Discordant};
 use super::ending::{INTERRUPTED, interrupted};
 use super::files::{self, Chosen};
 use super::journal;
-use super::leftovers;
+use super::layout::{HISTORY, HISTORY_EDN, Layout, MANIFEST, OBJECTS, RESOLVED, RESULTS, TIMING, TRACE};
 use super::output::{CommandError, Output, OutputFormat};
-use super::overwrite;
 use super::paired::Compared;
 use super::progress::{how_far, watched, watched_recording};
+use super::results_folder::{ResultsFolder, Staging};
 use super::timed::quietly;
 use super::trace;
+use super::writing;
 
 /// Runs a scenario and prints its verdict.
 ///
@@ -89,9 +91,6 @@ pub(super) fn run(
         let compared = Compared { names: [scenario, beside], changes, changes_b: &[] };
         return compare::both(registry, compared, *seed, (*format, *details, report.as_deref()), output);
     }
-    if let Some(folder) = arguments.out.as_ref().filter(|folder| journal::is_there(folder)) {
-        return Err(CommandError::usage(format!("error: {} holds a sweep: choose another folder", folder.display())));
-    }
     let (scenario, seed) = arguments.chosen.read(registry)?;
     if scenario.has_large_load() {
         output.warn(&scenario.warnings);
@@ -103,20 +102,20 @@ pub(super) fn run(
          parts of it";
         return Err(CommandError::usage(says));
     }
-    check_outputs(arguments, &traces, seed == scenario.seed)?;
+    let files = RunFiles::check(arguments, traces, (&scenario, seed), output)?;
     if arguments.check_determinism {
         let (mut run, second, found) = quietly(|| check_determinism(&scenario, seed))?.0;
         if let Some(found) = found {
             run.verdict = Verdict::Nondeterministic;
-            write_files(&scenario, arguments, &traces, &run, None)?;
+            files.write(&run, None, false, output);
             let (name, changes) = (&arguments.chosen.scenario, &arguments.chosen.changes);
             let discordant = Discordant { name, changes, runs: [&run, &second], found: &found };
             return Ok(discord::report(discordant, None, arguments.format, output));
         }
         output.hint("the second run agreed in digest, verdict, history, metrics and final state");
-        return finish(&scenario, arguments, &traces, &run, None, output);
+        return Ok(finish(files, &run, None, output));
     }
-    let keep_trace = !traces.is_empty() || arguments.report.is_some();
+    let keep_trace = !arguments.traces.is_empty() || arguments.report.is_some();
     // The short report of a run that holds needs no record of requests, which would triple the memory of a long run.
     let is_short = arguments.format == OutputFormat::Human && !arguments.details && arguments.out.is_none();
     let records_requests = keep_trace || !is_short || !scenario.is_long();
@@ -142,57 +141,36 @@ pub(super) fn run(
         }
     }
     if is_interrupted() {
-        return keep_part(&scenario, arguments, &traces, &run, elapsed, output);
+        return Ok(keep_part(files, &run, elapsed, output));
     }
-    finish(&scenario, arguments, &traces, &run, Some(elapsed), output)
-}
-
-fn check_outputs(arguments: &RunArguments, traces: &[TraceWish], has_own_seed: bool) -> Result<(), CommandError> {
-    traces.iter().try_for_each(|wish| overwrite::check_report("--trace", &wish.path))?;
-    arguments.report.iter().try_for_each(|path| overwrite::check_report("--report", path))?;
-    let keeps_scenario = has_own_seed && arguments.chosen.changes.is_empty() && !arguments.script;
-    arguments.out.iter().try_for_each(|folder| leftovers::check(folder, false, keeps_scenario))
+    Ok(finish(files, &run, Some(elapsed), output))
 }
 
 /// Says how far an interrupted run came, and writes the files that were asked for. The scenario's answer is about a whole run, so
 /// the report is not printed.
-fn keep_part(
-    scenario: &Scenario,
-    arguments: &RunArguments,
-    traces: &[TraceWish],
-    run: &Run,
-    elapsed: Duration,
-    output: &mut Output<'_>,
-) -> Result<u8, CommandError> {
+fn keep_part(files: RunFiles<'_>, run: &Run, elapsed: Duration, output: &mut Output<'_>) -> u8 {
+    let RunFiles { scenario, arguments, .. } = files;
     let operations = counted(run.history().operations.len(), "operation");
     output.hint(&format!("interrupted after {operations}: {}", how_far(run.simulated, scenario.duration)));
-    write_files(scenario, arguments, traces, run, Some(elapsed))?;
-    let paths = arguments.out.iter().chain(&arguments.report).chain(traces.iter().map(|wish| &wish.path));
-    let paths: Vec<_> = paths.map(|path| path.display().to_string()).collect();
+    let paths = files.write(run, Some(elapsed), true, output);
     if !paths.is_empty() {
         output.hint(&format!("the results so far are in {}", paths.join(", ")));
     }
     if arguments.format == OutputFormat::Json {
         output.say(&format!("{:#}\n", document(&arguments.chosen.scenario, run)));
     }
-    Ok(INTERRUPTED)
+    INTERRUPTED
 }
 
-/// Prints and writes what was asked for.
-fn finish(
-    scenario: &Scenario,
-    arguments: &RunArguments,
-    traces: &[TraceWish],
-    run: &Run,
-    elapsed: Option<Duration>,
-    output: &mut Output<'_>,
-) -> Result<u8, CommandError> {
+/// Writes the files, prints the report, and returns the exit code.
+fn finish(files: RunFiles<'_>, run: &Run, elapsed: Option<Duration>, output: &mut Output<'_>) -> u8 {
+    let RunFiles { scenario, arguments, .. } = files;
     let digest = format!("{:016x}", run.digest().value());
     if let Some(kept) = files::kept_digest(&arguments.chosen.scenario).filter(|kept| *kept != digest) {
         let name = &arguments.chosen.scenario;
         output.hint(&format!("the run stored in {name} had a different digest: {kept}"));
     }
-    write_files(scenario, arguments, traces, run, elapsed)?;
+    files.write(run, elapsed, false, output);
     match arguments.format {
         OutputFormat::Json => output.say(&format!("{:#}\n", document(&arguments.chosen.scenario, run))),
         OutputFormat::Human => {
@@ -213,29 +191,61 @@ fn finish(
             output.say_in_colour(&outcome);
         }
     }
-    Ok(run.verdict.exit_code())
+    run.verdict.exit_code()
 }
 
-/// Writes the files that were asked for.
-fn write_files(
-    scenario: &Scenario,
-    arguments: &RunArguments,
-    traces: &[TraceWish],
-    run: &Run,
-    elapsed: Option<Duration>,
-) -> Result<(), CommandError> {
-    // The report and the traces may go into this folder.
-    if let Some(folder) = &arguments.out {
-        std::fs::create_dir_all(folder).map_err(|error| CommandError::io("make the folder", folder, &error))?;
+/// The checked outputs of a run.
+struct RunFiles<'a> {
+    scenario: &'a Scenario,
+    arguments: &'a RunArguments,
+    traces: Vec<TraceWish>,
+    folder: Option<ResultsFolder>,
+}
+
+impl<'a> RunFiles<'a> {
+    fn check(
+        arguments: &'a RunArguments,
+        traces: Vec<TraceWish>,
+        (scenario, seed): (&'a Scenario, u64),
+        output: &mut Output<'_>,
+    ) -> Result<Self, CommandError> {
+        if let Some(folder) = arguments.out.as_ref().filter(|folder| journal::is_there(folder)) {
+            return Err(CommandError::usage(format!(
+                "error: {} holds a sweep: choose another folder",
+                folder.display()
+            )));
+        }
+        let keeps_scenario = seed == scenario.seed && arguments.chosen.changes.is_empty() && !arguments.script;
+        let open =
+            |path: &PathBuf| ResultsFolder::open(path, Layout::of_run(&scenario.resolved), keeps_scenario, output);
+        let folder = arguments.out.as_ref().map(open).transpose()?;
+        let report = arguments.report.iter().map(|path| Destination::report("--report", path));
+        let all = traces.iter().map(|wish| Destination::report("--trace", &wish.path)).chain(report);
+        destinations::check_all(all, folder.as_ref(), &|_| false)?;
+        Ok(Self { scenario, arguments, traces, folder })
     }
-    for wish in traces {
-        wish.write(arguments, run)?;
+
+    /// Writes all outputs, releases the folder, and returns the paths that were written.
+    fn write(
+        self,
+        run: &Run,
+        elapsed: Option<Duration>,
+        is_interrupted: bool,
+        output: &mut Output<'_>,
+    ) -> Vec<String> {
+        let Self { scenario, arguments, traces, folder } = self;
+        let stage = |staging: &mut Staging<'_>| stage_results(staging, scenario, arguments, run, elapsed);
+        let mut written =
+            Vec::from_iter(folder.iter().filter(|it| it.replace(is_interrupted, output, stage)).map(|it| &it.path));
+        if let Some(path) = &arguments.report {
+            let side = Side { name: &arguments.chosen.scenario, scenario, run };
+            written.extend(output.written(writing::write(path, page(&[side]).as_bytes())).map(|()| path));
+        }
+        for wish in &traces {
+            written.extend(output.written(wish.write(arguments, run)).map(|()| &wish.path));
+        }
+        written.iter().map(|path| path.display().to_string()).collect()
     }
-    if let Some(path) = &arguments.report {
-        let side = Side { name: &arguments.chosen.scenario, scenario, run };
-        files::write(path, page(&[side]).as_bytes())?;
-    }
-    arguments.out.as_ref().map_or(Ok(()), |folder| write_results(folder, scenario, arguments, run, elapsed))
 }
 
 /// A requested trace.
@@ -267,36 +277,30 @@ impl TraceWish {
             None => trace_file(scenario, run).unwrap_or_default(),
             Some(form) => write(form).unwrap_or_default().into_bytes(),
         };
-        files::write(&self.path, &bytes)
+        writing::write(&self.path, &bytes)
     }
 }
 
-fn write_results(
-    folder: &Path,
+fn stage_results(
+    staging: &mut Staging<'_>,
     scenario: &Scenario,
     arguments: &RunArguments,
     run: &Run,
     elapsed: Option<Duration>,
 ) -> Result<(), CommandError> {
-    leftovers::clear(folder)?;
     let name = &arguments.chosen.scenario;
-    let write = |file: &str, text: String| files::write(&folder.join(file), text.as_bytes());
     let resolved = if arguments.script { scripted(run) } else { run.resolved.clone() };
-    if !overwrite::is_input(&folder.join(files::RESOLVED)) {
-        write(files::RESOLVED, format!("{resolved:#}\n"))?;
-    }
-    write("history.jsonl", history_lines_of(scenario, run))?;
-    write("history.edn", history_edn_of(scenario, run))?;
-    let objects = folder.join(leftovers::OBJECTS);
+    staging.write(RESOLVED, format!("{resolved:#}\n"))?;
+    staging.write(HISTORY, history_lines_of(scenario, run))?;
+    staging.write(HISTORY_EDN, history_edn_of(scenario, run))?;
     for (service, stores, history) in run.recording.judged_histories() {
-        std::fs::create_dir_all(&objects).map_err(|error| CommandError::io("make the folder", &objects, &error))?;
-        files::write(&objects.join(format!("{service}@{stores}.jsonl")), history_lines(history).as_bytes())?;
-        files::write(&objects.join(format!("{service}@{stores}.edn")), history_edn(history).as_bytes())?;
+        staging.write(&format!("{OBJECTS}/{service}@{stores}.jsonl"), history_lines(history))?;
+        staging.write(&format!("{OBJECTS}/{service}@{stores}.edn"), history_edn(history))?;
     }
     let row = Row::new(0, 0, run, Detail::default());
-    write("results.csv", results(Runs::new(name, &[], &[], &[&row]), CONFIDENCE))?;
+    staging.write(RESULTS, results(Runs::new(name, &[], &[], &[&row]), CONFIDENCE))?;
     if let Some(bytes) = trace_file(name, run) {
-        files::write(&folder.join("trace.bin"), &bytes)?;
+        staging.write(TRACE, bytes)?;
     }
     let manifest = json!({
         "version": 1,
@@ -305,11 +309,11 @@ fn write_results(
         "scenario_hash": format!("{:016x}", crate::kernel::stable_hash_str(&run.resolved.to_string())),
         "result": document(name, run),
     });
-    write("manifest.json", format!("{manifest:#}\n"))?;
+    staging.write(MANIFEST, format!("{manifest:#}\n"))?;
     let seconds = elapsed.map(|elapsed| elapsed.as_secs_f64());
     let timing = json!({
         "run_seconds": seconds,
         "events_per_second": seconds.map(|seconds| run.events as f64 / seconds),
     });
-    write("timing.json", format!("{timing:#}\n"))
+    staging.write(TIMING, format!("{timing:#}\n"))
 }

@@ -11,11 +11,13 @@ use crate::explore::{Shard, SweepError};
 use crate::scenario::Registry;
 
 use super::ending::INTERRUPTED;
-use super::files;
 use super::journal::{self, Journal, JournalHeader};
+use super::layout::MANIFEST;
+use super::lock::Lock;
 use super::many;
 use super::output::{CommandError, Output, OutputFormat};
 use super::plan::SweepPlan;
+use super::writing;
 
 /// Runs one shard of a sweep that `sweep --plan` has planned, as a job of a scheduler.
 ///
@@ -53,6 +55,9 @@ pub(super) fn shard(
     }
     let (sweep, own) = (plan.sweep_of(registry, shard)?, plan.folder_of(*number));
     let header = JournalHeader { shard: shard.part(), ..plan.sweep.clone() };
+    // A shard locks only its own folder, so that all shards and the command that waits for them can run at once.
+    writing::create_folder(&own)?;
+    let _lock = Lock::take(&own, MANIFEST, output)?;
     let (mut journal, mut rows) = Journal::open(&own, &header, true, &|_, _| None)?;
     let earlier = journal::read(folder)?.map(|(_, rows)| rows).unwrap_or_default();
     let done: BTreeSet<u64> = earlier.into_keys().chain(rows.keys().copied()).collect();
@@ -74,7 +79,7 @@ pub(super) fn shard(
                 "{}: in shard {number}, two runs of seed {seed} at point {point} differed.\n",
                 Verdict::Nondeterministic
             );
-            files::write(&plan.discord_of(*number), says.as_bytes())?;
+            writing::write(&plan.discord_of(*number), says.as_bytes())?;
         }
         let origin = |point: usize| (header.scenario.clone(), header.changes_at(point));
         return many::stopped(error, origin, OutputFormat::Human, output);

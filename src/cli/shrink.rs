@@ -1,6 +1,7 @@
 //! `partita shrink`: reduction of a failing run to its cause.
 
 use std::cell::Cell;
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 
@@ -14,12 +15,15 @@ use crate::kernel::Span;
 use crate::report::{integer, shell_word, shrunk_story};
 use crate::scenario::{Registry, Run, RunError};
 
+use super::destinations::Destination;
 use super::ending::INTERRUPTED;
 use super::ending::{TimeLimit, interrupted};
 use super::files::{self, Chosen};
+use super::inputs;
+use super::layout::{self, SHRUNK};
 use super::many::Rows;
 use super::output::{CommandError, Output};
-use super::overwrite;
+use super::writing;
 
 /// Reduces a failing run to a minimal scenario.
 ///
@@ -73,8 +77,7 @@ pub(super) fn run(
     output: &mut Output<'_>,
 ) -> Result<u8, CommandError> {
     let (scenario, seed) = arguments.chosen.read(registry)?;
-    overwrite::check_scenario("--out", &arguments.out)?;
-    files::prepare(&arguments.out)?;
+    Destination::scenario("--out", &arguments.out).check()?;
     let (runs, limit) = match arguments.budget {
         ShrinkLimits::Runs(runs) => (runs, None),
         ShrinkLimits::Time(time) => (u64::MAX, Some(time)),
@@ -113,7 +116,7 @@ pub(super) fn run(
         error => CommandError::usage(format!("error: cannot shrink {name}: {error}")),
     })?;
     output.say(&format!("{}\n", shrunk_story(&shrunk)));
-    files::write(&arguments.out, format!("{:#}\n", shrunk.scenario).as_bytes())?;
+    writing::write(&arguments.out, format!("{:#}\n", shrunk.scenario).as_bytes())?;
     let out = files::operand(&arguments.out.display().to_string());
     output.say(&format!("again:    {} run {}\n", shell_word(&output.program), shell_word(&out)));
     if is_interrupted {
@@ -143,7 +146,8 @@ pub(super) struct Reduced {
     file: PathBuf,
 }
 
-/// Shrinks the lowest seed of each group of refuted runs, at each point of a sweep, into files in a folder.
+/// Shrinks the lowest seed of each group of refuted runs, at each point of a sweep, into files in the sweep's folder. Those of an
+/// earlier command are removed once all are shrunk.
 pub(super) fn lowest_of_groups(
     registry: &Registry,
     folder: &Path,
@@ -151,8 +155,9 @@ pub(super) fn lowest_of_groups(
     rows: &Rows,
     output: &mut Output<'_>,
 ) -> Result<Vec<Reduced>, CommandError> {
-    let folder = folder.join("shrunk");
-    std::fs::create_dir_all(&folder).map_err(|error| CommandError::io("make the folder", &folder, &error))?;
+    let mut earlier: BTreeSet<PathBuf> = layout::shrunk_failures(folder).map(|name| folder.join(name)).collect();
+    let folder = folder.join(SHRUNK);
+    writing::create_folder(&folder)?;
     let (mut reduced, mut left) = (Vec::new(), 0);
     let is_over = || interrupted().load(Ordering::Relaxed);
     for (number, point) in sweep.points.iter().enumerate() {
@@ -168,15 +173,18 @@ pub(super) fn lowest_of_groups(
             let check = group.failure.name();
             let kind = anomaly.as_ref().map_or_else(String::new, |anomaly| format!("-{anomaly}"));
             let name = format!("point-{number}-{check}-{class}{kind}-seed-{seed}.json");
-            let file = folder.join(name.replace(|c: char| !c.is_ascii_alphanumeric() && !"-_.".contains(c), "-"));
+            let file = folder.join(layout::safe_name(&name));
+            // An earlier result for this failure is better than a partial one, or none.
+            let has_earlier = earlier.remove(&file);
             let progress = progress(Some(BUDGET));
             let watch = |runs, size| show(&progress, runs, size);
             let shrinking = Shrinking { is_over: &is_over, watch: &watch, ..Shrinking::new(registry, BUDGET) };
             let outcome = shrinking.shrink(&point.scenario, seed);
             progress.finish_and_clear();
             match outcome {
+                Ok(_) if has_earlier && is_over() => left += 1,
                 Ok(shrunk) => {
-                    files::write(&file, format!("{:#}\n", shrunk.scenario).as_bytes())?;
+                    writing::write(&file, format!("{:#}\n", shrunk.scenario).as_bytes())?;
                     reduced.push(Reduced { point: number, group, shrunk, file });
                 }
                 Err(error) => output.hint(&format!("seed {seed} cannot be shrunk: {error}")),
@@ -189,6 +197,8 @@ pub(super) fn lowest_of_groups(
             counted(left, "failure"),
             by_number(left, "was", "were")
         ));
+    } else {
+        earlier.iter().filter(|file| !inputs::is_input(file)).try_for_each(|file| writing::remove(file))?;
     }
     Ok(reduced)
 }

@@ -215,7 +215,7 @@ impl RowCounter {
             let read =
                 |mut file: File| file.seek(SeekFrom::Start(*position)).and_then(|_| file.read_to_end(&mut bytes));
             // A shard that has not started has no file.
-            let _ = File::open(journal::running_file(&folder)).and_then(read);
+            let _ = File::open(folder.join(super::layout::PARTIAL_ROWS)).and_then(read);
             *position += bytes.len() as u64;
             *lines += bytes.iter().filter(|&&byte| byte == b'\n').count() as u64;
             lines.saturating_sub(1)

@@ -12,12 +12,13 @@ use clap::Args;
 
 use crate::scenario::Registry;
 
+use super::destinations::Destination;
 use super::discovery;
 use super::ending::INTERRUPTED;
 use super::files;
 use super::many::{self, Jobs};
 use super::output::{CommandError, Output, OutputFormat};
-use super::overwrite;
+use super::writing;
 use case::{CaseStatus, SuiteCase};
 
 /// Runs all scenarios in a folder as tests, each against the verdict that it expects.
@@ -53,8 +54,9 @@ pub(super) fn suite(
     let names = discovery::scenarios(&arguments.scenarios, output)?;
     let scenarios: Vec<_> = names.iter().map(|name| files::scenario(registry, name, &arguments.changes)).collect();
     if let Some(path) = &arguments.junit {
-        overwrite::check_report("--junit", path)?;
-        files::prepare(path)?;
+        // CI servers expect their reports in a folder that a fresh checkout does not have.
+        writing::create_parent(path)?;
+        Destination::report("--junit", path).check()?;
     }
     let program = output.program.clone();
     let settings = runs::SuiteSettings {
@@ -72,7 +74,7 @@ pub(super) fn suite(
         }
     })?;
     if let Some(path) = &arguments.junit {
-        output.written(files::write(path, &junit::document(&cases)));
+        output.written(writing::write(path, &junit::document(&cases)));
     }
     output.say(&if is_human { summary::ending(&cases) } else { format!("{:#}\n", summary::document(&cases)) });
     Ok(exit_code(&cases))

@@ -9,31 +9,33 @@ use clap::Args;
 use serde_json::json;
 
 use crate::check::{Verdict, by_number, counted};
-use crate::explore::{Coverage, Detail, GridPoint, Plateau, Row, Shard, Summary, Sweep, histogram_log, pooled, rate};
-use crate::kernel::{Gather, Span, stable_hash_str};
-use crate::report::{
-    PointSummary, Runs, SummarySubject, coverage_story, figures_table, integer, requests, results, series,
-    sweep_document, sweep_text,
-};
-use crate::scenario::{Covered, Registry, RunOptions, duration};
+use crate::explore::{Detail, GridPoint, Plateau, Row, Shard, Sweep, rate};
+use crate::kernel::{Gather, Span};
+use crate::report::{SummarySubject, coverage_story, sweep_document, sweep_text};
+use crate::scenario::{Covered, Registry, RunOptions};
 
 use super::cluster::ClusterOptions;
 use super::corpus;
+use super::destinations::{self, Destination};
 use super::drawn;
 use super::ending::INTERRUPTED;
 use super::ending::interrupted;
-use super::files;
 use super::grid::{PlannedGrid, points};
 use super::growth;
-use super::journal::{self, Journal, JournalHeader, Until};
-use super::leftovers;
+use super::journal::{Journal, JournalHeader, Until};
+use super::layout::{PARTIAL_ROWS, PLAN, PLOTS, SHARDS, SHRUNK};
 use super::many::{self, BatchEnd, Effort, Precision, Rows, bounded, exit_code, progress, seeds, share, stopped};
 use super::output::{CommandError, Output, OutputFormat};
-use super::overwrite;
 use super::plan::SweepPlan;
+use super::protection;
 use super::resolved;
+use super::results_folder::ResultsFolder;
+use super::series;
 use super::shrink::{self, Reduced};
+use super::sweep_folder::{self, FinishedSweep};
+use super::tables::{coverage, summaries};
 use super::timed::quietly;
+use super::writing;
 
 /// Runs a scenario under many seeds and summarizes the results.
 ///
@@ -65,7 +67,7 @@ pub(super) struct SweepArguments {
     #[arg(long, requires = "out")]
     resume: bool,
     /// Writes series.csv: availability, rate and latency over time, in buckets of this width.
-    #[arg(long, value_name = "WIDTH", requires = "out", value_parser = bucket)]
+    #[arg(long, value_name = "WIDTH", requires = "out", value_parser = series::width)]
     series: Option<Span>,
     /// Writes an HTML report with rates, curves over time and over the varied values, and failures by kind.
     #[arg(long, value_name = "PAGE.html")]
@@ -126,7 +128,9 @@ pub(super) fn sweep(
     if let Some((_, name)) = is_open.into_iter().find(|&(is_asked, _)| is_asked && points.len() > 1) {
         return Err(CommandError::usage(format!("error: {name} needs a single point, but the file has a grid")));
     }
-    let bucket = arguments.series.or_else(|| arguments.report.as_ref().map(|_| slice(points[0].scenario.duration)));
+    let longest = points.iter().map(|point| point.scenario.duration).max().unwrap_or_default();
+    let for_page = || series::width_for_page(points[0].scenario.duration, longest);
+    let bucket = arguments.series.or_else(|| arguments.report.is_some().then(for_page));
     let bucket_ns = bucket.map(Span::as_nanos);
     let sweep = Sweep {
         points,
@@ -136,10 +140,14 @@ pub(super) fn sweep(
         detail: Detail { bucket_ns, requests: arguments.requests },
     };
     bounded(&sweep)?;
-    check_outputs(arguments)?;
     let (header, cluster) = (header(arguments, &sweep, plotted), &arguments.cluster);
+    // A sweep that stops early may have far more seeds than it will run.
+    let certain_runs = if header.until.is_some() { 1 } else { sweep.runs() };
+    arguments.series.map_or(Ok(()), |width| series::check(width, longest, certain_runs))?;
+    let folder = arguments.out.as_ref().map(|path| sweep_folder::open(path, &header, output)).transpose()?;
+    check_outputs(arguments, &header, folder.as_ref())?;
     let mut plan = arguments.out.as_ref().map(|folder| cluster.earlier_plan(folder, &header)).transpose()?.flatten();
-    let is_delegated = cluster.slurm || cluster.plan;
+    let is_delegated = cluster.is_delegated();
     let grown = |found: &JournalHeader, rows| growth::carried_over((&sweep, &header), found, rows);
     let open = |folder: &PathBuf| Journal::open(folder, &header, arguments.resume || is_delegated, &grown);
     let opened = arguments.out.as_ref().map(open).transpose()?;
@@ -184,7 +192,7 @@ pub(super) fn sweep(
         wanted_width: arguments.precision.width,
         tells_figures: arguments.precision.figures,
     };
-    let mut shrunk = Vec::new();
+    let mut is_written = false;
     if ended.is_interrupted {
         let missing = sweep.runs().saturating_sub(rows.len() as u64);
         let (done, are) = (counted(rows.len(), "run"), by_number(rows.len(), "is", "are"));
@@ -196,57 +204,68 @@ pub(super) fn sweep(
                 folder.display()
             ));
         }
-    } else if let (Some(folder), Some(journal)) = (&arguments.out, journal) {
-        resolved::write(folder, &sweep.points)?;
-        let write = |file: &str, text: String| files::write(&folder.join(file), text.as_bytes());
+    } else if let Some(folder) = &folder {
+        drop(journal);
         let (made, seconds) = (rows.len().saturating_sub(before) as f64, ended.elapsed.as_secs_f64());
-        let timing = json!({ "seconds": seconds, "jobs": effort.jobs(), "runs_per_second": made / seconds });
-        write("timing.json", format!("{timing:#}\n"))?;
-        write_results(folder, subject, &header, &rows)?;
-        journal.finish(&rows)?;
-        plan.map(SweepPlan::remove).transpose()?;
-        if arguments.plot {
-            let (points, out) = (summaries(&header, &rows, effort.confidence), folder.join(drawn::FOLDER));
-            let plots = drawn::drawn(&header, &rows, &points, effort.confidence, &sweep.points[0].scenario.resolved);
-            drawn::unknown_figure(&header.plotted, &rows)
-                .into_iter()
-                .for_each(|says| output.hint(&format!("warning: {says}")));
-            let plots = drawn::write(&out, plots)?.len();
-            output.hint(&format!(
-                "{} {} in {}",
-                counted(plots, "plot"),
-                by_number(plots, "is", "are"),
-                out.display()
-            ));
-        }
-        if arguments.shrink {
-            if exit_code(&rows) == 1 {
-                output.hint("the results are written; shrinking the failures, which Ctrl-C ends");
-            }
-            shrunk = shrink::lowest_of_groups(registry, folder, &sweep, &rows, output)?;
-        }
+        let timing = Some(json!({ "seconds": seconds, "jobs": effort.jobs(), "runs_per_second": made / seconds }));
+        let (header, rows, wants_plots, shrinks) = (&header, &rows, arguments.plot, arguments.shrink);
+        let finished = FinishedSweep { subject, header, rows, plan, timing, wants_plots, shrinks };
+        is_written = finished.write(folder, resolved::of_points(&sweep.points), output);
     }
     if let Some(corpus) = arguments.corpus.as_ref().filter(|_| !ended.is_interrupted) {
-        corpus::add_failures(corpus, &arguments.scenario, &sweep, &rows, output)?;
+        let added = corpus::add_failures(corpus, &arguments.scenario, &sweep, &rows, output);
+        output.written(added);
     }
     if let Some(path) = &arguments.report {
         let points = summaries(&header, &rows, effort.confidence);
         let page = drawn::page(&header, &rows, &points, subject, &sweep.points[0].scenario.resolved);
-        files::write(path, page.as_bytes())?;
+        output.written(writing::write(path, page.as_bytes()));
     }
+    let mut shrunk = Vec::new();
+    if let Some(folder) = folder.as_ref().filter(|_| arguments.shrink && is_written) {
+        if exit_code(&rows) == 1 {
+            output.hint("the results are written; shrinking the failures, which Ctrl-C ends");
+        }
+        let reduced = shrink::lowest_of_groups(registry, &folder.path, &sweep, &rows, output);
+        shrunk = output.written(reduced).unwrap_or_default();
+    }
+    drop(folder);
     report((arguments.format, arguments.coverage), subject, &header, &rows, &shrunk, output);
     let is_interrupted = ended.is_interrupted || arguments.shrink && interrupted().load(Ordering::Relaxed);
     Ok(if is_interrupted { INTERRUPTED } else { exit_code(&rows) })
 }
 
-fn check_outputs(arguments: &SweepArguments) -> Result<(), CommandError> {
-    arguments.report.iter().try_for_each(|path| overwrite::check_report("--report", path))?;
-    arguments.corpus.iter().try_for_each(|path| overwrite::check_corpus("--corpus", path))?;
-    // The journal refuses any other scenario than that of its sweep.
-    arguments.out.iter().try_for_each(|folder| {
-        let has_sweep = journal::is_there(folder);
-        leftovers::check(folder, has_sweep, has_sweep)
-    })
+/// Checks the outputs that are not in the layout of the folder.
+fn check_outputs(
+    arguments: &SweepArguments,
+    header: &JournalHeader,
+    folder: Option<&ResultsFolder>,
+) -> Result<(), CommandError> {
+    let is_delegated = arguments.cluster.is_delegated();
+    let subfolders = [(PLOTS, arguments.plot), (SHRUNK, arguments.shrink), (SHARDS, is_delegated)];
+    let mut reserved: BTreeSet<String> = [PARTIAL_ROWS, PLAN].map(str::to_owned).into();
+    reserved.extend(drawn::possible_names(&header.plotted).map(|name| format!("{PLOTS}/{name}")));
+    let report = arguments.report.iter().map(|path| Destination::report("--report", path));
+    let corpus = arguments.corpus.iter().map(|path| Destination::corpus("--corpus", path));
+    if let Some(folder) = folder {
+        for (name, _) in subfolders.into_iter().filter(|&(_, is_written)| is_written) {
+            folder.check_subfolder(name)?;
+            reserved.insert(name.to_owned());
+            let path = folder.path.join(name);
+            if arguments.report.iter().chain(&arguments.corpus).any(|file| file.parent() == Some(&path)) {
+                writing::create_folder(&path)?;
+            }
+        }
+        let plan = folder.path.join(PLAN);
+        if is_delegated && plan.exists() && !SweepPlan::is_plan(&plan) {
+            return Err(protection::refusal("--out", &plan, "Partita did not write"));
+        }
+        if arguments.plot {
+            drawn::check("--plot", &folder.path.join(PLOTS), drawn::possible_names(&header.plotted))?;
+        }
+    }
+    destinations::check_all(corpus.chain(report), folder, &|name| reserved.contains(name))?;
+    arguments.corpus.iter().try_for_each(|path| corpus::check_entries(path))
 }
 
 /// Refuses to go on with a sweep of another version that runs its seeds otherwise: makes the first run at each point again.
@@ -359,61 +378,7 @@ fn header(arguments: &SweepArguments, sweep: &Sweep, plotted: Vec<String>) -> Jo
     }
 }
 
-/// The tables of a sweep that has come to its end.
-pub(super) fn write_results(
-    folder: &std::path::Path,
-    subject: SummarySubject<'_>,
-    header: &JournalHeader,
-    rows: &Rows,
-) -> Result<(), CommandError> {
-    let write = |file: &str, text: String| files::write(&folder.join(file), text.as_bytes());
-    let listed: Vec<_> = rows.values().collect();
-    let runs = Runs::new(&header.scenario, &header.varied, &header.values, &listed);
-    write("results.csv", results(runs, subject.confidence))?;
-    if let Some(width) = header.detail.bucket_ns {
-        write("series.csv", series(runs, Span::from_nanos(width)))?;
-    }
-    let points = summaries(header, rows, subject.confidence);
-    write("figures.csv", figures_table(subject, &points))?;
-    if header.detail.requests {
-        write("requests.csv", requests(runs))?;
-    }
-    let of = |point: usize| pooled(rows.values().filter(move |row| row.point == point));
-    // Tools that read the log want a line without a tag, unless they are told which one to take.
-    let tag = |point| if header.values.len() == 1 { String::new() } else { format!("point-{point}") };
-    let histograms: Vec<_> = (0..header.values.len()).map(|point| (tag(point), of(point))).collect();
-    let log = histogram_log(
-        histograms.iter().map(|(tag, latencies)| (tag.clone(), latencies)),
-        Span::from_nanos(header.duration_ns),
-    );
-    files::write(&folder.join("latencies.hlog"), &log)?;
-    let digests: String = rows.values().map(|row| format!("{:016x}", row.digest)).collect();
-    let mut described = json!(header);
-    described["seeds"] = json!([integer(header.seeds.0), integer(header.seeds.1)]);
-    let manifest = json!({
-        "version": 1,
-        "sweep": described,
-        "digest": format!("{:016x}", stable_hash_str(&digests)),
-        "result": sweep_document(subject, &points, &covered(header, rows)),
-    });
-    write("manifest.json", format!("{manifest:#}\n"))
-}
-
-/// What all runs have covered together.
-fn covered(header: &JournalHeader, rows: &Rows) -> Coverage {
-    Coverage::of(rows.values(), &header.coverable)
-}
-
-/// What the runs at each point come to.
-pub(super) fn summaries(header: &JournalHeader, rows: &Rows, confidence: f64) -> Vec<PointSummary> {
-    let point = |(point, values): (usize, &Vec<String>)| PointSummary {
-        values: header.varied.iter().cloned().zip(values.iter().cloned()).collect(),
-        summary: Summary::of(rows.values().filter(|row| row.point == point), confidence),
-    };
-    header.values.iter().enumerate().map(point).collect()
-}
-
-/// Prints what a sweep came to.
+/// Prints the summary of a sweep.
 pub(super) fn report(
     (format, lists_coverage): (OutputFormat, bool),
     subject: SummarySubject<'_>,
@@ -422,7 +387,7 @@ pub(super) fn report(
     shrunk: &[Reduced],
     output: &mut Output<'_>,
 ) {
-    let (points, coverage) = (summaries(header, rows, subject.confidence), covered(header, rows));
+    let (points, coverage) = (summaries(header, rows, subject.confidence), coverage(header, rows));
     match format {
         OutputFormat::Json => {
             let mut document = sweep_document(subject, &points, &coverage);
@@ -435,22 +400,6 @@ pub(super) fn report(
             output.say(&(sweep_text(subject, &points, header.only_measures) + &coverage + &shrunk));
         }
     }
-}
-
-/// Into how many slices the page cuts a run, about.
-const SLICES: u64 = 50;
-
-/// The width of a slice for the page: whole seconds, or milliseconds of short runs.
-fn slice(duration: Span) -> Span {
-    let nanos = duration.as_nanos() / SLICES;
-    let unit = if nanos >= 1_000_000_000 { 1_000_000_000 } else { 1_000_000 };
-    Span::from_nanos(nanos.div_ceil(unit).max(1) * unit)
-}
-
-/// The width of a bucket of time.
-fn bucket(text: &str) -> Result<Span, String> {
-    let width = duration(text)?;
-    if width >= Span::from_millis(1) { Ok(width) } else { Err("at least 1ms".to_owned()) }
 }
 
 fn shard(text: &str) -> Result<Shard, String> {

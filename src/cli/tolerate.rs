@@ -16,9 +16,10 @@ use crate::scenario::{Registry, Scenario, check_pointer};
 
 use super::ending::INTERRUPTED;
 use super::files;
+use super::layout::{Layout, TOLERANCE, TOLERANCE_TABLE};
 use super::many::{self, Effort, Rows};
 use super::output::{CommandError, Output, OutputFormat};
-use super::overwrite;
+use super::results_folder::ResultsFolder;
 
 /// Finds the value of a setting, such as message loss, at which the hypothesis starts to fail.
 ///
@@ -58,9 +59,6 @@ pub(super) struct TolerateArguments {
     format: OutputFormat,
 }
 
-const TABLE: &str = "tolerance.csv";
-const DOCUMENT: &str = "tolerance.json";
-
 pub(super) fn tolerate(
     registry: &Registry,
     arguments: &TolerateArguments,
@@ -70,12 +68,10 @@ pub(super) fn tolerate(
     if arguments.margin >= arguments.holding {
         return Err(CommandError::usage("error: --margin must be smaller than --holding"));
     }
-    // What is wrong with the far end, or with the folder, is said before the first run.
+    // Errors at the far end of the range, and in the folder, are reported before the first run.
     scenario(registry, arguments, (&pointer, &scale.value(scale.steps())))?;
-    if let Some(folder) = &arguments.out {
-        overwrite::check_folder(folder, &[TABLE, DOCUMENT].map(|file| folder.join(file)), false)?;
-        files::prepare_folder(folder)?;
-    }
+    let open = |folder: &PathBuf| ResultsFolder::open(folder, Layout::Tolerance, false, output);
+    let folder = arguments.out.as_ref().map(open).transpose()?;
     let mut search = Search::new(scale.steps());
     // Errors of many tests add up, so the points share the allowed one.
     let error = (1.0 - arguments.effort.confidence) / search.points() as f64;
@@ -112,16 +108,17 @@ pub(super) fn tolerate(
         cliff,
         is_interrupted,
     };
-    show(arguments, &tolerance, output)?;
+    show(arguments, &tolerance, folder, output);
     Ok(if is_interrupted { INTERRUPTED } else { exit_code(&tolerance) })
 }
 
-/// Writes what was found, and prints it even if it cannot be written.
+/// Writes and prints the result.
 fn show(
     arguments: &TolerateArguments,
     tolerance: &ToleranceResult,
+    folder: Option<ResultsFolder>,
     output: &mut Output<'_>,
-) -> Result<(), CommandError> {
+) {
     let subject = SummarySubject {
         program: &output.program.clone(),
         scenario: &arguments.scenario,
@@ -131,15 +128,16 @@ fn show(
         tells_figures: false,
     };
     let document = format!("{:#}\n", tolerance_document(subject, tolerance));
-    let written = arguments.out.as_ref().map_or(Ok(()), |folder| {
-        files::write(&folder.join(TABLE), tolerance_table(tolerance).as_bytes())?;
-        files::write(&folder.join(DOCUMENT), document.as_bytes())
-    });
+    if let Some(folder) = folder {
+        folder.replace(tolerance.is_interrupted, output, |staging| {
+            staging.write(TOLERANCE_TABLE, tolerance_table(tolerance))?;
+            staging.write(TOLERANCE, &document)
+        });
+    }
     match arguments.format {
         OutputFormat::Json => output.say(&document),
         OutputFormat::Human => output.say(&tolerance_story(subject, tolerance)),
     }
-    written
 }
 
 fn exit_code(tolerance: &ToleranceResult) -> u8 {

@@ -8,7 +8,7 @@ use crate::kernel::Time;
 use crate::report::{Selection, TraceFile, TraceForm, why};
 use crate::scenario::duration;
 
-use super::files;
+use super::inputs;
 use super::output::{CommandError, Output};
 
 /// Filters, explains or converts a binary trace.
@@ -97,7 +97,7 @@ pub(super) fn trace(arguments: &TraceArguments, output: &mut Output<'_>) -> Resu
 
 /// Reads a saved trace.
 pub(super) fn read(path: &Path) -> Result<TraceFile, CommandError> {
-    let bytes = files::input(path)?;
+    let bytes = inputs::read_file_or_stdin(path)?;
     TraceFile::decode(&bytes).map_err(|error| {
         let hint = "traces are written by `partita run ... --trace binary=PATH`";
         CommandError::usage(format!("error: cannot read the trace {}: {error}; {hint}", path.display()))

@@ -128,6 +128,12 @@ pub(crate) fn probe(path: &Path) -> io::Result<()> {
 pub(crate) fn write_whole(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let mut temporary = temporary(path)?;
     temporary.as_file_mut().write_all(bytes)?;
+    if let Ok(earlier) = path.metadata() {
+        // Not every file system has permissions.
+        let _ = temporary.as_file().set_permissions(earlier.permissions());
+        // A network file system may report a full disk only now, and the old file must still be there then.
+        temporary.as_file().sync_data()?;
+    }
     temporary.persist(path).map(drop).map_err(|failure| failure.error)
 }
 

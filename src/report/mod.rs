@@ -56,7 +56,7 @@ pub use page::page;
 pub(crate) use page::page_document;
 pub use paired::{Pair, paired_document, paired_story};
 #[cfg(feature = "cli")]
-pub(crate) use plot::{PLOT_FILES, plots_of_figure, plots_with_faults};
+pub(crate) use plot::{PLOT_FILES, figure_file_stem, is_plot, plots_of_figure, plots_with_faults};
 pub use plot::{Plotted, plots};
 pub use shrunk::{failed_story, shrunk_story};
 #[cfg(feature = "cli")]

@@ -1,7 +1,7 @@
 //! The results of a suite as JUnit XML, which CI servers read.
 
 use std::io;
-use std::path::Path;
+use std::path::{Component, Path, PathBuf};
 use std::time::Duration;
 
 use quick_xml::Writer;
@@ -40,10 +40,9 @@ fn write_suite(writer: &mut Writer<Vec<u8>>, cases: &[SuiteCase]) -> io::Result<
 fn write_case(writer: &mut Writer<Vec<u8>>, case: &SuiteCase) -> io::Result<()> {
     // XML cannot contain most control characters, even escaped.
     let name = visible(&case.name);
-    let folder = Path::new(&*name).parent().and_then(Path::to_str).filter(|folder| !folder.is_empty());
     let element = writer.create_element("testcase").with_attributes([
         ("name", &*name),
-        ("classname", folder.unwrap_or("partita")),
+        ("classname", &class_name(&name)),
         ("time", &seconds(case.elapsed)),
     ]);
     let tag = match case.status {
@@ -63,6 +62,13 @@ fn write_case(writer: &mut Writer<Vec<u8>>, case: &SuiteCase) -> io::Result<()> 
         Ok(())
     })?;
     Ok(())
+}
+
+/// Returns the folder of a scenario without any dot, because Jenkins takes the text before the last dot for a package.
+fn class_name(scenario: &str) -> String {
+    let parts = Path::new(scenario).parent().into_iter().flat_map(Path::components);
+    let folder: PathBuf = parts.filter(|part| !matches!(part, Component::CurDir | Component::ParentDir)).collect();
+    if folder.as_os_str().is_empty() { "partita".to_owned() } else { folder.to_string_lossy().replace('.', "_") }
 }
 
 fn seconds(time: Duration) -> String {

@@ -63,6 +63,17 @@ pub(crate) const PLOT_FILES: [&str; 10] = [
     "latency-over-time.svg",
 ];
 
+/// Returns the start of the names of a figure's plots. The columns of endpoints have a slash.
+pub(crate) fn figure_file_stem(column: &str) -> String {
+    format!("figure-{}", column.replace('/', "-"))
+}
+
+/// Whether a text is a plot as any release has written it.
+#[cfg(feature = "cli")]
+pub(crate) fn is_plot(text: &str) -> bool {
+    text.starts_with("<svg ") && text.split_once('\n').is_some_and(|(_, rest)| rest.starts_with(svg::STYLE_START))
+}
+
 /// The plots that these runs allow, by the names of their files.
 #[must_use]
 pub fn plots(plotted: Plotted<'_>) -> Vec<(String, String)> {
@@ -126,8 +137,7 @@ pub(crate) fn plots_of_figure(plotted: Plotted<'_>, column: &str, values: &[Vec<
     let Some(known) = plotted.points.iter().find_map(|point| figure(&point.summary, column)) else {
         return Vec::new();
     };
-    // Endpoints have a slash in their columns.
-    let (file, name) = (format!("figure-{}", column.replace('/', "-")), column.strip_suffix("_ns").unwrap_or(column));
+    let (file, name) = (figure_file_stem(column), column.strip_suffix("_ns").unwrap_or(column));
     let curve = |(point, values): (&PointSummary, &Vec<f64>)| {
         let mut ascending = values.clone();
         ascending.sort_by(f64::total_cmp);

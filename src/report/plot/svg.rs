@@ -26,6 +26,10 @@ pub(super) const COLOURS: [&str; 8] =
 /// Dashes that tell curves apart where colours do not; the first is whole.
 pub(super) const DASHES: [&str; 5] = ["", "7 3", "2 2.5", "9 3 2 3", "5 2 1.5 2 1.5 2"];
 
+/// The start of the style sheet. Commands recognise their earlier plots by it, so it stays the same in every release.
+pub(super) const STYLE_START: &str =
+    "<style>\ntext { font-family: Helvetica, Arial, sans-serif; font-size: 12px; fill: #222 }\n";
+
 impl Drawing {
     pub(super) const fn new(width: f64, height: f64) -> Self {
         Self { body: String::new(), width, height }
@@ -97,8 +101,7 @@ impl Drawing {
         let Self { body, width, height } = self;
         format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\">\n\
-             <style>\n\
-             text {{ font-family: Helvetica, Arial, sans-serif; font-size: 12px; fill: #222 }}\n\
+             {STYLE_START}\
              .title {{ font-size: 14px; font-weight: bold }}\n\
              .axis {{ stroke: #222 }}\n\
              .grid {{ stroke: #ddd }}\n\

@@ -1,0 +1,99 @@
+//! The checks of the output files of a command. A command reads its inputs, checks all its outputs, and only then runs anything.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use super::output::CommandError;
+use super::protection::{self, Valuable};
+use super::results_folder::ResultsFolder;
+use super::writing;
+
+/// An output file, with the option that names it.
+#[derive(Clone, Copy)]
+pub(super) struct Destination<'a> {
+    flag: &'static str,
+    path: &'a Path,
+    /// What is written there, if it is valuable itself. It may replace a file of its own kind.
+    content: Option<Valuable>,
+}
+
+impl<'a> Destination<'a> {
+    /// A report or a trace.
+    pub(super) const fn report(flag: &'static str, path: &'a Path) -> Self {
+        Self { flag, path, content: None }
+    }
+
+    pub(super) const fn scenario(flag: &'static str, path: &'a Path) -> Self {
+        Self { flag, path, content: Some(Valuable::Scenario) }
+    }
+
+    /// A corpus. It may also be an input, since its entries are kept.
+    pub(super) const fn corpus(flag: &'static str, path: &'a Path) -> Self {
+        Self { flag, path, content: Some(Valuable::Corpus) }
+    }
+
+    /// Checks that the file can be written and replaces nothing of value.
+    pub(super) fn check(self) -> Result<(), CommandError> {
+        check_all([self], None, &|_| false)
+    }
+
+    fn check_replaced_file(self) -> Result<(), CommandError> {
+        let Self { flag, path, content } = self;
+        let found = Valuable::of(path);
+        if content != Some(Valuable::Corpus) {
+            protection::check_not_input(flag, path)?;
+        }
+        protection::check_not_printed_to(flag, path)?;
+        found
+            .filter(|_| found != content)
+            .map_or(Ok(()), |found| Err(protection::refusal(flag, path, found.description())))
+    }
+}
+
+/// Checks all output files of a command, also against each other and against the files of its `--out` folder. These are the files
+/// of the folder's layout, the earlier results, and the names that the command `reserves`.
+pub(super) fn check_all<'a>(
+    destinations: impl IntoIterator<Item = Destination<'a>>,
+    folder: Option<&ResultsFolder>,
+    reserves: &dyn Fn(&str) -> bool,
+) -> Result<(), CommandError> {
+    let is_in_results = |target: &Path| {
+        let name = folder.and_then(|folder| relative_name(&folder.path, target));
+        folder.zip(name).is_some_and(|(ResultsFolder { layout, earlier, .. }, name)| {
+            layout.has(&name) || layout.subfolder() == Some(&name) || earlier.files.contains(&name) || reserves(&name)
+        })
+    };
+    let mut flags = BTreeMap::<PathBuf, &str>::new();
+    for destination in destinations {
+        let Destination { flag, path, .. } = destination;
+        protection::check_name(flag, path)?;
+        if writing::is_stream(path) {
+            continue;
+        }
+        let target = writing::probe(path)?;
+        let other = if is_in_results(&target) { Some("--out") } else { flags.insert(comparable(&target), flag) };
+        if let Some(other) = other {
+            let both = if other == flag { format!("two {flag} options") } else { format!("{other} and {flag}") };
+            let says = format!("error: {both} would both write {}; give each output its own name", path.display());
+            return Err(CommandError::usage(says));
+        }
+        destination.check_replaced_file()?;
+    }
+    Ok(())
+}
+
+/// Returns the name of a file relative to a folder, with `/` as the separator, if it is below that folder.
+fn relative_name(folder: &Path, target: &Path) -> Option<String> {
+    let (folder, target) = (comparable(&folder.canonicalize().ok()?), comparable(target));
+    let parts: Vec<_> = target.strip_prefix(folder).ok()?.iter().map(|part| part.to_string_lossy()).collect();
+    Some(parts.join("/"))
+}
+
+/// Returns a path in lower case on the platforms whose file systems usually ignore case.
+fn comparable(path: &Path) -> PathBuf {
+    if cfg!(any(windows, target_os = "macos")) {
+        path.as_os_str().to_ascii_lowercase().into()
+    } else {
+        path.to_owned()
+    }
+}

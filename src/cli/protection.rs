@@ -1,0 +1,81 @@
+//! The files that an output must not replace.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+
+use serde::de::IgnoredAny;
+
+use crate::explore::CorpusEntry;
+use crate::kernel::decode;
+
+use super::inputs::{self, LARGEST_FILE, STDIN};
+use super::output::CommandError;
+
+/// The content of a file that is too valuable to be replaced by something else.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Valuable {
+    Scenario,
+    Corpus,
+}
+
+impl Valuable {
+    /// Recognises a file by its content, in any encoding. A scenario counts even if it is invalid.
+    pub(super) fn of(path: &Path) -> Option<Self> {
+        let is_readable = path.metadata().is_ok_and(|it| it.is_file() && it.len() <= LARGEST_FILE);
+        let bytes = is_readable.then(|| fs::read(path).ok()).flatten()?;
+        let text = decode(&bytes).unwrap_or_else(|flawed| flawed.text.into());
+        let text = text.trim_start();
+        if CorpusEntry::parse(text.lines().next()?).is_ok() {
+            return Some(Self::Corpus);
+        }
+        let has_fields = |has: &dyn Fn(&str) -> bool| has("services") && ["title", "duration"].into_iter().any(has);
+        let is_scenario = match serde_json::from_str::<BTreeMap<String, IgnoredAny>>(text) {
+            Ok(fields) => has_fields(&|name| fields.contains_key(name)),
+            // It may have a syntax error, such as a comment.
+            Err(_) => {
+                path.extension().is_some_and(|it| it.eq_ignore_ascii_case("json"))
+                    && text.starts_with(['{', '/', '#'])
+                    && has_fields(&|name| text.contains(&format!("\"{name}\"")))
+            }
+        };
+        is_scenario.then_some(Self::Scenario)
+    }
+
+    pub(super) const fn description(self) -> &'static str {
+        match self {
+            Self::Scenario => "is a scenario",
+            Self::Corpus => "is a corpus",
+        }
+    }
+}
+
+pub(super) fn is_scenario(path: &Path) -> bool {
+    Valuable::of(path) == Some(Valuable::Scenario)
+}
+
+/// The error for an option that would replace a file. `reason` continues "which".
+pub(super) fn refusal(flag: &str, path: &Path, reason: &str) -> CommandError {
+    CommandError::usage(format!(
+        "error: {flag} would replace {}, which {reason}; choose another name",
+        path.display()
+    ))
+}
+
+/// Refuses `-` as the name of an output.
+pub(super) fn check_name(flag: &str, path: &Path) -> Result<(), CommandError> {
+    if path.as_os_str() == STDIN {
+        let says = format!("error: {flag} cannot write to standard output; name a file, or ./- for one called -");
+        return Err(CommandError::usage(says));
+    }
+    Ok(())
+}
+
+pub(super) fn check_not_input(flag: &str, path: &Path) -> Result<(), CommandError> {
+    if inputs::is_input(path) { Err(refusal(flag, path, "is an input of this command")) } else { Ok(()) }
+}
+
+/// Refuses the file to which standard output or standard error is redirected.
+pub(super) fn check_not_printed_to(flag: &str, path: &Path) -> Result<(), CommandError> {
+    if inputs::is_printed_to(path) { Err(refusal(flag, path, "receives what this command prints")) } else { Ok(()) }
+}

@@ -1,0 +1,74 @@
+//! The results of a finished sweep: its summary, and the files of its folder.
+
+use serde_json::json;
+
+use crate::explore::{Coverage, Summary, histogram_log, pooled};
+use crate::kernel::{Span, stable_hash_str};
+use crate::report::{
+    PointSummary, Runs, SummarySubject, figures_table, integer, requests, results, series, sweep_document,
+};
+
+use super::journal::{self, JournalHeader};
+use super::layout::{FIGURES, LATENCIES, MANIFEST, REQUESTS, RESULTS, ROWS, SERIES};
+use super::many::Rows;
+use super::output::CommandError;
+use super::resolved::ResolvedFile;
+use super::results_folder::Staging;
+
+/// Stages the scenarios, tables, rows and manifest of a finished sweep.
+pub(super) fn stage(
+    staging: &mut Staging<'_>,
+    subject: SummarySubject<'_>,
+    (header, rows): (&JournalHeader, &Rows),
+    scenarios: impl Iterator<Item = ResolvedFile>,
+) -> Result<(), CommandError> {
+    for scenario in scenarios {
+        let (name, bytes) = scenario?;
+        staging.write(&name, bytes)?;
+    }
+    let listed: Vec<_> = rows.values().collect();
+    let runs = Runs::new(&header.scenario, &header.varied, &header.values, &listed);
+    staging.write(RESULTS, results(runs, subject.confidence))?;
+    if let Some(width) = header.detail.bucket_ns {
+        staging.write(SERIES, series(runs, Span::from_nanos(width)))?;
+    }
+    let points = summaries(header, rows, subject.confidence);
+    staging.write(FIGURES, figures_table(subject, &points))?;
+    if header.detail.requests {
+        staging.write(REQUESTS, requests(runs))?;
+    }
+    let of = |point: usize| pooled(rows.values().filter(move |row| row.point == point));
+    // Tools that read the log want a line without a tag, unless they are told which one to take.
+    let tag = |point| if header.values.len() == 1 { String::new() } else { format!("point-{point}") };
+    let histograms: Vec<_> = (0..header.values.len()).map(|point| (tag(point), of(point))).collect();
+    let log = histogram_log(
+        histograms.iter().map(|(tag, latencies)| (tag.clone(), latencies)),
+        Span::from_nanos(header.duration_ns),
+    );
+    staging.write(LATENCIES, log)?;
+    staging.write(ROWS, journal::lines(header, rows))?;
+    let digests: String = rows.values().map(|row| format!("{:016x}", row.digest)).collect();
+    let mut described = json!(header);
+    described["seeds"] = json!([integer(header.seeds.0), integer(header.seeds.1)]);
+    let manifest = json!({
+        "version": 1,
+        "sweep": described,
+        "digest": format!("{:016x}", stable_hash_str(&digests)),
+        "result": sweep_document(subject, &points, &coverage(header, rows)),
+    });
+    staging.write(MANIFEST, format!("{manifest:#}\n"))
+}
+
+/// Returns the coverage of all runs together.
+pub(super) fn coverage(header: &JournalHeader, rows: &Rows) -> Coverage {
+    Coverage::of(rows.values(), &header.coverable)
+}
+
+/// Returns the summary of the runs at each point.
+pub(super) fn summaries(header: &JournalHeader, rows: &Rows, confidence: f64) -> Vec<PointSummary> {
+    let point = |(point, values): (usize, &Vec<String>)| PointSummary {
+        values: header.varied.iter().cloned().zip(values.iter().cloned()).collect(),
+        summary: Summary::of(rows.values().filter(|row| row.point == point), confidence),
+    };
+    header.values.iter().enumerate().map(point).collect()
+}
