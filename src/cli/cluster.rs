@@ -12,7 +12,7 @@ use super::journal::JournalHeader;
 use super::many::BatchEnd;
 use super::output::{CommandError, Output};
 use super::plan::{MOST_SHARDS, SweepPlan};
-use super::slurm::{self, JobArray, RunCost};
+use super::slurm::{self, JobArrays, RunCost, SbatchOptions};
 
 #[derive(Args)]
 #[command(next_help_heading = "On a cluster")]
@@ -20,7 +20,7 @@ pub(super) struct ClusterOptions {
     /// Runs the sweep as a Slurm job array, resubmits lost shards, and collects the results. Repeat the command to continue. All
     /// nodes need access to this program and the --out folder. --jobs applies per shard, and is 1 by default.
     #[arg(long, group = "scheduler", requires = "out", conflicts_with_all = ["shard", "until_width", "until_plateau"])]
-    pub(super) slurm: bool,
+    slurm: bool,
     /// Only writes the plan, for another scheduler: `shard` runs each part, and `collect` combines them.
     #[arg(long, group = "scheduler", requires = "out", conflicts_with_all = ["shard", "until_width", "until_plateau"])]
     pub(super) plan: bool,
@@ -28,6 +28,7 @@ pub(super) struct ClusterOptions {
     #[arg(long, value_name = "N", requires = "scheduler", value_parser = clap::value_parser!(u64).range(1..=MOST_SHARDS))]
     shards: Option<u64>,
     /// An option for sbatch, such as --sbatch=--partition=short. It replaces the time and memory from the trial run.
+    /// --sbatch=--array=%N runs at most N shards at once.
     #[arg(long, value_name = "OPTION", requires = "slurm", allow_hyphen_values = true)]
     sbatch: Vec<String>,
 }
@@ -38,15 +39,21 @@ impl ClusterOptions {
         self.slurm || self.plan
     }
 
-    /// Returns the plan that a folder has for this sweep. It refuses the plan of another one, and --slurm without Slurm.
+    /// With --slurm, checks that Slurm can run the sweep in this folder, and returns the options for its jobs.
+    pub(super) fn check_slurm(
+        &self,
+        folder: &Path,
+        output: &mut Output<'_>,
+    ) -> Result<Option<SbatchOptions>, CommandError> {
+        self.slurm.then(|| slurm::check(folder, &self.sbatch, output)).transpose()
+    }
+
+    /// Returns the plan that a folder has for this sweep. It refuses the plan of another one.
     pub(super) fn earlier_plan(
         &self,
         folder: &Path,
         header: &JournalHeader,
     ) -> Result<Option<SweepPlan>, CommandError> {
-        if self.slurm {
-            slurm::check()?;
-        }
         let Some(plan) = SweepPlan::read(folder)? else { return Ok(None) };
         let shards = self.shards.map(|shards| shards.min(header.runs())).filter(|&shards| shards != plan.shards);
         let shards = shards.map(|shards| format!("the number of shards ({}, and here {shards})", plan.shards));
@@ -65,6 +72,7 @@ impl ClusterOptions {
         (folder, plan): (&Path, &mut Option<SweepPlan>),
         (sweep, header): (&Sweep, &JournalHeader),
         (done, jobs): (u64, u16),
+        sbatch: Option<&SbatchOptions>,
         output: &mut Output<'_>,
     ) -> Result<BatchEnd, CommandError> {
         let (cost, trial) = RunCost::by_trial(sweep)?;
@@ -74,8 +82,8 @@ impl ClusterOptions {
         let shards = self.shards.unwrap_or_else(|| cost.shards_for(sweep.len() - done, jobs));
         let written = plan.take().map_or_else(|| SweepPlan::write(folder, (sweep, header), shards), Ok)?;
         let plan = plan.insert(written);
-        if self.slurm {
-            JobArray { plan, cost, jobs, options: &self.sbatch }.run(done, output)?;
+        if let Some(options) = sbatch {
+            JobArrays::new(plan, cost, jobs, options)?.run(done, output)?;
             return Ok(BatchEnd { is_interrupted: !plan.missing().is_empty(), ..BatchEnd::default() });
         }
         let (program, folder, shards) = (output.program.clone(), shell_word(&folder.to_string_lossy()), plan.shards);

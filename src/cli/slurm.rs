@@ -3,223 +3,281 @@
 //! The only state is the plan's folder and Slurm's queue, in which the jobs have a name derived from that folder. So a second
 //! command takes over where the first one ended.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::fs::File;
-use std::io::{Read, Seek, SeekFrom};
-use std::ops::ControlFlow;
+mod controller;
+mod cost;
+mod options;
+mod row_counter;
+mod tracker;
+
+use std::collections::BTreeSet;
 use std::path::Path;
-use std::process::Command;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use indicatif::ProgressBar;
-
-use crate::explore::{Shard, Sweep};
 use crate::kernel::stable_hash_str;
 use crate::report::shell_word;
 
 use super::ending::{interrupted, pause};
-use super::journal;
-use super::many::{self, BatchEnd};
+use super::many;
 use super::output::{CommandError, Output};
-use super::plan::{MOST_SHARDS, SweepPlan, ranges};
+use super::plan::{SweepPlan, ranges};
+use super::writing;
+use controller::{CallFailure, Job, Task};
+pub(super) use cost::RunCost;
+pub(super) use options::SbatchOptions;
+use row_counter::RowCounter;
+use tracker::{ATTEMPTS, Decision, LATE_FILES, Tracker};
 
-/// How often one command submits a shard.
-const ATTEMPTS: u32 = 3;
+/// How often in a row `squeue` or `sbatch` may fail, as they do while the controller is busy or restarts.
+const CALL_FAILURES: u32 = 20;
 
-/// How often in a row `squeue` may fail, as it does while the controller restarts.
-const QUEUE_FAILURES: u32 = 20;
+/// The time between two listings of the queue grows from the first value to the second, because each one loads the controller.
+const QUEUE_INTERVAL: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(60));
 
-/// The time between two looks at the queue grows from the first to the second.
-const LOOKS_APART: (Duration, Duration) = (Duration::from_millis(500), Duration::from_secs(15));
+/// The time between two looks at the files of the shards grows from the first value to the second.
+const FILES_INTERVAL: (Duration, Duration) = (Duration::from_millis(500), Duration::from_secs(15));
 
-/// The intended length of a shard, in seconds.
-const SHARD_SECONDS: f64 = 600.0;
+/// The reasons for which any job is pending for a while.
+const USUAL_REASONS: [&str; 6] = ["", "None", "Priority", "Resources", "JobArrayTaskLimit", "Prolog"];
 
-/// Even a short sweep is spread over this many shards.
-const FEWEST_SHARDS: u64 = 16;
-
-/// What one run needs, measured here.
-pub(super) struct RunCost {
-    seconds: f64,
-    /// The peak memory of this process, where the system reports it.
-    megabytes: Option<u64>,
-}
-
-impl RunCost {
-    /// Runs the first seed at the first, the middle and the last point. Returns how that ended too.
-    pub(super) fn by_trial(sweep: &Sweep) -> Result<(Self, BatchEnd), CommandError> {
-        let (mut seconds, mut ended) = (0.0, BatchEnd::default());
-        for place in BTreeSet::from([0, sweep.points.len() / 2, sweep.points.len() - 1]) {
-            let (points, seeds) = (vec![sweep.points[place].clone()], sweep.seeds.start..sweep.seeds.start + 1);
-            let trial = Sweep { points, seeds, shard: Shard::WHOLE, recheck_one_in: None, detail: sweep.detail };
-            ended =
-                many::make_with(1, &trial, &BTreeSet::new(), &ProgressBar::hidden(), |_| ControlFlow::Continue(()))?;
-            seconds = ended.elapsed.as_secs_f64().max(seconds);
-            if ended.is_interrupted || ended.error.is_some() {
-                break;
-            }
-        }
-        let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
-        let peak = status
-            .lines()
-            .find_map(|line| line.strip_prefix("VmHWM:")?.trim().strip_suffix(" kB")?.parse::<u64>().ok());
-        Ok((Self { seconds, megabytes: peak.map(|kilobytes| kilobytes.div_ceil(1 << 10)) }, ended))
+/// Checks that a sweep with these options for `sbatch` can run in this folder, before its plan is written.
+#[expect(clippy::disallowed_methods, reason = "the variables configure sbatch, not a run")]
+pub(super) fn check(folder: &Path, words: &[String], output: &mut Output<'_>) -> Result<SbatchOptions, CommandError> {
+    controller::check_installed().map_err(|says| {
+        CommandError::usage(format!("error: {says}\nUse --slurm on a login node, or --plan for another scheduler."))
+    })?;
+    let path = absolute(folder)?;
+    if path.contains('\\') {
+        return Err(CommandError::usage(format!(
+            "error: Slurm cannot write the logs of jobs to {path}, because the path has a backslash; choose another folder"
+        )));
     }
-
-    pub(super) fn shards_for(&self, runs: u64, jobs: u16) -> u64 {
-        ((runs as f64 * self.seconds / f64::from(jobs) / SHARD_SECONDS) as u64 + 1).clamp(FEWEST_SHARDS, MOST_SHARDS)
+    let options = SbatchOptions::parse(words, |name| std::env::var_os(name))?;
+    for option in &options.ignored {
+        output.hint(&format!(
+            "note: --sbatch={option} is ignored, because Partita names, starts and awaits its jobs itself"
+        ));
     }
-
-    /// Returns the limits of a shard as options of `sbatch`. They leave room for slower nodes and for rechecks, and double with each attempt.
-    fn limits(&self, runs: u64, jobs: u16, attempt: u32) -> Vec<String> {
-        let minutes = (3.0 * runs.div_ceil(jobs.into()) as f64 * self.seconds / 60.0) as u64 + 3;
-        // A row takes a few kilobytes.
-        let megabytes = self.megabytes.map(|peak| 3 * peak * u64::from(jobs) + runs / 20 + 200);
-        let memory = megabytes.map(|megabytes| format!("--mem={}M", megabytes << attempt));
-        [format!("--cpus-per-task={jobs}"), format!("--time={}", minutes << attempt)]
-            .into_iter()
-            .chain(memory)
-            .collect()
-    }
-}
-
-/// The job array of a plan.
-pub(super) struct JobArray<'a> {
-    pub(super) plan: &'a SweepPlan,
-    pub(super) cost: RunCost,
-    /// The number of parallel runs in a shard.
-    pub(super) jobs: u16,
-    /// The user's options for `sbatch`.
-    pub(super) options: &'a [String],
-}
-
-/// Runs a program of Slurm, and returns what it printed.
-fn ask(command: &mut Command) -> Result<String, CommandError> {
-    let program = command.get_program().to_string_lossy().into_owned();
-    let result =
-        command.output().map_err(|error| CommandError::usage(format!("error: cannot start {program}: {error}")))?;
-    match result.status.success() {
-        true => Ok(String::from_utf8_lossy(&result.stdout).into_owned()),
-        false => Err(CommandError::usage(format!(
-            "error: {program} failed: {}",
-            String::from_utf8_lossy(&result.stderr).trim()
-        ))),
-    }
+    Ok(options)
 }
 
 fn absolute(path: &Path) -> Result<String, CommandError> {
-    let path = path.canonicalize().map_err(|error| CommandError::io("find", path, &error))?;
-    Ok(path.to_string_lossy().into_owned())
-}
-
-/// Fails unless Slurm answers: before a plan is written, not after.
-pub(super) fn check() -> Result<(), CommandError> {
-    ask(Command::new("squeue").args(["--noheader", "--name=partita"])).map(drop).map_err(|error| match error {
-        CommandError::Usage(says) => {
-            CommandError::usage(format!("{says}\nUse --slurm on a login node, or --plan for another scheduler."))
-        }
-        other => other,
+    let absolute = path.canonicalize().map_err(|error| CommandError::io("find", path, &error))?;
+    absolute.into_os_string().into_string().map_err(|path| {
+        CommandError::usage(format!("error: a job cannot name {}, because the path is not UTF-8", path.display()))
     })
 }
 
-impl JobArray<'_> {
-    /// Returns when all shards are finished, one of them is nondeterministic, or the user interrupts. `earlier` runs were there before the plan.
-    pub(super) fn run(&self, earlier: u64, output: &mut Output<'_>) -> Result<(), CommandError> {
-        let name = format!("partita-{:08x}", stable_hash_str(&absolute(&self.plan.folder)?) >> 32);
-        let progress = many::progress(self.plan.sweep.runs() - earlier);
-        let (mut attempts, mut counter) = (BTreeMap::<u64, u32>::new(), RowCounter::default());
-        let (mut apart, mut failures) = (LOOKS_APART.0, 0);
-        while !interrupted().load(Ordering::Relaxed) {
-            // The queue comes first: a shard that finishes in between must not look lost.
-            let queued =
-                ask(Command::new("squeue").args(["--noheader", "--array", "--format=%K", &format!("--name={name}")]));
-            let mut missing = self.plan.missing();
-            if missing.is_empty() || self.plan.discord().is_some() {
-                progress.finish_and_clear();
-                return Ok(());
-            }
-            failures = if queued.is_ok() { 0 } else { failures + 1 };
-            if failures == 0 || failures == QUEUE_FAILURES {
-                let queued: BTreeSet<u64> =
-                    queued?.split_whitespace().filter_map(|shard| shard.parse().ok()).collect();
-                missing.retain(|shard| !queued.contains(shard));
-                progress.suspend(|| self.submit_missing(&name, &missing, &mut attempts, output))?;
-            }
-            progress.set_position(counter.count(self.plan));
-            pause(apart);
-            apart = (apart + apart / 20).min(LOOKS_APART.1);
-        }
-        progress.finish_and_clear();
-        output.hint(&format!("The jobs go on; `scancel --name={name}` ends them."));
-        Ok(())
+/// The job arrays of a plan.
+pub(super) struct JobArrays<'a> {
+    plan: &'a SweepPlan,
+    cost: RunCost,
+    /// The number of parallel runs in a shard.
+    parallel_runs: u16,
+    options: &'a SbatchOptions,
+    /// The name of all jobs of the plan.
+    name: String,
+    /// The jobs that Slurm has accepted, also from earlier commands.
+    jobs: Vec<Job>,
+    tracker: Tracker,
+    /// The warnings that have been printed.
+    warnings: BTreeSet<String>,
+}
+
+/// Why a listing of the queue, or the submission after it, has failed.
+enum PollError {
+    Call(CallFailure),
+    Fatal(CommandError),
+}
+
+impl<'a> JobArrays<'a> {
+    pub(super) fn new(
+        plan: &'a SweepPlan,
+        cost: RunCost,
+        parallel_runs: u16,
+        options: &'a SbatchOptions,
+    ) -> Result<Self, CommandError> {
+        let name = format!("partita-{:08x}", stable_hash_str(&absolute(&plan.folder)?) >> 32);
+        let jobs: Vec<_> =
+            std::fs::read_to_string(plan.jobs_file()).unwrap_or_default().lines().filter_map(Job::parse).collect();
+        let tracker = Tracker::new(options.throttle.is_some(), jobs.iter().map(|job| job.id));
+        Ok(Self { plan, cost, parallel_runs, options, name, jobs, tracker, warnings: BTreeSet::new() })
     }
 
-    fn submit_missing(
-        &self,
-        name: &str,
-        missing: &[u64],
-        attempts: &mut BTreeMap<u64, u32>,
-        output: &mut Output<'_>,
-    ) -> Result<(), CommandError> {
-        let Some((attempt, shard)) = missing.iter().map(|&it| (attempts.get(&it).copied().unwrap_or(0), it)).max()
-        else {
-            return Ok(());
+    /// Returns when all shards are finished, one of them is nondeterministic, or the user interrupts. `earlier` runs were there before the plan.
+    pub(super) fn run(mut self, earlier: u64, output: &mut Output<'_>) -> Result<(), CommandError> {
+        let (progress, mut counter) = (many::progress(self.plan.sweep.runs() - earlier), RowCounter::default());
+        // The sum of the pauses is the only clock: a wait may be longer than intended, but never shorter.
+        let (mut now, mut next_listing, mut failures) = (Duration::ZERO, Duration::ZERO, 0);
+        let (mut queue_interval, mut files_interval) = (QUEUE_INTERVAL.0, FILES_INTERVAL.0);
+        let outcome = loop {
+            if self.plan.missing().is_empty() || self.plan.discord().is_some() {
+                break Ok(());
+            }
+            if interrupted().load(Ordering::Relaxed) {
+                progress.suspend(|| output.hint(&format!("The jobs go on; `{}` ends them.", self.cancel_command())));
+                break Ok(());
+            }
+            if now >= next_listing {
+                match progress.suspend(|| self.poll(now, output)) {
+                    Ok(has_submitted) => {
+                        failures = 0;
+                        if has_submitted {
+                            // The job has to be seen in the queue before it can count as lost.
+                            continue;
+                        }
+                    }
+                    Err(PollError::Fatal(error)) => break Err(error),
+                    Err(PollError::Call(failure)) if failure.is_permanent || failures + 1 == CALL_FAILURES => {
+                        break Err(self.error(&failure.message));
+                    }
+                    Err(PollError::Call(failure)) => {
+                        failures += 1;
+                        progress.suspend(|| self.warn_once(format!("{}; trying again", failure.message), output));
+                    }
+                }
+                next_listing = now + queue_interval;
+                queue_interval = (queue_interval + queue_interval / 2).min(QUEUE_INTERVAL.1);
+            }
+            progress.set_position(counter.count(self.plan));
+            pause(files_interval);
+            now += files_interval;
+            files_interval = (files_interval + files_interval / 20).min(FILES_INTERVAL.1);
         };
-        if attempt == ATTEMPTS {
-            return Err(CommandError::usage(format!(
-                "error: shard {shard} was lost {ATTEMPTS} times: see {}. The same command continues; `scancel --name={name}` ends the other jobs",
-                self.plan.folder_of(shard).with_extension("log").display()
-            )));
-        }
+        progress.finish_and_clear();
+        outcome
+    }
+
+    /// Lists the queue, submits the shards that need it, and returns whether there were any.
+    ///
+    /// A submission that has timed out may have been accepted, so a failed one is repeated only after another listing.
+    fn poll(&mut self, now: Duration, output: &mut Output<'_>) -> Result<bool, PollError> {
+        let tasks = controller::tasks(&self.name, &self.clusters()).map_err(PollError::Call)?;
+        self.warn_of_pending(&tasks, output);
+        let missing = self.plan.missing();
+        let says = match self.tracker.decide(now, &tasks, &missing) {
+            Decision::Wait => return Ok(false),
+            // A shard that has found nondeterminism fails, and would do so again.
+            _ if self.plan.discord().is_some() => return Ok(false),
+            Decision::Submit { shards, attempt } => return self.submit(&shards, attempt, output).map(|()| true),
+            Decision::Lost { shard, state } => {
+                let state = state.map_or_else(String::new, |state| format!(", the last time as {state}"));
+                format!("shard {shard} was lost {ATTEMPTS} times{state}: see {}", self.plan.log_of(shard).display())
+            }
+            Decision::Invisible { job } => format!(
+                "sbatch accepted job {job}, but squeue has not listed it for {} minutes. It is not submitted again, since it may be running",
+                LATE_FILES.as_secs() / 60
+            ),
+        };
+        Err(PollError::Fatal(self.error(&says)))
+    }
+
+    fn submit(&mut self, shards: &[u64], attempt: u32, output: &mut Output<'_>) -> Result<(), PollError> {
+        let runs = self.plan.sweep.runs().div_ceil(self.plan.shards);
+        let options = self.options.with(self.cost.limits(runs, self.parallel_runs, attempt));
+        let throttle = self.options.throttle.map_or_else(String::new, |limit| format!("%{limit}"));
+        let (logs, script) = self.logs_and_script().map_err(PollError::Fatal)?;
+        let defaults = [format!("--output={logs}/%a.log"), "--open-mode=append".to_owned()];
+        let fixed = [
+            format!("--job-name={}", self.name),
+            format!("--array={}{throttle}", ranges(shards)),
+            format!("--wrap={script}"),
+        ];
+        let job = controller::submit(&[&defaults[..], &options, &fixed].concat()).map_err(PollError::Call)?;
+        self.tracker.record_submission(job.id, shards);
+        let place = if job.cluster.is_empty() { String::new() } else { format!(" on {}", job.cluster) };
+        let limit = self.options.throttle.map_or_else(String::new, |limit| format!(", {limit} at a time"));
+        let said = format!(
+            "{} job {}{place}: shards {} of {}{limit} ({})",
+            if attempt == 0 { "submitted" } else { "resubmitted" },
+            job.id,
+            ranges(shards),
+            self.plan.shards,
+            options.join(" ")
+        );
+        self.jobs.push(job);
+        let lines: String = self.jobs.iter().map(|job| format!("{job}\n")).collect();
+        let written = writing::write(&self.plan.jobs_file(), lines.as_bytes());
+        output.hint(&said);
+        written.map_err(PollError::Fatal)
+    }
+
+    /// Returns the folder of the logs in the notation of `--output`, and the command of a task.
+    fn logs_and_script(&self) -> Result<(String, String), CommandError> {
         let program =
             std::env::current_exe().map_err(|error| CommandError::io("find", Path::new("this program"), &error))?;
         let [program, folder] = [absolute(&program)?, absolute(&self.plan.folder)?].map(|path| shell_word(&path));
-        let logs = absolute(&self.plan.shards_folder())?.replace('%', "%%");
-        let limits = self.cost.limits(self.plan.sweep.runs().div_ceil(self.plan.shards), self.jobs, attempt);
-        let mut command = Command::new("sbatch");
-        command
-            .args([format!("--output={logs}/%a.log"), "--open-mode=append".to_owned()])
-            .args(&limits)
-            .args(self.options);
-        // These come last, so that no option replaces them.
-        command.args(["--parsable".to_owned(), format!("--job-name={name}"), format!("--array={}", ranges(missing))]);
-        let job = ask(command
-            .arg(format!("--wrap=exec {program} shard {folder} \"$SLURM_ARRAY_TASK_ID\" --jobs {}", self.jobs)))?;
-        missing.iter().for_each(|&shard| *attempts.entry(shard).or_default() += 1);
-        let (deed, job) = (
-            if attempt == 0 { "submitted" } else { "resubmitted" },
-            job.trim().split(';').next().unwrap_or_default(),
-        );
-        let options = limits.iter().chain(self.options).map(String::as_str).collect::<Vec<_>>().join(" ");
-        output.hint(&format!("{deed} job {job}: shards {} of {} ({options})", ranges(missing), self.plan.shards));
-        Ok(())
+        writing::create_folder(&self.plan.shards_folder())?;
+        let script = format!("exec {program} shard {folder} \"$SLURM_ARRAY_TASK_ID\" --jobs {}", self.parallel_runs);
+        Ok((absolute(&self.plan.shards_folder())?.replace('%', "%%"), script))
+    }
+
+    /// Returns the clusters that may have jobs of the plan. The empty name stands for the local one.
+    fn clusters(&self) -> BTreeSet<String> {
+        self.jobs
+            .iter()
+            .map(|job| job.cluster.clone())
+            .chain(self.options.clusters.split(',').map(str::to_owned))
+            .collect()
+    }
+
+    /// Returns the shell command that ends all jobs of the plan.
+    fn cancel_command(&self) -> String {
+        let mut clusters: BTreeSet<_> = self.jobs.iter().map(|job| job.cluster.clone()).collect();
+        if clusters.is_empty() {
+            clusters = self.clusters();
+        }
+        let command = |cluster: &String| match cluster.as_str() {
+            "" => format!("scancel --name={}", self.name),
+            cluster => format!("scancel --clusters={} --name={}", shell_word(cluster), self.name),
+        };
+        clusters.iter().map(command).collect::<Vec<_>>().join("; ")
+    }
+
+    /// Returns an error that says how to go on, if there are jobs.
+    fn error(&self, says: &str) -> CommandError {
+        let advice = format!("\nThe same command continues; `{}` ends the jobs.", self.cancel_command());
+        CommandError::usage(format!("error: {says}{}", if self.jobs.is_empty() { "" } else { &advice }))
+    }
+
+    /// Names each unusual reason for which tasks are pending. The command keeps waiting, since an administrator may lift a limit.
+    fn warn_of_pending(&mut self, tasks: &[Task], output: &mut Output<'_>) {
+        let pending = tasks.iter().filter(|task| task.state == "PENDING").map(|task| task.reason.as_str());
+        for reason in pending.filter(|reason| !USUAL_REASONS.contains(reason)).collect::<BTreeSet<_>>() {
+            let advice = remedy(reason).map_or_else(String::new, |remedy| {
+                format!(
+                    ", and may never start. Press Ctrl-C, run `{}`, and repeat the command with {remedy}",
+                    self.cancel_command()
+                )
+            });
+            self.warn_once(format!("shards are pending with the reason {reason}{advice}"), output);
+        }
+    }
+
+    fn warn_once(&mut self, warning: String, output: &mut Output<'_>) {
+        if !self.warnings.contains(&warning) {
+            output.hint(&format!("warning: {warning}"));
+            self.warnings.insert(warning);
+        }
     }
 }
 
-/// Counts the rows of running shards, and reads each byte once.
-#[derive(Default)]
-struct RowCounter {
-    /// By shard: the bytes that were read, and the lines in them.
-    seen: BTreeMap<u64, (u64, u64)>,
-}
-
-impl RowCounter {
-    fn count(&mut self, plan: &SweepPlan) -> u64 {
-        let of_shard = |shard: u64| {
-            let (folder, (position, lines)) = (plan.folder_of(shard), self.seen.entry(shard).or_default());
-            if journal::is_finished(&folder) {
-                return (plan.sweep.runs() - shard) / plan.shards + 1;
-            }
-            let mut bytes = Vec::new();
-            let read =
-                |mut file: File| file.seek(SeekFrom::Start(*position)).and_then(|_| file.read_to_end(&mut bytes));
-            // A shard that has not started has no file.
-            let _ = File::open(folder.join(super::layout::PARTIAL_ROWS)).and_then(read);
-            *position += bytes.len() as u64;
-            *lines += bytes.iter().filter(|&&byte| byte == b'\n').count() as u64;
-            lines.saturating_sub(1)
-        };
-        (1..=plan.shards).map(of_shard).sum()
+/// Returns the change of options that a job needs, if it is pending for a reason that waiting does not remove.
+fn remedy(reason: &str) -> Option<&'static str> {
+    let is_per_job = reason.contains("PerJob") || reason.contains("PerNode");
+    match reason {
+        _ if reason == "PartitionTimeLimit" || (is_per_job && reason.contains("Wall")) => {
+            Some("a shorter --sbatch=--time=MINUTES, or another --sbatch=--partition=NAME")
+        }
+        _ if reason == "MaxMemPerLimit" || (is_per_job && reason.contains("Mem")) => {
+            Some("a smaller --sbatch=--mem=SIZE")
+        }
+        "PartitionConfig" | "PartitionNodeLimit" | "PartitionInactive" | "PartitionDown" => {
+            Some("another --sbatch=--partition=NAME")
+        }
+        "InvalidAccount" | "AccountNotAllowed" => Some("another --sbatch=--account=NAME"),
+        "InvalidQOS" | "QOSNotAllowed" => Some("another --sbatch=--qos=NAME"),
+        "DependencyNeverSatisfied" | "BadConstraints" => Some("other --sbatch options"),
+        _ => is_per_job.then_some("fewer --jobs, or other --sbatch options"),
     }
 }

@@ -146,6 +146,7 @@ pub(super) fn sweep(
     arguments.series.map_or(Ok(()), |width| series::check(width, longest, certain_runs))?;
     let folder = arguments.out.as_ref().map(|path| sweep_folder::open(path, &header, output)).transpose()?;
     check_outputs(arguments, &header, folder.as_ref())?;
+    let sbatch = arguments.out.as_ref().map(|folder| cluster.check_slurm(folder, output)).transpose()?.flatten();
     let mut plan = arguments.out.as_ref().map(|folder| cluster.earlier_plan(folder, &header)).transpose()?.flatten();
     let is_delegated = cluster.is_delegated();
     let grown = |found: &JournalHeader, rows| growth::carried_over((&sweep, &header), found, rows);
@@ -161,7 +162,7 @@ pub(super) fn sweep(
     let mut ended = BatchEnd::default();
     if let Some(folder) = arguments.out.as_ref().filter(|_| is_delegated && (before as u64) < sweep.len()) {
         let load = (before as u64, effort.parallel.jobs.unwrap_or(1));
-        let delegate = || Ok(cluster.delegate((folder, &mut plan), (&sweep, &header), load, output));
+        let delegate = || Ok(cluster.delegate((folder, &mut plan), (&sweep, &header), load, sbatch.as_ref(), output));
         let (delegated, elapsed) = quietly(delegate)?;
         ended = BatchEnd { elapsed, ..delegated? };
         if cluster.plan && ended.error.is_none() {

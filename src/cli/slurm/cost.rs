@@ -1,0 +1,62 @@
+//! The time and memory that a shard needs, estimated from trial runs.
+
+use std::collections::BTreeSet;
+use std::ops::ControlFlow;
+
+use indicatif::ProgressBar;
+
+use crate::cli::many::{self, BatchEnd};
+use crate::cli::output::CommandError;
+use crate::cli::plan::MOST_SHARDS;
+use crate::explore::{Shard, Sweep};
+
+/// The intended length of a shard, in seconds.
+const SHARD_SECONDS: f64 = 600.0;
+
+/// Even a short sweep is spread over this many shards.
+const FEWEST_SHARDS: u64 = 16;
+
+/// What one run needs, measured here.
+pub(in crate::cli) struct RunCost {
+    seconds: f64,
+    /// The peak memory of this process, where the system reports it.
+    megabytes: Option<u64>,
+}
+
+impl RunCost {
+    /// Runs the first seed at the first, the middle and the last point. Returns how that ended too.
+    pub(in crate::cli) fn by_trial(sweep: &Sweep) -> Result<(Self, BatchEnd), CommandError> {
+        let (mut seconds, mut ended) = (0.0, BatchEnd::default());
+        for place in BTreeSet::from([0, sweep.points.len() / 2, sweep.points.len() - 1]) {
+            let (points, seeds) = (vec![sweep.points[place].clone()], sweep.seeds.start..sweep.seeds.start + 1);
+            let trial = Sweep { points, seeds, shard: Shard::WHOLE, recheck_one_in: None, detail: sweep.detail };
+            ended =
+                many::make_with(1, &trial, &BTreeSet::new(), &ProgressBar::hidden(), |_| ControlFlow::Continue(()))?;
+            seconds = ended.elapsed.as_secs_f64().max(seconds);
+            if ended.is_interrupted || ended.error.is_some() {
+                break;
+            }
+        }
+        let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+        let peak = status
+            .lines()
+            .find_map(|line| line.strip_prefix("VmHWM:")?.trim().strip_suffix(" kB")?.parse::<u64>().ok());
+        Ok((Self { seconds, megabytes: peak.map(|kilobytes| kilobytes.div_ceil(1 << 10)) }, ended))
+    }
+
+    pub(in crate::cli) fn shards_for(&self, runs: u64, jobs: u16) -> u64 {
+        ((runs as f64 * self.seconds / f64::from(jobs) / SHARD_SECONDS) as u64 + 1).clamp(FEWEST_SHARDS, MOST_SHARDS)
+    }
+
+    /// Returns the limits of a shard as options of `sbatch`. They leave room for slower nodes and for rechecks, and double with each attempt.
+    pub(super) fn limits(&self, runs: u64, jobs: u16, attempt: u32) -> Vec<String> {
+        let minutes = (3.0 * runs.div_ceil(jobs.into()) as f64 * self.seconds / 60.0) as u64 + 3;
+        // A row takes a few kilobytes.
+        let megabytes = self.megabytes.map(|peak| 3 * peak * u64::from(jobs) + runs / 20 + 200);
+        let memory = megabytes.map(|megabytes| format!("--mem={}M", megabytes << attempt));
+        [format!("--cpus-per-task={jobs}"), format!("--time={}", minutes << attempt)]
+            .into_iter()
+            .chain(memory)
+            .collect()
+    }
+}
