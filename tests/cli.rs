@@ -6,12 +6,14 @@ mod bad_input;
 mod commands;
 mod corpus;
 mod crashes;
+mod every_command;
 mod explore;
 mod exports;
 pub mod harness;
 mod history;
 #[cfg(target_os = "linux")]
 mod interruption;
+mod kept_work;
 mod list;
 mod long_runs;
 mod manual;
@@ -23,6 +25,8 @@ mod recordings;
 mod results;
 mod shrink;
 mod side_by_side;
+#[cfg(unix)]
+mod slurm;
 mod stdin;
 mod streams;
 mod studies;

@@ -97,7 +97,10 @@ const EXAMPLES: &[(&str, &[(&str, &str)])] = &[
             "explore schedules/late-store --deliveries 10ms --bound 2",
         )],
     ),
-    ("crashes", &[("Crash a process after each step of a request", "crashes patterns/mail-sent-twice")]),
+    (
+        "crashes",
+        &[("Crash a process after each step of a request", "crashes patterns/mail-sent-twice --set '/faults=[]'")],
+    ),
     (
         "validate",
         &[

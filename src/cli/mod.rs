@@ -183,7 +183,7 @@ fn run_on(
                 ColorChoice::Never => false,
             };
             inputs::start_command();
-            dispatch(registry, command, &mut output)
+            dispatch(registry, command, &mut output).inspect(|_| output.explain_stdin())
         }
         Err(error) if error.use_stderr() => Err(CommandError::usage(usage(error, &output.program))),
         Err(help) => {

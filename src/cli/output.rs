@@ -121,6 +121,13 @@ impl<'a> Output<'a> {
         }
     }
 
+    /// Says what suggested commands with `-` need, if there were any.
+    pub(super) fn explain_stdin(&mut self) {
+        if self.suggests_stdin {
+            self.hint("note: `-` in these commands is standard input: pipe the scenario into them again");
+        }
+    }
+
     /// Waits for the enter key, if there is a terminal.
     pub(super) fn ask(&mut self, prompt: &str) {
         if self.is_interactive {
@@ -165,9 +172,6 @@ impl<'a> Output<'a> {
     /// so that it never hides a verdict.
     pub(super) fn finish(mut self, outcome: Result<u8, CommandError>) -> u8 {
         self.use_stdout(|stdout| stdout.flush());
-        if self.suggests_stdin {
-            self.hint("note: `-` in these commands is standard input: pipe the scenario into them again");
-        }
         let mut code = outcome.unwrap_or_else(|failure| self.fail(&failure));
         for failure in std::mem::take(&mut self.file_errors) {
             code = self.fail(&failure);

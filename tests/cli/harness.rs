@@ -2,7 +2,9 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output, Stdio};
+use std::process::{Child, Command, Output, Stdio};
+use std::sync::mpsc;
+use std::time::Duration;
 
 use serde_json::Value;
 
@@ -82,6 +84,23 @@ impl Folder {
     }
 }
 
+/// Waits for the end of a process. One that would never end is killed after three minutes.
+pub fn end_of(running: Child) -> Output {
+    let id = running.id().to_string();
+    let kill = if cfg!(windows) { ["taskkill", "/F", "/PID", &id] } else { ["sh", "-c", "kill -KILL $0", &id] };
+    let (ended, end) = mpsc::channel::<()>();
+    std::thread::scope(|scope| {
+        scope.spawn(move || {
+            if end.recv_timeout(Duration::from_secs(180)) == Err(mpsc::RecvTimeoutError::Timeout) {
+                let _ = Command::new(kill[0]).args(&kill[1..]).status();
+            }
+        });
+        let output = running.wait_with_output().expect("the binary ends");
+        drop(ended);
+        output
+    })
+}
+
 /// An apostrophe within the single quotes of a suggested command.
 pub const APOSTROPHE: &str = if cfg!(windows) { "''" } else { r"'\''" };
 
@@ -146,3 +165,11 @@ pub const REFUTED: &str = r#"{
   "hypothesis": { "always": ["linearizable", { "lost_writes": { "at_most": 0 } }] }
 }
 "#;
+
+/// A scenario of which a single run takes days.
+pub const ENDLESS: &str = r#"{
+  "version": 1, "title": "Endless", "duration": "1000000h", "network": {}, "limits": { "events": 68719476736, "memory": "1000GB" },
+  "services": { "store": { "raft": { "replicas": 3 } } },
+  "clients": { "shoppers": { "calls": "store", "arrivals": { "constant": "1/m" }, "operations": { "read": 1, "write": 1 } } },
+  "hypothesis": { "always": ["linearizable"] }
+}"#;

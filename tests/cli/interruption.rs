@@ -1,14 +1,12 @@
 //! Ctrl-C, and time limits: what is done is kept and told, and the exit code of what was interrupted is 130.
 
-use std::process::{Child, Command, Output, Stdio};
-use std::sync::mpsc;
-use std::time::Duration;
+use std::process::{Child, Command, Stdio};
 
 use partita::explore::CorpusEntry;
 use partita::scenario::{Registry, RunOptions, Scenario};
 use serde_json::Value;
 
-use super::harness::{Folder, Printed, REFUTED, SMALL};
+use super::harness::{ENDLESS, Folder, Printed, REFUTED, SMALL, end_of};
 
 /// Enough seeds to leave time for an interruption.
 const MANY: &str = "0..2000000000";
@@ -25,30 +23,6 @@ fn interrupted(folder: &Folder, arguments: &str, is_time: impl Fn(&Child) -> boo
     assert!(Command::new("sh").args(["-c", &kill]).status().expect("a shell").success());
     Printed::of(&end_of(running), arguments, 130)
 }
-
-/// Waits for the end of a process. One that would never end is killed after minutes; how long others take is not the question.
-fn end_of(running: Child) -> Output {
-    let kill = format!("kill -KILL {}", running.id());
-    let (ended, end) = mpsc::channel();
-    std::thread::scope(|scope| {
-        scope.spawn(move || {
-            if end.recv_timeout(Duration::from_secs(180)) == Err(mpsc::RecvTimeoutError::Timeout) {
-                let _ = Command::new("sh").args(["-c", &kill]).status();
-            }
-        });
-        let output = running.wait_with_output().expect("the binary ends");
-        drop::<mpsc::Sender<()>>(ended);
-        output
-    })
-}
-
-/// A scenario of which a single run takes days.
-const ENDLESS: &str = r#"{
-  "version": 1, "title": "Endless", "duration": "1000000h", "network": {}, "limits": { "events": 68719476736, "memory": "1000GB" },
-  "services": { "store": { "raft": { "replicas": 3 } } },
-  "clients": { "shoppers": { "calls": "store", "arrivals": { "constant": "1/m" }, "operations": { "read": 1, "write": 1 } } },
-  "hypothesis": { "always": ["linearizable"] }
-}"#;
 
 /// No command waits for the end of a run that it has begun.
 #[test]
@@ -188,4 +162,21 @@ fn an_interrupted_run_keeps_its_history() {
     let manifest: Value = serde_json::from_str(&folder.read("out/manifest.json")).expect("JSON");
     assert_eq!(manifest["result"]["ended"], "interrupted");
     assert_eq!(manifest["result"]["verdict"], "inconclusive");
+}
+
+#[test]
+fn partial_results_do_not_replace_whole_ones() {
+    let folder = Folder::new("interrupted-again");
+    folder.write("endless.json", ENDLESS).write("lost.json", REFUTED);
+    for (command, document) in [
+        ("run {} --out out", "out/manifest.json"),
+        ("explore {} --bound 0 --out out", "out/exploration.json"),
+        ("tolerate {} --vary /settle=1s..2s --steps 1 --out out", "out/tolerance.json"),
+    ] {
+        folder.run(&command.replace("{}", "lost.json"), 1);
+        let whole = folder.read(document);
+        let printed = interrupted(&folder, &command.replace("{}", "endless.json"), hears);
+        assert!(printed.stderr.contains("out keeps its earlier results"), "{}", printed.stderr);
+        assert!(folder.read(document) == whole, "{document}");
+    }
 }

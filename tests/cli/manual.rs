@@ -59,3 +59,10 @@ fn the_page_of_one_command_is_printed() {
     folder.check("man corpus add", 0, ".TH partita-corpus-add 1", "");
     folder.check("man nothing", 2, "", "there is no command nothing");
 }
+
+#[test]
+fn the_title_of_a_manual_page_has_an_empty_date() {
+    let page = Folder::new("man-title").run("man sweep", 0).stdout;
+    let title = page.lines().find(|line| line.starts_with(".TH ")).expect("a title");
+    assert!(title.starts_with(r#".TH partita-sweep 1 "" "Partita "#), "{title}");
+}

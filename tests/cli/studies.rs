@@ -164,3 +164,35 @@ fn patience_is_drawn_for_each_operation() {
     // A quarter of 1,000 users wait for less than 10 ms; the standard error is 0.014.
     assert!((availability.unwrap() - 0.75).abs() < 0.05, "{availability:?}");
 }
+
+#[test]
+fn a_comma_within_a_number_is_no_separator_of_values() {
+    let folder = study("commas");
+    for (list, says) in
+        [("1,000/s", "1,000/s would be two"), ("5/s,0,05/s", "0,05/s would be two"), ("5/s,", "empty value")]
+    {
+        folder.check(&format!("sweep q.json --seeds 0..1 --vary rate={list}"), 2, "", says);
+    }
+    folder.run("sweep q.json --seeds 0..1 --set variant=small --vary rate=5/s,0.5/s,100/s", 0);
+}
+
+#[test]
+fn an_absurd_series_is_refused() {
+    let folder = study("series-limit");
+    let sweep = "sweep q.json --set variant=small --set rate=1/h";
+    // 12 days have 1,036,800 seconds, so a million buckets need a little more than a second each.
+    let says = "--series 1ms gives 1036800000 buckets for a run of";
+    let printed =
+        folder.check(&format!("{sweep} --set /duration=\"12d\" --seeds 0..1 --series 1ms --out o"), 2, "", says);
+    assert!(printed.stderr.contains("at least 2s"), "{}", printed.stderr);
+    folder.check(
+        &format!("{sweep} --seeds 0..1000000 --series 1ms --out o"),
+        2,
+        "",
+        "1000000000 buckets for 1000000 runs",
+    );
+    assert!(!folder.path("o").exists());
+    // The page chooses its buckets by the first point, which would give the second one 52 million.
+    folder.run(&format!("{sweep} --seeds 0..1 --vary /duration=[\"1s\",\"12d\"] --report page.html --out o"), 0);
+    assert!(folder.read("o/series.csv").lines().count() < 100);
+}

@@ -3,7 +3,7 @@
 use quick_xml::events::Event;
 use serde_json::{Value, json};
 
-use super::harness::{Folder, REFUTED, SMALL};
+use super::harness::{Folder, REFUTED, SMALL, slashed};
 
 fn with(scenario: &str, field: &str, value: Value) -> String {
     let mut scenario: Value = serde_json::from_str(scenario).expect("JSON");
@@ -89,7 +89,6 @@ fn folders_are_searched_for_scenarios_only() {
     folder.write("none/notes.md", "");
     folder.check("suite none", 2, "", "error: the folder none has no scenario files");
     folder.check("suite missing", 2, "INVALID  missing  there is no file", "");
-    folder.check("suite all/b.json --junit missing/a.xml", 2, "", "error: cannot write missing/a.xml");
     folder.check("suite all/b.json --seeds 0..99999999999", 2, "", "seeds are too many");
 }
 
@@ -136,4 +135,26 @@ fn a_suite_does_not_read_its_own_output() {
     let output = std::fs::File::create(folder.path("all/out.json")).expect("a file");
     let ended = folder.command("suite all --format json").stdout(output).output().expect("the binary runs");
     assert!(ended.status.success(), "{}", folder.read("all/out.json"));
+}
+
+#[test]
+fn the_results_of_all_commands_are_skipped() {
+    let folder = Folder::new("suite-all-results");
+    folder.write("t/small.json", SMALL).write("lost.json", REFUTED);
+    folder.run("compare t/small.json --set-b /seed=1 --seeds 0..2 --out t/compared", 0);
+    folder.run("tolerate lost.json --vary /duration=3s..4s --steps 1 --out t/tolerated", 1);
+    folder.run("explore lost.json --bound 0 --out t", 1);
+    folder.run("sweep lost.json --seeds 0..2 --plan --out t/planned", 0);
+    folder.check("suite t", 0, "1 scenario: 1 passed", "skipping the results in t/compared");
+    folder.check("suite t/compared", 2, "", "holds results, and no scenario to run");
+}
+
+#[test]
+fn junit_gets_its_folder_and_class_names_without_dots() {
+    let folder = Folder::new("suite-class-names");
+    folder.write("small.json", SMALL).write("v1.2/chaos/small.json", SMALL);
+    folder.run("suite . --junit reports/junit/chaos.xml", 0);
+    let text = slashed(&folder.read("reports/junit/chaos.xml"));
+    let classes: Vec<_> = text.split("classname=\"").skip(1).filter_map(|rest| rest.split('"').next()).collect();
+    assert_eq!(classes, ["partita", "v1_2/chaos"]);
 }

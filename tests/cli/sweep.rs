@@ -109,7 +109,7 @@ fn a_killed_sweep_goes_on() {
     }
     running.kill().expect("it is killed");
     assert!(!running.wait().expect("a child").success());
-    assert_eq!(folder.files("killed"), ["rows.partial.jsonl"]);
+    assert_eq!(folder.files("killed"), [".partita-manifest.json.lock", "rows.partial.jsonl"]);
     folder.run(&format!("{sweep} --out killed --resume"), 0);
     same(&folder, "whole", "killed");
 }
