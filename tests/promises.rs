@@ -3,7 +3,7 @@
 mod api;
 #[cfg(feature = "proptest")]
 #[rustfmt::skip]
-mod api_2db0a8a;
+mod api_a3aadc6a;
 mod commands;
 #[allow(deprecated, reason = "it has the names of its release")]
 mod program;
