@@ -15,8 +15,11 @@ use std::path::{Path, PathBuf};
 use crate::cli::harness::{Folder, slashed};
 
 /// The folder of the files that each release stored, and the lists of the commands that wrote them.
-const RELEASES: [(&str, &[&str]); 2] =
-    [("stored", &["commands.txt"]), ("stored-2db0a8a", &["commands.txt", "commands-2db0a8a.txt"])];
+const RELEASES: [(&str, &[&str]); 3] = [
+    ("stored", &["commands.txt"]),
+    ("stored-2db0a8a", &["commands.txt", "commands-2db0a8a.txt"]),
+    ("stored-a3aadc6a", &["commands.txt", "commands-2db0a8a.txt", "commands-a3aadc6a.txt"]),
+];
 
 /// Where the promises are.
 fn promises(name: &str) -> PathBuf {

@@ -42,6 +42,10 @@ fn check(stored: &str, lists: &[&str]) {
                 let gone: Vec<_> = before.difference(&now).collect();
                 assert!(gone.is_empty(), "{name} has no {gone:?} any more");
             }
+            "xml" => {
+                let (before, now) = (markup(&before), markup(&folder.read(&name)));
+                assert!(before.is_subset(&now), "{name} had {before:?}, and has {now:?}");
+            }
             "csv" => {
                 let header = |text: &str| text.lines().next().unwrap_or_default().to_owned();
                 let (before, now) = (header(&before), header(&folder.read(&name)));
@@ -52,6 +56,12 @@ fn check(stored: &str, lists: &[&str]) {
         compared += 1;
     }
     assert!(compared > 60, "{compared} files");
+}
+
+/// The names of the elements and attributes of an XML document.
+fn markup(text: &str) -> BTreeSet<String> {
+    let names = regex_lite::Regex::new(r#"<\w+|\w+=""#).expect("a pattern");
+    names.find_iter(text).map(|name| name.as_str().to_owned()).collect()
 }
 
 /// The fields of JSON documents, one or one a line, as paths; all entries of a list together.

@@ -3,6 +3,7 @@
 #
 #   make.sh partita-5a99935 stored commands.txt
 #   make.sh partita-2db0a8a stored-2db0a8a commands.txt commands-2db0a8a.txt
+#   make.sh partita-a3aadc6a stored-a3aadc6a commands.txt commands-2db0a8a.txt commands-a3aadc6a.txt
 #
 # FOLDER/regressions is not made here: the property tests of the release wrote it.
 set -euo pipefail

@@ -110,7 +110,9 @@ fn sweeps_are_drawn_collected_and_resumed() {
 #[test]
 fn kept_and_smaller_failures_fail_alike() {
     for folder in copies("failures") {
-        folder.check("corpus run corpus.jsonl", 0, "runs match their saved results", "are among them");
+        let is_of_this_version = folder.read("corpus.jsonl").contains(concat!('"', env!("CARGO_PKG_VERSION"), '"'));
+        let warning = if is_of_this_version { "" } else { "are among them" };
+        folder.check("corpus run corpus.jsonl", 0, "runs match their saved results", warning);
         let of = |name: &str| {
             let names = files(&folder.path(name)).into_iter().map(move |file| format!("{name}/{file}"));
             names.filter(|file| file.ends_with(".json")).collect::<Vec<_>>()
@@ -141,10 +143,42 @@ fn regressions_of_property_tests_are_replayed() {
 
 #[test]
 fn results_of_services_replay() {
-    let folder = copy("services", "stored-2db0a8a");
-    assert_eq!(folder.digest("run services/scenario.json"), kept(&folder, "services"));
-    folder.run("run services.json --trace binary=now.trace", 0);
-    folder.check("diff services.trace now.trace", 0, "The traces agree in all ", "");
-    folder.run("trace services.trace --operation a-1", 0);
-    folder.run("plot services-sweep", 0);
+    for stored in ["stored-2db0a8a", "stored-a3aadc6a"] {
+        let folder = copy(&format!("services-{stored}"), stored);
+        assert_eq!(folder.digest("run services/scenario.json"), kept(&folder, "services"));
+        folder.run("run services.json --trace binary=now.trace", 0);
+        folder.check("diff services.trace now.trace", 0, "The traces agree in all ", "");
+        folder.run("trace services.trace --operation a-1", 0);
+        folder.run("plot services-sweep", 0);
+    }
+}
+
+/// The scenario has parameters, variants, endpoints, shards, a lock, a `primary_replica` with a change feed, and a topic.
+#[test]
+fn results_of_a_pipeline_replay() {
+    let folder = copy("pipeline", "stored-a3aadc6a");
+    assert_eq!(folder.digest("run pipeline/scenario.json"), kept(&folder, "pipeline"));
+    folder.run("run pipeline.json --set variant=far --set shards=3 --trace binary=now.trace", 0);
+    folder.check("diff pipeline.trace now.trace", 0, "The traces agree in all ", "");
+    folder.check("trace pipeline.trace --as otlp", 0, "resourceSpans", "");
+    for file in ["api@orders.jsonl", "api@orders.edn"] {
+        folder.run(&format!("history pipeline/objects/{file} --model set"), 0);
+    }
+    folder.run("sweep pipeline.json --seeds 0..2 --out variants --resume", 0);
+    folder.run("plot variants", 0);
+}
+
+#[test]
+fn a_planned_sweep_is_finished_and_collected() {
+    let folder = copy("planned", "stored-a3aadc6a");
+    folder.run("collect planned", 2);
+    folder.run("shard planned 2", 0);
+    folder.run("collect planned", 0);
+    folder.run("sweep small.json --seeds 0..4 --out now", 0);
+    let (collected, now) = (folder.read("planned/results.csv"), folder.read("now/results.csv"));
+    assert_eq!(collected.lines().count(), 1 + 4);
+    // Stored rows lack the later figures, whose columns stand at the end.
+    for (collected, now) in collected.lines().zip(now.lines()) {
+        assert!(now.starts_with(collected.trim_end_matches(',')), "{collected}\n{now}");
+    }
 }
