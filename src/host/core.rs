@@ -104,6 +104,7 @@ pub(crate) struct Core {
     pub(crate) connections: OpenConnections,
     pub(crate) moment: CurrentEvent,
     pub(crate) ended: Option<End>,
+    pub(crate) branches: crate::telemetry::footprint::OpenBranches,
     pub(crate) census: Census,
     pub(crate) touched: BTreeMap<FaultId, Tally>,
     /// How many messages each fault has killed.

@@ -32,6 +32,9 @@ const CACHED_EVENTS: usize = 4_096;
 /// The most events between two checks of the budget and of cancellation: less than a millisecond.
 const BETWEEN_CHECKS: u64 = 1 << 12;
 
+/// The number of additional pending events that brings the next check forward, because one event can schedule thousands.
+const GROWTH_BETWEEN_CHECKS: usize = 1 << 10;
+
 /// The most events that are read ahead at once.
 const READ_AHEAD: usize = 64;
 
@@ -106,6 +109,8 @@ pub struct Simulation {
     pub(crate) at_this_instant: u64,
     /// The number of the event before which [`Self::may_go_on`] is asked again.
     pub(crate) next_check: u64,
+    /// The number of pending events from which it is asked sooner.
+    pub(crate) pending_at_next_check: usize,
     /// What the last event has to tell.
     pub(crate) told: Option<Step>,
     /// Ends the run when it is set.
@@ -140,6 +145,7 @@ impl Simulation {
         core.streams.reset(seed);
         core.draws = CoreDraws::new(seed);
         core.keys.clear();
+        core.branches.clear();
         core.ended = None;
         core.census = Census::default();
         core.touched.clear();
@@ -218,7 +224,8 @@ impl Simulation {
         let Some(event) = &place.take() else { return };
         self.events += 1;
         self.at_this_instant = if self.core.now() == before { self.at_this_instant + 1 } else { 1 };
-        if self.events >= self.next_check && !self.may_go_on() {
+        let is_check_due = self.events >= self.next_check || self.core.agenda.len() >= self.pending_at_next_check;
+        if is_check_due && !self.may_go_on() {
             return self.give_up_run(class, event);
         }
         match event {
@@ -241,6 +248,7 @@ impl Simulation {
             (self.limits.events - self.events).min(self.limits.events_at_one_instant - self.at_this_instant);
         let unchecked = if self.core.agenda.len() > CACHED_EVENTS { self.read_ahead() } else { BETWEEN_CHECKS - 1 };
         self.next_check = self.events + 1 + allowed.min(unchecked);
+        self.pending_at_next_check = self.core.agenda.len() + GROWTH_BETWEEN_CHECKS;
         true
     }
 

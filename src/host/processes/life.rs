@@ -69,6 +69,7 @@ impl Simulation {
         self.core.stop_computations(node);
         self.core.close_connections(node);
         self.core.end_gauges(node);
+        self.core.branches.end(node, u64::MAX);
         for job in jobs {
             if let JobEnd::At(_, Some(event)) = job.ends {
                 self.core.agenda.cancel(event);

@@ -5,7 +5,7 @@
 
 use partita_kernel::Table;
 
-use crate::{NodeId, Reply, Simulation, Value};
+use crate::{Context, End, Node, NodeId, Reply, Simulation, Value};
 
 /// An operation of a client: its place in the history, on the disks and in the checks, and its first call.
 const OPERATION: u64 = 600;
@@ -25,7 +25,7 @@ const KEY: u64 = 20;
 const PENDING_CALL: u64 = 130;
 /// An element of a list in a reply.
 const ELEMENT: u64 = 16;
-/// A request or queued message that a replica has not finished, or a call without an answer.
+/// A request or queued message that a replica has not finished, a call without an answer, or a parallel branch.
 const OPEN_REQUEST: u64 = 1_400;
 /// An event that is scheduled.
 const PENDING_EVENT: u64 = 100;
@@ -90,6 +90,55 @@ impl Usage {
     }
 }
 
+/// The parallel branches of requests that have begun and not ended. A branch that waits for a guard or a core has no open call and
+/// may have no pending event, so no other count includes it.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct OpenBranches {
+    by_node: Table<u64, u64>,
+    total: u64,
+    /// The number of branches that alone fill the memory limit.
+    most: Option<u64>,
+}
+
+impl OpenBranches {
+    /// Ends up to `count` branches of a node.
+    pub(crate) fn end(&mut self, node: NodeId, count: u64) {
+        if let Some(open) = self.by_node.get_mut(node.0.into()) {
+            let count = count.min(*open);
+            *open -= count;
+            self.total -= count;
+        }
+    }
+
+    pub(crate) fn clear(&mut self) {
+        self.by_node.clear();
+        self.total = 0;
+    }
+}
+
+impl<N: Node> Context<'_, N> {
+    /// Counts parallel branches of a request towards the memory limit of the run, before the node begins them. Returns `false` if
+    /// they exceed it: the run then ends with this event, and the node should not begin them.
+    ///
+    /// Only a node that can fan out to thousands of branches needs this. Otherwise the limit is checked between events.
+    #[must_use]
+    pub fn begin_branches(&mut self, count: usize) -> bool {
+        let branches = &mut self.core.branches;
+        *branches.by_node.get_or_default(self.me.0.into()) += count as u64;
+        branches.total += count as u64;
+        let fits = branches.most.is_none_or(|most| branches.total <= most);
+        if !fits {
+            self.core.ended.get_or_insert(End::MemorySpent);
+        }
+        fits
+    }
+
+    /// Counts the end of branches of [`Self::begin_branches`]. A crash ends all branches of its node.
+    pub fn end_branches(&mut self, count: usize) {
+        self.core.branches.end(self.me, count as u64);
+    }
+}
+
 /// The memory of one message in a batch, counted in elements.
 const ELEMENTS_PER_MESSAGE: u64 = 26;
 
@@ -102,10 +151,11 @@ fn elements(value: &Value) -> u64 {
 }
 
 impl Simulation {
-    /// Ends the run with [`End::MemorySpent`](crate::End::MemorySpent) soon after its [footprint](Self::footprint) exceeds `bytes`.
+    /// Ends the run with [`End::MemorySpent`] soon after its [footprint](Self::footprint) exceeds `bytes`.
     #[doc(hidden)]
     pub const fn limit_memory(&mut self, bytes: u64) {
         self.memory_limit = bytes;
+        self.core.branches.most = Some(bytes / OPEN_REQUEST);
     }
 
     /// Counts an operation that has arrived at a client.
@@ -128,7 +178,8 @@ impl Simulation {
     pub fn footprint(&self) -> Footprint {
         let core = &self.core;
         let load = Footprint::of_load(self.usage.operations, core.calls.exchanges().len() as u64);
-        let open = core.measures.unfinished() + core.calls.open_count();
+        // Most branches wait for a call, and then count once.
+        let open = core.measures.unfinished() + core.calls.open_count().max(core.branches.total);
         let pending = core.measures.pending_calls();
         let spans = core.spans.as_ref().map_or(0, |spans| spans.len() as u64);
         let further_calls = (spans * SPAN + core.keys.len() * KEY).saturating_sub(self.usage.operations * FIRST_CALL);

@@ -131,7 +131,7 @@ pub(crate) fn reached(scenario: &Scenario, simulation: &Simulation, footprint: F
         (footprint.operations, "the history of operations"),
         (footprint.calls, "the calls to services, including retries"),
         (footprint.lists, "the lists that reads return, which more keys would keep short"),
-        (footprint.backlog, "requests that pile up because they arrive faster than they end"),
+        (footprint.backlog, "requests that pile up because they fan out or arrive faster than they end"),
         (footprint.trace, "the trace, which a run keeps only for a report, an export or shrinking"),
     ];
     let (bytes, part) = parts.into_iter().max().unwrap_or_default();

@@ -20,7 +20,7 @@ use super::heartbeat::Heartbeats;
 use super::program::HandlerProgram;
 use super::saga::Saga;
 use super::side_call::OutgoingRequest;
-use super::strand::{Awaited, Strand};
+use super::strand::{Awaited, Parent, Strand};
 use super::worker::QueueCall;
 use super::{Deadlines, HandlerSpec, Work};
 
@@ -259,6 +259,7 @@ impl HandlerNode {
         }
         let left = job.strands.iter().filter_map(|&strand| Some((strand, self.strands.remove(strand)?)));
         let left: Vec<_> = left.collect();
+        cx.end_branches(left.iter().filter(|(_, strand)| strand.parent.is_some_and(Parent::is_strand)).count());
         if left.len() < 2 {
             return;
         }

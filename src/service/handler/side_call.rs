@@ -196,6 +196,9 @@ impl HandlerNode {
             if !series.is_starting {
                 return strand.forked == 0;
             }
+            if !cx.begin_branches(1) {
+                break;
+            }
             let request = outgoing(call, (series.place, series.started), job, cx);
             series.started += 1;
             strand.forked += 1;

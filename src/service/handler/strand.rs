@@ -77,6 +77,13 @@ pub(super) enum Parent {
     Compensation { job: u64, is_pivot: bool },
 }
 
+impl Parent {
+    /// Whether the child is a parallel branch of another strand.
+    pub(super) const fn is_strand(self) -> bool {
+        matches!(self, Self::Fork(..) | Self::Series(_))
+    }
+}
+
 /// What a strand waits for, besides timers and other strands.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum Awaited {
@@ -166,6 +173,9 @@ impl HandlerNode {
                     }
                 }
                 Instruction::Fork(starts, after) => {
+                    if !cx.begin_branches(starts.len()) {
+                        return;
+                    }
                     (strand.next, strand.forked) = (*after, starts.len());
                     let (job, answer) = (strand.job, strand.answer.clone());
                     let forked = starts.clone().into_iter().enumerate();
@@ -239,6 +249,7 @@ impl HandlerNode {
         else {
             return;
         };
+        cx.end_branches(usize::from(parent.is_strand()));
         let (parent, has_answer) = match parent {
             Parent::Fork(parent, has_answer) => (parent, has_answer),
             Parent::Series(parent) => return self.end_repetition(parent, (failed, answer.is_degraded), cx),

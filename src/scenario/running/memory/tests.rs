@@ -100,3 +100,63 @@ fn warnings_and_sweeps_count_the_calls_of_an_operation() {
     assert!(allowed.warnings.is_empty() && !allowed.has_large_load());
     assert_eq!(allowed.runs_at_once(), 10);
 }
+
+/// One request to `api`, with a limit that 5,000 open calls fill.
+fn one_request(services: Value) -> Run {
+    let arrivals = ("/clients/users/arrivals", json!({ "constant": "1/s" }));
+    run(&[limit("7MB"), ("/duration", json!("1s")), arrivals, ("/services", services)], false)
+}
+
+fn fan_out(service: &str, times: u32) -> Value {
+    json!({ "call": service, "as": "read", "times": times, "at_once": times })
+}
+
+#[test]
+fn a_fan_out_ends_near_the_limit() {
+    let (store, page) = (json!({ "single": {} }), handler(json!([fan_out("rows", 200)])));
+    let nested = json!({ "api": page, "rows": handler(json!([fan_out("db", 200)])), "db": store });
+    let in_one_event = json!({ "api": handler(json!([{ "all": vec![[fan_out("db", 1_000)]; 40] }])), "db": store });
+    for services in [nested, in_one_event] {
+        let run = one_request(services);
+        stopped(&run, "for requests that pile up");
+        // Of 40,000 calls, no more are made than fill the limit, and that of the client.
+        assert!(run.census.sent <= 5_001, "{:?}", run.census);
+    }
+}
+
+#[test]
+fn a_fan_out_of_messages_ends_near_the_limit() {
+    let store = json!({ "majority_register": { "replicas": 301 } });
+    let run = one_request(json!({ "api": handler(json!([fan_out("db", 500)])), "db": store }));
+    stopped(&run, "for requests that pile up");
+    // Each of 500 reads begins with 300 messages. 70,000 pending events fill the limit, and it is checked after 1,024 more.
+    assert!(run.census.sent <= 70_000 + 1_024 + 300, "{:?}", run.census);
+}
+
+#[test]
+fn branches_count_while_they_wait_for_a_guard_or_a_core() {
+    let mut pooled = fan_out("db", 100);
+    pooled["pool"] = json!(1);
+    for step in [pooled, json!({ "all": vec![json!([{ "work": "1ms" }]); 100] })] {
+        let (page, rows) = (handler(json!([fan_out("rows", 100)])), handler(json!([step])));
+        stopped(&one_request(json!({ "api": page, "rows": rows, "db": { "single": {} } })), "requests that pile up");
+    }
+}
+
+#[test]
+fn branches_that_have_ended_do_not_count() {
+    // 100 requests of 100 branches each would fill the limit twice. They end by an answer, by a failure, or by a crash.
+    let branches = vec![json!([{ "wait": "50ms" }]); 99];
+    let crash =
+        |n: u32| json!({ "crash": { "where": ["api-0"], "at": format!("{}ms", n * 100 + 20), "for": "1ms" } });
+    for (first, crashes) in [(json!([]), 0), (json!([{ "wait": "1ms" }, "fail"]), 0), (json!([]), 100)] {
+        let api = handler(json!([{ "all": ([vec![first], branches.clone()].concat()) }]));
+        let changes = [
+            limit("7MB"),
+            ("/clients/users/arrivals", json!({ "constant": "10/s" })),
+            ("/services/api", api),
+            ("/faults", (0..crashes).map(crash).collect()),
+        ];
+        assert_eq!(run(&changes, false).ended_early, None);
+    }
+}
