@@ -33,7 +33,7 @@ pub(super) fn format_of(text: &str) -> Format {
 }
 
 /// Whether a text begins with a tag or a comment of EDN, as in `#jepsen.history.Op{`. A hash alone may begin anything.
-fn is_tagged(start: &str) -> bool {
+pub(super) fn is_tagged(start: &str) -> bool {
     start.strip_prefix('#').is_some_and(|rest| rest.starts_with(|c: char| c.is_alphabetic() || "_{".contains(c)))
 }
 

@@ -7,6 +7,7 @@
 
 mod bank;
 mod calls;
+mod comments;
 mod content;
 mod drain;
 mod edn;
@@ -62,9 +63,10 @@ pub fn read(bytes: &[u8], format: Option<Format>, kind: ObjectKind, nil: Nil) ->
         Format::Json => jepsen::history(events(text, Syntax::Json), words, kind, nil),
         Format::Log => jepsen::history(log::events(text), words, kind, nil),
     };
-    let mut imported = read.map_err(|fault| place(text, fault))?;
+    let refuse = |flaw: Flaw| place(text, comments::cause(text, format, flaw.at).unwrap_or(flaw));
+    let mut imported = read.map_err(refuse)?;
     if format == Format::Log && imported.history.operations.is_empty() {
-        return Err(place(text, Flaw::other(0, "no line of this text contains a Jepsen event")));
+        return Err(refuse(Flaw::other(0, "no line of this text contains a Jepsen event")));
     }
     imported.format = format;
     Ok(imported)

@@ -323,3 +323,28 @@ fn registers_of_transactions_may_begin_with_a_value() {
     let twice = "the transaction p0-0 has write k0 = 9, which writes the register's initial value: a read of that value has two possible sources";
     assert_eq!(begun("9", "9"), Err(twice.to_owned()));
 }
+
+#[test]
+fn a_comment_that_the_format_forbids_is_named() {
+    let ours = r#"{"id":"a-0","session":0,"intended_ns":0,"invoked_ns":0,"completed_ns":5,"operation":"read","key":0,"outcome":"ok"}"#;
+    let json = r#"{"process":0,"type":"invoke","f":"read"}"#;
+    let (edn, tagged) =
+        ("{:process 0 :type :invoke :f :read}", "#jepsen.history.Op{:process 0 :type :invoke :f :read}");
+    let in_json = "this is a comment, and JSON has none; delete it";
+    let in_edn = "this is a comment, and in EDN a comment begins with a semicolon";
+    let cases = [
+        ([ours, json], &["# Monday", "#Monday", "// Monday", "; Monday"][..], in_json),
+        ([edn, tagged], &["# Monday", "// Monday"], in_edn),
+    ];
+    for (events, comments, says) in cases {
+        for (event, comment) in events.iter().flat_map(|event| comments.iter().map(move |it| (event, it))) {
+            refused(&format!("\n{comment}\n{event}\n"), REGISTERS, &format!("2:1: {says}"));
+            refused(&format!("{event}\n\n  {comment}\n"), REGISTERS, &format!("3:3: {says}"));
+            refused(&format!("{event} {comment}\n"), REGISTERS, &format!("1:{}: {says}", event.len() + 2));
+        }
+    }
+    for allowed in [format!("; Monday\n{edn}"), "# Monday\n0 :invoke :read nil".to_owned()] {
+        assert_eq!(import(&allowed, REGISTERS).map(|imported| imported.history.operations.len()), Ok(1));
+    }
+    refused("; Monday\n{:process 1, :f :read}", REGISTERS, "2:1: the event has no :type");
+}
