@@ -41,6 +41,9 @@ struct RunDetails {
     mistakes: Vec<String>,
     /// The histories of the data checks, each with its service and its stores, where the clients' history is not enough.
     judged: Vec<(String, String, History)>,
+    endpoint_names: BTreeMap<EndpointId, String>,
+    /// By the number of the call.
+    endpoints_of_calls: Vec<Option<EndpointId>>,
 }
 
 impl PartialEq for RunDetails {
@@ -146,6 +149,27 @@ impl Recording {
     #[doc(hidden)]
     pub fn set_details(&mut self, spans: Option<SpanTrees>, largest_causes: BTreeMap<String, String>) {
         (self.details.spans, self.details.largest_causes) = (spans.map(Arc::new), largest_causes);
+    }
+
+    /// Keeps the names of all endpoints, and the endpoints of all calls by their numbers, for a trace.
+    #[doc(hidden)]
+    pub fn set_endpoints<'a>(&mut self, names: impl Iterator<Item = &'a str>, of_calls: Vec<Option<EndpointId>>) {
+        self.details.endpoint_names.extend(names.map(|name| (EndpointId::new(name), name.to_owned())));
+        self.details.endpoints_of_calls = of_calls;
+    }
+
+    /// Returns the name of an endpoint, if the run kept its trace.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn endpoint_name(&self, endpoint: EndpointId) -> Option<&str> {
+        self.details.endpoint_names.get(&endpoint).map(String::as_str)
+    }
+
+    /// Returns the endpoint of a call, if the run kept its trace and its calls.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn endpoint_of_call(&self, call: CallId) -> Option<EndpointId> {
+        *self.details.endpoints_of_calls.get(usize::try_from(call.number()).ok()?)?
     }
 
     /// Keeps the histories of the data checks.

@@ -50,6 +50,9 @@ pub(super) struct TracedFault {
 pub(super) struct TraceOperation {
     pub(super) id: String,
     pub(super) request: String,
+    /// Files of 0.4.0 and earlier have no endpoints.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) endpoint: Option<String>,
     pub(super) invoked_ns: u64,
     pub(super) completed_ns: u64,
     /// `ok`, `no`, `fail` or `info`.
@@ -119,9 +122,15 @@ fn operations(run: &Run) -> Vec<TraceOperation> {
             Outcome::Fail(reason) => ("fail", Some(reason.clone())),
             Outcome::Info(reason) => ("info", Some(reason.clone())),
         };
+        let name = |endpoint: Option<_>| run.recording.endpoint_name(endpoint?).map(str::to_owned);
+        let endpoint = run.recording.endpoint(operation.client, operation.number);
+        let endpoint_of =
+            |call| name(if calls.contains(&call) { endpoint } else { run.recording.endpoint_of_call(call) });
+        let place_of = |root| places.get(&root).copied();
         TraceOperation {
             id: history.id(operation),
             request: operation.request.to_string(),
+            endpoint: name(endpoint),
             invoked_ns: operation.invoked.as_nanos(),
             completed_ns: operation.completed.as_nanos(),
             outcome: outcome.to_owned(),
@@ -129,7 +138,7 @@ fn operations(run: &Run) -> Vec<TraceOperation> {
             calls: calls.iter().map(|call| call.number()).collect(),
             degraded: operation.is_degraded(),
             client: tree.map(|(trees, root)| trees.all()[root].node.0),
-            spans: tree.map(|(trees, root)| StoredSpan::below(trees, root, |root| places.get(&root).copied())),
+            spans: tree.map(|(trees, root)| StoredSpan::below(trees, root, place_of, endpoint_of)),
         }
     };
     history.operations.iter().zip(&run.recording.calls).map(operation).collect()

@@ -4,6 +4,7 @@
 use crate::host::Tag;
 use crate::kernel::Time;
 
+use super::error_types;
 use super::legs::{Leg, RequestTree};
 use super::stored_spans::LegKind;
 
@@ -54,12 +55,18 @@ impl RequestTree<'_, '_> {
                 }
             };
         let end = call.answer.or(call.given_up).map_or(until, |told| reading.time(told)).max(start);
-        let failure = match call.answer.map(|answer| reading.file.label(reading.record(answer)).0) {
+        let answer = call.answer.map(|answer| reading.file.label(reading.record(answer)).0);
+        let failure = match answer {
             Some(kind) => (kind != "reply").then(|| kind.to_owned()),
             None => Some(self.death_of(call).map_or("timeout".to_owned(), |death| format!("timeout: {death}"))),
         };
+        let error_type = failure.is_some().then(|| error_types::of_outcome(answer.unwrap_or("timeout")));
         let place = self.legs.len();
-        self.legs.push(Leg { failure, ..Leg::new(LegKind::Call, (caller, callee), (start, end), parent, said) });
+        self.legs.push(Leg {
+            failure,
+            error_type,
+            ..Leg::new(LegKind::Call, (caller, callee), (start, end), parent, said)
+        });
         let request = call.request?;
         let replied = call.answer.or(call.lost_answer).and_then(|answer| reading.file.cause(answer));
         let start = reading.time(request);

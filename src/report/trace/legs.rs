@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use crate::host::Tag;
 use crate::kernel::Time;
 
+use super::error_types;
 use super::file::{TraceFile, TraceOperation};
 use super::reading::{TraceReading, TracedCall};
 use super::stored_spans::{LegKind, StoredSpan};
@@ -26,6 +27,10 @@ pub(in crate::report) struct Leg<'a> {
     pub(in crate::report) said: &'a str,
     /// The error with which it ended.
     pub(in crate::report) failure: Option<String>,
+    /// The class of that error, as a fixed word.
+    pub(super) error_type: Option<&'static str>,
+    /// The endpoint of a call, and of the serving or delivery that follows from it.
+    pub(super) endpoint: Option<&'a str>,
     /// The span that the run recorded.
     pub(super) span: Option<&'a StoredSpan>,
 }
@@ -38,7 +43,19 @@ impl<'a> Leg<'a> {
         parent: Option<usize>,
         said: &'a str,
     ) -> Self {
-        Self { kind, node, peer, start, end, parent, said, failure: None, span: None }
+        Self {
+            kind,
+            node,
+            peer,
+            start,
+            end,
+            parent,
+            said,
+            failure: None,
+            error_type: None,
+            endpoint: None,
+            span: None,
+        }
     }
 }
 
@@ -104,7 +121,18 @@ impl<'a> RequestTree<'_, 'a> {
                 Some(death) => format!("{}: {death}", span.outcome),
                 None => span.outcome.clone(),
             });
-            self.legs.push(Leg { failure, span: Some(span), ..Leg::new(span.kind, span.at, times, parent, said) });
+            let error_type = span.is_error().then(|| error_types::of_outcome(&span.outcome));
+            let endpoint = match span.kind {
+                LegKind::Serve | LegKind::Delivery => parent.and_then(|parent| self.legs[parent].endpoint),
+                _ => span.endpoint.as_deref(),
+            };
+            self.legs.push(Leg {
+                failure,
+                error_type,
+                endpoint,
+                span: Some(span),
+                ..Leg::new(span.kind, span.at, times, parent, said)
+            });
             self.add_records_of(&call);
             let request = parent.and_then(|parent| call_of(&spans[parent])?.request);
             served.extend(request.filter(|_| span.kind == LegKind::Serve).map(|request| (request, place)));
@@ -176,7 +204,11 @@ impl<'a> RequestTree<'_, 'a> {
         let message = self.reading.message(end)?;
         let (nodes, times) = ((message.from, message.to), (message.sent, message.ended));
         let failure = message.death.map(str::to_owned);
-        self.legs.push(Leg { failure, ..Leg::new(LegKind::Message, nodes, times, Some(parent), message.kind) });
+        self.legs.push(Leg {
+            failure,
+            error_type: message.death,
+            ..Leg::new(LegKind::Message, nodes, times, Some(parent), message.kind)
+        });
         self.records.insert(end);
         message.death.is_none().then_some(self.legs.len() - 1)
     }

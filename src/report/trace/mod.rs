@@ -9,6 +9,7 @@
 mod chrome;
 mod difference;
 mod dot;
+mod error_types;
 mod file;
 mod ids;
 mod inferred_legs;

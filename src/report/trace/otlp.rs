@@ -10,9 +10,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
 
+use crate::call::Reason;
 use crate::host::Request;
 use crate::kernel::{Gather, Time, stable_hash_str};
 
+use super::error_types;
 use super::file::{TraceFile, TraceOperation};
 use super::legs::Leg;
 use super::reading::TraceReading;
@@ -28,6 +30,9 @@ const CONSUMER: u32 = 5;
 
 /// The status of a span that failed.
 const ERROR: u32 = 2;
+
+/// The attribute for the name of an endpoint. The conventions have one only for RPC spans, where it includes the service.
+const ENDPOINT: &str = "partita.endpoint";
 
 /// The operations as one OTLP document. Time 0 of the run is the first instant of 1970.
 pub(super) fn write(file: &TraceFile, window: Window) -> String {
@@ -86,6 +91,11 @@ fn messaging(operation: &str, name: &str, destination: &str) -> Vec<Value> {
     ]
 }
 
+fn rpc(address: Value, method: Option<&str>) -> Vec<Value> {
+    let method = method.map(|method| text("rpc.method", method));
+    [address, text("rpc.system.name", "partita")].into_iter().chain(method).collect()
+}
+
 fn degraded() -> Value {
     json!({ "key": "partita.degraded", "value": { "boolValue": true } })
 }
@@ -117,7 +127,8 @@ fn root_span(operation: &TraceOperation, trace: &str, id: u64, start: Time) -> V
         text("partita.outcome", &operation.outcome),
     ];
     let reason = operation.reason.as_deref().filter(|_| !operation.is_answered());
-    attributes.extend(reason.map(|reason| text("error.type", reason)));
+    attributes.extend(operation.endpoint.as_ref().map(|endpoint| text(ENDPOINT, endpoint)));
+    attributes.extend(reason.map(|reason| text("error.type", error_types::of_reason(&Reason::parse(reason)))));
     attributes.extend(operation.degraded.then(degraded));
     finished(trace, (id, None), (name, CLIENT), (start, operation.ends().1), attributes, reason)
 }
@@ -125,6 +136,7 @@ fn root_span(operation: &TraceOperation, trace: &str, id: u64, start: Time) -> V
 fn span(file: &TraceFile, leg: &Leg<'_>, queues: &BTreeSet<&str>, trace: &str, (id, parent): (u64, u64)) -> Value {
     let peer = file.name(leg.peer);
     let service = file.service(leg.peer).unwrap_or(&peer);
+    let method = |service: &str| leg.endpoint.map(|endpoint| format!("{service}/{endpoint}"));
     let (kind, name, mut attributes) = match leg.kind {
         LegKind::Call if queues.contains(service) => {
             let is_acknowledgement = leg.said == "acknowledge";
@@ -135,19 +147,22 @@ fn span(file: &TraceFile, leg: &Leg<'_>, queues: &BTreeSet<&str>, trace: &str, (
         }
         LegKind::Delivery => (CONSUMER, format!("process {service}"), messaging("process", "process", service)),
         LegKind::Call => {
-            let about = vec![text("server.address", &peer), text("rpc.system.name", "partita")];
-            (CLIENT, format!("call {peer}"), about)
+            let method = method(service);
+            let about = rpc(text("server.address", &peer), method.as_deref());
+            (CLIENT, method.unwrap_or_else(|| format!("call {peer}")), about)
         }
         LegKind::Serve => {
-            let about = vec![text("client.address", &peer), text("rpc.system.name", "partita")];
-            (SERVER, leg.said.to_owned(), about)
+            let method = file.service(leg.node).and_then(method);
+            let about = rpc(text("client.address", &peer), method.as_deref());
+            (SERVER, method.unwrap_or_else(|| leg.said.to_owned()), about)
         }
         LegKind::Message => (PRODUCER, format!("{} {peer}", leg.said), messaging("send", leg.said, &peer)),
         LegKind::Wait => (INTERNAL, format!("wait {}", leg.said), Vec::new()),
         LegKind::Failure => (INTERNAL, "refusal".to_owned(), Vec::new()),
         LegKind::Disk | LegKind::Work => (INTERNAL, leg.said.to_owned(), Vec::new()),
     };
-    attributes.extend(leg.failure.as_ref().map(|failure| text("error.type", failure)));
+    attributes.extend(leg.endpoint.map(|endpoint| text(ENDPOINT, endpoint)));
+    attributes.extend(leg.error_type.map(|error_type| text("error.type", error_type)));
     attributes.extend(leg.span.filter(|span| span.outcome == DEGRADED).map(|_| degraded()));
     let times = (leg.start, leg.end);
     finished(trace, (id, Some(parent)), (&name, kind), times, attributes, leg.failure.as_deref())

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::host::{RequestSpan, SpanKind, SpanOutcome, SpanTrees};
+use crate::host::{CallId, RequestSpan, SpanKind, SpanOutcome, SpanTrees};
 
 /// The kinds of leg. Trace files store their names.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -38,6 +38,9 @@ pub(super) struct StoredSpan {
     /// The number of a call.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) call: Option<u64>,
+    /// The endpoint that a call asks for.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) endpoint: Option<String>,
     /// What a wait was for.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub(super) name: String,
@@ -54,13 +57,21 @@ pub(super) const DEGRADED: &str = "degraded";
 const REDIRECTED: &str = "redirected";
 const OPEN: &str = "open";
 
+/// The beginning of the outcome of a refusal, which the name of the guard follows.
+pub(super) const REFUSED_BY: &str = "refused by ";
+
 impl StoredSpan {
     pub(super) fn is_error(&self) -> bool {
         !["", DEGRADED, REDIRECTED, OPEN].contains(&self.outcome.as_str())
     }
 
     /// The spans below a root, each after its parent. `place_of` returns the place of the operation that has a given root.
-    pub(super) fn below(trees: &SpanTrees, root: usize, place_of: impl Fn(usize) -> Option<usize>) -> Vec<Self> {
+    pub(super) fn below(
+        trees: &SpanTrees,
+        root: usize,
+        place_of: impl Fn(usize) -> Option<usize>,
+        endpoint_of: impl Fn(CallId) -> Option<String>,
+    ) -> Vec<Self> {
         let all = trees.all();
         let root_of = |span: usize| std::iter::successors(Some(span), |&span| all[span].parent()).last();
         let (mut stored, mut open) = (Vec::new(), Vec::new());
@@ -79,6 +90,7 @@ impl StoredSpan {
                 at: (span.node.0, span.peer.0),
                 parent,
                 call: span.call().map(|call| call.number()),
+                endpoint: span.call().and_then(&endpoint_of),
                 name: name.to_owned(),
                 outcome: outcome(span, guard),
                 shared: span.shared().and_then(root_of).and_then(&place_of),
@@ -110,7 +122,7 @@ fn kind_and_name(kind: SpanKind, guard: &str) -> (LegKind, &str) {
 
 fn outcome(span: &RequestSpan, guard: &str) -> String {
     match span.outcome {
-        SpanOutcome::Refused => return format!("refused by {guard}"),
+        SpanOutcome::Refused => return format!("{REFUSED_BY}{guard}"),
         SpanOutcome::Done => "",
         SpanOutcome::Open => OPEN,
         SpanOutcome::Degraded => DEGRADED,

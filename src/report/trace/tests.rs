@@ -9,6 +9,7 @@ use crate::scenario::{Document, Registry, Run, RunOptions, Scenario};
 mod causality;
 mod formats;
 mod hostile;
+mod otlp;
 mod stories;
 
 /// A scenario in which messages die in every common way: by loss, a partition, a crash, and as copies.

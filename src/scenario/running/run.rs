@@ -532,6 +532,10 @@ impl<'a> ActiveRun<'a> {
         } else {
             Vec::new()
         };
+        if keeps_records {
+            let of_calls = simulation.exchanges_with_headers().map(|(_, headers)| headers.endpoint());
+            recording.set_endpoints(scenario.endpoint_names(), of_calls.collect());
+        }
         let exchanges = if keeps_records { simulation.take_exchanges() } else { Vec::new() };
         recording.set_details(spans.filter(|_| keeps_records), largest_causes);
         recording.set_latency_note(latency_note);

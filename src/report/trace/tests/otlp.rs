@@ -1,0 +1,72 @@
+//! The errors and endpoints of the OTLP export.
+
+use serde_json::{Value, json};
+
+use super::*;
+use crate::kernel::Time;
+
+/// The spans of a run of 1 s with these services and clients, after its trace was stored and read again.
+fn spans(services: Value, clients: Value) -> Vec<Value> {
+    let file = json!({
+        "version": 1, "title": "Spans", "duration": "1s", "settle": "1s", "services": services, "clients": clients
+    });
+    let scenario = Scenario::parse("spans", file.to_string().as_bytes(), &Registry::standard());
+    let file = named(&run(&scenario.unwrap_or_else(|problems| panic!("{problems}")), 1));
+    let document: Value =
+        serde_json::from_str(&TraceForm::Otlp.write_between(&file, Time::ZERO, None)).expect("JSON");
+    let resources = document["resourceSpans"].as_array().expect("resources");
+    resources
+        .iter()
+        .flat_map(|resource| resource["scopeSpans"][0]["spans"].as_array().expect("spans").clone())
+        .collect()
+}
+
+fn attribute<'a>(span: &'a Value, key: &str) -> Option<&'a str> {
+    span["attributes"].as_array()?.iter().find(|attribute| attribute["key"] == key)?["value"]["stringValue"].as_str()
+}
+
+fn handler(steps: Value) -> Value {
+    json!({ "handler": { "replicas": 1, "deadlines": "ignore", "steps": steps } })
+}
+
+#[test]
+fn error_types_are_fixed_words_and_the_status_has_the_detail() {
+    let client = |timeout: &str, guards: Value| {
+        json!({
+            "calls": "api", "arrivals": { "constant": "20/s" }, "operations": { "read": 1 }, "timeout": timeout, "guards": guards
+        })
+    };
+    let clients = json!({
+        "brief": client("30ms", json!([])),
+        "guarded": client("70ms", json!([{ "rate_limit": { "rate": "1/s", "burst": 1 } }])),
+    });
+    let spans = spans(json!({ "api": handler(json!([{ "wait": "200ms" }])) }), clients);
+    let errors =
+        spans.iter().filter_map(|span| Some((attribute(span, "error.type")?, span["status"]["message"].as_str()?)));
+    let errors: Vec<_> = errors.collect();
+    assert_eq!(BTreeSet::from_iter(errors.iter().map(|(word, _)| *word)), BTreeSet::from(["rejected", "timeout"]));
+    for (word, detail) in [("timeout", "30ms"), ("timeout", "70ms"), ("rejected", "rate_limit")] {
+        assert!(errors.iter().any(|error| error.0 == word && error.1.contains(detail)), "{detail}: {errors:?}");
+    }
+}
+
+#[test]
+fn spans_name_their_endpoints() {
+    let users = json!({ "users": { "calls": "api", "arrivals": { "constant": "1/s" }, "endpoints": { "home": { "read": 1 } } } });
+    let endpoints = |services| -> BTreeSet<String> {
+        let line = |span: &Value| {
+            let (name, method) = (span["name"].as_str()?, attribute(span, "rpc.method").unwrap_or("-"));
+            Some(format!("{} {name} {method} {}", span["kind"], attribute(span, "partita.endpoint")?))
+        };
+        spans(services, users.clone()).iter().filter_map(line).collect()
+    };
+    // The kinds are 2 for a server and 3 for a client.
+    let of_api = ["3 read - home", "3 api/home api/home home", "2 api/home api/home home"];
+    let of_rows = ["3 rows/list rows/list list", "2 rows/list rows/list list"];
+    assert_eq!(endpoints(json!({ "api": { "single": {} } })), BTreeSet::from(of_api.map(str::to_owned)));
+    let services = json!({
+        "api": handler(json!([{ "call": "rows", "endpoint": "list" }])),
+        "rows": handler(json!([{ "by_endpoint": { "list": [{ "work": "1ms" }] } }])),
+    });
+    assert_eq!(endpoints(services), BTreeSet::from_iter(of_api.into_iter().chain(of_rows).map(str::to_owned)));
+}
