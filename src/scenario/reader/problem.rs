@@ -144,18 +144,29 @@ pub struct Problems {
     /// Names of services that were read before it was known which there are.
     services: Vec<(Place, String)>,
     remarks: Vec<Problem>,
+    /// Whether a value is only tried in a place, so that nobody reads the hints.
+    is_trial: bool,
 }
 
 impl Problems {
     /// Returns an empty collection.
     #[must_use]
     pub fn new(source: Arc<Source>) -> Self {
-        Self { source, sorted: Vec::new(), services: Vec::new(), remarks: Vec::new() }
+        Self { source, sorted: Vec::new(), services: Vec::new(), remarks: Vec::new(), is_trial: false }
     }
 
     /// An empty collection for the same text.
     pub(crate) fn of_same_source(&self) -> Self {
         Self::new(Arc::clone(&self.source))
+    }
+
+    /// The same for a trial, which only finds out whether a value has problems.
+    pub(crate) fn for_trial(&self) -> Self {
+        Self { is_trial: true, ..self.of_same_source() }
+    }
+
+    pub(crate) const fn is_trial(&self) -> bool {
+        self.is_trial
     }
 
     /// Adds a problem, unless it is a duplicate.

@@ -6,6 +6,7 @@ use serde_json::{Map, Value, json};
 
 use super::scalars::{NAME_PATTERN, name, name_flaw};
 use super::shape::{Definitions, Form, Input, Reading, Shape, Spanned, Types};
+use super::short_forms::ShortForm;
 use crate::reader::problem::{Problem, quoted};
 use crate::reader::tree::TreeValue;
 
@@ -139,22 +140,32 @@ struct KeyRule {
     noun: &'static str,
     /// All of them.
     plural: &'static str,
+    /// What stands for one of them in a hint.
+    placeholder: &'static str,
     /// What they look like, for JSON Schema.
     pattern: &'static str,
     /// Why a text is no such key, if it is none.
     flaw: fn(&str) -> Option<&'static str>,
 }
 
-const NAMES: KeyRule = KeyRule { noun: "a name", plural: "names", pattern: NAME_PATTERN, flaw: name_flaw };
+const NAMES: KeyRule =
+    KeyRule { noun: "a name", plural: "names", placeholder: "NAME", pattern: NAME_PATTERN, flaw: name_flaw };
 
-const POINTERS: KeyRule =
-    KeyRule { noun: "a JSON Pointer", plural: "JSON Pointers", pattern: "^/", flaw: pointer_flaw };
+const POINTERS: KeyRule = KeyRule {
+    noun: "a JSON Pointer",
+    plural: "JSON Pointers",
+    placeholder: "/POINTER",
+    pattern: "^/",
+    flaw: pointer_flaw,
+};
 
-const TITLES: KeyRule = KeyRule { noun: "a title", plural: "titles", pattern: "^\\S", flaw: title_flaw };
+const TITLES: KeyRule =
+    KeyRule { noun: "a title", plural: "titles", placeholder: "TITLE", pattern: "^\\S", flaw: title_flaw };
 
 const POINTS: KeyRule = KeyRule {
     noun: "the name of a point",
     plural: "names of points",
+    placeholder: "POINT",
     pattern: "^[a-z][a-z0-9_.-]*$",
     flaw: point_flaw,
 };
@@ -177,7 +188,11 @@ type Entries<T> = Vec<(Spanned<String>, T)>;
 impl<T> Form<Entries<T>> for Entrywise<T> {
     fn read(&self, mut input: Input<'_>) -> Option<Reading<Entries<T>>> {
         let TreeValue::Object(members) = &input.tree.node else {
-            input.unexpected(&self.expects(), None);
+            let help = ShortForm::of(&input).map(|mut short_form| {
+                short_form.try_field(self.keys.placeholder, true, &mut |input| self.shape.0.read(input).is_some());
+                short_form.help()
+            });
+            input.not_an_object(&self.expects(), help);
             return None;
         };
         let (mut value, mut resolved) = (Vec::with_capacity(members.len()), Map::new());
@@ -238,6 +253,16 @@ struct EitherForm<T> {
     other: Shape<T>,
 }
 
+impl<T> EitherForm<T> {
+    /// Returns the hint that the alternative for objects has for a value of neither type.
+    fn help_of_object(&self, input: &Input<'_>) -> Option<String> {
+        let object = [&self.one, &self.other].into_iter().find(|shape| shape.0.types().overlaps(Types::OBJECT))?;
+        let mut problems = (!input.problems.is_trial()).then(|| input.problems.of_same_source())?;
+        object.0.read(Input { tree: input.tree, place: input.place.clone(), problems: &mut problems });
+        problems.iter().next()?.help.clone()
+    }
+}
+
 impl<T> Form<T> for EitherForm<T> {
     fn read(&self, input: Input<'_>) -> Option<Reading<T>> {
         let found = Types::of(&input.tree.node);
@@ -246,7 +271,8 @@ impl<T> Form<T> for EitherForm<T> {
         } else if self.other.0.types().overlaps(found) {
             self.other.0.read(input)
         } else {
-            input.unexpected(&self.expects(), None);
+            let help = self.help_of_object(&input);
+            input.not_an_object(&self.expects(), help);
             None
         }
     }

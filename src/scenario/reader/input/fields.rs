@@ -3,6 +3,7 @@
 use serde_json::{Map, Value, json};
 
 use super::shape::{Definitions, Form, Input, Kind, Reading, Shape, Types};
+use super::short_forms::ShortForm;
 use crate::reader::problem::{Place, Problem, Problems, listed, quoted};
 use crate::reader::tree::{Member, Tree, TreeValue};
 
@@ -36,8 +37,16 @@ fn description<'a>(ask: &dyn Fn(&mut Fields<'_>), definitions: &'a mut Definitio
     ask(&mut fields);
     match fields.0 {
         Mode::Describing(describing) => describing,
-        Mode::Reading(_) => unreachable!("a mode never changes"),
+        Mode::Reading(_) | Mode::Trying(_) => unreachable!("a mode never changes"),
     }
+}
+
+/// Tries a value that is no object in each field that a reader asks for.
+fn short_form<'a>(ask: &dyn Fn(&mut Fields<'_>), input: &'a Input<'_>) -> Option<ShortForm<'a>> {
+    let mut fields = Fields(Mode::Trying(ShortForm::of(input)?));
+    ask(&mut fields);
+    let Mode::Trying(short_form) = fields.0 else { unreachable!("a mode never changes") };
+    Some(short_form)
 }
 
 /// Lets `read` read an object, and answers its resolved form. `ask` is the same reader without a result.
@@ -47,7 +56,8 @@ fn read_object(
     ask: &dyn Fn(&mut Fields<'_>),
 ) -> Option<Value> {
     let TreeValue::Object(members) = &input.tree.node else {
-        input.unexpected("an object", None);
+        let help = short_form(ask, &input).map(|short_form| short_form.help());
+        input.not_an_object("an object", help);
         return None;
     };
     let place = Place { span: opening(input.tree, input.problems), pointer: input.place.pointer };
@@ -106,6 +116,7 @@ pub struct Fields<'a>(Mode<'a>);
 enum Mode<'a> {
     Reading(Members<'a>),
     Describing(Describing<'a>),
+    Trying(ShortForm<'a>),
 }
 
 impl Fields<'_> {
@@ -146,6 +157,10 @@ impl Fields<'_> {
                 describing.property(name, doc, field, absence);
                 return false;
             }
+            Mode::Trying(short_form) => {
+                short_form.try_field(name, matches!(absence, Absence::Refused), &mut |input| field.accepts(input));
+                return false;
+            }
         };
         let index = members.members.iter().position(|member| member.key == name);
         match (index, absence) {
@@ -177,6 +192,10 @@ impl Fields<'_> {
                 }
                 None
             }
+            Mode::Trying(short_form) => {
+                short_form.try_kinds(kinds);
+                None
+            }
         }
     }
 
@@ -204,6 +223,7 @@ impl Fields<'_> {
                 describing.kindless_with = Some(other.to_owned());
                 None
             }
+            Mode::Trying(_) => None,
         }
     }
 
@@ -250,6 +270,8 @@ impl<'a, T> Field<'a, T> {
 trait AnyField {
     /// Keeps the value, and answers its resolved form.
     fn read(&mut self, input: Input<'_>) -> Option<Value>;
+    /// Reads without keeping the value.
+    fn accepts(&self, input: Input<'_>) -> bool;
     fn describe(&self, definitions: &mut Definitions) -> Value;
     fn expects(&self) -> String;
 }
@@ -259,6 +281,10 @@ impl<T> AnyField for Field<'_, T> {
         let Reading { value, resolved } = self.shape.0.read(input)?;
         self.value = Some(value);
         Some(resolved)
+    }
+
+    fn accepts(&self, input: Input<'_>) -> bool {
+        self.shape.0.read(input).is_some()
     }
 
     fn describe(&self, definitions: &mut Definitions) -> Value {

@@ -6,6 +6,7 @@ use serde_json::{Map, Value, json};
 
 use super::fields::object;
 use super::shape::{Definitions, Form, Input, Kind, Reading, Shape, Types};
+use super::short_forms::ShortForm;
 use crate::reader::problem::{Problem, listed, quoted};
 use crate::reader::tree::{Tree, TreeValue};
 
@@ -80,13 +81,21 @@ impl<T: 'static> TaggedForm<T> {
         self.kinds.iter().filter(may_be_bare).map(|kind| kind.name.as_str()).collect()
     }
 
+    /// Returns a hint if a value that is no object fits the settings of a kind.
+    fn guess(&self, input: &Input<'_>) -> Option<String> {
+        let mut short_form = ShortForm::of(input)?;
+        short_form.try_kinds(&self.kinds);
+        short_form.guess()
+    }
+
     /// A name alone stands for the kind with empty settings.
     fn read_bare(&self, name: &str, input: Input<'_>) -> Option<Reading<T>> {
         let Some(kind) = self.kinds.iter().find(|kind| kind.name == name) else {
             let names = self.kinds.iter().map(|kind| kind.name.as_str());
-            input
-                .problems
-                .add(Problem::unknown_kind(&input.place, &self.noun, name, names.clone()).suggest(name, names));
+            let mut problem =
+                Problem::unknown_kind(&input.place, &self.noun, name, names.clone()).suggest(name, names);
+            problem.label = problem.label.or_else(|| self.guess(&input));
+            input.problems.add(problem);
             return None;
         };
         if !kind.settings.0.types().overlaps(Types::OBJECT) {
@@ -109,7 +118,8 @@ impl<T: 'static> Form<T> for TaggedForm<T> {
             TreeValue::Text(name) => self.read_bare(name, input),
             TreeValue::Object(_) => self.full().0.read(input),
             _ => {
-                input.unexpected(&self.expects(), None);
+                let help = self.guess(&input);
+                input.not_an_object(&self.expects(), help);
                 None
             }
         }

@@ -62,6 +62,7 @@ mod fields;
 mod kinds;
 mod scalars;
 mod shape;
+mod short_forms;
 
 pub(crate) use amount::{Amount, amount, factor};
 pub use compound::{by_pointer, either, list, map, named, non_empty_list, service_name};

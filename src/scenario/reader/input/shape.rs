@@ -64,8 +64,16 @@ impl<'a> Input<'a> {
 
     /// Reports that this is not what was expected.
     pub(super) fn unexpected(self, expects: &str, label: Option<String>) {
-        let problem = Problem::new(&self.place, format!("expected {expects}, found {}", found(&self.tree.node)));
-        self.problems.add(Problem { label, ..problem });
+        self.problems.add(Problem { label, ..self.mismatch(expects) });
+    }
+
+    /// Reports that this is not the expected object, with a hint on how to write one.
+    pub(super) fn not_an_object(self, expects: &str, help: Option<String>) {
+        self.problems.add(Problem { help, ..self.mismatch(expects) });
+    }
+
+    fn mismatch(&self, expects: &str) -> Problem {
+        Problem::new(&self.place, format!("expected {expects}, found {}", found(&self.tree.node)))
     }
 }
 
