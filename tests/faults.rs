@@ -23,7 +23,7 @@ const COMMON: [&str; 3] = ["at", "for", "note"];
 
 #[test]
 fn families_and_parameters_are_described_as_in_the_schema() {
-    let schema = Scenario::schema(&Registry::standard());
+    let schema = Scenario::plain_schema(&Registry::standard());
     let properties = |schema: &Value| schema["properties"].as_object().cloned().unwrap_or_default();
     let text = |schema: &Value| schema["description"].as_str().unwrap_or_default().to_owned();
     let mut read = BTreeMap::new();

@@ -43,7 +43,7 @@ fn replicas_of_store(kind: &str) -> Option<usize> {
     });
     let scenario = Scenario::parse(kind, file.to_string().as_bytes(), &Registry::standard()).ok()?;
     let run = scenario.run(RunOptions { seed: 1, keep_trace: false }).expect("a run");
-    let schema = Scenario::schema(&Registry::standard());
+    let schema = Scenario::plain_schema(&Registry::standard());
     let replicas =
         &schema["properties"]["services"]["additionalProperties"]["properties"][kind]["properties"]["replicas"];
     let replicas = usize::try_from(replicas["default"].as_u64()?).ok()?;

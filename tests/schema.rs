@@ -46,11 +46,8 @@ fn files(folder: &str, extension: &str) -> Vec<PathBuf> {
 /// Reader and schema must both accept a scenario.
 fn accept(name: &str, text: &str) {
     let document = Document::parse(name, text.as_bytes()).unwrap_or_else(|problems| panic!("{problems}"));
-    let scenario = Scenario::read(&document, &Registry::standard()).unwrap_or_else(|problems| panic!("{problems}"));
-    // The schema does not know the values of parameters.
-    let written = document.tree().to_value();
-    let checked = if written.get("parameters").is_some() { scenario.resolved } else { written };
-    assert_eq!(validator::violation(schema(), &checked), None, "{name}");
+    Scenario::read(&document, &Registry::standard()).unwrap_or_else(|problems| panic!("{problems}"));
+    assert_eq!(validator::violation(schema(), &document.tree().to_value()), None, "{name}");
 }
 
 #[test]
@@ -94,9 +91,13 @@ fn every_scenario_of_ours_is_accepted() {
 /// The schema of a scenario that names kinds of its own is another; without them it is ours.
 #[test]
 fn examples_keep_to_the_schema_but_for_their_own_kinds() {
+    let registry = Registry::standard();
     for file in files("examples", "json") {
         let mut scenario: Value = serde_json::from_str(&read(&file)).expect("JSON");
         for service in scenario["services"].as_object_mut().into_iter().flat_map(|services| services.values_mut()) {
+            if registry.names().any(|(kind, _)| service.get(kind).is_some()) {
+                continue;
+            }
             let replicas =
                 service.as_object().and_then(|service| service.values().find_map(|kind| kind["replicas"].as_u64()));
             *service = json!({ "majority_register": { "replicas": replicas.map_or(3, |replicas| replicas.max(3)) } });
@@ -230,6 +231,75 @@ fn each_broken_scenario_is_refused_by_reader_and_schema() {
         assert!(!problems.is_empty());
         let violation = validator::violation(schema(), &broken.tree().to_value());
         assert!(violation.is_some(), "the schema accepts {pointer} = {json}");
+    }
+}
+
+#[test]
+fn a_parameter_may_stand_for_any_value() {
+    let right: Value =
+        serde_json::from_str(&read(&root().join("scenarios/first/majority-register.json"))).expect("JSON");
+    let mut open =
+        ["/duration", "/network", "/services", "/clients", "/faults", "/hypothesis"].map(String::from).to_vec();
+    while let Some(pointer) = open.pop() {
+        let mut file = right.clone();
+        let value = std::mem::replace(file.pointer_mut(&pointer).expect("a value"), json!("$value"));
+        let keys = value.as_object().into_iter().flat_map(|fields| fields.keys()).filter(|key| *key != "note");
+        open.extend(keys.map(|key| format!("{pointer}/{key}")));
+        open.extend((0..value.as_array().map_or(0, Vec::len)).map(|index| format!("{pointer}/{index}")));
+        file["parameters"] = json!({ "value": value });
+        accept(&pointer, &file.to_string());
+    }
+}
+
+#[test]
+fn parameters_do_not_excuse_wrong_values() {
+    let file = json!({
+        "version": 1, "title": "Parameters", "duration": "${n}s", "parameters": { "n": 3 },
+        "services": { "db": { "raft": { "replicas": "$n" } } },
+        "clients": { "users": { "calls": "db", "arrivals": { "poisson": "${n}/s" }, "operations": { "read": 1 } } }
+    });
+    accept("right.json", &file.to_string());
+    let right = Document::from_value("right.json", &file).expect("JSON");
+    for (pointer, json) in [
+        ("/services/db/raft/replicas", "\"n\""),
+        ("/services/db/raft/replicas", "\"$\""),
+        ("/services/db/raft/replicas", "\"$$n\""),
+        ("/services/db/raft/replicas", "\"${n}\""),
+        ("/services/db/raft/replicaz", "\"$n\""),
+        ("/duration", "\"$n s\""),
+        ("/duration", "3"),
+        ("/sweep", "{ \"repeat\": \"$n\" }"),
+    ] {
+        let broken = right.set(pointer, json).expect("a place");
+        assert!(Scenario::read(&broken, &Registry::standard()).is_err(), "the reader accepts {pointer} = {json}");
+        let violation = validator::violation(schema(), &broken.tree().to_value());
+        assert!(violation.is_some(), "the schema accepts {pointer} = {json}");
+    }
+}
+
+#[test]
+fn a_value_in_place_of_an_object_gets_a_hint() {
+    let text = read(&root().join("scenarios/first/majority-register.json"));
+    let right = Document::parse("right.json", text.as_bytes()).expect("JSON");
+    for (pointer, json, hint) in [
+        ("/services/store/shards", "4", r#"write { "count": 4 }"#),
+        ("/services/store/shards", "\"many\"", r#"write { "count": … }"#),
+        ("/services/store", "\"raft\"", r#"write { "raft": {} }"#),
+        ("/services/store/majority_register", "5", r#"write { "replicas": 5 }"#),
+        ("/clients/shoppers/keys", r#"{ "uniform": 10 }"#, r#"write { "count": 10 }"#),
+        ("/clients/shoppers/arrivals", "\"5/s\"", r#": "5/s" }; the value also fits "#),
+        (
+            "/hypothesis",
+            r#"["linearizable"]"#,
+            r#"{ "before": ["linearizable"] }; the value also fits during, always"#,
+        ),
+        ("/limits", "\"2GB\"", r#"write { "memory": "2GB" }"#),
+        ("/limits", "true", "known fields: "),
+        ("/services", "[]", r#"write { "NAME": … }"#),
+    ] {
+        let broken = right.set(pointer, json).expect("a place");
+        let problems = Scenario::read(&broken, &Registry::standard()).err().expect("a problem").to_string();
+        assert!(problems.contains(hint), "{pointer} = {json}: no {hint} in\n{problems}");
     }
 }
 

@@ -12,7 +12,7 @@ pub(super) fn catalogue(registry: &Registry) -> Value {
         "version": env!("CARGO_PKG_VERSION"),
         "scenarios": SCENARIOS.iter().map(scenario).collect::<Vec<_>>(),
         "lessons": halves().iter().flat_map(|half| &half.lessons).map(lesson).collect::<Vec<_>>(),
-        "schema": Scenario::schema(registry),
+        "schema": Scenario::plain_schema(registry),
         "answers": registry.names().filter_map(|(kind, _)| answers(registry, kind)).collect::<Value>(),
     })
 }

@@ -13,10 +13,11 @@ import { stepped } from '../../src/playground/web/values.js';
 import { layered } from '../../src/report/page/web/picture/layers.js';
 import { roleOf } from '../../src/report/page/web/picture/signs.js';
 import { Browser, ROOT } from './browser.mjs';
+import { PLAIN_SCHEMA } from './schema.mjs';
 import { runTests } from './suite.mjs';
 import { after, open, settled } from './workbench.mjs';
 
-const SCHEMA = new Schema(JSON.parse(readFileSync(join(ROOT, 'docs/scenario.schema.json'), 'utf8')));
+const SCHEMA = new Schema(PLAIN_SCHEMA);
 
 const STORES = SCHEMA.kinds().filter((kind) => roleOf(kind) === 'store');
 

@@ -9,10 +9,11 @@ import { choices } from '../../src/playground/web/schema.js';
 import { Suggestions } from '../../src/playground/web/suggestions.js';
 import { read, spotAt, within } from '../../src/playground/web/syntax.js';
 import { Browser, ROOT, elapsed, withFolder } from './browser.mjs';
+import { PLAIN_SCHEMA } from './schema.mjs';
 import { runTests } from './suite.mjs';
 
 /** The kinds of service, in the order of the schema. */
-const KINDS = choices(JSON.parse(readFileSync(join(ROOT, 'docs/scenario.schema.json'), 'utf8')).properties.services.additionalProperties);
+const KINDS = choices(PLAIN_SCHEMA.properties.services.additionalProperties);
 
 const HARNESS = `
     import { Editor } from './editor.js';
@@ -27,7 +28,7 @@ export async function editorPage(folder) {
     const web = join(ROOT, 'src/playground/web');
     const { outputFiles } = await build({ stdin: { contents: HARNESS, resolveDir: web }, bundle: true, minify: true, format: 'iife', write: false });
     const style = ['head.css', 'page.css'].map((name) => readFileSync(join(ROOT, 'src/report/page/web', name), 'utf8')).join('\n');
-    const schema = readFileSync(join(ROOT, 'docs/scenario.schema.json'), 'utf8').replaceAll('<', '\\u003c');
+    const schema = JSON.stringify(PLAIN_SCHEMA).replaceAll('<', '\\u003c');
     const file = join(folder, 'editor.html');
     const script = outputFiles[0].text.replaceAll('</script', '<\\/script');
     writeFileSync(file, `<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>Editor</title>
@@ -36,7 +37,6 @@ export async function editorPage(folder) {
     return file;
 }
 
-const SCHEMA = JSON.parse(readFileSync(join(ROOT, 'docs/scenario.schema.json'), 'utf8'));
 const PARTED = readFileSync(join(ROOT, 'scenarios/cap/partition-raft.json'), 'utf8');
 
 /** The scenario of two sides with a part of it replaced; `|` is the cursor. */
@@ -102,7 +102,7 @@ const PICKED = [
 
 export const editor = {
     'every field and name of the bundled scenarios is suggested where it stands'() {
-        const suggestions = new Suggestions(SCHEMA);
+        const suggestions = new Suggestions(PLAIN_SCHEMA);
         const isListed = (rule) => rule.enum || rule.type === 'boolean' || rule.title === 'name';
         let places = 0;
         for (const file of readdirSync(join(ROOT, 'scenarios'), { recursive: true }).filter((name) => name.endsWith('.json'))) {

@@ -427,7 +427,7 @@ impl Generator {
 
 #[cfg(test)]
 mod tests {
-    use partita::scenario::Registry;
+    use partita::scenario::{Registry, Scenario};
 
     use super::*;
 
@@ -435,7 +435,7 @@ mod tests {
     #[test]
     fn every_kind_guard_step_and_setting_is_generated() {
         let text: String = (0..300).map(|case| scenario(case).to_string()).collect();
-        let schema: Json = serde_json::from_str(include_str!("../../docs/scenario.schema.json")).expect("JSON");
+        let schema = Scenario::plain_schema(&Registry::standard());
         let service = &schema["properties"]["services"]["additionalProperties"]["properties"];
         let (definitions, registry) = (&schema["$defs"], Registry::standard());
         let settings = ["handler", "cache", "queue", "scale"].map(|name| &service[name]);

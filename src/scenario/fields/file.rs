@@ -4,10 +4,12 @@ use serde_json::Value;
 
 use crate::fields::assemble::Base;
 use crate::fields::model::Scenario;
+use crate::fields::parameters::{FIELDS, VERBATIM};
 use crate::fields::registry::Registry;
 use crate::fields::vary::Varied;
 use crate::fields::written::file;
 use crate::reader::document::Document;
+use crate::reader::parameter_schema::with_references;
 use crate::reader::problem::Problems;
 
 impl Scenario {
@@ -53,6 +55,13 @@ impl Scenario {
     /// The JSON Schema of scenario files with these kinds of service.
     #[must_use]
     pub fn schema(registry: &Registry) -> Value {
+        with_references(Self::plain_schema(registry), &[&FIELDS[..], &VERBATIM].concat())
+    }
+
+    /// [`Self::schema`] without references to parameters. The reference page and the playground's forms are derived from it.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn plain_schema(registry: &Registry) -> Value {
         file(registry).schema("Partita scenario", "Services, clients, faults and expectations.")
     }
 }

@@ -14,7 +14,8 @@ use crate::reader::tree::{Member, Tree, TreeValue};
 pub(crate) const FIELDS: [&str; 3] = ["parameters", "variants", "variant"];
 
 /// The other fields in which nothing is replaced.
-const VERBATIM: [&str; 8] = ["$schema", "title", "story", "question", "answer", "note", "sweep", "controls"];
+pub(crate) const VERBATIM: [&str; 8] =
+    ["$schema", "title", "story", "question", "answer", "note", "sweep", "controls"];
 
 /// The most values that parameters may add to a file.
 const MOST_VALUES: usize = 2_000_000;

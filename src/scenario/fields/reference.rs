@@ -27,7 +27,7 @@ const MOST_ROWS: usize = 10;
 /// Generates the Markdown of `docs/scenario-reference.md` for the kinds of service in this registry.
 #[must_use]
 pub fn reference_page(registry: &Registry) -> String {
-    let schema = Scenario::schema(registry);
+    let schema = Scenario::plain_schema(registry);
     let mut page = INTRO.to_owned();
     section(&mut page, "", &NestedObject { suffix: String::new(), object: &schema, words: Vec::new() });
     for (name, definition) in schema["$defs"].as_object().into_iter().flatten().filter(|(name, _)| *name != SETTINGS)

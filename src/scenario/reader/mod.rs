@@ -2,6 +2,7 @@
 
 pub(crate) mod document;
 pub mod input;
+pub(crate) mod parameter_schema;
 pub(crate) mod parse;
 pub(crate) mod problem;
 pub(crate) mod range;

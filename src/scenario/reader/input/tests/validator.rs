@@ -56,6 +56,13 @@ impl Validator<'_> {
                     )?;
                     names.all(|name| matches(&argument["pattern"], name))
                 }
+                "if" => true,
+                "else" => {
+                    if self.check(&schema["if"], value, at).is_err() {
+                        self.check(argument, value, at)?;
+                    }
+                    true
+                }
                 "not" => self.check(argument, value, at).is_err(),
                 "anyOf" => self.how_many(argument, value, at) > 0,
                 "oneOf" => self.how_many(argument, value, at) == 1,
