@@ -38,7 +38,7 @@ const QUEUE_INTERVAL: (Duration, Duration) = (Duration::from_secs(1), Duration::
 const FILES_INTERVAL: (Duration, Duration) = (Duration::from_millis(500), Duration::from_secs(15));
 
 /// The reasons for which any job is pending for a while.
-const USUAL_REASONS: [&str; 6] = ["", "None", "Priority", "Resources", "JobArrayTaskLimit", "Prolog"];
+const USUAL_REASONS: [&str; 7] = ["", "None", "Priority", "Resources", "JobArrayTaskLimit", "Prolog", "BeginTime"];
 
 /// Checks that a sweep with these options for `sbatch` can run in this folder, before its plan is written.
 #[expect(clippy::disallowed_methods, reason = "the variables configure sbatch, not a run")]
@@ -266,15 +266,16 @@ impl<'a> JobArrays<'a> {
 fn remedy(reason: &str) -> Option<&'static str> {
     let is_per_job = reason.contains("PerJob") || reason.contains("PerNode");
     match reason {
-        _ if reason == "PartitionTimeLimit" || (is_per_job && reason.contains("Wall")) => {
+        // A job beyond the time limit of its partition has the second reason until the scheduler has looked at it.
+        _ if ["PartitionTimeLimit", "PartitionConfig"].contains(&reason)
+            || (is_per_job && reason.contains("Wall")) =>
+        {
             Some("a shorter --sbatch=--time=MINUTES, or another --sbatch=--partition=NAME")
         }
         _ if reason == "MaxMemPerLimit" || (is_per_job && reason.contains("Mem")) => {
             Some("a smaller --sbatch=--mem=SIZE")
         }
-        "PartitionConfig" | "PartitionNodeLimit" | "PartitionInactive" | "PartitionDown" => {
-            Some("another --sbatch=--partition=NAME")
-        }
+        "PartitionNodeLimit" | "PartitionInactive" | "PartitionDown" => Some("another --sbatch=--partition=NAME"),
         "InvalidAccount" | "AccountNotAllowed" => Some("another --sbatch=--account=NAME"),
         "InvalidQOS" | "QOSNotAllowed" => Some("another --sbatch=--qos=NAME"),
         "DependencyNeverSatisfied" | "BadConstraints" => Some("other --sbatch options"),
