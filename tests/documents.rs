@@ -42,13 +42,13 @@ fn is_path(word: &str) -> bool {
 /// A guide may shorten a path to its last components, such as `picture/signs.js`.
 #[test]
 fn the_guides_name_only_files_that_exist() {
-    // This name stands for the tests of any module.
-    const PLACEHOLDER: &str = "x/tests.rs";
+    // These names stand for the tests of any module, and for the files of any release.
+    let is_placeholder = |word: &str| word == "x/tests.rs" || word.contains("COMMIT");
     let files = files(root());
     let exists = |word: &str| files.iter().flat_map(|file| file.ancestors()).any(|path| path.ends_with(word));
     for guide in ["docs/CONTRIBUTING.md", "docs/architecture.md", "docs/decisions.md", "docs/dependencies.md"] {
         let page = read(guide);
-        let paths: Vec<_> = code_words(&page).filter(|word| is_path(word) && *word != PLACEHOLDER).collect();
+        let paths: Vec<_> = code_words(&page).filter(|word| is_path(word) && !is_placeholder(word)).collect();
         assert!(!paths.is_empty(), "no paths were recognised in {guide}");
         let missing: Vec<_> = paths.into_iter().filter(|word| !exists(word)).collect();
         assert!(missing.is_empty(), "{guide} names files that do not exist: {missing:?}");

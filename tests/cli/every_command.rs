@@ -118,7 +118,13 @@ const TABLE: &[Row] = &[
         work: "endless.json",
         outputs: &[Results("--out {}", "exploration.json")],
     },
-    prints("crashes", &[("patterns/mail-sent-twice --set /faults=[]", 1), ("lost.json", 3)]),
+    prints(
+        "crashes",
+        &[
+            ("patterns/mail-sent-twice --set /faults=[] --set /duration=\"1s\" --set /settle=\"3s\"", 1),
+            ("lost.json", 3),
+        ],
+    ),
     prints("validate", &[("small.json", 0), ("small.json notes.txt", 2)]),
     prints("topology", &[("small.json", 0)]),
     prints("list", &[("--all", 0)]),

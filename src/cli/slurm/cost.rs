@@ -17,7 +17,7 @@ const SHARD_SECONDS: f64 = 600.0;
 const FEWEST_SHARDS: u64 = 16;
 
 /// What one run needs, measured here.
-pub(in crate::cli) struct RunCost {
+pub(crate) struct RunCost {
     seconds: f64,
     /// The peak memory of this process, where the system reports it.
     megabytes: Option<u64>,
@@ -25,7 +25,7 @@ pub(in crate::cli) struct RunCost {
 
 impl RunCost {
     /// Runs the first seed at the first, the middle and the last point. Returns how that ended too.
-    pub(in crate::cli) fn by_trial(sweep: &Sweep) -> Result<(Self, BatchEnd), CommandError> {
+    pub(crate) fn by_trial(sweep: &Sweep) -> Result<(Self, BatchEnd), CommandError> {
         let (mut seconds, mut ended) = (0.0, BatchEnd::default());
         for place in BTreeSet::from([0, sweep.points.len() / 2, sweep.points.len() - 1]) {
             let (points, seeds) = (vec![sweep.points[place].clone()], sweep.seeds.start..sweep.seeds.start + 1);
@@ -44,7 +44,7 @@ impl RunCost {
         Ok((Self { seconds, megabytes: peak.map(|kilobytes| kilobytes.div_ceil(1 << 10)) }, ended))
     }
 
-    pub(in crate::cli) fn shards_for(&self, runs: u64, jobs: u16) -> u64 {
+    pub(crate) fn shards_for(&self, runs: u64, jobs: u16) -> u64 {
         ((runs as f64 * self.seconds / f64::from(jobs) / SHARD_SECONDS) as u64 + 1).clamp(FEWEST_SHARDS, MOST_SHARDS)
     }
 

@@ -46,7 +46,7 @@ impl Spellings {
 
 /// The options of `--sbatch`.
 #[derive(Debug)]
-pub(in crate::cli) struct SbatchOptions {
+pub(crate) struct SbatchOptions {
     /// The words that `sbatch` gets unchanged.
     passed: Vec<String>,
     /// The prefixes of the computed options that the user has replaced.
