@@ -287,13 +287,14 @@ fn a_value_in_place_of_an_object_gets_a_hint() {
         ("/services/store", "\"raft\"", r#"write { "raft": {} }"#),
         ("/services/store/majority_register", "5", r#"write { "replicas": 5 }"#),
         ("/clients/shoppers/keys", r#"{ "uniform": 10 }"#, r#"write { "count": 10 }"#),
-        ("/clients/shoppers/arrivals", "\"5/s\"", r#": "5/s" }; the value also fits "#),
+        ("/clients/shoppers/arrivals", "\"5/s\"", r#"{ "FIELD": "5/s" }, with one of these fields: "#),
         (
             "/hypothesis",
             r#"["linearizable"]"#,
-            r#"{ "before": ["linearizable"] }; the value also fits during, always"#,
+            r#"{ "FIELD": ["linearizable"] }, with one of these fields: before, during, always"#,
         ),
         ("/limits", "\"2GB\"", r#"write { "memory": "2GB" }"#),
+        ("/faults", r#"[{ "crash": { "where": "store-0", "at": "1s" } }]"#, r#"write ["store-0"]"#),
         ("/limits", "true", "known fields: "),
         ("/services", "[]", r#"write { "NAME": … }"#),
     ] {

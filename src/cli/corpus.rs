@@ -90,7 +90,14 @@ pub(super) fn corpus(
             for path in &arguments.files {
                 entries.extend(read(path)?.into_iter().map(|(_, entry)| entry));
             }
-            write(&arguments.out, entries, output)?;
+            if entries.is_empty() && !earlier_entries(&arguments.out).unwrap_or_default().is_empty() {
+                let says = format!(
+                    "error: the files have no saved runs, so {} would lose all of its own",
+                    arguments.out.display()
+                );
+                return Err(CommandError::usage(says));
+            }
+            write(&arguments.out, &merge(entries), output)?;
             Ok(0)
         }
         CorpusCommand::Add(arguments) => {
@@ -101,7 +108,7 @@ pub(super) fn corpus(
             let played = quietly(|| Ok(scenario.run(options)))?.0;
             let played = played.map_err(|error| cannot_run(&arguments.chosen.scenario, &error))?;
             let entry = CorpusEntry::of_run(&arguments.chosen.scenario, &scenario, &played);
-            add(&arguments.corpus, vec![entry], output)?;
+            add(&arguments.corpus, |_| vec![entry], output)?;
             Ok(0)
         }
     }
@@ -111,7 +118,7 @@ fn cannot_run(name: &str, error: &dyn std::fmt::Display) -> CommandError {
     CommandError::usage(format!("error: cannot run {name}: {error}"))
 }
 
-/// Adds the lowest seed of each failure at each point of a sweep.
+/// Adds the lowest seed of each failure at each point of a sweep, unless the corpus has that failure under a lower seed.
 pub(super) fn add_failures(
     path: &Path,
     name: &str,
@@ -130,7 +137,14 @@ pub(super) fn add_failures(
             }
         }
     }
-    add(path, entries, output)
+    let lacking = |old: &[CorpusEntry]| {
+        let kept: BTreeSet<_> = old.iter().map(|entry| (entry.scenario_digest, &entry.failure, entry.seed)).gather();
+        let has_lower_seed = |&CorpusEntry { scenario_digest, ref failure, seed, .. }: &CorpusEntry| {
+            kept.range((scenario_digest, failure, 0)..(scenario_digest, failure, seed)).next().is_some()
+        };
+        merge(entries).into_iter().filter(|entry| !has_lower_seed(entry)).collect()
+    };
+    add(path, lacking, output)
 }
 
 /// Refuses an existing file to which no entry could be added, because it is not a valid corpus.
@@ -163,22 +177,28 @@ fn lock(path: &Path, output: &mut Output<'_>) -> Result<Option<Lock>, CommandErr
     }
 }
 
-/// Adds entries to a corpus, which is created if necessary. They replace earlier entries of the same runs.
-fn add(path: &Path, entries: Vec<CorpusEntry>, output: &mut Output<'_>) -> Result<(), CommandError> {
+/// Adds entries to a corpus, which is created if necessary. `new` chooses them by the entries that it has. Only earlier entries of
+/// the same runs are replaced.
+fn add(
+    path: &Path,
+    new: impl FnOnce(&[CorpusEntry]) -> Vec<CorpusEntry>,
+    output: &mut Output<'_>,
+) -> Result<(), CommandError> {
     let _lock = lock(path, output)?;
-    let old = earlier_entries(path)?;
-    let run = |entry: &CorpusEntry| (entry.scenario_digest, entry.seed);
-    let added: BTreeSet<_> = entries.iter().map(run).gather();
-    let old = old.into_iter().map(|(_, entry)| entry).filter(|entry| !added.contains(&run(entry)));
-    write(path, old.chain(entries).collect(), output)
+    let mut entries: Vec<_> = earlier_entries(path)?.into_iter().map(|(_, entry)| entry).collect();
+    let (new, run) = (new(&entries), |entry: &CorpusEntry| (entry.scenario_digest, entry.seed));
+    let added: BTreeSet<_> = new.iter().map(run).gather();
+    entries.retain(|entry| !added.contains(&run(entry)));
+    entries.extend(new);
+    entries
+        .sort_by_cached_key(|entry| (entry.name.clone(), entry.scenario_digest, entry.failure.clone(), entry.seed));
+    write(path, &entries, output)
 }
 
-/// Merges entries, and writes them as a corpus.
-fn write(path: &Path, entries: Vec<CorpusEntry>, output: &mut Output<'_>) -> Result<(), CommandError> {
-    let merged = merge(entries);
-    let text: String = merged.iter().map(|entry| entry.line() + "\n").collect();
+fn write(path: &Path, entries: &[CorpusEntry], output: &mut Output<'_>) -> Result<(), CommandError> {
+    let text: String = entries.iter().map(|entry| entry.line() + "\n").collect();
     writing::write(path, text.as_bytes())?;
-    output.hint(&format!("{}: {} kept", path.display(), counted(merged.len(), "run")));
+    output.hint(&format!("{}: {} kept", path.display(), counted(entries.len(), "run")));
     Ok(())
 }
 

@@ -1,5 +1,6 @@
 //! The rows of a sweep on disk, each written when its run ends, so that an interruption loses no finished run.
 
+use std::collections::BTreeSet;
 use std::fs::{self, File, OpenOptions};
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -89,6 +90,23 @@ impl JournalHeader {
         self.changes.iter().cloned().chain(set).collect()
     }
 
+    /// Describes the grid by the distinct values of each pointer.
+    fn grid_in_words(&self) -> String {
+        let dimension = |(place, pointer): (usize, &String)| {
+            let mut seen = BTreeSet::new();
+            let values: Vec<&str> = self
+                .values
+                .iter()
+                .filter_map(|point| point.get(place))
+                .map(String::as_str)
+                .filter(|value| seen.insert(*value))
+                .collect();
+            format!("{pointer}=[{}]", values.join(","))
+        };
+        let dimensions: Vec<_> = self.varied.iter().enumerate().map(dimension).collect();
+        if dimensions.is_empty() { "none".to_owned() } else { dimensions.join(" ") }
+    }
+
     fn seeds_per_point(&self) -> u64 {
         self.seeds.1.saturating_sub(self.seeds.0)
     }
@@ -114,7 +132,7 @@ impl JournalHeader {
                 self.partita != other.partita,
                 [&self.partita, &other.partita].map(Clone::clone),
             ),
-            ("the grid", is_other_grid, [self, other].map(|header| json(&(&header.varied, &header.values)))),
+            ("the grid", is_other_grid, [self, other].map(Self::grid_in_words)),
             (
                 "the scenario's content, by its hash",
                 self.scenario_hash != other.scenario_hash && !is_other_grid,
@@ -177,9 +195,12 @@ impl Journal {
                 let differs = found.differs(if is_same_version { &header } else { &as_found });
                 if !differs.is_empty() {
                     grown(&found, rows).ok_or_else(|| {
+                        let partial = folder.join(PARTIAL_ROWS);
+                        let give_up = format!(", or delete {} to return to its last finished state", partial.display());
+                        let advice = if partial.exists() && folder.join(ROWS).exists() { &give_up } else { "" };
                         CommandError::usage(format!(
                             "error: {} holds a different sweep: it differs in {}. A sweep can only gain seeds and values; choose \
-                             another folder",
+                             another folder{advice}",
                             folder.display(),
                             differs.join(", ")
                         ))
@@ -239,11 +260,11 @@ pub(super) fn read(folder: &Path) -> Result<Option<(JournalHeader, Rows)>, Comma
     let mut lines = bytes.split(|&byte| byte == b'\n').zip(1..).filter(|(line, _)| !line.is_empty()).peekable();
     let Some((first, number)) = lines.next() else { return Ok(None) };
     let first: Value = serde_json::from_slice(first).map_err(|error| wrong(number, &error))?;
-    if first["version"] != JournalHeader::VERSION {
+    if first["version"] != JournalHeader::VERSION && first["partita"].is_string() {
         let says = format!(
             "error: {} was written by another version of Partita ({}), in a format that this version cannot read",
             path.display(),
-            first["partita"].as_str().unwrap_or("unknown")
+            first["partita"].as_str().unwrap_or_default()
         );
         return Err(CommandError::usage(says));
     }

@@ -10,6 +10,7 @@ use crate::explore::CorpusEntry;
 use crate::kernel::decode;
 
 use super::inputs::{self, LARGEST_FILE, STDIN};
+use super::layout::{self, Layout};
 use super::output::CommandError;
 
 /// The content of a file that is too valuable to be replaced by something else.
@@ -17,11 +18,18 @@ use super::output::CommandError;
 pub(super) enum Valuable {
     Scenario,
     Corpus,
+    /// The journal of a sweep, from which all its other files can be made again.
+    Rows,
 }
 
 impl Valuable {
     /// Recognises a file by its content, in any encoding. A scenario counts even if it is invalid.
     pub(super) fn of(path: &Path) -> Option<Self> {
+        // A journal may be larger than any input, so only its header is read.
+        if path.extension().is_some_and(|it| it == "jsonl") && Layout::of_sweep(&layout::first_value(path)).is_some()
+        {
+            return Some(Self::Rows);
+        }
         let is_readable = path.metadata().is_ok_and(|it| it.is_file() && it.len() <= LARGEST_FILE);
         let bytes = is_readable.then(|| fs::read(path).ok()).flatten()?;
         let text = decode(&bytes).unwrap_or_else(|flawed| flawed.text.into());
@@ -46,6 +54,7 @@ impl Valuable {
         match self {
             Self::Scenario => "is a scenario",
             Self::Corpus => "is a corpus",
+            Self::Rows => "has the runs of a sweep",
         }
     }
 }

@@ -47,7 +47,7 @@ pub(super) struct RunArguments {
     #[arg(long, value_enum, default_value = "human")]
     format: OutputFormat,
     /// The folder for results: scenario.json (resolved), manifest.json, history.jsonl, history.edn, results.csv, timing.json, and
-    /// trace.bin if the run is refuted or --trace is given.
+    /// trace.bin if the run is refuted, or with --trace or --report.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
     /// Writes the trace: binary (for `partita trace` and `diff`), jsonl, chrome (for Perfetto too), otlp, shiviz, or dot

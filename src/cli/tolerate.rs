@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use crate::check::counted;
+use crate::check::{Verdict, counted};
 use crate::explore::{
     Detail, Endurance, GridPoint, Scale, Search, SequentialTest, Shard, Sweep, TestedPoint, ToleranceResult, Trial,
 };
@@ -191,6 +191,9 @@ fn point(
         (Some(endurance), _) => Tried::Decided(rows, endurance),
         (None, Some(error)) => Tried::Stopped(error),
         (None, None) if ended.is_interrupted => Tried::Interrupted,
+        (None, None) if rows.values().all(|row| row.verdict == Verdict::Inconclusive.name()) => {
+            Tried::Decided(rows, Endurance::Untested)
+        }
         (None, None) => Tried::Decided(rows, Endurance::Undecided),
     })
 }

@@ -120,3 +120,18 @@ fn the_corpus_of_this_repository_is_as_it_was_kept() {
     assert!(runs.iter().any(|run| run["found"]["failure"]["class"] == "safety"));
     assert!(runs.iter().any(|run| run["found"]["failure"].is_null()));
 }
+
+#[test]
+fn no_saved_run_is_dropped_by_an_addition_or_an_empty_merge() {
+    let folder = Folder::new("corpus-additions");
+    folder.write("lost.json", REFUTED).write("empty.jsonl", "");
+    for seed in [7, 9, 3, 9] {
+        folder.run(&format!("corpus add kept.jsonl lost.json --seed {seed}"), 0);
+    }
+    folder.run("sweep lost.json --seeds 1..2 --corpus kept.jsonl", 1);
+    folder.check("corpus merge empty.jsonl --out kept.jsonl", 2, "", "kept.jsonl would lose all");
+    let seed = |line: &str| serde_json::from_str::<serde_json::Value>(line).expect("JSON")["seed"].as_u64();
+    let mut seeds: Vec<_> = folder.read("kept.jsonl").lines().filter_map(seed).collect();
+    seeds.sort_unstable();
+    assert_eq!(seeds, [1, 3, 7, 9]);
+}

@@ -161,7 +161,8 @@ impl Out {
             _ => paths.extend([("mine", "cannot write mine"), ("missing/", "cannot write missing/")]),
         }
         if matches!(self, Report(_) | Scenario(_) | Corpus(_)) {
-            paths.push(("missing/file", "cannot write missing/file"));
+            paths
+                .extend([("missing/file", "cannot write missing/file"), ("swept/rows.jsonl", "the runs of a sweep")]);
         }
         if is_report || matches!(self, Scenario(_)) {
             paths.extend([("kept.jsonl", "is a corpus"), ("mine/../endless.json", "is an input")]);

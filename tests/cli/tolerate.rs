@@ -89,3 +89,11 @@ fn wrong_ranges_are_refused() {
     check("--vary /network/lost=0.0..1.0", "lost");
     check("--vary /network/loss=0..5", "found the number 5");
 }
+
+#[test]
+fn a_point_with_only_inconclusive_runs_is_untested_however_few_they_are() {
+    let folder = Folder::new("tolerate-few-inconclusive");
+    folder.write("idle.json", SMALL.replace("\"linearizable\"", ""));
+    let printed = folder.run("tolerate idle.json --vary /settle=1s..2s --steps 1 --seeds 0..2", 3);
+    assert!(printed.stderr.contains("untested after 2 runs"), "{}", printed.stderr);
+}

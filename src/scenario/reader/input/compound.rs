@@ -6,9 +6,9 @@ use serde_json::{Map, Value, json};
 
 use super::scalars::{NAME_PATTERN, name, name_flaw};
 use super::shape::{Definitions, Form, Input, Reading, Shape, Spanned, Types};
-use super::short_forms::ShortForm;
+use super::short_forms::{ShortForm, quoted_value};
 use crate::reader::problem::{Problem, quoted};
-use crate::reader::tree::TreeValue;
+use crate::reader::tree::{Tree, TreeValue};
 
 impl<T: 'static> Shape<T> {
     /// Converts the value after it is read.
@@ -254,6 +254,16 @@ struct EitherForm<T> {
 }
 
 impl<T> EitherForm<T> {
+    /// Returns the hint for a value of neither type that is valid as the only element of a list.
+    fn help_of_list(&self, input: &Input<'_>) -> Option<String> {
+        let list = Tree { node: TreeValue::List(vec![input.tree.clone()]), span: input.tree.span.clone() };
+        let shape =
+            [&self.one, &self.other].into_iter().find(|shape| shape.0.types().overlaps(Types::of(&list.node)))?;
+        let mut problems = (!input.problems.is_trial()).then(|| input.problems.for_trial())?;
+        shape.0.read(Input { tree: &list, place: input.place.clone(), problems: &mut problems })?;
+        problems.is_empty().then(|| format!("write [{}]", quoted_value(input.tree)))
+    }
+
     /// Returns the hint that the alternative for objects has for a value of neither type.
     fn help_of_object(&self, input: &Input<'_>) -> Option<String> {
         let object = [&self.one, &self.other].into_iter().find(|shape| shape.0.types().overlaps(Types::OBJECT))?;
@@ -271,7 +281,7 @@ impl<T> Form<T> for EitherForm<T> {
         } else if self.other.0.types().overlaps(found) {
             self.other.0.read(input)
         } else {
-            let help = self.help_of_object(&input);
+            let help = self.help_of_list(&input).or_else(|| self.help_of_object(&input));
             input.not_an_object(&self.expects(), help);
             None
         }

@@ -7,6 +7,15 @@ use crate::reader::tree::{Tree, TreeValue};
 /// The longest value that a hint repeats, in characters.
 const LONGEST_VALUE: usize = 40;
 
+/// The placeholder for one of several fields.
+const ANY_FIELD: &str = "FIELD";
+
+/// Returns a value as a hint repeats it.
+pub(super) fn quoted_value(tree: &Tree) -> String {
+    let value = tree.to_value().to_string();
+    if value.chars().count() > LONGEST_VALUE { "…".to_owned() } else { value }
+}
+
 /// Reads a value, and returns whether that succeeded.
 type TrialReader<'a> = &'a mut dyn FnMut(Input<'_>) -> bool;
 
@@ -62,13 +71,16 @@ impl<'a> ShortForm<'a> {
         }
         let required: Vec<_> = self.fitting.iter().filter(|name| self.required.contains(name)).collect();
         let fitting = if required.is_empty() { self.fitting.iter().collect() } else { required };
-        let (first, others) = fitting.split_first()?;
-        let value = self.tree.to_value().to_string();
-        let object = self.object(first, if value.chars().count() > LONGEST_VALUE { "…" } else { &value });
-        Some(match others {
-            [] => format!("write {object}"),
-            _ => format!("write {object}; the value also fits {}", listed(others.iter().map(|name| name.as_str()))),
-        })
+        let value = quoted_value(self.tree);
+        match fitting[..] {
+            [] => None,
+            [only] => Some(format!("write {}", self.object(only, &value))),
+            _ => Some(format!(
+                "write {}, with one of these fields: {}",
+                self.object(ANY_FIELD, &value),
+                listed(fitting.iter().map(|name| name.as_str()))
+            )),
+        }
     }
 
     /// Returns the guess, or else the fields that the object needs or has.
@@ -82,7 +94,10 @@ impl<'a> ShortForm<'a> {
 
     /// Formats an object with one field and placeholders for the other required ones.
     fn object(&self, name: &str, value: &str) -> String {
-        let others = self.required.iter().filter(|other| *other != name);
+        let others = self
+            .required
+            .iter()
+            .filter(|other| *other != name && !(name == ANY_FIELD && self.fitting.contains(other)));
         let others: String = others.map(|other| format!(", {}: …", quoted(other))).collect();
         format!("{{ {}: {value}{others} }}", quoted(name))
     }
