@@ -317,18 +317,18 @@ fn mentions_of_kinds<'t>(text: &'t str, kinds: &[&str]) -> Vec<&'t str> {
 
 /// Where such a word has another meaning, or is part of an example.
 const NOT_ABOUT_KINDS: &[(&str, &str)] = &[
-    ("scenario/fields/clients", "single"),
-    ("scenario/fields/network", "queue"),
-    ("scenario/fields/faults/links", "queue"),
-    ("scenario/fields/expectations/standard", "queue"),
-    ("scenario/fields/chaos/page", "majority_register"),
+    ("scenario/format/clients", "single"),
+    ("scenario/format/network", "queue"),
+    ("scenario/format/faults/links", "queue"),
+    ("scenario/format/expectations/standard", "queue"),
+    ("scenario/format/chaos/page", "majority_register"),
     ("import/meaning", "queue"),
     ("check/expectation", "queue"),
     ("fault/links", "queue"),
     ("report/trace/stored_spans", "queue"),
     ("report/trace/stored_spans", "lock"),
     ("import/meaning", "lock"),
-    ("scenario/fields/machine", "queue"),
+    ("scenario/format/machine", "queue"),
 ];
 
 #[test]
@@ -340,7 +340,7 @@ fn only_its_own_files_know_the_name_of_a_kind() {
     for source in sources() {
         let place = source.place.join("/");
         // The lessons and bundled scenarios are files and commands of a user.
-        if ["store", "service", "course"].contains(&&*source.place[0]) || place.starts_with("scenario/fields/kinds") {
+        if ["store", "service", "course"].contains(&&*source.place[0]) || place.starts_with("scenario/format/kinds") {
             continue;
         }
         let kinds = registry.names().map(|(kind, _)| kind).filter(|kind| !NOT_ABOUT_KINDS.contains(&(&place, kind)));

@@ -42,7 +42,7 @@ fn families_and_parameters_are_described_as_in_the_schema() {
     }
     assert_eq!(
         described, read,
-        "`FAMILIES` in src/fault/ against the fields of the entries in src/scenario/fields/faults/"
+        "`FAMILIES` in src/fault/ against the fields of the entries in src/scenario/format/faults/"
     );
 }
 

@@ -4,35 +4,44 @@
 //!
 //! This module uses neither the file system nor the terminal. A file arrives as bytes, and `cli` renders the problems.
 
-mod analysis;
-mod explaining;
-mod fields;
-mod judging;
+mod choices;
+mod explain;
+mod format;
+mod judge;
+mod lint;
+mod model;
+mod observe;
 mod reader;
-mod running;
+mod run;
 
 pub use reader::input;
 
-pub use analysis::topology::{Connection, LateCall, Multiplied, Participant, SinglePoint, Topology};
+pub use choices::{Choice, RunInProgress};
 #[doc(hidden)]
-pub use explaining::turning_points::{Turn, TurnEvent};
-pub use fields::chaos::chaos_page;
-pub use fields::controls::{Control, ControlKind, Setting};
-pub use fields::distribution::distribution;
-pub use fields::expectations::{Assessment, Judge, Observations};
+pub use explain::turning_points::{Turn, TurnEvent};
+pub use format::chaos::chaos_page;
+pub use format::controls::{Control, ControlKind, Setting};
+pub use format::distribution::distribution;
+pub use format::expectations::{Assessment, Judge, Observations};
 #[doc(hidden)]
-pub use fields::expected_verdict::ExpectedVerdict;
+pub use format::expected_verdict::ExpectedVerdict;
 #[doc(hidden)]
-pub use fields::faults::is_fault;
-pub use fields::grid::{Dimension, Grid, check_pointer};
+pub use format::faults::is_fault;
+pub use format::grid::{Dimension, Grid, check_pointer};
 #[doc(hidden)]
-pub use fields::grid::{pointer_of, range_values};
-pub use fields::hypothesis::Hypothesis;
-pub use fields::model::{Home, Scenario};
-pub use fields::points::points_page;
-pub use fields::reference::reference_page;
-pub use fields::registry::{Deployable, Registry, Watched};
-pub use fields::written::VERSION;
+pub use format::grid::{pointer_of, range_values};
+pub use format::hypothesis::Hypothesis;
+pub use format::points::points_page;
+pub use format::reference::reference_page;
+pub use format::registry::{Deployable, Registry, Watched};
+pub use format::written::VERSION;
+pub use model::scenario::{Home, Scenario};
+pub use model::topology::{Connection, LateCall, Multiplied, Participant, SinglePoint, Topology};
+pub use observe::coverage::{Aspect, Covered};
+pub use observe::gauges::Gauge;
+pub use observe::guard_uses::GuardUse;
+pub use observe::outcome::{Run, RunError};
+pub use observe::resolve::scripted;
 pub use reader::document::Document;
 pub use reader::problem::{Place, Problem, Problems, Source, closest};
 pub use reader::tree::{Member, Tree, TreeValue};
@@ -41,13 +50,7 @@ pub use reader::tree::{escaped, unescaped};
 pub use reader::units::{Frequency, duration};
 #[doc(hidden)]
 pub use reader::units::{in_one_unit, per_second};
-pub use running::choices::{Choice, RunInProgress};
-pub use running::coverage::{Aspect, Covered};
-pub use running::deploy::RunOptions;
-pub use running::gauges::Gauge;
-pub use running::guard_uses::GuardUse;
-pub use running::outcome::{Run, RunError};
-pub use running::resolve::scripted;
+pub use run::deploy::RunOptions;
 
 /// The earlier name of [`TreeValue`].
 #[doc(hidden)]

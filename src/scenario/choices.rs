@@ -1,0 +1,206 @@
+//! A run that stops at choice points, where it can be cloned and continued differently.
+//!
+//! Every way that it can be sent is one that a scenario file can say: a message is held back by a fault of the family
+//! `message`, a fault has another `at`. So whatever a run has become, its resolved scenario replays it from the start.
+
+use std::collections::VecDeque;
+
+use partita_host::{Delivery, End, NodeId};
+use partita_kernel::{Span, Time};
+
+use crate::model::scenario::Scenario;
+use crate::observe::outcome::{Run, RunError};
+use crate::run::active::{ActiveRun, RunStage};
+use crate::run::deploy::RunOptions;
+
+/// A point at which a run could take another course.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
+pub enum Choice {
+    /// A message is about to arrive, and could be delayed until after the next event at its receiver.
+    Delivery {
+        /// The message.
+        delivery: Delivery,
+        /// How much later it would arrive.
+        by: Span,
+    },
+    /// A postponed fault could start now, before the other events of this instant.
+    Start {
+        /// Its id.
+        fault: String,
+        /// Its number in the plan.
+        number: usize,
+        /// The current time.
+        at: Time,
+        /// The nodes that it would hit; `None`: all of its targets.
+        whom: Option<NodeId>,
+    },
+}
+
+/// The smallest delay that puts one event after another.
+const AFTER: Span = Span::from_nanos(1);
+
+/// A run in progress that stops at choices. A clone continues as the original would.
+#[derive(Clone)]
+pub struct RunInProgress<'a> {
+    driver: ActiveRun<'a>,
+    /// How much later than a delivery may happen what it could come after.
+    within: Span,
+    /// The faults that were put off.
+    put_off: Vec<usize>,
+    /// What could happen otherwise before the next event.
+    choices: VecDeque<Choice>,
+    /// The choices before the next event have been gathered.
+    is_gathered: bool,
+    /// The last instant at which faults could have started.
+    instant: Option<Time>,
+    ended: Option<Option<End>>,
+}
+
+impl Scenario {
+    /// Returns the scenario with the values that this seed draws.
+    ///
+    /// # Errors
+    /// If the drawn values are inconsistent.
+    pub fn drawn(&self, seed: u64) -> Result<Self, RunError> {
+        Ok(self.draw(seed)?.map_or_else(|| self.clone(), |(scenario, _)| scenario))
+    }
+
+    /// Begins a run that stops at choices. A delivery is a choice if another event happens at its receiver no more than `within`
+    /// later; with a span of zero, at the same instant. It uses the scenario as it stands ([`Self::drawn`]).
+    ///
+    /// # Errors
+    /// As [`Self::run`].
+    pub fn begin(&self, seed: u64, within: Span) -> Result<RunInProgress<'_>, RunError> {
+        let mut driver = self.driver(RunOptions { seed, keep_trace: false }, None)?;
+        driver.simulation.keep_messages();
+        Ok(RunInProgress {
+            driver,
+            within,
+            put_off: Vec::new(),
+            choices: VecDeque::new(),
+            is_gathered: false,
+            instant: None,
+            ended: None,
+        })
+    }
+}
+
+impl RunInProgress<'_> {
+    /// Postpones a fault, and returns its number. Call it at the start of the run. Starting the fault is then a choice at each
+    /// instant with an event at one of its targets.
+    ///
+    /// # Errors
+    /// If the fault with this id cannot start at another time.
+    pub fn put_off(&mut self, id: &str) -> Result<(), String> {
+        let number = self.driver.injector.movable(id)?;
+        self.driver.injector.put_off(&mut self.driver.simulation, number);
+        self.put_off.push(number);
+        Ok(())
+    }
+
+    /// The number of postponed faults that have not started.
+    #[must_use]
+    pub fn put_off_count(&self) -> usize {
+        self.put_off.len()
+    }
+
+    /// Runs to the next choice; returns `None` if there is none left or the run was cancelled. There are no choices after the
+    /// load has ended, since all faults are over then.
+    pub fn advance(&mut self) -> Option<Choice> {
+        while self.ended.is_none() && matches!(self.driver.stage, RunStage::Load) && !self.driver.is_cancelled() {
+            if !self.is_gathered {
+                self.gather();
+            }
+            if let Some(choice) = self.choices.pop_front() {
+                return Some(choice);
+            }
+            self.step();
+        }
+        None
+    }
+
+    /// Takes the alternative at the current choice.
+    pub fn deviate(&mut self, choice: &Choice) {
+        let ActiveRun { simulation, injector, .. } = &mut self.driver;
+        match choice {
+            Choice::Delivery { delivery, by } => {
+                injector.hold_back(simulation, delivery, *by);
+                // Another event is next.
+                self.choices.clear();
+                self.is_gathered = false;
+            }
+            Choice::Start { number, at, whom, .. } => {
+                injector.start_at(simulation, *number, *at, *whom);
+                self.put_off.retain(|other| other != number);
+                self.choices.retain(|other| !matches!(other, Choice::Start { number: other, .. } if other == number));
+                // The start is next now; what else could be is asked for after it.
+                self.choices.retain(|other| matches!(other, Choice::Start { .. }));
+                self.is_gathered = !self.choices.is_empty();
+            }
+        }
+    }
+
+    /// Runs to the end.
+    #[must_use]
+    pub fn finish(self) -> Run {
+        match self.ended {
+            Some(ended) => self.driver.finish(ended),
+            None => self.driver.drive(),
+        }
+    }
+
+    /// The name of a node.
+    #[must_use]
+    pub fn name(&self, node: NodeId) -> &str {
+        self.driver.simulation.name(node)
+    }
+
+    fn step(&mut self) {
+        self.is_gathered = false;
+        let step = if self.driver.is_idle() { self.driver.next_step() } else { self.driver.simulation.run_one() };
+        self.ended = self.driver.follow(step);
+    }
+
+    /// Finds what could happen otherwise before the next event.
+    fn gather(&mut self) {
+        self.is_gathered = true;
+        let Some(next) = self.driver.simulation.next_event() else { return };
+        if self.instant.is_none_or(|instant| instant < next) && self.driver.may_start(next) {
+            let ActiveRun { simulation, injector, .. } = &mut self.driver;
+            self.instant = Some(next);
+            let active = if self.put_off.is_empty() { Vec::new() } else { simulation.active_at(next) };
+            for &number in &self.put_off {
+                // Its own time is the run as it stands.
+                if injector.start_of(number) == Some(next) {
+                    continue;
+                }
+                let fault = injector.id(number).to_owned();
+                let start = |whom| Choice::Start { fault: fault.clone(), number, at: next, whom };
+                self.choices.extend(injector.targets_among(number, &active, simulation).into_iter().map(start));
+            }
+        }
+        let Some(delivery) = self.driver.simulation.next_delivery() else { return };
+        let is_tied = self.driver.simulation.is_tied(&delivery);
+        let by = if is_tied { Some(AFTER) } else { self.look_ahead(&delivery) };
+        self.choices.extend(by.map(|by| Choice::Delivery { delivery, by }));
+    }
+
+    /// How much later a message has to arrive to come after what happens at its receiver without it, if anything does soon
+    /// enough.
+    fn look_ahead(&self, delivery: &Delivery) -> Option<Span> {
+        if self.within.is_zero() {
+            return None;
+        }
+        let (mut other, until) = (self.clone(), delivery.at + self.within);
+        other.driver.injector.hold_back(&mut other.driver.simulation, delivery, self.within + AFTER);
+        while other.ended.is_none() {
+            let next = other.driver.simulation.next_event().filter(|&next| next <= until)?;
+            if other.driver.simulation.active_at(next).contains(&delivery.to) {
+                return Some(next.since(delivery.at) + AFTER);
+            }
+            other.step();
+        }
+        None
+    }
+}

@@ -1,0 +1,112 @@
+//! The critical path of a span: at each instant, the one thing that it waited for.
+
+use partita_host::{NodeId, RequestSpan, SpanKind, SpanOutcome};
+use partita_kernel::{Span, Time};
+
+use super::explainer::Explainer;
+
+/// A use of time.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum TimeUse {
+    Network,
+    /// Waiting for a call whose request or reply was dropped, or whose callee died silently.
+    LostCall,
+    /// The time of a span of this kind, without that of its children.
+    Within(SpanKind),
+}
+
+/// A segment of a critical path.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct PathSegment {
+    pub(crate) used: TimeUse,
+    /// The span that it is part of.
+    pub(crate) span: usize,
+    /// The node at which the time was spent; for a call, the callee.
+    pub(crate) node: NodeId,
+    pub(crate) from: Time,
+    pub(crate) to: Time,
+}
+
+impl PathSegment {
+    pub(crate) fn length(&self) -> Span {
+        self.to.since(self.from)
+    }
+}
+
+impl Explainer<'_> {
+    /// The segments that cover a span exactly once, in no particular order.
+    pub(crate) fn critical_path(&self, span: usize) -> Vec<PathSegment> {
+        let spans = self.trees.all();
+        let (mut path, mut open) = (Vec::new(), vec![(span, spans[span].start, spans[span].end)]);
+        while let Some((index, from, to)) = open.pop() {
+            let span = &spans[index];
+            let mut add = |used, node, from, to| {
+                path.extend((from < to).then_some(PathSegment { used, span: index, node, from, to }))
+            };
+            if span.kind == SpanKind::Call {
+                let serve = self.trees.children(index).next();
+                let (arrived, replied) = serve.map_or((from, from), |serve| (spans[serve].start, spans[serve].end));
+                let (arrived, replied) = (arrived.clamp(from, to), replied.clamp(from, to));
+                let is_lost = self.is_lost(index);
+                for (from, to, is_lost) in [(from, arrived, false), (replied, to, is_lost)] {
+                    let (used, node) = self.use_between_hosts(span, is_lost, (from, to));
+                    add(used, node, from, to);
+                }
+                open.extend(serve.map(|serve| (serve, arrived, replied)));
+                continue;
+            }
+            let (owner, mut cursor) = (span.shared().unwrap_or(index), to);
+            while cursor > from {
+                let Some(child) = self.awaited_child(owner, from, cursor) else { break };
+                let (start, end) = (spans[child].start.max(from), spans[child].end.min(cursor));
+                // After a failed delivery a message waits, even if it is never delivered again.
+                let is_back = (spans[child].kind, spans[child].has_failed()) == (SpanKind::Delivery, true);
+                add(TimeUse::Within(if is_back { SpanKind::Queued } else { span.kind }), span.node, end, cursor);
+                open.push((child, start, end));
+                cursor = start;
+            }
+            add(TimeUse::Within(span.kind), span.node, from, cursor);
+        }
+        path
+    }
+
+    /// Whether a span is a call that timed out because a message was dropped or the callee died silently.
+    fn is_lost(&self, index: usize) -> bool {
+        let (spans, call) = (self.trees.all(), &self.trees.all()[index]);
+        let has_died = |serve: usize| spans[serve].outcome == SpanOutcome::Crashed && spans[serve].end <= call.end;
+        (call.kind, call.outcome) == (SpanKind::Call, SpanOutcome::TimedOut)
+            && (call.loss.is_some() || self.trees.children(index).any(has_died))
+    }
+
+    /// The use of a part of a call that its serving does not cover, and the node to name for it.
+    fn use_between_hosts(&self, call: &RequestSpan, is_lost: bool, (from, to): (Time, Time)) -> (TimeUse, NodeId) {
+        // A paused client holds its requests and their replies.
+        let is_paused = || self.simulation.time_responsive(call.node, from, to).times(2) < to.since(from);
+        match is_lost {
+            true => (TimeUse::LostCall, call.peer),
+            false if self.service(call.node).is_none() && is_paused() => {
+                (TimeUse::Within(SpanKind::HostWait), call.node)
+            }
+            false => (TimeUse::Network, call.peer),
+        }
+    }
+
+    /// The child for which a span waited up to `cursor`: one that ends just then, or else the longest one that is still open, or else
+    /// the one that ended last.
+    fn awaited_child(&self, span: usize, from: Time, cursor: Time) -> Option<usize> {
+        let spans = self.trees.all();
+        let overlaps = |&child: &usize| spans[child].start < cursor.min(spans[child].end) && spans[child].end > from;
+        let rank = |&child: &usize| {
+            let RequestSpan { start, end, outcome, .. } = spans[child];
+            // Of attempts that end together, the answer counts before a timeout, and one that could have been answered before a lost one.
+            (
+                end == cursor,
+                end.min(cursor),
+                outcome == SpanOutcome::Done,
+                !self.is_lost(child),
+                std::cmp::Reverse(start),
+            )
+        };
+        self.trees.children(span).filter(overlaps).max_by_key(rank)
+    }
+}

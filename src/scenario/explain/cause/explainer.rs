@@ -1,0 +1,105 @@
+//! The parts of a finished run that explanations read.
+
+use std::cell::{OnceCell, RefCell};
+use std::collections::BTreeMap;
+
+use partita_fault::FaultReport;
+use partita_host::{NodeId, Simulation, SpanTrees};
+use partita_kernel::Time;
+use partita_load::{History, Operation};
+
+use crate::model::scenario::Scenario;
+use crate::run::health_log::HealthLog;
+use crate::run::reach::Reach;
+
+/// The record of a finished run.
+pub(crate) struct Explainer<'a> {
+    pub(crate) scenario: &'a Scenario,
+    pub(crate) simulation: &'a Simulation,
+    pub(crate) trees: &'a SpanTrees,
+    pub(crate) history: &'a History,
+    pub(crate) faults: &'a [FaultReport],
+    pub(crate) reach: &'a Reach,
+    /// The record of the health probes of each service that has any.
+    health: Vec<Option<HealthLog<'a>>>,
+    /// The service of each node.
+    services: Vec<Option<usize>>,
+    /// For each service or shard, by its first replica: the periods without a leader.
+    pub(crate) leaderless: Vec<OnceCell<Vec<(Time, Time)>>>,
+    /// The kind of the largest cause of each check that was explained, by the name of the check.
+    pub(crate) largest: RefCell<BTreeMap<String, String>>,
+}
+
+impl<'a> Explainer<'a> {
+    pub(crate) fn new(
+        scenario: &'a Scenario,
+        simulation: &'a Simulation,
+        (trees, history): (&'a SpanTrees, &'a History),
+        faults: &'a [FaultReport],
+        reach: &'a Reach,
+    ) -> Self {
+        let mut services = vec![None; simulation.nodes().count()];
+        for (place, service) in scenario.services.iter().enumerate() {
+            simulation.replicas(&service.name).for_each(|node| services[node.0 as usize] = Some(place));
+        }
+        let leaderless = vec![OnceCell::new(); services.len()];
+        Self {
+            scenario,
+            simulation,
+            trees,
+            history,
+            faults,
+            reach,
+            health: Vec::new(),
+            services,
+            leaderless,
+            largest: RefCell::default(),
+        }
+    }
+
+    pub(crate) fn with_health(self, health: Vec<Option<HealthLog<'a>>>) -> Self {
+        Self { health, ..self }
+    }
+
+    /// The record of the probes of a node's service.
+    pub(crate) fn health_of(&self, node: NodeId) -> Option<HealthLog<'a>> {
+        *self.health.get(self.service(node)?)?
+    }
+
+    pub(crate) fn service(&self, node: NodeId) -> Option<usize> {
+        self.services[node.0 as usize]
+    }
+
+    /// Returns the shard of a replica, if its service has shards.
+    pub(crate) fn shard(&self, node: NodeId) -> Option<u32> {
+        let service = self.service(node)?;
+        let spec = &self.scenario.services[service];
+        spec.what.shards().map(|_| (node.0 - self.reach.replicas(service)[0].0) / spec.group_size())
+    }
+
+    /// Returns the replicas of a node's shard, or else of its service; none for a client.
+    pub(crate) fn peers(&self, node: NodeId) -> &'a [NodeId] {
+        let groups = |service: usize| self.scenario.services[service].groups(self.reach.replicas(service));
+        self.service(node).and_then(|it| groups(it).nth(self.shard(node).unwrap_or(0) as usize)).unwrap_or_default()
+    }
+
+    /// Returns the first of a node's peers, which stands for all of them; for a client, the client.
+    pub(crate) fn first_peer(&self, node: NodeId) -> NodeId {
+        self.peers(node).first().copied().unwrap_or(node)
+    }
+
+    /// Names a replica's shard, or else its service, in a sentence.
+    pub(crate) fn group_name(&self, node: NodeId) -> String {
+        let name = &self.scenario.services[self.service(node).unwrap_or_default()].name;
+        self.shard(node).map_or_else(|| format!("\"{name}\""), |shard| format!("shard {shard} of \"{name}\""))
+    }
+
+    /// The wanted operations, each with the root of its tree.
+    pub(crate) fn operations(&self, is_wanted: impl Fn(&Operation) -> bool) -> Vec<(&'a Operation, usize)> {
+        let roots: Vec<_> = self.history.clients.iter().map(|client| self.trees.roots_of(client)).collect();
+        let wanted = self.history.operations.iter().filter(|operation| is_wanted(operation));
+        wanted
+            .filter_map(|operation| Some((operation, roots[operation.client as usize](operation.number)?)))
+            .collect()
+    }
+}

@@ -1,0 +1,64 @@
+//! The faults that were active where requests failed or waited.
+
+use std::collections::BTreeSet;
+
+use partita_fault::FaultReport;
+use partita_host::{NodeId, SpanKind, Touch};
+use partita_kernel::{Gather, Time};
+
+use super::critical_path::TimeUse;
+use crate::format::faults::{Harm, harm};
+
+/// A node during an interval.
+pub(crate) type Whereabouts = (NodeId, (Time, Time));
+
+/// The name of one fault in a sentence, or the number of several; `None` if there is none.
+pub(crate) fn named(faults: &[&FaultReport]) -> Option<String> {
+    let kinds: BTreeSet<_> = faults.iter().map(|fault| fault.kind).gather();
+    match faults {
+        [] => None,
+        [fault] => Some(format!("the fault \"{}\" ({})", fault.id, fault.kind)),
+        _ => Some(format!("{} faults ({})", faults.len(), kinds.into_iter().collect::<Vec<_>>().join(", "))),
+    }
+}
+
+/// The wanted faults that were active at some of the places; none unless together they were at half of them or more.
+pub(crate) fn active_at<'f>(
+    faults: &'f [FaultReport],
+    places: &[Whereabouts],
+    is_wanted: impl Fn(&FaultReport, Harm) -> bool,
+) -> Vec<&'f FaultReport> {
+    let hits = |fault: &FaultReport, &(node, (from, to)): &Whereabouts| {
+        let overlaps = |start| start <= to && fault.end.is_none_or(|end| from < end || from <= start);
+        fault.start.is_some_and(overlaps)
+            && (fault.targets.contains(&node) || fault.found.iter().any(|it| it.0 == node))
+    };
+    let is_wanted =
+        |fault: &&FaultReport| fault.touched > 0 && harm(fault.kind).is_some_and(|harm| is_wanted(fault, harm));
+    let active: Vec<_> =
+        faults.iter().filter(is_wanted).filter(|fault| places.iter().any(|at| hits(fault, at))).collect();
+    let covered = places.iter().filter(|at| active.iter().any(|fault| hits(fault, at))).count();
+    if covered * 2 >= places.len() { active } else { Vec::new() }
+}
+
+/// Whether a fault can make a use of time longer. One that slows something counts by what it has touched.
+pub(crate) fn prolongs(used: TimeUse, fault: &FaultReport, harm: Harm) -> bool {
+    let slows = |touches: &[Touch]| harm == Harm::Slows && touches.iter().any(|&touch| fault.tally.of(touch) > 0);
+    match used {
+        TimeUse::Network => harm == Harm::Cuts || slows(&[Touch::Requests]),
+        TimeUse::LostCall => matches!(harm, Harm::Kills | Harm::Cuts | Harm::Loses | Harm::Breaks),
+        TimeUse::Within(SpanKind::Work | SpanKind::CoreWait) => slows(&[Touch::Work]),
+        TimeUse::Within(SpanKind::HostWait) => harm == Harm::Halts || slows(&[Touch::Work]),
+        TimeUse::Within(SpanKind::Serve) => {
+            matches!(harm, Harm::Halts | Harm::Cuts | Harm::Loses)
+                || slows(&[Touch::Messages, Touch::DiskOperations, Touch::Work])
+        }
+        TimeUse::Within(SpanKind::Queued) => separates(fault, harm) || slows(&[Touch::Work]),
+        TimeUse::Within(_) => false,
+    }
+}
+
+/// Whether a fault can keep nodes from each other.
+pub(crate) const fn separates(_: &FaultReport, harm: Harm) -> bool {
+    matches!(harm, Harm::Kills | Harm::Halts | Harm::Cuts)
+}

@@ -1,0 +1,98 @@
+//! Whether a service could not keep up, and which faults preceded that.
+
+use std::collections::BTreeSet;
+
+use partita_check::Phase;
+use partita_fault::FaultReport;
+use partita_host::{NodeId, RequestSpan, SpanKind};
+use partita_kernel::{Gather, Span, Time};
+
+use super::explainer::Explainer;
+use super::faults::{Whereabouts, named};
+use crate::observe::load::LoadJudge;
+
+/// From this share of the time on, in percent, cores have no time left.
+const BUSY: u128 = 85;
+
+/// The time before an instant that counts as shortly before it.
+pub(crate) const RECENT: Span = Span::from_secs(2);
+
+const fn is_request(span: &RequestSpan) -> bool {
+    matches!(span.kind, SpanKind::Serve | SpanKind::Delivery)
+}
+
+impl<'a> Explainer<'a> {
+    /// That these nodes had no time left in a phase, and after which faults that began; it ends a sentence.
+    pub(crate) fn saturation(
+        &self,
+        (load, phase): (&LoadJudge<'_>, Phase),
+        nodes: &[NodeId],
+        places: &[Whereabouts],
+    ) -> Option<String> {
+        let (computed, cores) = load.busy_nodes(nodes)?;
+        let busy = u128::from(computed.as_nanos()) * 100 / u128::from(cores.as_nanos().max(1));
+        let first = places.iter().map(|&(_, (_, to))| to).min().filter(|_| busy >= BUSY)?;
+        let most = nodes.iter().filter_map(|&node| load.most_waiting(node)).map(|(most, _)| most).max();
+        let waiting =
+            most.filter(|&most| most > 1).map_or(String::new(), |most| format!(", and up to {most} requests waited"));
+        let its = if nodes.len() == 1 || nodes.len() > 3 { "its" } else { "their" };
+        let triggers = self.triggers(nodes, first);
+        let ended =
+            triggers.iter().map(|fault| fault.end).collect::<Option<Vec<_>>>().and_then(|it| it.into_iter().max());
+        let trigger = named(&triggers).map_or(String::new(), |fault| match ended.filter(|_| phase == Phase::After) {
+            Some(end) => format!(" The overload has outlived its trigger: {fault} ended at {end}."),
+            None => format!(" It began after the start of {fault}."),
+        });
+        Some(format!(", which could not keep up: {its} cores were busy {busy}% of the time{waiting}.{trigger}"))
+    }
+
+    /// The last faults before an overload that hit the way of its requests, if the nodes had kept up until then.
+    fn triggers(&self, nodes: &[NodeId], overloaded: Time) -> Vec<&'a FaultReport> {
+        let way = self.way_through(nodes);
+        let is_on_way = |fault: &FaultReport| {
+            let mut hit = fault.targets.iter().copied().chain(fault.found.iter().map(|it| it.0));
+            hit.any(|node| way.contains(&self.first_peer(node)))
+        };
+        let earlier = self.faults.iter().filter(|fault| fault.touched > 0 && is_on_way(fault));
+        let mut earlier: Vec<_> =
+            earlier.filter_map(|fault| Some((fault.start.filter(|&it| it <= overloaded)?, fault))).collect();
+        let last = earlier.iter().map(|&(start, _)| start).max().unwrap_or(Time::ZERO);
+        earlier.retain(|&(start, _)| last.since(start) <= RECENT);
+        let first = earlier.iter().map(|&(start, _)| start).min();
+        let is_calm = first.is_some_and(|first| self.was_calm(nodes, first));
+        earlier.into_iter().map(|(_, fault)| fault).filter(|_| is_calm).collect()
+    }
+
+    /// The first replicas of the services and shards, and the clients, in the trees of the requests that these nodes have served.
+    fn way_through(&self, nodes: &[NodeId]) -> BTreeSet<NodeId> {
+        let spans = self.trees.all();
+        let (mut roots, mut is_through) = (Vec::with_capacity(spans.len()), vec![false; spans.len()]);
+        for (index, span) in spans.iter().enumerate() {
+            roots.push(span.parent().map_or(index, |parent| roots[parent]));
+            is_through[roots[index]] |= is_request(span) && nodes.contains(&span.node);
+        }
+        let on_way = spans.iter().zip(roots).filter(|&(_, root)| is_through[root]);
+        let mut way = vec![false; self.simulation.nodes().count()];
+        on_way.flat_map(|(span, _)| [span.node, span.peer]).for_each(|node| way[node.0 as usize] = true);
+        self.simulation.nodes().filter(|node| way[node.0 as usize]).map(|node| self.first_peer(node)).gather()
+    }
+
+    /// Whether these nodes kept up shortly before an instant. The share of the requests that wait is about that of the time in which a
+    /// server is busy.
+    fn was_calm(&self, nodes: &[NodeId], until: Time) -> bool {
+        let spans = self.trees.all();
+        let is_recent = |span: &RequestSpan| span.start < until && until.since(span.start) <= RECENT;
+        let requests =
+            spans.iter().enumerate().filter(|(_, it)| is_request(it) && is_recent(it) && nodes.contains(&it.node));
+        let is_delay = |child: usize| {
+            matches!(
+                spans[child].kind,
+                SpanKind::CoreWait | SpanKind::EntryWait | SpanKind::HostWait | SpanKind::Failure
+            )
+        };
+        let (all, delayed) = requests.fold((0, 0), |(all, delayed), (index, _)| {
+            (all + 1, delayed + u128::from(self.trees.children(index).any(is_delay)))
+        });
+        delayed * 100 <= all * BUSY
+    }
+}

@@ -1,0 +1,125 @@
+//! Causes that concern a replicated service as a whole: a lost majority, and times without a leader.
+
+use partita_check::LEADER;
+use partita_host::{CallLoss, NodeId, NodeSet, Request, SpanKind, SpanOutcome};
+use partita_kernel::{Arrange, Span, Time};
+
+use super::critical_path::TimeUse;
+use super::explainer::Explainer;
+use super::failure::{Cause, CauseKind};
+
+/// The number of replicas that show what a request needs.
+const SAMPLED: usize = 9;
+
+impl<'a> Explainer<'a> {
+    /// The cause of a failed call to one replica, or the condition of its service that made this replica's part in it a detail.
+    pub(crate) fn of_whole_service(&self, cause: Cause<'a>, call: usize) -> Cause<'a> {
+        use SpanOutcome::{Redirected, Unavailable, Unknown};
+        let was_refused = matches!(cause.kind, CauseKind::Ended(Redirected | Unavailable));
+        let has_stalled = matches!(
+            cause.kind,
+            CauseKind::Slow(TimeUse::Within(SpanKind::Serve | SpanKind::HostWait)) | CauseKind::Ended(Unknown)
+        );
+        let is_gone = matches!(
+            cause.kind,
+            CauseKind::Died | CauseKind::Lost(CallLoss::Down | CallLoss::Cut | CallLoss::NotReady)
+        );
+        let Some(service) = self.service(cause.node).filter(|_| was_refused || has_stalled || is_gone) else {
+            return cause;
+        };
+        let spans = self.trees.all();
+        let reached = [cause.from, cause.to]
+            .into_iter()
+            .find_map(|at| self.too_few_replicas(service, spans[call].node, &cause, at));
+        if let Some(reached) = reached {
+            // A majority is enough for an election, unless the service has a fixed primary.
+            let lacks_primary = reached * 2 > self.peers(cause.node).len()
+                && !self.leaderless_time(cause.node, (cause.from, cause.to)).is_zero();
+            let kind = if lacks_primary { CauseKind::NoLeader } else { CauseKind::TooFewReplicas(reached) };
+            return Cause { kind, name: None, ..cause };
+        }
+        let mut attempts =
+            spans[call].parent().into_iter().flat_map(|parent| self.trees.children(parent)).map(|it| &spans[it]);
+        let redirect = attempts.rfind(|it| it.outcome == Redirected && self.service(it.peer) == Some(service));
+        // The followers of a leader that is gone redirect to it until they notice.
+        let (from, to) = redirect.filter(|_| is_gone).map_or((cause.from, cause.to), |it| (it.start, it.end));
+        let without = self.leaderless_time(cause.node, (from, to));
+        let lacks_leader = match has_stalled {
+            true => without.times(2) > to.since(from),
+            false => (was_refused || redirect.is_some()) && !without.is_zero(),
+        };
+        if lacks_leader { Cause { kind: CauseKind::NoLeader, name: None, from, to, ..cause } } else { cause }
+    }
+
+    /// The number of replicas that could talk to each other at an instant, if that was too few to serve the request: for the replica that
+    /// was asked, or for all that the caller could reach.
+    fn too_few_replicas(&self, service: usize, caller: NodeId, cause: &Cause<'_>, at: Time) -> Option<usize> {
+        let (what, replicas) = (&self.scenario.services[service].what, self.peers(cause.node));
+        // The record does not tell such a read from one that needs the primary.
+        if cause.request.is_read() && self.scenario.has_reads_at_replicas(service) {
+            return None;
+        }
+        let in_reach = self.reach.reachable_at(caller, at);
+        let asked = if in_reach.contains(cause.node) { std::slice::from_ref(&cause.node) } else { replicas };
+        let mut most = None;
+        for &replica in asked.iter().filter(|&&replica| in_reach.contains(replica)) {
+            let peers = self.reach.reachable_at(replica, at);
+            if what.can_serve(cause.request, replica, &peers, replicas) {
+                return None;
+            }
+            most = most.max(Some(replicas.iter().filter(|&&peer| peers.contains(peer)).count()));
+        }
+        most.filter(|&most| most < replicas.len())
+    }
+
+    /// Whether a request needs a majority of a replica's peers, and not some of those that hold its key.
+    pub(crate) fn needs_majority(&self, node: NodeId, request: &Request) -> bool {
+        let (what, replicas) =
+            (&self.scenario.services[self.service(node).unwrap_or_default()].what, self.peers(node));
+        let needed_by = |&asked: &NodeId| {
+            let mut peers: NodeSet = replicas.iter().copied().collect();
+            for &other in replicas.iter().filter(|&&other| other != asked) {
+                peers.remove(other);
+                if !what.can_serve(request, asked, &peers, replicas) {
+                    peers.insert(other);
+                }
+            }
+            peers.len()
+        };
+        // A fixed primary and one of two replicas are no majority in this sense, because two replicas would not do.
+        let last: NodeSet = replicas[(replicas.len() - 1) / 2..].iter().copied().collect();
+        let any_will_do = replicas.last().is_some_and(|&asked| what.can_serve(request, asked, &last, replicas));
+        any_will_do && replicas.iter().take(SAMPLED).all(|asked| needed_by(asked) == replicas.len() / 2 + 1)
+    }
+
+    /// The peer of a replica that was the leader until an instant.
+    pub(crate) fn leader_until(&self, node: NodeId, at: Time) -> Option<NodeId> {
+        let mut led = self.simulation.roles().iter().filter(|taken| taken.role == LEADER && taken.until == Some(at));
+        led.find(|taken| self.peers(node).contains(&taken.node)).map(|taken| taken.node)
+    }
+
+    /// The periods in which the peers of a replica had no leader, if their kind has leaders.
+    pub(crate) fn leaderless(&self, node: NodeId) -> &[(Time, Time)] {
+        let Some(service) = self.service(node) else { return &[] };
+        self.leaderless[self.first_peer(node).0 as usize].get_or_init(|| {
+            let roles = self.simulation.roles().iter();
+            let led = roles.filter(|taken| taken.role == LEADER && self.peers(node).contains(&taken.node));
+            let mut led: Vec<_> = led.map(|taken| (taken.at, taken.until.unwrap_or(Time::MAX))).collect();
+            if led.is_empty() && !self.scenario.services[service].what.roles().contains(&LEADER) {
+                return Vec::new();
+            }
+            led.arrange();
+            let (mut until, mut gaps) = (Time::ZERO, Vec::new());
+            for (from, to) in led.into_iter().chain([(self.simulation.now(), Time::MAX)]) {
+                gaps.extend((until < from).then_some((until, from)));
+                until = until.max(to);
+            }
+            gaps
+        })
+    }
+
+    fn leaderless_time(&self, node: NodeId, (from, to): (Time, Time)) -> Span {
+        let overlaps = self.leaderless(node).iter().map(|&(start, end)| end.min(to).since(start.max(from)));
+        overlaps.fold(Span::ZERO, |sum, overlap| sum + overlap)
+    }
+}

@@ -1,0 +1,10 @@
+//! Explanations of a finished run: causes, the origin of a violation, and turning points.
+
+pub(crate) mod cause;
+pub(crate) mod clock_order;
+pub(crate) mod lost_update;
+pub(crate) mod mistakes;
+pub(crate) mod origin;
+pub(crate) mod reasons;
+pub(crate) mod turning_points;
+pub(crate) mod words;

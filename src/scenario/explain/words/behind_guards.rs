@@ -1,0 +1,66 @@
+//! The sentences on why a guard refused or delayed requests.
+
+use partita_host::SpanKind;
+use partita_kernel::Time;
+
+use crate::explain::cause::critical_path::{PathSegment, TimeUse};
+use crate::explain::cause::failure::Cause;
+use crate::explain::cause::overload::RECENT;
+use crate::explain::words::sentences::{Account, Explanation, FailureSubject};
+
+impl<'a> Account<'_, 'a> {
+    /// Why a guard refused or delayed a group of requests: the failures that it had seen, or what those did that it had admitted.
+    pub(crate) fn behind_guard(&self, group: &[Cause<'a>], admitter: &str) -> Option<Explanation> {
+        let (explainer, spans) = (self.explainer, self.explainer.trees.all());
+        let (first, last) =
+            group.iter().fold((Time::MAX, Time::ZERO), |(from, to), it| (from.min(it.to), to.max(it.to)));
+        let admitted =
+            || explainer.admitted(group).into_iter().map(|(_, call)| call).filter(|&call| spans[call].start <= last);
+        let of_failures = |calls: &[usize], which| {
+            let failed = calls.iter().filter(|&&call| explainer.is_failure_to_guard(call));
+            let causes = failed.map(|&call| explainer.cause_of(call, group[0].request)).collect();
+            self.of_failures(causes, FailureSubject::Behind("call", which))
+        };
+        match group[0].name {
+            Some("rate_limit") => None,
+            Some("circuit_breaker") => {
+                let (failed, answered): (Vec<_>, Vec<_>) =
+                    explainer.opening_calls(group).into_iter().partition(|&call| explainer.is_failure_to_guard(call));
+                if failed.len() < answered.len() {
+                    return self.largest_use(
+                        &answered,
+                        group,
+                        "The calls that ended as it opened were answered, and",
+                    );
+                }
+                let causes = failed.iter().map(|&call| explainer.cause_of(call, group[0].request)).collect();
+                self.of_failures(causes, FailureSubject::Refusals(group.len()))
+            }
+            Some("throttle" | "outlier_detection") => {
+                let is_recent = |&call: &usize| spans[call].end <= last && first.since(spans[call].end) <= RECENT;
+                of_failures(&admitted().filter(is_recent).collect::<Vec<_>>(), "that failed in that time")
+            }
+            _ => {
+                let calls: Vec<_> = admitted().filter(|&call| spans[call].end >= first).collect();
+                self.largest_use(&calls, group, &format!("The requests that {admitter} had admitted"))
+            }
+        }
+    }
+
+    /// A sentence on where some calls spent most of their time behind the guard of a group.
+    fn largest_use(&self, calls: &[usize], group: &[Cause<'a>], subject: &str) -> Option<Explanation> {
+        let explainer = self.explainer;
+        let entry = explainer.service(group[0].node).filter(|_| group[0].behind == group[0].node);
+        let is_behind = |it: &PathSegment| {
+            it.used != TimeUse::Within(SpanKind::EntryWait) || entry.is_none() || explainer.service(it.node) != entry
+        };
+        let shares = explainer.time_shares(calls.iter().copied(), is_behind);
+        let (largest, percent) = shares.0.first().zip(shares.percentages().first().copied())?;
+        let places: Vec<_> = largest.segments.iter().map(|it| (it.node, (it.from, it.to))).collect();
+        let (nodes, used) = (largest.nodes(), largest.used);
+        let (place, condition) =
+            (explainer.use_in_words(used, &nodes, largest.guard), self.condition(used, &nodes, &places));
+        let kind = self.kind_of_use(used, largest.guard, &nodes, &places);
+        Some((kind, format!("{subject} spent {percent}% of their time {place}{condition}")))
+    }
+}

@@ -1,0 +1,356 @@
+//! Assembly of a scenario from the parts of a file, including name resolution.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use serde_json::Value;
+
+use partita_host::{Link, NodeId, ZoneId};
+use partita_kernel::{Gather, Time};
+use partita_load::Workload;
+
+use crate::format::clients::WrittenClient;
+use crate::format::controls::WrittenControls;
+use crate::format::faults::{self, Services};
+use crate::format::grid::WrittenGrid;
+use crate::format::layout::Layout;
+use crate::format::nemesis;
+use crate::format::network::{LinkChanges, NetworkSpec};
+use crate::format::parameters;
+use crate::format::points;
+use crate::format::registry::Registry;
+use crate::format::vary::WrittenVariation;
+use crate::format::written::{Deployed, WrittenFile, file};
+use crate::lint::fencing::check_fences;
+use crate::lint::flow::Flow;
+use crate::lint::operations::{check_comparisons, check_requests};
+use crate::lint::warnings;
+use crate::model::holders::holders;
+use crate::model::routes::Routes;
+use crate::model::scenario::{ClientSpec, Scenario, ServiceSpec};
+use crate::model::shards;
+use crate::reader::document::Document;
+use crate::reader::input::Spanned;
+use crate::reader::problem::{Problem, Problems};
+
+/// A scenario as it stands in its file, and what the file says of other values than those.
+pub(crate) struct Base {
+    pub(crate) scenario: Scenario,
+    pub(crate) grid: Option<WrittenGrid>,
+    pub(crate) vary: WrittenVariation,
+    pub(crate) controls: WrittenControls,
+}
+
+impl Scenario {
+    /// The scenario as it stands, and what its file says of other values, unchecked.
+    pub(crate) fn read_base(document: &Document, registry: &Registry) -> Result<Base, Problems> {
+        let mut problems = document.problems();
+        let (expanded, unused) = parameters::expand(document, &mut problems).unzip();
+        if !problems.is_empty() {
+            return Err(problems);
+        }
+        let expanded = expanded.map(|tree| document.with_tree(tree));
+        let reading = file(registry).read(expanded.as_ref().unwrap_or(document), &mut problems);
+        let read = reading.map(|mut reading| {
+            let grid = reading.value.grid.take();
+            let vary = std::mem::take(&mut reading.value.breaks.chaos.vary);
+            let controls = std::mem::take(&mut reading.value.controls);
+            // A resolved scenario is one run.
+            if let Some(resolved) = reading.resolved.as_object_mut() {
+                for field in parameters::FIELDS.into_iter().chain(["sweep", "controls"]) {
+                    resolved.shift_remove(field);
+                }
+            }
+            let mut scenario = assemble(reading.value, reading.resolved, registry.kinds(), &mut problems);
+            unused.into_iter().flatten().for_each(|warning| scenario.warnings.add(warning));
+            Base { scenario, grid, vary, controls }
+        });
+        match read {
+            Some(read) if problems.is_empty() => Ok(read),
+            _ => Err(problems),
+        }
+    }
+}
+
+/// Gives names their meaning.
+fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems: &mut Problems) -> Scenario {
+    let name = |zone: &Spanned<String>| zone.value.clone();
+    let zones = written.hosts.as_ref().map(|hosts| hosts.zones.iter().map(name).collect());
+    let mut layout = Layout::new(zones, written.duration);
+    if written.services.is_none() || written.clients.is_none() {
+        layout.mark_incomplete();
+    }
+    let written_services = written.services.as_deref().unwrap_or_default();
+    let written_clients = written.clients.as_deref().unwrap_or_default();
+    let written_placement = written.hosts.as_ref().map(|hosts| hosts.placement.as_slice()).unwrap_or_default();
+    let placement = placement(written_placement, written_services, &layout, problems);
+    let mut warnings = problems.of_same_source();
+    problems.remarks().into_iter().for_each(|remark| warnings.add(remark));
+    warnings::without_zones(
+        &layout.zone_names(),
+        written_services.iter().map(|(name, _)| name).filter(|name| home(&placement, &name.value).is_none()),
+        written_clients
+            .iter()
+            .filter(|(_, client)| client.as_ref().is_some_and(|it| it.zone.is_none()))
+            .map(|it| &it.0),
+        &mut resolved,
+        &mut warnings,
+    );
+    if layout.zone_names().len() == 1 {
+        warnings::preferring_the_only_zone(written_services, written_clients, &mut warnings);
+    }
+    warnings::cut_patience(written_clients, &mut warnings);
+    warnings::late_heartbeats(written_services, &mut warnings);
+    if written.breaks.chaos.chaos.is_some() {
+        warnings::spared_by_chaos(written_services, &mut warnings);
+    }
+    crate::lint::groups::check_groups(written_services, problems, &mut warnings);
+    let flow = Flow::new(written_services);
+    flow.find_circles(problems, &mut warnings);
+    flow.find_wrong_caches(problems);
+    flow.find_wrong_dead_letters(problems);
+    flow.find_refused_probes(problems);
+    flow.find_idle(&mut warnings);
+    let mut services = services(written_services, &placement, &mut layout, problems);
+    for ServiceSpec { name, what, machine, operated, .. } in &services {
+        if let Some(scale) = &operated.scale {
+            scale.value.warn(&scale.place, (name, &**what), machine, &mut warnings);
+        }
+    }
+    let clients = clients(written_clients, written_services, &mut layout, problems);
+    for (place, value) in problems.mentioned_services() {
+        layout.service(&Spanned { value, place }, problems);
+    }
+    let link = written.network.base.applied_to(&Link::default());
+    let (zone_links, node_links) = links(&written.network, &link, &layout, problems);
+    let names: Vec<_> = written.breaks.nemeses.iter().map(|(name, _)| name.value.as_str()).collect();
+    let plan = faults::plan(&written.breaks.faults, &names, &mut layout, problems);
+    let times = (written.warm_up, Some(written.seed));
+    let nemeses = nemesis::generators(&written.breaks.nemeses, &resolved["nemesis"], times, &mut layout, problems);
+    roles(&written.hypothesis.roles, written.services.as_deref(), problems);
+    if written.services.is_some() && written.clients.is_some() {
+        let clients: Vec<_> = written_clients.iter().map(|(name, _)| name.value.as_str()).collect();
+        let services: Vec<_> = written_services.iter().map(|(name, _)| name.value.as_str()).collect();
+        written.hypothesis.check_subjects(&services, &clients, problems);
+        let operated = written_services.iter().filter_map(|(_, deployed)| Some(&deployed.as_ref()?.2));
+        for caller in operated.filter_map(|operated| operated.callers.as_ref()).flatten() {
+            let mut known = services.iter().chain(&clients).copied();
+            if !known.any(|name| name == caller.value) {
+                let known: Vec<_> = services.iter().chain(&clients).copied().collect();
+                problems.add(Problem::unknown_name(&caller.place, "client or service", &caller.value, known));
+            }
+        }
+    }
+    let are_known = written_services.iter().all(|(_, deployed)| deployed.is_some());
+    let known = are_known.then(|| services.iter().map(|service| &*service.what).collect::<Vec<_>>());
+    let points = points::switches(&written.breaks.points, known.as_deref(), problems);
+    for service in &mut services {
+        service.others = layout.other_settings(&service.name).to_vec();
+        service.upgrades = layout.upgrades(&service.name);
+    }
+    let routes = Routes::new(services.iter().map(|service| (service.name.as_str(), service.versions().collect())));
+    let mut scenario = Scenario {
+        title: written.title,
+        story: written.story,
+        question: written.question,
+        answer: written.answer,
+        seed: written.seed,
+        warm_up: written.warm_up,
+        duration: written.duration,
+        settle: written.settle,
+        final_reads: written.final_reads,
+        hypothesis: written.hypothesis,
+        resolved,
+        grid: None,
+        controls: Vec::new(),
+        warnings,
+        shuffle_ties: written.shuffle_ties,
+        priorities: written.priorities,
+        heal: written.heal,
+        limits: written.limits,
+        memory_limit: written.memory_limit,
+        holders: holders(&services, &routes),
+        object_scopes: Vec::new(),
+        routes,
+        is_changed: false,
+        only_measures: written.only_measures,
+        expected_verdict: written.expected_verdict,
+        has_parameters: false,
+        plotted: Vec::new(),
+        zones: layout.zone_names(),
+        link,
+        zone_links,
+        node_links,
+        services,
+        clients,
+        plan,
+        nemeses,
+        chaos: written.breaks.chaos.chaos,
+        kinds,
+        varied: None,
+        points,
+        cancelled: None,
+    };
+    if problems.is_empty() {
+        let places: Vec<_> = written_clients.iter().map(|(name, _)| &name.place).collect();
+        check_requests(&scenario, &places, problems).into_iter().for_each(|warning| scenario.warnings.add(warning));
+        scenario.hypothesis.check_endpoints(&scenario.endpoint_names().collect::<Vec<_>>(), problems);
+        check_comparisons(&scenario, problems);
+        check_fences(&scenario, problems);
+        shards::check_routing(&scenario, &places, problems);
+        shards::check_expectations(&scenario, problems);
+        scenario.object_scopes = scenario.find_object_scopes();
+        warnings::without_batch(&mut scenario, written_clients.iter().map(|(name, _)| name));
+        let names = written_services.iter().map(|it| &it.0).chain(written_clients.iter().map(|it| &it.0));
+        scenario.warn_of_idle_read_preferences(names);
+        warnings::large_load(&mut scenario, written_clients.iter().map(|(name, _)| name));
+    }
+    scenario
+}
+
+/// Finds roles that no service has. Where no kind declares any, only a run shows which are taken on.
+fn roles(
+    named: &[Spanned<String>],
+    services: Option<&[(Spanned<String>, Option<Deployed>)]>,
+    problems: &mut Problems,
+) {
+    let read = services.map(|services| services.iter().map(|(_, deployed)| deployed.as_ref()).collect());
+    let Some(Some(read)) = read.map(|read: Vec<_>| read.into_iter().collect::<Option<Vec<_>>>()) else { return };
+    let declared: BTreeSet<&str> = read.iter().flat_map(|(what, ..)| what.roles()).copied().gather();
+    for role in named.iter().filter(|role| !declared.is_empty() && !declared.contains(role.value.as_str())) {
+        problems.add(Problem::unknown_name(&role.place, "role", &role.value, declared.iter().copied()));
+    }
+}
+
+/// Zones by service.
+fn placement<'a>(
+    written: &'a [(Spanned<String>, Vec<Spanned<String>>)],
+    services: &[(Spanned<String>, Option<Deployed>)],
+    layout: &Layout,
+    problems: &mut Problems,
+) -> Vec<(&'a str, Vec<ZoneId>)> {
+    let mut placement = Vec::new();
+    for (service, zones) in written {
+        let known = services.iter().map(|(name, _)| name.value.as_str());
+        if !services.is_empty() && !known.clone().any(|name| name == service.value) {
+            problems.add(Problem::unknown_name(&service.place, "service", &service.value, known));
+        }
+        let zones = zones.iter().filter_map(|zone| layout.zone(zone, problems)).collect();
+        placement.push((service.value.as_str(), zones));
+    }
+    placement
+}
+
+/// The zones of a service's replicas, if the file gives any.
+fn home<'p>(placement: &'p [(&str, Vec<ZoneId>)], service: &str) -> Option<&'p [ZoneId]> {
+    let zones = placement.iter().find(|(name, _)| *name == service).map(|(_, zones)| zones.as_slice());
+    zones.filter(|zones| !zones.is_empty())
+}
+
+fn services(
+    written: &[(Spanned<String>, Option<Deployed>)],
+    placement: &[(&str, Vec<ZoneId>)],
+    layout: &mut Layout,
+    problems: &mut Problems,
+) -> Vec<ServiceSpec> {
+    let mut services = Vec::new();
+    for (name, deployed) in written {
+        let Some((what, machine, operated)) = deployed else {
+            layout.add_broken_service(&name.value);
+            continue;
+        };
+        let zones = home(placement, &name.value).unwrap_or(&[ZoneId(0)]);
+        let placement: Vec<_> = zones.iter().copied().cycle().take(what.replicas() as usize).collect();
+        if !layout.add_service(&name.value, &placement) {
+            problems.add(name_taken(name));
+        }
+        layout.set_kind(&name.value, what);
+        if let Some(scale) = &operated.scale {
+            scale.value.check(&scale.place, (&name.value, &**what), problems);
+        }
+        let (what, machine, operated) = (Arc::clone(what), machine.clone(), operated.clone());
+        let (name, others) = (name.value.clone(), Vec::new());
+        services.push(ServiceSpec { name, what, machine, operated, placement, others, upgrades: Vec::new() });
+    }
+    services
+}
+
+fn name_taken(name: &Spanned<String>) -> Problem {
+    Problem::new(&name.place, format!("the name \"{}\" is taken by a replica or a client", name.value))
+}
+
+fn clients(
+    written: &[(Spanned<String>, Option<WrittenClient>)],
+    services: &[(Spanned<String>, Option<Deployed>)],
+    layout: &mut Layout,
+    problems: &mut Problems,
+) -> Vec<ClientSpec> {
+    let mut zones = Vec::new();
+    for (name, client) in written {
+        let zone = client.as_ref().and_then(|client| client.zone.as_ref());
+        let zone = zone.and_then(|zone| layout.zone(zone, problems)).unwrap_or(ZoneId(0));
+        if !layout.add_node(name.value.clone(), zone) {
+            problems.add(name_taken(name));
+        }
+        zones.push(zone);
+    }
+    let mut clients = Vec::new();
+    for ((name, client), zone) in written.iter().zip(zones) {
+        let Some(client) = client else { continue };
+        if let Some(job) = client.batch.filter(|job| job.start >= Time::ZERO + layout.duration) {
+            let says = format!("the batch job starts at {}, but the load ends at {}", job.start, layout.duration);
+            problems.add(Problem::new(&name.place, says).help("lower its \"at\", or raise \"duration\""));
+        }
+        let Some(targets) = layout.service(&client.calls, problems) else { continue };
+        let service = services.iter().position(|(service, _)| service.value == client.calls.value);
+        let mut replica = |name: &_| replica(name, client, &targets, layout, problems);
+        let prefer = client.prefer.as_ref().and_then(&mut replica);
+        let mut written = client.clone();
+        if let Workload::Scripted(script) = &mut written.workload {
+            for (operation, asks) in script.iter_mut().zip(&client.asks) {
+                operation.asks = asks.as_ref().and_then(&mut replica);
+            }
+        }
+        let (Some(node), Some(service)) = (layout.node(name, problems), service) else { continue };
+        clients.push(ClientSpec { name: name.value.clone(), zone, node, service, targets, prefer, written });
+    }
+    clients
+}
+
+/// The replica of this name of the service that a client calls.
+fn replica(
+    name: &Spanned<String>,
+    client: &WrittenClient,
+    targets: &[NodeId],
+    layout: &Layout,
+    problems: &mut Problems,
+) -> Option<NodeId> {
+    let node = layout.node(name, problems)?;
+    if !targets.contains(&node) {
+        let says = format!("\"{}\" is not a replica of \"{}\"", name.value, client.calls.value);
+        problems.add(Problem::new(&name.place, says));
+    }
+    Some(node)
+}
+
+/// Settings of links between zones, and of single links.
+type Links = (Vec<(ZoneId, ZoneId, Link)>, Vec<(NodeId, NodeId, Link)>);
+
+fn links(network: &NetworkSpec, base: &Link, layout: &Layout, problems: &mut Problems) -> Links {
+    let mut zone_links = Vec::new();
+    for ([one, other], changes) in &network.between {
+        let (one, other) = (layout.zone(one, problems), layout.zone(other, problems));
+        let (Some(one), Some(other)) = (one, other) else { continue };
+        let link = changes.applied_to(base);
+        zone_links.push((one, other, link.clone()));
+        zone_links.push((other, one, link));
+    }
+    let mut node_links = Vec::new();
+    for (from, to, changes) in &network.links {
+        let changes: &LinkChanges = changes;
+        if let (Some(from), Some(to)) = (layout.node(from, problems), layout.node(to, problems)) {
+            node_links.push((from, to, changes.applied_to(base)));
+        }
+    }
+    (zone_links, node_links)
+}

@@ -1,0 +1,137 @@
+//! The load balancing settings in scenario files.
+
+use partita_call::{Balance, BalanceBy, BalanceSpec, OutlierDetection, SuccessRate};
+
+use crate::format::distribution::weight_ppb;
+use crate::format::network::empty;
+use crate::lint::guard_remarks::of_balance;
+use crate::reader::input::{
+    Fields, Shape, boolean, count, either, named, number, object, one_of, positive_duration, ratio, remarking,
+};
+
+/// The choice of replicas.
+pub(crate) fn balance() -> Shape<BalanceSpec> {
+    named("balance", || {
+        let rules = || {
+            one_of([
+                ("round_robin", BalanceBy::RoundRobin),
+                ("random", BalanceBy::Random),
+                ("least_request", BalanceBy::LeastRequest),
+                ("two_choices", BalanceBy::TwoChoices),
+                ("by_key", BalanceBy::ByKey),
+            ])
+        };
+        let in_full = object(move |fields| {
+            let by = fields.optional(
+                "by",
+                "The rule: round robin, random, the replica with the fewest requests from this caller, the better \
+                 of two random replicas, or a fixed replica for each object.",
+                rules(),
+                "round_robin",
+            );
+            let outlier_detection = fields.maybe(
+                "outlier_detection",
+                "Ejects replicas that fail; by default none is ejected.",
+                object(outlier_detection),
+            );
+            let slow_start = fields.maybe(
+                "slow_start",
+                "The time over which a replica that has just joined, or returns from an ejection, ramps up from a \
+                 tenth to its full share of requests; by default it gets its full share at once.",
+                positive_duration(),
+            );
+            let prefers_zone = fields.maybe(
+                "prefer_zone",
+                "Whether the rule chooses among the replicas in the caller's zone, as long as one of them is a candidate; by default \
+                 zones do not matter.",
+                boolean(),
+            );
+            let common = Balance { by: by?, outlier_detection: outlier_detection?, slow_start: slow_start? };
+            Some(BalanceSpec { common, prefers_zone: prefers_zone?.unwrap_or(false) })
+        });
+        let rule_alone = rules().map(|by| Balance { by, ..Balance::default() }.into());
+        remarking(either(rule_alone, in_full), |balance: &BalanceSpec| of_balance(&balance.common))
+    })
+}
+
+fn outlier_detection(fields: &mut Fields<'_>) -> Option<OutlierDetection> {
+    let usual = OutlierDetection::default();
+    let consecutive_failures = fields.optional(
+        "consecutive_failures",
+        "The number of consecutive failures after which a replica is ejected.",
+        count(1..=1_000_000),
+        usual.consecutive_failures,
+    );
+    let success_rate = fields.optional(
+        "success_rate",
+        "Compares the success rates of the replicas and ejects the worst. `off`: only consecutive failures count.",
+        either(one_of([("off", None)]), object(success_rate).map(Some)),
+        empty(),
+    );
+    let ejected_for = fields.optional(
+        "ejected_for",
+        "The length of the first ejection. Each further one without a success between them is longer by the same time.",
+        positive_duration(),
+        usual.ejected_for.to_string(),
+    );
+    let ejected_for_at_most = fields.optional(
+        "ejected_for_at_most",
+        "The longest ejection, unless `ejected_for` is longer.",
+        positive_duration(),
+        "300s",
+    );
+    let max_ejected = fields.optional(
+        "max_ejected",
+        "The largest share of the replicas known to the caller that is ejected at once; one replica may always be ejected.",
+        ratio(),
+        0.1,
+    );
+    let panic_below = fields.optional(
+        "panic_below",
+        "The share of usable replicas below which requests go to all replicas. With 0, a call fails if all are ejected.",
+        ratio(),
+        0.5,
+    );
+    Some(OutlierDetection {
+        consecutive_failures: consecutive_failures?,
+        success_rate: success_rate?,
+        ejected_for: ejected_for?,
+        ejected_for_at_most: ejected_for_at_most?,
+        max_ejected: max_ejected?,
+        panic_below: panic_below?,
+    })
+}
+
+fn success_rate(fields: &mut Fields<'_>) -> Option<SuccessRate> {
+    let usual = SuccessRate::default();
+    let interval = fields.optional(
+        "interval",
+        "The interval between comparisons; each uses the requests of that interval.",
+        positive_duration(),
+        usual.interval.to_string(),
+    );
+    let min_replicas = fields.optional(
+        "min_replicas",
+        "The smallest number of replicas needed for a comparison.",
+        count(1..=1_000_000),
+        usual.min_replicas,
+    );
+    let min_requests = fields.optional(
+        "min_requests",
+        "The smallest number of requests that a replica needs to be compared.",
+        count(1..=1_000_000),
+        usual.min_requests,
+    );
+    let deviations = fields.optional(
+        "deviations",
+        "The distance below the mean at which a replica is ejected, in standard deviations.",
+        number(0.0..=100.0),
+        1.9,
+    );
+    Some(SuccessRate {
+        interval: interval?,
+        min_replicas: min_replicas?,
+        min_requests: min_requests?,
+        deviations: weight_ppb(deviations?),
+    })
+}

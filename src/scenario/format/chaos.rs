@@ -1,0 +1,235 @@
+//! Presets with faults of many families: `chaos` uses all that a service tolerates, `swarm` draws some of them.
+//!
+//! Swarm testing: Groce, Zhang, Eide, Chen and Regehr, Swarm Testing, ISSTA 2012. A configuration without some
+//! features finds bugs that one with all of them hides, because faults also suppress each other.
+//!
+//! Both write nemeses as JSON, which are read like those of a file. The entry of each family in `faults/` has its templates.
+
+mod page;
+mod settings;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use serde_json::{Value, json};
+
+use partita_host::ZoneId;
+use partita_kernel::{Arrange, Draw, Purpose, Span, Stream, Streams, Time};
+use partita_store::Crashes;
+
+use crate::format::faults::{Timing, entries};
+use crate::format::intensity::{ChaosTarget, FaultTemplate, Keeps, Knob};
+use crate::format::layout::Layout;
+use crate::format::nemesis::{Generator, generators, nemeses};
+use crate::format::points::{self, Switch};
+use crate::format::registry::Deployable;
+use crate::model::scenario::{ClientSpec, Scenario, ServiceSpec};
+use crate::reader::document::Document;
+use crate::reader::problem::Problems;
+pub use page::chaos_page;
+use settings::Intensity;
+pub(crate) use settings::{Chaos, WrittenChaos, chaos};
+
+/// The chaos of a run.
+pub(crate) struct Unleashed {
+    /// The nemeses.
+    pub(crate) generators: Vec<Generator>,
+    /// The points that it switches on, without those of the file.
+    pub(crate) points: Vec<Switch>,
+    /// For each service the other settings in faults, those of the file first.
+    pub(crate) others: Vec<Vec<Arc<dyn Deployable>>>,
+    /// Its description.
+    pub(crate) words: String,
+}
+
+/// The nemesis to which all of these faults belong.
+pub(crate) const CHAOS: &str = "chaos";
+
+/// The order in which runs list the faults of chaos. New templates follow.
+const ORDER: &str = "crash power restart pause split one-way drift step clog swizzle loss copies slow calls offset strobe \
+                     no-time sure gray disk-errors sync-errors disk-full disk-slow disk-stall rot astray panic memory \
+                     settings halves split-one groups bridge ring cut-off flaps bursts reorder corrupt narrow refusals \
+                     resets stale-name loop together rolling upgrade zone pauses wiped restored client-pause client-crash surge \
+                     switch";
+
+/// Every template, with the name of its family.
+fn templates() -> Vec<(&'static str, &'static FaultTemplate)> {
+    let templates =
+        entries(Timing::Nemesis).flat_map(|entry| entry.chaos.iter().map(|template| (entry.family.name, template)));
+    let mut templates: Vec<_> = templates.collect();
+    templates.arrange_by_key(|(_, template)| {
+        ORDER.split(' ').position(|name| name == template.name).unwrap_or(usize::MAX)
+    });
+    templates
+}
+
+/// The properties of a service that the templates use.
+fn subject<'a>(service: &'a ServiceSpec, scenario: &'a Scenario) -> ChaosTarget<'a> {
+    let calls_it = |client: &&ClientSpec| scenario.services[client.service].name == service.name;
+    let clients = scenario.clients.iter().filter(calls_it);
+    let objects = clients.clone().map(|client| client.written.workload.objects()).max().unwrap_or_default();
+    let mut zones: BTreeMap<ZoneId, Vec<String>> = BTreeMap::new();
+    for (replica, &zone) in service.placement.iter().enumerate() {
+        zones.entry(zone).or_default().push(format!("{}-{replica}", service.name));
+    }
+    let host = &service.machine.host;
+    ChaosTarget {
+        name: &service.name,
+        tolerance: service.what.tolerates(),
+        has_time_servers: host.clock_sync.is_some(),
+        claims_errors: host.clock_sync.is_some() || !host.clock_error_bound.is_zero(),
+        reads_wall_clock: service.what.reads_wall_clock(),
+        replicas: service.group_size(),
+        memory: service.what.memory_bytes(objects),
+        zones: if zones.len() > 1 { zones.into_values().collect() } else { Vec::new() },
+        clients: clients.map(|client| client.name.as_str()).collect(),
+        is_in_front: !service.what.calls().is_empty(),
+        kind: scenario.kind_of(&service.name).unwrap_or_default(),
+        written: &scenario.resolved["services"][service.name.as_str()],
+    }
+}
+
+/// The source of the numbers of a template.
+enum Dial {
+    Fixed(Intensity),
+    Drawn(Box<Stream>, Intensity),
+}
+
+impl Dial {
+    fn read(&mut self, knob: Knob) -> u64 {
+        match self {
+            Self::Fixed(level) => knob[*level as usize],
+            Self::Drawn(stream, level) => stream.log_uniform(knob[0], knob[*level as usize]),
+        }
+    }
+}
+
+const SWARM: Purpose = Purpose::new("swarm");
+/// Points are drawn apart from families: neither shifts the other.
+const SWARM_POINTS: Purpose = Purpose::new("swarm points");
+
+/// The passes of a point in a thousand that take it.
+const PERMILLE: Knob = [1, 10, 100];
+
+/// A part of the run without faults of chaos: a tenth before, for the steady state, and two after, to recover in.
+const PARTS: u64 = 10;
+
+impl Chaos {
+    /// The dial of a template or a point; `None` if the swarm leaves it out.
+    fn dial(self, streams: &mut Streams, purpose: Purpose, name: &str) -> Option<Dial> {
+        match self {
+            Self::Preset(level) => Some(Dial::Fixed(level)),
+            Self::Swarm(level) => {
+                let mut stream = streams.open(purpose, name).ok()?;
+                // Each template has its own stream, so its draws do not depend on the others.
+                (stream.below(2) == 0).then_some(Dial::Drawn(Box::new(stream), level))
+            }
+        }
+    }
+
+    /// The chaos of a run with this seed.
+    ///
+    /// # Errors
+    /// If a nemesis is invalid, because of a bug in a template or a wrong tolerance of a kind.
+    pub(crate) fn unleashed(self, scenario: &Scenario, seed: u64) -> Result<Unleashed, Problems> {
+        let mut streams = Streams::new(seed);
+        let measured = scenario.duration.as_nanos() - scenario.warm_up.as_nanos();
+        let part = Span::from_nanos(measured / PARTS);
+        let start = scenario.warm_up + part;
+        let chaos = part.times(PARTS - 3);
+        let stop = start + chaos;
+        let mut layout = Layout::new(None, scenario.duration);
+        let mut written = serde_json::Map::new();
+        let mut words = Vec::new();
+        for service in &scenario.services {
+            layout.add_service(&service.name, &service.placement);
+            layout.set_kind(&service.name, &service.what);
+            for other in &service.others {
+                // The reader of the file has accepted them.
+                drop(layout.add_settings(&service.name, other));
+            }
+            let subject = subject(service, scenario);
+            for (family, template) in templates().into_iter().filter(|(_, template)| (template.tolerated)(&subject)) {
+                let name = format!("{CHAOS}-{}-{}", service.name, template.name);
+                let Some(mut dial) = self.dial(&mut streams, SWARM, &name) else { continue };
+                let every = chaos.as_nanos() / dial.read(template.faults);
+                let every = Span::from_millis((every / 1_000_000).max(1));
+                let lasts = template.lasts_ms.map(|knob| Span::from_millis(dial.read(knob)));
+                let strength = template.strength.map(|(knob, unit)| (dial.read(knob), unit));
+                let settings = (template.settings)(&subject, strength.map_or(0, |(strength, _)| strength));
+                let mut nemesis = json!({ family: settings });
+                let mut described = format!("{} {} about every {every}", service.name, template.name);
+                nemesis["every"] = json!({ "exponential": { "mean": every.to_string() } });
+                if let Some(lasts) = lasts {
+                    nemesis["for"] = json!({ "exponential": { "mean": lasts.to_string(), "floor": "1ms" } });
+                    described += &format!(" for {lasts}");
+                }
+                if template.one_at_a_time {
+                    nemesis["gap"] = json!("1ms");
+                }
+                if let Some((strength, unit)) = strength {
+                    described += &format!(", {strength} {unit}");
+                }
+                words.push(described);
+                let is_harsh = self.level() == Intensity::Harsh;
+                let is_kept = match template.keeps {
+                    Keeps::AsTolerated => !is_harsh || subject.tolerance.crashes != Crashes::All,
+                    Keeps::UnlessHarsh => !is_harsh,
+                    Keeps::Needless => false,
+                };
+                if is_kept {
+                    nemesis["keep"] = json!("majority");
+                }
+                nemesis["start"] = json!(start.to_string());
+                nemesis["stop"] = json!(stop.to_string());
+                written.insert(name, nemesis);
+            }
+        }
+        for client in &scenario.clients {
+            layout.add_node(client.name.clone(), client.zone);
+        }
+        let points = self.points(&mut streams, scenario, start, stop);
+        words.extend(points_in_words(&points));
+        let words = if words.is_empty() { "no family takes part".to_owned() } else { words.join("; ") };
+        let mut generators = read(&Value::Object(written), scenario, &mut layout)?;
+        for generator in &mut generators {
+            generator.belongs_to(CHAOS);
+            generator.is_over_by(Time::ZERO + stop, &layout);
+        }
+        let others = scenario.services.iter().map(|service| layout.other_settings(&service.name).to_vec()).collect();
+        Ok(Unleashed { generators, points, others, words: format!("{self}: {words}.") })
+    }
+}
+
+impl Chaos {
+    /// The points of the services' kinds, switched on while there is chaos.
+    /// They end with it: a store that keeps giving up leadership never settles.
+    fn points(self, streams: &mut Streams, scenario: &Scenario, start: Span, stop: Span) -> Vec<Switch> {
+        let known = points::all(scenario.services.iter().map(|service| service.what.rare_points()));
+        let names = known.iter().map(|point| point.name);
+        names
+            .filter(|name| !scenario.points.iter().any(|switch| switch.name == *name))
+            .filter_map(|name| {
+                let permille = self.dial(streams, SWARM_POINTS, name)?.read(PERMILLE);
+                Some(Switch::drawn(name, permille, start, stop))
+            })
+            .collect()
+    }
+}
+
+fn points_in_words(points: &[Switch]) -> Option<String> {
+    let each: Vec<_> = points.iter().map(|point| format!("{} {}", point.name, point.percentage())).collect();
+    (!each.is_empty()).then(|| format!("points {}", each.join(", ")))
+}
+
+/// Reads nemeses as if they stood in the scenario's file.
+fn read(written: &Value, scenario: &Scenario, layout: &mut Layout) -> Result<Vec<Generator>, Problems> {
+    let document = Document::without_text(written);
+    let mut problems = document.problems();
+    let Some(reading) = nemeses(scenario.kinds.clone()).read(&document, &mut problems) else { return Err(problems) };
+    let generators = generators(&reading.value, &reading.resolved, (scenario.warm_up, None), layout, &mut problems);
+    if problems.is_empty() { Ok(generators) } else { Err(problems) }
+}
+
+#[cfg(test)]
+mod tests;

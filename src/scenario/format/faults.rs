@@ -1,0 +1,195 @@
+//! The `faults` part of a scenario. Each family of faults has an [`FamilyEntry`].
+
+mod entry;
+mod explicit;
+mod links;
+mod names;
+mod nodes;
+mod partition;
+mod replicas;
+mod settings;
+mod staged;
+
+use partita_fault::{Effect, Fault, Keep, MOST_TURNS, Plan, Program, Stages};
+use partita_kernel::{Span, Time};
+
+use crate::format::layout::Layout;
+use crate::format::trigger::Begins;
+use crate::reader::input::{Fields, Kind, Shape, Spanned, boolean, count, either, list, name, object, one_of};
+use crate::reader::problem::{Place, Problem, Problems};
+pub(crate) use entry::{FamilyEntry, Harm, Services, Timed, Timing};
+pub(crate) use explicit::explicit;
+pub(crate) use names::{Names, Unresolved};
+
+/// One fault as written: names are still names.
+#[derive(Clone)]
+pub(crate) struct WrittenFault {
+    id: Option<Spanned<String>>,
+    what: Unresolved<Effect>,
+    begins: Begins,
+    lasts: Option<Span>,
+    may_miss: bool,
+    nemesis: Option<String>,
+    keep: Option<Spanned<Keep>>,
+    place: Place,
+}
+
+/// The families in the order of the schema: all of them, or those that a nemesis can make.
+pub(crate) fn entries(timing: Timing) -> impl Iterator<Item = &'static FamilyEntry> {
+    let of_nodes = [nodes::ENTRIES, links::ENTRIES, replicas::ENTRIES, staged::ENTRIES, settings::ENTRIES];
+    let all = partition::ENTRIES.iter().chain(of_nodes.into_iter().flatten());
+    all.filter(move |entry| timing == Timing::Own || entry.family.name != links::MESSAGE)
+}
+
+/// The harm of the family with this name.
+pub(crate) fn harm(family: &str) -> Option<Harm> {
+    entries(Timing::Own).find(|entry| entry.family.name == family).map(|entry| entry.harm)
+}
+
+/// The kinds of faults.
+pub(crate) fn kinds(timing: Timing, services: &Services) -> Vec<Kind<Timed>> {
+    entries(timing).map(|entry| entry.kind(timing, services)).collect()
+}
+
+pub(crate) fn faults(services: Services) -> Shape<Vec<Option<WrittenFault>>> {
+    let families = kinds(Timing::Own, &services);
+    let fault = object(move |fields| {
+        let id = fields.maybe(
+            "id",
+            "Its name in reports and of its random stream; by default the family and a number, as in `crash-1`.",
+            name().spanned(),
+        );
+        let may_miss = fields.maybe(
+            "may_miss",
+            "Whether it may touch nothing; otherwise a fault that touches nothing makes the run inconclusive.",
+            boolean(),
+        );
+        let nemesis = fields.maybe(
+            "nemesis",
+            "In resolved scenarios: the nemesis that generated it. At least one fault of each nemesis must touch \
+             something.",
+            name(),
+        );
+        let keep = keep(fields);
+        let read = fields.kind_among("fault", &families);
+        let mut place = None;
+        fields.check(|here, _| place = Some(here.clone()));
+        let (what, (begins, lasts)) = read?;
+        let (may_miss, nemesis, keep) = (may_miss?.unwrap_or_default(), nemesis?, keep?);
+        Some(WrittenFault { id: id?, what, begins, lasts, may_miss, nemesis, keep, place: place? })
+    });
+    list(fault.lenient())
+}
+
+/// Whether a scenario file can have this fault. Its targets are not checked, since they depend on the rest of the file.
+pub fn is_fault(fault: &serde_json::Value) -> bool {
+    let document = crate::Document::from_value("fault", &serde_json::json!([fault]));
+    document.is_ok_and(|document| {
+        let mut problems = document.problems();
+        faults(Services::default()).read(&document, &mut problems).is_some() && problems.is_empty()
+    })
+}
+
+/// The fault budget of a fault or a nemesis.
+pub(crate) fn keep(fields: &mut Fields<'_>) -> Option<Option<Spanned<Keep>>> {
+    fields.maybe(
+        "keep",
+        "A fault budget: the number of replicas of each service that are never down, paused or cut off at once. \
+         The fault hits only as many nodes as the budget leaves.",
+        either(one_of([("majority", Keep::Majority)]), count(1..=u32::MAX).map(Keep::Replicas)).spanned(),
+    )
+}
+
+/// The plan of the written faults. Unknown names, ids that are taken, and ids of faults that one of the `nemeses` may make are
+/// problems.
+pub(crate) fn plan(written: &[WrittenFault], nemeses: &[&str], layout: &mut Layout, problems: &mut Problems) -> Plan {
+    let mut ids = std::collections::BTreeSet::new();
+    let mut faults = Vec::new();
+    for fault in written {
+        let before = problems.len();
+        let what = fault.what.resolve(&mut Names { layout, problems });
+        let id = match &fault.id {
+            Some(id) => {
+                if !ids.insert(id.value.clone()) {
+                    problems.add(Problem::new(&id.place, format!("two faults have the id \"{}\"", id.value)));
+                }
+                if let Some(nemesis) = nemeses.iter().find(|nemesis| is_of(&id.value, nemesis)) {
+                    let says = format!("a fault of the nemesis \"{nemesis}\" may have the id \"{}\"", id.value);
+                    problems.add(Problem::new(&id.place, says));
+                }
+                id.value.clone()
+            }
+            None => {
+                let free = (1u32..).map(|n| format!("{}-{n}", what.kind())).find(|id| !taken(written, &ids, id));
+                let id = free.unwrap_or_default();
+                ids.insert(id.clone());
+                id
+            }
+        };
+        let start = fault.begins.resolve(layout, problems);
+        match (what.backup_taken(), start.instant()) {
+            (Some(taken), Some(at)) if taken >= at => {
+                let says = format!("the backup is taken at {taken}, but the fault starts at {at}");
+                problems.add(Problem::new(&fault.place, says).help("take the backup earlier"));
+            }
+            (Some(_), None) => {
+                let says =
+                    "a fault that restores a backup cannot wait for a trigger, which may come before the backup";
+                problems.add(Problem::new(&fault.place, says).help("let it start at an instant"));
+            }
+            _ => {}
+        }
+        if let Some(at) = start.instant().filter(|&at| at >= Time::ZERO + layout.duration) {
+            let says = format!("the fault would start at {at}, but the run ends at {}", layout.duration);
+            problems.add(Problem::new(&fault.place, says).help("move it, or lengthen \"duration\""));
+        }
+        let keep = budget(fault.keep.as_ref(), &what, problems);
+        let (may_miss, nemesis) = (fault.may_miss, fault.nemesis.clone());
+        let planned = Fault { id, what, start, lasts: fault.lasts, may_miss, nemesis, keep };
+        if problems.len() == before {
+            check(&planned, &fault.place, layout, problems);
+        }
+        faults.push(planned);
+    }
+    Plan { faults }
+}
+
+/// Reports problems between the fields of a fault.
+pub(crate) fn check(fault: &Fault, place: &Place, layout: &Layout, problems: &mut Problems) {
+    if let (true, Err(mistake)) = (layout.is_whole(), partita_fault::check(fault, layout)) {
+        problems.add(Problem::new(place, mistake.to_string()));
+    }
+    let Effect::Staged { program: Program::ClockStrobe { period, .. }, stages: Stages::Drawn(_) } = &fault.what
+    else {
+        return;
+    };
+    let lasts = fault.lasts.unwrap_or_default().min(layout.duration);
+    if lasts.as_nanos() / period.as_nanos().max(1) / 2 > MOST_TURNS {
+        let says = format!("clocks would jump more than {MOST_TURNS} times: every {period} for {lasts}");
+        problems.add(Problem::new(place, says).help("lengthen \"period\", or shorten \"for\""));
+    }
+}
+
+/// The budget of a fault. One that takes no node out cannot have one.
+pub(crate) fn budget(keep: Option<&Spanned<Keep>>, what: &Effect, problems: &mut Problems) -> Option<Keep> {
+    let keep = keep?;
+    if !what.takes_out() {
+        let says = format!(
+            "\"keep\" applies only to faults that stop nodes or cut them off; \"{}\" does neither",
+            what.kind()
+        );
+        problems.add(Problem::new(&keep.place, says));
+    }
+    Some(keep.value)
+}
+
+/// Whether an id is used, by an earlier fault or by one that names itself so.
+fn taken(written: &[WrittenFault], ids: &std::collections::BTreeSet<String>, id: &str) -> bool {
+    ids.contains(id) || written.iter().filter_map(|fault| fault.id.as_ref()).any(|named| named.value == id)
+}
+
+/// Whether a nemesis of this name may give a fault this id.
+fn is_of(id: &str, nemesis: &str) -> bool {
+    let number = id.strip_prefix(nemesis).and_then(|rest| rest.strip_prefix('-'));
+    number.is_some_and(|number| number.parse::<u32>().is_ok())
+}

@@ -1,0 +1,185 @@
+//! The entry of a family of faults: its fields in scenario files, and its templates of chaos.
+
+use std::sync::Arc;
+
+use serde_json::Value;
+
+use crate::format::intensity::FaultTemplate;
+use crate::format::registry::Deployable;
+use crate::format::trigger::{Begins, begins};
+use crate::reader::input::{Fields, Kind, Shape, kind, list, object, positive_duration};
+use partita_fault::{Effect, Family, LinkEffect, LinkSelector, NodeEffect};
+use partita_host::LinkFault;
+use partita_kernel::{Span, Time};
+
+use super::names::{Names, Timetable, Turn, Unresolved, Where, links, selector};
+
+/// The kinds of service, for faults that bring other settings.
+pub(crate) type Services = Arc<[Kind<Arc<dyn Deployable>>]>;
+
+/// A family of faults.
+pub(crate) struct FamilyEntry {
+    /// Its name, and the descriptions of its fields.
+    pub(crate) family: &'static Family,
+    /// Its part in explanations of refuted availability and latency.
+    pub(super) harm: Harm,
+    /// The reader of its fields, which asks for all of them before it uses any.
+    pub(super) read: fn(&mut FaultFields<'_, '_>) -> Option<Timed>,
+    /// Its use by `chaos` and `swarm`.
+    pub(crate) chaos: &'static [FaultTemplate],
+}
+
+/// The start and the length of a fault; zero and `None` if a nemesis sets them.
+pub(crate) type When = (Begins, Option<Span>);
+
+/// The effect of a fault as written, with its start and length.
+pub(crate) type Timed = (Unresolved<Effect>, When);
+
+/// The source of a fault's start and length.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Timing {
+    /// The fault itself.
+    Own,
+    /// The nemesis that makes it.
+    Nemesis,
+}
+
+/// The effect of a fault on the callers of its targets.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Harm {
+    /// The process is gone for a while.
+    Kills,
+    /// It does nothing for a while.
+    Halts,
+    /// Nothing gets through.
+    Cuts,
+    /// Some calls break off.
+    Breaks,
+    /// Some messages get lost.
+    Loses,
+    /// Clients ask for more.
+    Loads,
+    /// Everything else: work or messages take longer, or fail.
+    Slows,
+}
+
+impl FamilyEntry {
+    pub(super) fn kind(&'static self, timing: Timing, services: &Services) -> Kind<Timed> {
+        let (family, services) = (self.family, services.clone());
+        let read = move |fields: &mut Fields<'_>| {
+            (self.read)(&mut FaultFields { fields, family, timing, services: &services })
+        };
+        kind(family.name, family.does, object(read))
+    }
+}
+
+/// The fields of a fault, with the descriptions of its family.
+pub(super) struct FaultFields<'a, 'b> {
+    fields: &'a mut Fields<'b>,
+    family: &'static Family,
+    timing: Timing,
+    /// The kinds of service, for faults that bring other settings.
+    pub(super) services: &'a Services,
+}
+
+impl FaultFields<'_, '_> {
+    fn says(&self, name: &str) -> &'static str {
+        let parameter = self.family.parameters.iter().find(|parameter| parameter.name == name);
+        parameter.map_or("", |parameter| parameter.says)
+    }
+
+    /// See [`Fields::required`].
+    pub(super) fn required<T: 'static>(&mut self, name: &str, shape: Shape<T>) -> Option<T> {
+        let says = self.says(name);
+        self.fields.required(name, says, shape)
+    }
+
+    /// See [`Fields::optional`].
+    pub(super) fn optional<T: 'static>(
+        &mut self,
+        name: &str,
+        shape: Shape<T>,
+        default: impl Into<Value>,
+    ) -> Option<T> {
+        let says = self.says(name);
+        self.fields.optional(name, says, shape, default)
+    }
+
+    /// See [`Fields::maybe`].
+    pub(super) fn maybe<T: 'static>(&mut self, name: &str, shape: Shape<T>) -> Option<Option<T>> {
+        let says = self.says(name);
+        self.fields.maybe(name, says, shape)
+    }
+
+    /// Reports a bad field.
+    pub(super) fn refuse<T>(&mut self, name: &str, says: &str) -> Option<T> {
+        self.fields.refuse(name, says);
+        None
+    }
+
+    pub(super) fn nodes(&mut self) -> Option<Where> {
+        self.required("where", selector())
+    }
+
+    pub(super) fn links(&mut self) -> Option<Unresolved<LinkSelector>> {
+        self.optional("links", links(), "all")
+    }
+
+    /// The nodes that a fault hits repeatedly or in turn: a selector, or a list of turns.
+    pub(super) fn timetable(&mut self, turn: fn(&mut Fields<'_>) -> Option<Turn>) -> Option<Timetable> {
+        let among = self.maybe("where", selector());
+        let steps = self.maybe("steps", list(object(turn)));
+        match (among?, steps?) {
+            (Some(among), None) => Some(Timetable::Drawn(among)),
+            (None, Some(turns)) => Some(Timetable::Explicit(turns)),
+            _ => self.refuse("where", "give either \"where\" or \"steps\""),
+        }
+    }
+
+    /// The start of a fault that ends by itself.
+    pub(super) fn at(&mut self, does: &str) -> Option<Begins> {
+        let doc = format!("When it {does}: an instant from the start of the run, or a trigger.");
+        match self.timing {
+            Timing::Own => self.fields.required("at", &doc, begins()),
+            Timing::Nemesis => Some(Begins::At(Time::ZERO)),
+        }
+    }
+
+    /// The start and the length of a fault that may last to the end of the run.
+    pub(super) fn when(&mut self) -> Option<When> {
+        let doc = "How long it lasts; by default to the end of the run.";
+        self.lasting(|fields| fields.maybe("for", doc, positive_duration()))
+    }
+
+    /// The start and the length of a fault that spreads its steps over its length.
+    pub(super) fn limited(&mut self) -> Option<When> {
+        self.lasting(|fields| fields.required("for", "How long it lasts.", positive_duration()).map(Some))
+    }
+
+    fn lasting(&mut self, read: impl FnOnce(&mut Fields<'_>) -> Option<Option<Span>>) -> Option<When> {
+        let at = self.at("starts");
+        let lasts = if self.timing == Timing::Own { read(self.fields) } else { Some(None) };
+        Some((at?, lasts?))
+    }
+
+    /// A fault with one effect on each of some nodes.
+    pub(super) fn on_nodes(&mut self, what: impl FnOnce(&mut Self) -> Option<NodeEffect>) -> Option<Timed> {
+        let (targets, what, when) = (self.nodes(), what(self), self.when());
+        Some((on_nodes(targets?, what?), when?))
+    }
+
+    /// A fault with one effect on each of some links.
+    pub(super) fn on_links(&mut self, what: impl FnOnce(&mut Self) -> Option<LinkFault>) -> Option<Timed> {
+        let (links, what, when) = (self.links(), what(self), self.when());
+        let (links, what) = (links?, what?);
+        let disturb = move |names: &mut Names<'_>| {
+            Effect::Links(LinkEffect::Disturb { links: links.resolve(names), what: what.clone() })
+        };
+        Some((Unresolved::new(disturb), when?))
+    }
+}
+
+/// One effect on each of some nodes.
+pub(super) fn on_nodes(targets: Where, what: NodeEffect) -> Unresolved<Effect> {
+    Unresolved::new(move |names| Effect::Nodes { whom: names.targets(&targets, what), what })
+}

@@ -1,0 +1,58 @@
+//! Conversion of a scenario file's text to a checked scenario.
+
+use serde_json::Value;
+
+use crate::format::assemble::Base;
+use crate::format::registry::Registry;
+use crate::format::vary::Varied;
+use crate::format::written::file;
+use crate::model::scenario::Scenario;
+use crate::reader::document::Document;
+use crate::reader::problem::Problems;
+
+impl Scenario {
+    /// Parses a scenario. `name` is the file name in error messages.
+    ///
+    /// # Errors
+    /// The first syntax error, or else all other problems.
+    pub fn parse(name: &str, bytes: &[u8], registry: &Registry) -> Result<Self, Problems> {
+        Self::read(&Document::parse(name, bytes)?, registry)
+    }
+
+    /// Reads a scenario from a document.
+    ///
+    /// # Errors
+    /// All problems of the document.
+    pub fn read(document: &Document, registry: &Registry) -> Result<Self, Problems> {
+        let Base { mut scenario, grid, vary, controls } = Self::read_base(document, registry)?;
+        scenario.is_changed = document.is_changed();
+        scenario.has_parameters = document.tree().get("parameters").is_some();
+        let mut problems = document.problems();
+        if let Some(grid) = &grid {
+            grid.check(document, registry, &mut problems);
+        }
+        if !vary.is_empty() {
+            scenario.varied = Some(Varied::new(document, registry, vary, &mut problems));
+        }
+        scenario.plotted = grid.iter().flat_map(|grid| grid.plotted.clone()).collect();
+        scenario.grid = grid.map(Into::into);
+        for control in controls {
+            match control.tried(document, registry, &scenario.resolved) {
+                Ok(control) => scenario.controls.push(control),
+                // A file that was changed from outside may have lost the place of a control.
+                Err(_) if document.is_changed() => {}
+                Err(problem) => {
+                    let help = problem.help.clone().unwrap_or_else(|| "the control is ignored".to_owned());
+                    scenario.warnings.add(problem.help(help));
+                }
+            }
+        }
+        if problems.is_empty() { Ok(scenario) } else { Err(problems) }
+    }
+
+    /// The JSON Schema of scenario files with these kinds of service.
+    #[must_use]
+    pub fn schema(registry: &Registry) -> Value {
+        file(registry).schema("Partita scenario", "Services, clients, faults and expectations.")
+    }
+}

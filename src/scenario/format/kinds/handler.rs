@@ -1,0 +1,69 @@
+//! The settings of the kind `handler`.
+
+use partita_call::{Bulkhead, Guard};
+use partita_service::{Deadlines, HandlerSpec};
+
+use super::health::health;
+use super::source::{MessageSource, source};
+use super::steps::steps;
+use crate::format::guards::{entry_guards, line};
+use crate::lint::guard_remarks::of_line;
+use crate::reader::input::{Fields, count, object, one_of};
+use crate::reader::problem::Problem;
+
+pub(super) fn handler(fields: &mut Fields<'_>) -> Option<HandlerSpec> {
+    let max_concurrent = fields.maybe(
+        "max_concurrent",
+        "The largest number of requests that a replica serves at once; by default unlimited. Others wait.",
+        count(1..=1_000_000),
+    );
+    let max_waiting = fields.maybe(
+        "max_waiting",
+        "The largest number of requests that wait at a replica; by default unlimited. Others are refused.",
+        count(0..=1_000_000),
+    );
+    let line = line(fields);
+    let guards = fields.optional(
+        "guards",
+        "Further guards at the entry of each replica, the outermost first; the limits above are within them.",
+        entry_guards(),
+        serde_json::json!([]),
+    );
+    let deadlines = fields.optional(
+        "deadlines",
+        "Whether a replica respects its callers' deadlines: it drops expired requests, and its own calls inherit \
+         the deadline. Otherwise it keeps working for callers that have given up.",
+        one_of([("propagate", Deadlines::Propagate), ("ignore", Deadlines::Ignore)]),
+        "propagate",
+    );
+    let steps = fields.required("steps", "The work for each request, in order.", steps());
+    steps.iter().for_each(|steps| super::locked::check_fencing(fields, steps));
+    let source = fields.maybe("from", "The source of the messages that it processes, with the same steps.", source());
+    let health =
+        fields.maybe("health", "The readiness and liveness probes of each replica; by default none.", object(health));
+    let is_worker = !matches!(source, Some(None));
+    let with_guards = |guards| {
+        let MessageSource { work, heartbeat, consumer } = source?.unwrap_or_default();
+        Some(HandlerSpec { guards, deadlines: deadlines?, steps: steps?, work, health: health?, heartbeat, consumer })
+    };
+    let (max_concurrent, max_waiting, line) = (max_concurrent?, max_waiting?, line?);
+    let Some(max_concurrent) = max_concurrent else {
+        if max_waiting.is_some() || line != Bulkhead::default() {
+            fields.refuse("max_waiting", "requests wait only if \"max_concurrent\" limits the concurrent requests");
+            return None;
+        }
+        return with_guards(guards?);
+    };
+    // What a worker has at once is limited already.
+    if !is_worker && max_waiting.is_none() && line.max_wait.is_none() && line.codel.is_none() {
+        fields.check(|place, problems| {
+            let says = "requests wait at the entry without a limit, for as long as their callers do";
+            problems.remark(Problem::new(place, says).help("add `max_waiting`, `max_wait` or `codel`"));
+        });
+    }
+    let bulkhead = Bulkhead { max_concurrent, max_waiting: max_waiting.unwrap_or(u32::MAX), ..line };
+    if let Some((says, help)) = of_line(&bulkhead) {
+        fields.check(|place, problems| problems.remark(Problem::new(place, says).help(help)));
+    }
+    with_guards(guards?.iter().cloned().chain([Guard::Bulkhead(bulkhead)]).collect())
+}

@@ -1,0 +1,104 @@
+//! The built-in kinds of service and the readers of their settings, one file for each.
+
+mod cache;
+mod handler;
+mod health;
+mod lock;
+mod locked;
+mod majority_register;
+mod primary_replica;
+mod queue;
+mod quorum;
+mod raft;
+mod side_call;
+mod single;
+mod source;
+mod steps;
+mod topic;
+mod transactional;
+mod undo;
+mod without;
+
+use partita_store::{PrimaryReplica, Protocol, Queue, Raft, Single};
+
+use crate::format::registry::Registry;
+
+impl Registry {
+    /// Every built-in kind.
+    #[must_use]
+    pub fn standard() -> Self {
+        Self::new()
+        .with(
+            "handler",
+            "A service in front of others: it works, waits, and passes requests on.",
+            1..=1_001,
+            handler::handler,
+        )
+        .with_either(
+            "cache",
+            "A cache in front of another service, or beside it: it answers reads from memory for a while.",
+            1..=1_001,
+            cache::cache,
+        )
+        .add(
+            "queue",
+            "A queue that captures requests for the workers of a `handler`. With several replicas, its messages are in their Raft log.",
+            1..=1_001,
+            Queue::rare_points(),
+            queue::queue,
+            queue::deployed,
+        )
+        .with(
+            "topic",
+            "A partitioned log that consumer groups of `handler` replicas read, as in Kafka. Its replicas keep it in their Raft log.",
+            1..=1_001,
+            topic::topic,
+        )
+        .add(
+            "single",
+            "One node with a write-ahead log: a store of registers, append logs, sets and counters.",
+            Single::REPLICAS..=Single::REPLICAS,
+            Single::rare_points(),
+            single::single,
+            |store, replicas| without::deployed(store, replicas, Single::node_without_tombstones),
+        )
+        .with("lock", "Locks with leases and fencing tokens, in a Raft log. The step `locked` of a `handler` takes them.", 3..=1_001, lock::lock)
+            .with(
+                "majority_register",
+            "Registers that majorities of the replicas read and write, without a leader (Attiya, Bar-Noy, Dolev \
+             1995).",
+            3..=1_001,
+            majority_register::majority_register,
+        )
+        .add_with_default(
+            "primary_replica",
+            "A primary that ships its log to replicas, as in PostgreSQL, MySQL or Redis: a store of registers, append logs, sets \
+             and counters. `replicas` includes the primary.",
+            (primary_replica::USUAL_REPLICAS, primary_replica::REPLICAS),
+            PrimaryReplica::rare_points(),
+            primary_replica::primary_replica,
+            primary_replica::deployed,
+        )
+        .with(
+            "quorum",
+            "A store without a leader that stays writeable: R and W of N replicas answer, and versions are \
+             reconciled later (Dynamo, 2007).",
+            3..=100,
+            quorum::quorum,
+        )
+        .add(
+            "raft",
+            "A replicated state machine with a leader (Ongaro 2014).",
+            3..=1_001,
+            Raft::rare_points(),
+            raft::raft,
+            raft::deployed,
+        )
+        .with(
+            "transactional",
+            "Objects on shards, and transactions across them with snapshots and two-phase commit.",
+            3..=100,
+            transactional::transactional,
+        )
+    }
+}

@@ -1,0 +1,159 @@
+//! The settings of the kind `primary_replica`.
+
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+use partita_kernel::Span;
+use partita_store::{
+    FailoverRule, PrimaryReplica, PrimaryReplicaSafeguard, Protocol, ReplicationStage, ReplicationWait,
+};
+
+use super::without::without_or_tombstones;
+use crate::format::distribution::distribution;
+use crate::format::registry::{Deployable, Extended};
+use crate::reader::input::{Fields, boolean, count, object, one_of, positive_duration, ratio};
+
+pub(super) const REPLICAS: RangeInclusive<u32> = 1..=50;
+pub(super) const USUAL_REPLICAS: u32 = 3;
+
+/// The time between heartbeats, unless a failover needs more of them.
+const HEARTBEAT: Span = Span::from_millis(100);
+
+/// Returns the settings. [`deployed`] sets the number of replicas.
+pub(super) fn primary_replica(fields: &mut Fields<'_>) -> Option<PrimaryReplica> {
+    let apply = fields.maybe(
+        "apply",
+        "The core time that a replica needs for one entry of the log. It applies one entry at a time, so it falls behind \
+         if writes come faster.",
+        distribution(),
+    );
+    let wait_for = fields.maybe(
+        "wait_for",
+        "The confirmations that the primary needs before it acknowledges a write. Without them, replication is asynchronous.",
+        object(wait_for),
+    );
+    let failover = fields.maybe(
+        "failover",
+        "The promotion of a replica when the primary falls silent. Without it, the first replica is always the primary.",
+        object(failover),
+    );
+    let heartbeat = fields.maybe(
+        "heartbeat",
+        "The time between the primary's heartbeats, which also detect lost messages. By default 100ms, or a fifth of \
+         `failover.after` or of the lease if that is less.",
+        positive_duration(),
+    );
+    let deduplicate = fields.optional(
+        "deduplicate",
+        "Whether a write that arrives again with the same idempotency key is applied once. The keys are replicated in the log.",
+        boolean(),
+        false,
+    );
+    let without = without_or_tombstones(
+        fields,
+        "Safeguards to leave out: `promote_most_recent` (only a replica with an up-to-date log gets votes), `persist_epoch` \
+         (epoch and vote are durable before a vote is sent), `reject_old_epochs` (a voter no longer confirms the entries of an \
+         earlier primary), `roll_back` (a node undoes the writes that the new primary lacks), `hide_unacknowledged` (the \
+         primary shows a write only when it has satisfied `wait_for`), `lease_from_sending` (a lease begins when the heartbeat \
+         is sent, not when its answer arrives), `lease_clock_bound` (a lease allows for clock drift), \
+         `fenced_reads` (a read with a fencing token raises the fence of its key, too), `durable_fences` (these fences are in the log).",
+        PrimaryReplicaSafeguard::ALL
+            .into_iter()
+            .chain(PrimaryReplicaSafeguard::OF_FENCES)
+            .map(|safeguard| (safeguard.name(), safeguard)),
+    );
+    let ((without, keeps_tombstones), heartbeat) = (without?, heartbeat?);
+    let mut settings = PrimaryReplica {
+        replicas: USUAL_REPLICAS,
+        apply: apply?,
+        heartbeat: HEARTBEAT,
+        wait_for: wait_for?,
+        failover: failover?,
+        deduplicate: deduplicate?,
+        keeps_tombstones,
+        without,
+    };
+    let silence = settings.allowed_silence().unwrap_or(Span::MAX);
+    settings.heartbeat = heartbeat.unwrap_or(HEARTBEAT.min(Span::from_nanos(silence.as_nanos() / 5)));
+    if heartbeat.is_some_and(|heartbeat| heartbeat >= silence) {
+        fields.refuse(
+            "heartbeat",
+            format!("the primary loses its role after {silence} of silence: choose a shorter time"),
+        );
+        return None;
+    }
+    Some(settings)
+}
+
+fn wait_for(fields: &mut Fields<'_>) -> Option<ReplicationWait> {
+    let replicas = fields.optional(
+        "replicas",
+        "The number of replicas, besides the primary, that have to confirm a write. Any of them count.",
+        count(1..=*REPLICAS.end() - 1),
+        1,
+    );
+    let until = fields.optional(
+        "until",
+        "What they confirm: that the write is `received` in memory, `synced` to their disk, or `applied` and visible to reads.",
+        one_of([
+            ("received", ReplicationStage::Received),
+            ("synced", ReplicationStage::Synced),
+            ("applied", ReplicationStage::Applied),
+        ]),
+        "synced",
+    );
+    let else_after = fields.maybe(
+        "else_after",
+        "The wait after which replication becomes asynchronous, until the replicas have caught up. By default a write waits \
+         without limit.",
+        positive_duration(),
+    );
+    Some(ReplicationWait { replicas: replicas?, until: until?, else_after: else_after? })
+}
+
+fn failover(fields: &mut Fields<'_>) -> Option<FailoverRule> {
+    const SHORTEST: Span = Span::from_millis(1);
+    const LARGEST_DRIFT_PPB: u64 = 500_000_000;
+    let after = fields.optional(
+        "after",
+        "The time for which a majority of the voters must not have heard the primary; at least 1ms.",
+        positive_duration(),
+        "5s",
+    );
+    let witnesses = fields.optional(
+        "witnesses",
+        "The number of further nodes that vote and hold no data. They are numbered after the replicas.",
+        count(0..=*REPLICAS.end()),
+        0,
+    );
+    let fence = fields.optional(
+        "fence",
+        "Whether a primary stops answering before another can be promoted: it needs a lease, which the answers of a majority \
+         to its heartbeats renew.",
+        boolean(),
+        false,
+    );
+    let bound = fields.optional(
+        "clock_drift_bound",
+        "With `fence`, the assumed bound on the drift of every clock; at most 50%. The lease is `after` times (1 - bound) / (1 + bound).",
+        ratio(),
+        "1%",
+    );
+    let (after, witnesses, fence, bound) = (after?, witnesses?, fence?, bound?);
+    if after < SHORTEST {
+        fields.refuse("after", format!("choose at least {SHORTEST}"));
+        return None;
+    }
+    if bound > LARGEST_DRIFT_PPB {
+        fields.refuse("clock_drift_bound", "the bound leaves too short a lease: choose at most 50%");
+        return None;
+    }
+    Some(FailoverRule { after, witnesses, fence_drift_ppb: fence.then_some(bound) })
+}
+
+/// Deploys the replicas, followed by the witnesses.
+pub(super) fn deployed(settings: PrimaryReplica, replicas: u32) -> Result<Arc<dyn Deployable>, String> {
+    let settings = PrimaryReplica { replicas, ..settings };
+    let nodes = settings.nodes();
+    settings.refuses(nodes).map_or_else(|| Ok(Extended::from(settings).deployed(nodes, None)), Err)
+}

@@ -1,0 +1,208 @@
+//! The steps of a handler.
+
+use std::sync::Arc;
+
+use partita_call::Guard;
+use partita_host::SwitchId;
+use partita_kernel::Span;
+use partita_service::{Aside, CallStep, EndpointName, StepSpec};
+
+use super::locked::{critical_section, locked};
+use super::side_call::side_call;
+use super::undo::{undo, with_pivot_last};
+use crate::format::balance::balance;
+use crate::format::clients::MOST_ENDPOINTS;
+use crate::format::distribution::distribution;
+use crate::format::guards::guards;
+use crate::format::read_preference::read_preference;
+use crate::reader::input::{
+    Fields, Kind, Shape, Spanned, bare, boolean, count, either, kind, list, map, name, named, non_empty_list, object,
+    positive_duration, ratio, service_name, untagged,
+};
+
+/// How long a cache beside a service is waited for: the default of mcrouter.
+const ASIDE: Span = Span::from_secs(1);
+
+fn aside(fields: &mut Fields<'_>) -> Option<Aside> {
+    let service = fields.required("service", "The cache.", service_name());
+    let timeout = fields.optional(
+        "timeout",
+        "The time after which the call proceeds without the cache.",
+        positive_duration(),
+        ASIDE.to_string(),
+    );
+    Some(Aside { service: service?, timeout: timeout? })
+}
+
+pub(super) fn steps() -> Shape<Vec<StepSpec>> {
+    list(named("step", || either(untagged("step", kinds()), object(step)))).try_map(with_pivot_last)
+}
+
+fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {
+    let step = fields.kind("step", kinds());
+    let guards = fields.maybe("guards", "The guards of a `call`, the outermost first.", guards());
+    let balance = fields.maybe("balance", "The choice of a replica for a `call`; by default in turn.", balance());
+    let each = fields.maybe(
+        "per_request",
+        "An additional `wait` for each request that the replica serves at that time, such as for a shared lock.",
+        positive_duration(),
+    );
+    let version = fields.maybe(
+        "version",
+        "The request format version that a `call` uses; by default that of the incoming request, initially 0. See \
+         `understands`.",
+        count(0..=1_000),
+    );
+    let cache = fields.maybe(
+        "cache",
+        "A `cache` beside the service of a `call`: it is asked first, then the service, whose answer is put into it; \
+         writes invalidate the object.",
+        either(service_name().map(|service| Aside { service, timeout: ASIDE }), object(aside)),
+    );
+    let endpoint = fields.maybe(
+        "endpoint",
+        "The endpoint that a `call` asks for; by default that of the incoming request.",
+        name().map(EndpointName::new),
+    );
+    let pool = fields.maybe(
+        "pool",
+        "The size of a pool of connections for a `call`. Each replica opens them with its first call and keeps them, \
+         which counts against the callee's `max_connections`; an attempt waits until one is free.",
+        count(1..=100_000).map(Guard::Pool),
+    );
+    let reads = read_preference(fields, "the reads of a `call`", "as the incoming request says");
+    let side = side_call(fields);
+    let undo = undo(fields);
+    let critical = critical_section(fields);
+    let (step, guards, balance, version, cache) = (step?, guards?, balance?, version?, cache?);
+    let (endpoint, pool, side, undo) = (endpoint?, pool?, side?, undo?);
+    let reads = reads?;
+    if undo.is_some()
+        && side.call.as_ref().is_some_and(|side| side.kind == Some(partita_service::GeneratedKind::Read))
+    {
+        fields.refuse("undo", "a read changes nothing, so there is nothing to undo");
+        return None;
+    }
+    let (inserts_by_caller, is_fenced) = critical?;
+    if undo.is_some() && inserts_by_caller == Some(true) {
+        fields.refuse("undo", "the write of a whole set cannot be undone: leave out \"inserts\"");
+        return None;
+    }
+    let step = match (step, each?) {
+        (StepSpec::Wait(span, _), Some(each)) => StepSpec::Wait(span, each),
+        (step, None) => step,
+        (_, Some(_)) => {
+            fields.refuse("per_request", "this applies only to a \"wait\"");
+            return None;
+        }
+    };
+    let given = [
+        ("guards", guards.is_some()),
+        ("balance", balance.is_some()),
+        ("version", version.is_some()),
+        ("cache", cache.is_some()),
+        ("endpoint", endpoint.is_some()),
+        ("reads", reads.is_some()),
+        ("pool", pool.is_some()),
+        ("undo", undo.is_some()),
+        ("inserts", inserts_by_caller.is_some()),
+        ("fencing", is_fenced.is_some()),
+        (side.field, side.call.is_some()),
+    ];
+    match (step, given.into_iter().find(|(_, is_given)| *is_given)) {
+        (StepSpec::Call(mut call), _) => {
+            call.guards = guards.unwrap_or_default().iter().cloned().chain(pool).collect();
+            call.reads = reads;
+            call.balance = balance.unwrap_or_default();
+            (call.inserts_by_caller, call.is_fenced) = (inserts_by_caller == Some(true), is_fenced == Some(true));
+            (call.version, call.cache) = (version, cache);
+            (call.endpoint, call.side, call.undo) = (endpoint, side.call, undo);
+            fields.check(|place, _| call.written_at = Some(Arc::new(place.clone())));
+            Some(StepSpec::Call(call))
+        }
+        (_, Some((name, _))) => {
+            fields.refuse(name, "this applies only to a \"call\"");
+            None
+        }
+        (step, None) => Some(step),
+    }
+}
+
+fn by_endpoint(Spanned { value, place }: Spanned<Vec<(Spanned<String>, Vec<StepSpec>)>>) -> Result<StepSpec, String> {
+    if !(1..=MOST_ENDPOINTS).contains(&value.len()) {
+        return Err(format!("list from 1 to {MOST_ENDPOINTS} endpoints, each with its steps"));
+    }
+    let branches = value.into_iter().map(|(name, steps)| (EndpointName::new(name.value), steps));
+    Ok(StepSpec::ByEndpoint(branches.collect(), Some(Arc::new(place))))
+}
+
+fn kinds() -> Vec<Kind<StepSpec>> {
+    vec![
+        kind("work", "A core of the machine is busy for this long.", distribution().map(StepSpec::Work)),
+        kind(
+            "wait",
+            "Time passes without using a core.",
+            distribution().map(|span| StepSpec::Wait(span, Span::ZERO)),
+        ),
+        kind(
+            "call",
+            "Another service gets the request. Its answer becomes the answer to the request, unless a later call replaces it. With `as`, `key`, `times` or `optional` it is a side call, which never provides the answer.",
+            service_name().map(|service| StepSpec::Call(Box::new(CallStep::to(service)))),
+        ),
+        kind(
+            "understands",
+            "The newest request version that this code understands; with a later one, such as during a rolling \
+             upgrade, the request fails here.",
+            count(0..=1_000).map(StepSpec::Understands),
+        ),
+        kind(
+            "all",
+            "Lists of steps that run in parallel. The next step follows when all have ended; the first list \
+             provides the answer.",
+            non_empty_list(steps()).map(StepSpec::All),
+        ),
+        kind(
+            "if",
+            "Steps that an operator can switch off (see the fault `switch`).",
+            object(|fields| {
+                let switch = fields.required("switch", "The name of the switch.", name());
+                let usual = fields.optional("on", "Its usual position.", boolean(), true);
+                let then = fields.optional("then", "The steps while it is on.", steps(), serde_json::json!([]));
+                let otherwise = fields.optional("else", "The steps while it is off.", steps(), serde_json::json!([]));
+                let switch = SwitchId::new(&switch?);
+                Some(StepSpec::If { switch, usual: usual?, then: then?, otherwise: otherwise? })
+            }),
+        ),
+        kind(
+            "by_request",
+            "Different steps for reads and for requests that change state.",
+            object(|fields| {
+                let reads = fields.optional("reads", "The steps for reads.", steps(), serde_json::json!([]));
+                let writes = fields.optional("writes", "The steps for all others.", steps(), serde_json::json!([]));
+                Some(StepSpec::ByKind { reads: reads?, writes: writes? })
+            }),
+        ),
+        kind(
+            "by_endpoint",
+            "The steps for each endpoint, by its name. Every endpoint that gets here needs a branch.",
+            map(steps()).spanned().try_map(by_endpoint),
+        ),
+        kind(
+            "chance",
+            "Steps for a share of the requests, drawn anew for each attempt.",
+            object(|fields| {
+                let share = fields.required("share", "The probability of `then`.", ratio());
+                let then =
+                    fields.optional("then", "The steps with that probability.", steps(), serde_json::json!([]));
+                let otherwise = fields.optional("else", "The steps otherwise.", steps(), serde_json::json!([]));
+                Some(StepSpec::Chance { share: share?, then: then?, otherwise: otherwise? })
+            }),
+        ),
+        kind(
+            "locked",
+            "Steps that run under a lock, which is released when they have ended or failed.",
+            object(|fields| locked(fields, steps())),
+        ),
+        bare("fail", "The request fails here.", StepSpec::Fail),
+    ]
+}

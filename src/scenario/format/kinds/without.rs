@@ -1,0 +1,57 @@
+//! The field `without`, which removes safeguards.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use partita_host::Birth;
+use partita_kernel::Gather;
+use partita_store::Protocol;
+
+use crate::format::registry::{Deployable, Extended};
+use crate::reader::input::{Fields, Shape, list, one_of};
+
+/// The safeguards that are taken away. `doc` says what each does.
+pub(super) fn without<S, const N: usize>(
+    fields: &mut Fields<'_>,
+    doc: &str,
+    safeguards: [(&'static str, S); N],
+) -> Option<BTreeSet<S>>
+where
+    S: Copy + Ord + Send + Sync + 'static,
+{
+    let shape: Shape<BTreeSet<S>> = list(one_of(safeguards)).map(|taken| taken.into_iter().gather());
+    fields.optional("without", doc, shape, serde_json::json!([]))
+}
+
+/// As [`without`], for a store that has compensations. Also returns whether it keeps their tombstones.
+pub(super) fn without_or_tombstones<S>(
+    fields: &mut Fields<'_>,
+    doc: &str,
+    safeguards: impl IntoIterator<Item = (&'static str, S)>,
+) -> Option<(BTreeSet<S>, bool)>
+where
+    S: Copy + Ord + Send + Sync + 'static,
+{
+    let choices =
+        safeguards.into_iter().map(|(name, safeguard)| (name, Some(safeguard))).chain([("tombstones", None)]);
+    let doc =
+        format!("{doc} Also `tombstones` (a write that was compensated is refused, whether it comes late or again).");
+    let taken = fields.optional("without", &doc, list(one_of(choices)), serde_json::json!([]))?;
+    Some((taken.iter().copied().flatten().gather(), !taken.contains(&None)))
+}
+
+/// Deploys such a store. `forgetful` builds a replica without tombstones.
+pub(super) fn deployed<P: Protocol>(
+    (protocol, keeps_tombstones): (P, bool),
+    replicas: u32,
+    forgetful: fn(&P, Birth) -> P::Node,
+) -> Result<Arc<dyn Deployable>, String> {
+    if let Some(reason) = protocol.refuses(replicas) {
+        return Err(reason);
+    }
+    let mut store = Extended::from(protocol);
+    if !keeps_tombstones {
+        store.build = Arc::new(forgetful);
+    }
+    Ok(store.deployed(replicas, None))
+}

@@ -1,0 +1,240 @@
+//! The layout of a scenario: the names and numbers of its nodes, known before anything is built.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use std::sync::Arc;
+
+use partita_check::counted;
+use partita_fault::{Ground, Selector};
+use partita_host::{MachineSize, MachineUpgrade, NodeId, ZoneId, parse_shard_name};
+use partita_kernel::Span;
+
+use crate::format::registry::Deployable;
+use crate::format::shard_names::WrittenGroup;
+use crate::reader::input::Spanned;
+use crate::reader::problem::{Problem, Problems};
+
+/// The nodes of a scenario: services in the order of the file, then clients.
+#[derive(Clone, Default)]
+pub(crate) struct Layout {
+    /// `None` if they could not be read: then any name may be one of theirs.
+    zones: Option<Vec<String>>,
+    services: BTreeMap<String, Range<u32>>,
+    /// What each service is, and the other settings that faults bring it.
+    settings: BTreeMap<String, Vec<Arc<dyn Deployable>>>,
+    /// The machines that faults bring, by service and number of settings.
+    upgrades: BTreeMap<(String, u32), MachineUpgrade>,
+    nodes: BTreeMap<String, NodeId>,
+    zone_of: Vec<ZoneId>,
+    /// Services of which the number of replicas could not be read.
+    broken: Vec<String>,
+    /// Whether there may be services and clients that could not be read.
+    is_incomplete: bool,
+    pub(crate) duration: Span,
+}
+
+impl Layout {
+    /// A layout of these zones; without any there is one, which has no name.
+    pub(crate) fn new(zones: Option<Vec<String>>, duration: Span) -> Self {
+        Self { zones, duration, ..Self::default() }
+    }
+
+    /// Notes that there may be services and clients that could not be read.
+    pub(crate) const fn mark_incomplete(&mut self) {
+        self.is_incomplete = true;
+    }
+
+    /// The names of the zones; the one without a name counts where there is no other.
+    pub(crate) fn zone_names(&self) -> Vec<String> {
+        self.zones.clone().filter(|zones| !zones.is_empty()).unwrap_or_else(|| vec![String::new()])
+    }
+
+    /// Adds a service of which the number of replicas could not be read.
+    pub(crate) fn add_broken_service(&mut self, name: &str) {
+        self.services.insert(name.to_owned(), 0..0);
+        self.broken.push(name.to_owned());
+    }
+
+    /// Whether a node of this name may be among those that could not be read.
+    fn may_be_broken(&self, node: &str) -> bool {
+        let is_replica_of =
+            |service: &String| node.strip_prefix(service.as_str()).is_some_and(|n| n.starts_with('-'));
+        self.is_incomplete || self.broken.iter().any(is_replica_of)
+    }
+
+    /// Adds a service with its replicas' zones; answers `false` if one of the names is taken.
+    pub(crate) fn add_service(&mut self, name: &str, placement: &[ZoneId]) -> bool {
+        let first = self.count();
+        let mut is_new = !self.services.contains_key(name);
+        for (replica, &zone) in placement.iter().enumerate() {
+            is_new &= self.add_node(format!("{name}-{replica}"), zone);
+        }
+        self.services.insert(name.to_owned(), first..self.count());
+        is_new
+    }
+
+    /// Says what a service is.
+    pub(crate) fn set_kind(&mut self, service: &str, what: &Arc<dyn Deployable>) {
+        self.settings.insert(service.to_owned(), vec![Arc::clone(what)]);
+    }
+
+    /// Adds other settings of a service, and answers the number by which its replicas know them; or why they do not fit.
+    pub(crate) fn add_settings(&mut self, service: &str, other: &Arc<dyn Deployable>) -> Result<u32, String> {
+        let Some(settings) = self.settings.get_mut(service) else { return Ok(0) };
+        if !other.is_like(&*settings[0]) {
+            return Err("is a different kind of service".to_owned());
+        }
+        let shards = settings[0].shards();
+        let other = shards.and_then(|count| other.in_shards(count)).unwrap_or_else(|| Arc::clone(other));
+        if other.replicas() != settings[0].replicas() {
+            let (replicas, each) =
+                (settings[0].replicas() / shards.unwrap_or(1), shards.map_or("", |_| " per shard"));
+            return Err(format!(
+                "has {}{each}, and these settings need the same number",
+                counted(replicas, "replica")
+            ));
+        }
+        if other.declaration().group_source() != settings[0].declaration().group_source() {
+            return Err("cannot change its number of partitions during a run".to_owned());
+        }
+        settings.push(other);
+        Ok(u32::try_from(settings.len() - 1).unwrap_or(u32::MAX))
+    }
+
+    /// Adds other settings of a service, or of its machines, or of both, and returns their number; or why they do not fit.
+    pub(crate) fn add_upgrade(
+        &mut self,
+        service: &str,
+        kind: Option<&Arc<dyn Deployable>>,
+        size: MachineSize,
+    ) -> Result<u32, String> {
+        let Some(what) = kind.or_else(|| self.settings.get(service)?.first()).cloned() else { return Ok(0) };
+        let number = self.add_settings(service, &what)?;
+        self.upgrades.insert((service.to_owned(), number), MachineUpgrade { size, is_alone: kind.is_none() });
+        Ok(number)
+    }
+
+    /// The machine that comes with each of the other settings of a service.
+    pub(crate) fn upgrades(&self, service: &str) -> Vec<MachineUpgrade> {
+        let upgrade = |(number, _)| self.upgrades.get(&(service.to_owned(), number)).cloned().unwrap_or_default();
+        (1..).zip(self.other_settings(service)).map(upgrade).collect()
+    }
+
+    /// The other settings of a service, in the order of their numbers, from 1.
+    pub(crate) fn other_settings(&self, service: &str) -> &[Arc<dyn Deployable>] {
+        self.settings.get(service).map_or(&[], |settings| &settings[1..])
+    }
+
+    /// The service of a replica.
+    pub(crate) fn service_of(&self, node: NodeId) -> Option<String> {
+        let owner = self.services.iter().find(|(_, range)| range.contains(&node.0));
+        owner.map(|(name, _)| name.clone())
+    }
+
+    /// Whether all of it could be read, so that what does not fit it is wrong.
+    pub(crate) const fn is_whole(&self) -> bool {
+        self.zones.is_some() && self.broken.is_empty() && !self.is_incomplete
+    }
+
+    /// Whether a client has this name.
+    pub(crate) fn is_client(&self, name: &str) -> bool {
+        self.nodes.get(name).is_some_and(|&node| self.service_of(node).is_none())
+    }
+
+    /// Every node that a selector might mean.
+    pub(crate) fn meant_by(&self, selector: &Selector) -> Vec<NodeId> {
+        match selector {
+            Selector::Nodes(nodes) => nodes.clone(),
+            Selector::Replicas { of, .. } => self.replicas_of(of).unwrap_or_default(),
+        }
+    }
+
+    /// Adds a client; answers `false` if the name is taken.
+    pub(crate) fn add_node(&mut self, name: String, zone: ZoneId) -> bool {
+        let node = NodeId(self.count());
+        self.zone_of.push(zone);
+        self.nodes.insert(name, node).is_none()
+    }
+
+    fn count(&self) -> u32 {
+        u32::try_from(self.zone_of.len()).unwrap_or(u32::MAX)
+    }
+
+    /// The node of this name, or a problem.
+    pub(crate) fn node(&self, name: &Spanned<String>, problems: &mut Problems) -> Option<NodeId> {
+        let found = self.nodes.get(&name.value).copied();
+        if found.is_none() && !self.may_be_broken(&name.value) {
+            let known = self.nodes.keys().map(String::as_str);
+            problems.add(Problem::unknown_name(&name.place, "node", &name.value, known));
+        }
+        found
+    }
+
+    /// The replicas of the service of this name, or a problem.
+    pub(crate) fn service(&self, name: &Spanned<String>, problems: &mut Problems) -> Option<Vec<NodeId>> {
+        let found = self.services.get(&name.value).cloned();
+        if found.is_none() && !self.is_incomplete {
+            let known = self.services.keys().map(String::as_str);
+            problems.add(Problem::unknown_name(&name.place, "service", &name.value, known));
+        }
+        found.map(|range| range.map(NodeId).collect())
+    }
+
+    /// The name by which a simulation knows a service or shard. An unknown one is a problem.
+    pub(crate) fn group(&self, written: &WrittenGroup, problems: &mut Problems) -> String {
+        self.service(&written.service, problems);
+        match self.settings.get(&written.service.value) {
+            Some(settings) => written.resolve(settings[0].shards(), problems),
+            None => written.service.value.clone(),
+        }
+    }
+
+    /// The zone of this name, or a problem.
+    pub(crate) fn zone(&self, name: &Spanned<String>, problems: &mut Problems) -> Option<ZoneId> {
+        let zones = self.zones.as_ref()?;
+        let found = zones.iter().position(|zone| *zone == name.value);
+        if found.is_none() {
+            let known = zones.iter().map(String::as_str);
+            problems.add(Problem::unknown_name(&name.place, "zone", &name.value, known));
+        }
+        found.map(|index| ZoneId(u32::try_from(index).unwrap_or(u32::MAX)))
+    }
+
+    /// Every node, clients included.
+    pub(crate) fn everyone(&self) -> Vec<NodeId> {
+        (0..self.count()).map(NodeId).collect()
+    }
+
+    /// Every node of a zone, clients included.
+    pub(crate) fn nodes_in(&self, zone: &Spanned<String>, problems: &mut Problems) -> Vec<NodeId> {
+        let Some(zone) = self.zone(zone, problems) else { return Vec::new() };
+        (0..self.count()).map(NodeId).filter(|node| self.zone_of[node.0 as usize] == zone).collect()
+    }
+}
+
+impl Ground for Layout {
+    fn count(&self) -> usize {
+        self.zone_of.len()
+    }
+
+    fn replicas_of(&self, service: &str) -> Option<Vec<NodeId>> {
+        let Some((service, shard)) = parse_shard_name(service) else {
+            return self.services.get(service).map(|range| range.clone().map(NodeId).collect());
+        };
+        let all = self.replicas_of(service)?;
+        all.chunks((all.len() / self.shards_of(service) as usize).max(1)).nth(shard as usize).map(<[_]>::to_vec)
+    }
+
+    fn shards_of(&self, service: &str) -> u32 {
+        self.settings.get(service).and_then(|settings| settings[0].shards()).unwrap_or(1)
+    }
+
+    fn service_of(&self, node: NodeId) -> Option<String> {
+        Self::service_of(self, node)
+    }
+
+    fn name_of(&self, node: NodeId) -> String {
+        self.nodes.iter().find(|&(_, &other)| other == node).map(|(name, _)| name.clone()).unwrap_or_default()
+    }
+}

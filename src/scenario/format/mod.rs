@@ -1,0 +1,35 @@
+//! The fields of a scenario file, and their assembly into a checked `Scenario`.
+
+pub(crate) mod assemble;
+pub(crate) mod balance;
+pub(crate) mod chaos;
+pub(crate) mod clients;
+pub(crate) mod controls;
+pub(crate) mod distribution;
+pub(crate) mod expectations;
+pub(crate) mod expected_verdict;
+pub(crate) mod faults;
+pub(crate) mod file;
+pub(crate) mod grid;
+pub(crate) mod guards;
+pub(crate) mod heal;
+pub(crate) mod hypothesis;
+pub(crate) mod intensity;
+pub(crate) mod kinds;
+pub(crate) mod layout;
+pub(crate) mod machine;
+pub(crate) mod nemesis;
+pub(crate) mod network;
+pub(crate) mod parameters;
+pub(crate) mod points;
+pub(crate) mod read_preference;
+pub(crate) mod reference;
+pub(crate) mod registry;
+pub(crate) mod scale;
+pub(crate) mod scheduling;
+pub(crate) mod shard_names;
+pub(crate) mod shards;
+pub(crate) mod trigger;
+pub(crate) mod variants;
+pub(crate) mod vary;
+pub(crate) mod written;

@@ -1,0 +1,169 @@
+//! The `hosts` and `network` parts of a scenario: zones, placement, and how links behave.
+
+use partita_host::{Link, MOST_ZONES};
+use partita_kernel::{Sampler, Span};
+
+use crate::format::distribution::distribution;
+use crate::reader::input::{
+    Fields, Shape, Spanned, bandwidth, boolean, duration, list, map, name, non_empty_list, object, ratio,
+};
+
+/// Where things are.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Hosts {
+    pub(crate) zones: Vec<Spanned<String>>,
+    /// Zones by service; replica `n` lives in the `n`-th, starting again when there are more replicas.
+    pub(crate) placement: Vec<(Spanned<String>, Vec<Spanned<String>>)>,
+}
+
+pub(crate) fn hosts() -> Shape<Hosts> {
+    object(|fields| {
+        let zones = fields.optional(
+            "zones",
+            "The zones (racks, data centres) by name, each an empty object. Without any there is one zone, which \
+             has no name.",
+            map(object(|_| Some(()))),
+            empty(),
+        );
+        let placement = fields.optional(
+            "placement",
+            "The zones of a service, by its name; replicas take them in turn. Other services are in the first zone.",
+            map(non_empty_list(name().spanned())),
+            empty(),
+        );
+        if zones.as_ref().is_some_and(|zones| zones.len() > MOST_ZONES) {
+            fields.refuse("zones", format!("there are at most {MOST_ZONES} zones"));
+            return None;
+        }
+        Some(Hosts { zones: zones?.into_iter().map(|(zone, ())| zone).collect(), placement: placement? })
+    })
+}
+
+pub(crate) fn empty() -> serde_json::Value {
+    serde_json::json!({})
+}
+
+/// How links behave: what is not said here is as in the settings that this refines.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct LinkChanges {
+    latency: Option<Sampler>,
+    loss: Option<u64>,
+    duplication: Option<u64>,
+    corruption: Option<u64>,
+    checksums: Option<bool>,
+    authenticated: Option<bool>,
+    fifo: Option<bool>,
+    bandwidth: Option<u64>,
+    queue: Option<Span>,
+}
+
+impl LinkChanges {
+    pub(crate) fn applied_to(&self, base: &Link) -> Link {
+        let mut link = base.clone();
+        if let Some(latency) = &self.latency {
+            link.latency = latency.clone();
+        }
+        link.loss_ppb = self.loss.unwrap_or(link.loss_ppb);
+        link.duplication_ppb = self.duplication.unwrap_or(link.duplication_ppb);
+        link.corruption_ppb = self.corruption.unwrap_or(link.corruption_ppb);
+        link.checksums = self.checksums.unwrap_or(link.checksums);
+        link.authenticated = self.authenticated.unwrap_or(link.authenticated);
+        link.fifo = self.fifo.unwrap_or(link.fifo);
+        link.bandwidth = self.bandwidth.or(link.bandwidth);
+        link.queue = self.queue.unwrap_or(link.queue);
+        link
+    }
+}
+
+fn changes(fields: &mut Fields<'_>) -> Option<LinkChanges> {
+    let latency = fields.maybe("latency", "The one-way delay of a message; 1 ms unless set.", distribution());
+    let loss = fields.maybe("loss", "The share of the messages that are lost; 0 unless set.", ratio());
+    let duplication = fields.maybe(
+        "duplication",
+        "The share of the messages that arrive twice, the copy with its own latency; 0 unless set.",
+        ratio(),
+    );
+    let corruption = fields.maybe("corruption", "The share of the messages that are damaged; 0 unless set.", ratio());
+    let checksums = fields.maybe(
+        "checksums",
+        "Whether damage is detected and the message dropped; true unless set. Otherwise the message arrives \
+         damaged, or is dropped if its protocol does not say how it can be damaged.",
+        boolean(),
+    );
+    let authenticated = fields.maybe(
+        "authenticated",
+        "Whether both ends authenticate, so that forged messages (`tampering`) are detected and dropped; false \
+         unless set.",
+        boolean(),
+    );
+    let fifo = fields.maybe(
+        "fifo",
+        "Whether the messages of one link arrive in the order of sending; false unless set.",
+        boolean(),
+    );
+    let bandwidth =
+        fields.maybe("bandwidth", "The throughput of one link in one direction; unlimited unless set.", bandwidth());
+    let queue = fields.maybe(
+        "queue",
+        "The longest wait for bandwidth, beyond which a message is dropped; unlimited unless set.",
+        duration(),
+    );
+    Some(LinkChanges {
+        latency: latency?,
+        loss: loss?,
+        duplication: duplication?,
+        corruption: corruption?,
+        checksums: checksums?,
+        authenticated: authenticated?,
+        fifo: fifo?,
+        bandwidth: bandwidth?,
+        queue: queue?,
+    })
+}
+
+/// The `network` of a scenario.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct NetworkSpec {
+    pub(crate) base: LinkChanges,
+    /// Both directions between two zones, or within one if it is named twice.
+    pub(crate) between: Vec<([Spanned<String>; 2], LinkChanges)>,
+    /// One link in one direction, by the names of its nodes.
+    pub(crate) links: Vec<(Spanned<String>, Spanned<String>, LinkChanges)>,
+}
+
+pub(crate) fn network() -> Shape<NetworkSpec> {
+    object(|fields| {
+        let base = changes(fields);
+        let between = fields.optional(
+            "between",
+            "Other settings for the links between two zones, or within one, in both directions.",
+            list(object(between)),
+            serde_json::json!([]),
+        );
+        let links = fields.optional(
+            "links",
+            "Other settings for single links in one direction; they override `between`.",
+            list(object(link)),
+            serde_json::json!([]),
+        );
+        Some(NetworkSpec { base: base?, between: between?, links: links? })
+    })
+}
+
+fn between(fields: &mut Fields<'_>) -> Option<([Spanned<String>; 2], LinkChanges)> {
+    let two = |zones: Vec<Spanned<String>>| <[_; 2]>::try_from(zones).map_err(|_| "name two zones".to_owned());
+    let zones = fields.required(
+        "zones",
+        "Two zones; the same one twice for the links within it.",
+        list(name().spanned()).try_map(two),
+    );
+    let changes = changes(fields);
+    Some((zones?, changes?))
+}
+
+fn link(fields: &mut Fields<'_>) -> Option<(Spanned<String>, Spanned<String>, LinkChanges)> {
+    let from = fields.required("from", "The sending node or client.", name().spanned());
+    let to = fields.required("to", "The receiving node or client.", name().spanned());
+    let changes = changes(fields);
+    Some((from?, to?, changes?))
+}

@@ -1,0 +1,578 @@
+//! The registry of the kinds of service and the expectations that a scenario file can name.
+//!
+//! A kind is one entry: its name, what it is, how its settings are read, and the [`Protocol`] that they make. The
+//! built-in kinds have nothing that a user's cannot have.
+
+use std::any::Any;
+use std::collections::BTreeMap;
+use std::ops::{Range, RangeInclusive};
+use std::sync::{Arc, LazyLock};
+
+use partita_check::{AnyModel, Model, counted};
+use partita_host::{Birth, Builder, HostSettings, Invariants, Key, NodeId, NodeSet, Request, ZoneId, shard_of_key};
+use partita_store::{
+    CallSelection, Declaration, Dependency, OnwardCalls, Promise, Protocol, RarePoint, RoutedRequest, Tolerance,
+};
+
+use crate::format::expectations::{Descriptor, Judge};
+use crate::format::hypothesis::AddedExpectations;
+use crate::reader::input::{Fields, Kind, count, kind, name_flaw, object};
+
+/// The properties of a service that are monitored while it runs.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
+pub struct Watched {
+    /// Whether the invariants of its replicas are checked. See [`Protocol::invariants`].
+    pub invariants: bool,
+    /// Whether the order in which requests take effect is recorded. See [`Protocol::order`].
+    pub order: bool,
+}
+
+/// A configured service, ready to be deployed, whatever its protocol.
+pub trait Deployable: Send + Sync {
+    /// Returns the total number of replicas in all shards.
+    fn replicas(&self) -> u32;
+
+    /// The number of its shards, if it has any.
+    fn shards(&self) -> Option<u32> {
+        None
+    }
+
+    /// Returns the same service with this number of shards.
+    #[doc(hidden)]
+    fn in_shards(&self, _count: u32) -> Option<Arc<dyn Deployable>> {
+        None
+    }
+
+    /// Returns the key that chooses the shard of a request.
+    #[doc(hidden)]
+    fn routing_key(&self, request: &Request) -> Option<Key> {
+        routing_key(self.model(), request)
+    }
+    /// Returns it as `Any`, for downcasting.
+    fn as_any(&self) -> &dyn Any;
+    /// Whether another service is of the same kind.
+    fn is_like(&self, other: &dyn Deployable) -> bool;
+    /// Adds its replicas to a simulation, one for each zone in `placement`, and returns their numbers. The `watched` properties are
+    /// checked after every event. Faults may give the replicas the settings in `others`, which are of the same kind.
+    fn deploy(
+        &self,
+        name: &str,
+        placement: &[ZoneId],
+        host: &HostSettings,
+        watched: Watched,
+        others: &[Arc<dyn Deployable>],
+        builder: &mut Builder,
+    ) -> Range<u32>;
+    /// See [`Protocol::declaration`].
+    fn declaration(&self) -> &Declaration {
+        static STORE: LazyLock<Declaration> = LazyLock::new(Declaration::default);
+        &STORE
+    }
+    /// Whether it has invariants. See [`Protocol::invariants`].
+    fn has_invariants(&self) -> bool;
+    /// Its rare paths. See [`Protocol::rare_paths`].
+    fn rare_paths(&self) -> &'static [&'static str];
+    /// Its points. See [`Protocol::rare_points`].
+    fn rare_points(&self) -> &'static [RarePoint];
+    /// Its roles. See [`Protocol::roles`].
+    fn roles(&self) -> &'static [&'static str];
+    /// Whether it recovers. See [`Protocol::recovers`].
+    fn recovers(&self) -> bool;
+    /// Returns its consistency guarantees. See [`Protocol::promises`].
+    fn promises(&self) -> Vec<Promise>;
+    /// Returns the faults that it tolerates. See [`Protocol::tolerates`].
+    fn tolerates(&self) -> Tolerance;
+    /// Whether its replicas read the wall clock. See [`Protocol::reads_wall_clock`].
+    fn reads_wall_clock(&self) -> bool;
+    /// Returns the estimated memory of a replica. See [`Protocol::memory_bytes`].
+    fn memory_bytes(&self, objects: u64) -> Option<u64>;
+    /// Whether a replica is responsible for an object. See [`Protocol::holds`].
+    fn holds(&self, key: Key, replica: NodeId, replicas: &[NodeId]) -> bool;
+    /// The same for many objects. See [`Protocol::holders`].
+    fn holders(&self, keys: &[Key], replicas: &[NodeId]) -> Vec<NodeSet> {
+        let holders = |&key: &Key| replicas.iter().copied().filter(|&node| self.holds(key, node, replicas)).collect();
+        keys.iter().map(holders).collect()
+    }
+    /// Whether a request is about objects. See [`Protocol::is_about_objects`].
+    fn is_about_objects(&self, request: &Request) -> bool;
+    /// Whether it supports an operation. See [`Protocol::understands`].
+    fn understands(&self, request: &Request) -> bool {
+        let _ = request;
+        true
+    }
+    /// Returns the model of its objects, if its kind has its own. See [`Registry::with_model`].
+    fn model(&self) -> Option<&AnyModel>;
+    /// The services that it calls. See [`Protocol::calls`].
+    fn calls(&self) -> Vec<Dependency> {
+        Vec::new()
+    }
+    /// Returns the services that a request depends on. See [`Protocol::needs`].
+    fn needs(&self, request: &Request) -> Vec<Dependency> {
+        let _ = request;
+        Vec::new()
+    }
+    /// The same when its replicas have just started. See [`Protocol::needs_at_first`].
+    fn needs_at_first(&self, request: &Request) -> Vec<Dependency> {
+        self.needs(request)
+    }
+    /// Returns the service that stores its objects. See [`Protocol::passes_on_to`].
+    fn passes_on_to(&self) -> Option<String> {
+        None
+    }
+    /// The services that may have the answer. See [`Protocol::answers_from`].
+    fn answers_from(&self) -> Vec<String> {
+        self.passes_on_to().into_iter().collect()
+    }
+    /// Returns some of its calls for a request.
+    #[doc(hidden)]
+    fn onward(&self, asked: &RoutedRequest, _: CallSelection) -> OnwardCalls {
+        OnwardCalls::unchanged(asked, self.answers_from())
+    }
+    /// Returns the queue that it consumes. See [`Protocol::takes_from`].
+    fn takes_from(&self) -> Option<String> {
+        None
+    }
+    /// Whether its number of replicas may change. See [`Protocol::scales`].
+    fn scales(&self) -> bool {
+        false
+    }
+    /// Whether it deduplicates operations. See [`Protocol::applies_once`].
+    fn applies_once(&self) -> bool {
+        false
+    }
+    /// Whether the idempotency key of a read can matter to it.
+    #[doc(hidden)]
+    fn recognises_reads(&self) -> bool {
+        self.applies_once()
+    }
+    /// Whether a request has to reach the leader. See [`Protocol::needs_leader`].
+    fn needs_leader(&self, request: &Request) -> bool {
+        let _ = request;
+        true
+    }
+    /// Whether a request could be served by the shard of `contact`. See [`Protocol::can_serve`].
+    fn can_serve(&self, request: &Request, contact: NodeId, reachable: &NodeSet, replicas: &[NodeId]) -> bool;
+}
+
+/// Returns the key that chooses the shard of a request. The keys of a transaction are all in one shard.
+fn routing_key(model: Option<&AnyModel>, request: &Request) -> Option<Key> {
+    match request {
+        Request::Transaction(parts) => parts.iter().find_map(Request::key),
+        _ => model.and_then(|model| model.object(request)).or_else(|| request.key()),
+    }
+}
+
+/// Builds a replica of a protocol.
+type BuildNode<P> = Arc<dyn Fn(&P, Birth) -> <P as Protocol>::Node + Send + Sync>;
+
+/// A protocol with the settings for which its frozen type has no field. They are in its declaration, and in the function that builds
+/// its replicas.
+pub(crate) struct Extended<P: Protocol> {
+    pub(crate) protocol: P,
+    pub(crate) declaration: Declaration,
+    pub(crate) build: BuildNode<P>,
+}
+
+impl<P: Protocol> From<P> for Extended<P> {
+    fn from(protocol: P) -> Self {
+        Self { declaration: protocol.declaration(), protocol, build: Arc::new(P::node) }
+    }
+}
+
+struct Deployment<P: Protocol> {
+    protocol: Arc<P>,
+    build: BuildNode<P>,
+    declaration: Declaration,
+    /// In each shard.
+    replicas: u32,
+    shards: Option<u32>,
+    model: Option<AnyModel>,
+}
+
+impl<P: Protocol> Deployment<P> {
+    /// Returns those of all `replicas` that are in the shard of one of them.
+    fn shard_of<'r>(&self, replica: NodeId, replicas: &'r [NodeId]) -> &'r [NodeId] {
+        let shard = |_| replicas.chunks(self.replicas as usize).find(|shard| shard.contains(&replica));
+        self.shards.and_then(shard).unwrap_or(replicas)
+    }
+}
+
+impl<P: Protocol> Deployable for Deployment<P> {
+    fn replicas(&self) -> u32 {
+        self.replicas * self.shards.unwrap_or(1)
+    }
+
+    fn shards(&self) -> Option<u32> {
+        self.shards
+    }
+
+    fn in_shards(&self, count: u32) -> Option<Arc<dyn Deployable>> {
+        Some(Arc::new(Self {
+            protocol: Arc::clone(&self.protocol),
+            build: Arc::clone(&self.build),
+            declaration: self.declaration.clone(),
+            replicas: self.replicas,
+            shards: Some(count),
+            model: self.model.clone(),
+        }))
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+
+    fn is_like(&self, other: &dyn Deployable) -> bool {
+        other.as_any().is::<Self>()
+    }
+
+    fn deploy(
+        &self,
+        name: &str,
+        placement: &[ZoneId],
+        host: &HostSettings,
+        watched: Watched,
+        others: &[Arc<dyn Deployable>],
+        builder: &mut Builder,
+    ) -> Range<u32> {
+        let others = others.iter().filter_map(|other| other.as_any().downcast_ref::<Self>());
+        let versions = [self].into_iter().chain(others);
+        let protocols: Vec<_> = versions.map(|one| (Arc::clone(&one.protocol), Arc::clone(&one.build))).collect();
+        let order = if watched.order || self.declaration.discards_writes() { self.protocol.order() } else { None };
+        let invariants = if watched.invariants { self.protocol.invariants() } else { None };
+        let watch = Invariants::together(order.into_iter().chain(invariants).collect());
+        let factory = move |birth: Birth| {
+            let (protocol, build) = &protocols[birth.settings as usize];
+            build(protocol, birth)
+        };
+        let Some(count) = self.shards else { return builder.watched_service(name, placement, host, factory, watch) };
+        let model = self.model.clone();
+        let key = Arc::new(move |request: &Request| routing_key(model.as_ref(), request));
+        builder.sharded_service((name, count, key), placement, host, factory, watch.as_deref())
+    }
+
+    fn declaration(&self) -> &Declaration {
+        &self.declaration
+    }
+
+    fn has_invariants(&self) -> bool {
+        self.protocol.invariants().is_some()
+    }
+
+    fn rare_paths(&self) -> &'static [&'static str] {
+        self.protocol.rare_paths()
+    }
+
+    fn rare_points(&self) -> &'static [RarePoint] {
+        P::rare_points()
+    }
+
+    fn roles(&self) -> &'static [&'static str] {
+        self.protocol.roles()
+    }
+
+    fn recovers(&self) -> bool {
+        self.protocol.recovers()
+    }
+
+    fn promises(&self) -> Vec<Promise> {
+        self.protocol.promises()
+    }
+
+    fn tolerates(&self) -> Tolerance {
+        self.protocol.tolerates()
+    }
+
+    fn reads_wall_clock(&self) -> bool {
+        self.protocol.reads_wall_clock()
+    }
+
+    fn memory_bytes(&self, objects: u64) -> Option<u64> {
+        self.protocol.memory_bytes(objects)
+    }
+
+    fn holds(&self, key: Key, replica: NodeId, replicas: &[NodeId]) -> bool {
+        match self.shards {
+            None => self.protocol.holds(key, replica, replicas),
+            Some(_) => self.holders(&[key], replicas)[0].contains(replica),
+        }
+    }
+
+    fn holders(&self, keys: &[Key], replicas: &[NodeId]) -> Vec<NodeSet> {
+        let Some(count) = self.shards else { return self.protocol.holders(keys, replicas) };
+        let mut holders = vec![NodeSet::default(); keys.len()];
+        for (shard, replicas) in (0..).zip(replicas.chunks(self.replicas as usize)) {
+            let (places, keys): (Vec<_>, Vec<_>) =
+                keys.iter().copied().enumerate().filter(|&(_, key)| shard_of_key(key, count) == shard).unzip();
+            places
+                .into_iter()
+                .zip(self.protocol.holders(&keys, replicas))
+                .for_each(|(place, it)| holders[place] = it);
+        }
+        holders
+    }
+
+    fn is_about_objects(&self, request: &Request) -> bool {
+        self.protocol.is_about_objects(request)
+    }
+
+    fn understands(&self, request: &Request) -> bool {
+        self.protocol.understands(request)
+    }
+
+    fn model(&self) -> Option<&AnyModel> {
+        self.model.as_ref()
+    }
+
+    fn calls(&self) -> Vec<Dependency> {
+        self.declaration.calls().to_vec()
+    }
+
+    fn needs(&self, request: &Request) -> Vec<Dependency> {
+        self.protocol.needs(request)
+    }
+
+    fn needs_at_first(&self, request: &Request) -> Vec<Dependency> {
+        self.protocol.needs_at_first(request)
+    }
+
+    fn passes_on_to(&self) -> Option<String> {
+        self.protocol.passes_on_to()
+    }
+
+    fn answers_from(&self) -> Vec<String> {
+        self.declaration.answers_from().to_vec()
+    }
+
+    fn onward(&self, asked: &RoutedRequest, selection: CallSelection) -> OnwardCalls {
+        self.protocol.onward(asked, selection)
+    }
+
+    fn takes_from(&self) -> Option<String> {
+        self.declaration.takes_from().map(str::to_owned)
+    }
+
+    fn scales(&self) -> bool {
+        self.declaration.scales()
+    }
+
+    fn applies_once(&self) -> bool {
+        self.declaration.applies_once()
+    }
+
+    fn recognises_reads(&self) -> bool {
+        self.protocol.recognises_reads()
+    }
+
+    fn needs_leader(&self, request: &Request) -> bool {
+        self.protocol.needs_leader(request)
+    }
+
+    fn can_serve(&self, request: &Request, contact: NodeId, reachable: &NodeSet, replicas: &[NodeId]) -> bool {
+        if self.shards.is_none() {
+            return self.protocol.can_serve(request, contact, reachable, replicas);
+        }
+        let shard = self.shard_of(contact, replicas);
+        let reachable = shard.iter().copied().filter(|&replica| reachable.contains(replica)).collect();
+        self.protocol.can_serve(request, contact, &reachable, shard)
+    }
+}
+
+/// A service with this number of `replicas`, or the reason why the number is invalid.
+fn deploy<P: Protocol>(protocol: P, replicas: u32, model: Option<AnyModel>) -> Result<Arc<dyn Deployable>, String> {
+    protocol.refuses(replicas).map_or_else(|| Ok(Extended::from(protocol).deployed(replicas, model)), Err)
+}
+
+impl<P: Protocol> Extended<P> {
+    /// A service with a number of replicas that the protocol accepts.
+    pub(crate) fn deployed(self, replicas: u32, model: Option<AnyModel>) -> Arc<dyn Deployable> {
+        let Self { protocol, declaration, build } = self;
+        Arc::new(Deployment { protocol: Arc::new(protocol), build, declaration, replicas, shards: None, model })
+    }
+}
+
+/// One of two protocols.
+pub(crate) enum EitherProtocol<P: Protocol, Q> {
+    One(Box<Extended<P>>),
+    Other(Q),
+}
+
+/// The kinds of service and the expectations that scenario files can use. [`Registry::standard`] has the built-in ones; add your
+/// own.
+#[derive(Clone, Default)]
+pub struct Registry {
+    kinds: BTreeMap<String, Kind<Arc<dyn Deployable>>>,
+    points: BTreeMap<String, &'static [RarePoint]>,
+    expectations: BTreeMap<String, Kind<Descriptor>>,
+}
+
+impl Registry {
+    /// Returns a registry with no kinds of service, and only the built-in expectations.
+    #[must_use]
+    pub fn new() -> Self {
+        Self::default()
+    }
+
+    /// Adds a kind of service, or replaces the one of that name. `name` is its key in scenario files and `doc` one sentence
+    /// about it. `replicas` is the allowed range for the number of replicas, whose start is the default. `read` reads the kind's
+    /// own settings and returns the protocol.
+    #[must_use]
+    pub fn with<P: Protocol>(
+        self,
+        name: &str,
+        doc: &str,
+        replicas: RangeInclusive<u32>,
+        read: impl Fn(&mut Fields<'_>) -> Option<P> + Send + Sync + 'static,
+    ) -> Self {
+        self.add(name, doc, replicas, P::rare_points(), read, |protocol, replicas| deploy(protocol, replicas, None))
+    }
+
+    /// As [`Registry::with`], for a kind that is one of two protocols, as its settings say.
+    #[must_use]
+    pub(crate) fn with_either<P: Protocol, Q: Protocol>(
+        self,
+        name: &str,
+        doc: &str,
+        replicas: RangeInclusive<u32>,
+        read: impl Fn(&mut Fields<'_>) -> Option<EitherProtocol<P, Q>> + Send + Sync + 'static,
+    ) -> Self {
+        self.add(name, doc, replicas, P::rare_points(), read, |protocol, replicas| match protocol {
+            EitherProtocol::One(it) => {
+                it.protocol.refuses(replicas).map_or_else(|| Ok(it.deployed(replicas, None)), Err)
+            }
+            EitherProtocol::Other(protocol) => deploy(protocol, replicas, None),
+        })
+    }
+
+    /// Like [`Registry::with`], for a kind with its own type of objects. `model` is their sequential specification, against which
+    /// `linearizable` checks histories. Implement [`Model::object`] so that custom requests can address them.
+    #[must_use]
+    pub fn with_model<P: Protocol>(
+        self,
+        name: &str,
+        doc: &str,
+        replicas: RangeInclusive<u32>,
+        model: impl Model + Send + Sync + 'static,
+        read: impl Fn(&mut Fields<'_>) -> Option<P> + Send + Sync + 'static,
+    ) -> Self {
+        let model = AnyModel::new(model);
+        self.add(name, doc, replicas, P::rare_points(), read, move |protocol, replicas| {
+            deploy(protocol, replicas, Some(model.clone()))
+        })
+    }
+
+    /// Adds an expectation, or replaces the one of that name. `name` is its key in a `hypothesis` and `doc` one sentence about it.
+    /// `read` reads its settings and returns its [`Judge`].
+    ///
+    /// ```
+    /// # mod partita { pub use partita_check as check; pub use partita_scenario as scenario; }
+    /// use partita::check::{Class, Verdict};
+    /// use partita::scenario::input::count;
+    /// use partita::scenario::{Assessment, Judge, Observations, Registry, RunOptions, Scenario};
+    ///
+    /// struct Answers(usize);
+    ///
+    /// impl Judge for Answers {
+    ///     fn expected(&self) -> String {
+    ///         format!("at least {} answers", self.0)
+    ///     }
+    ///
+    ///     fn judge(&self, seen: &Observations<'_>) -> Assessment {
+    ///         let answers = seen.operations().filter(|(_, operation)| operation.outcome.is_answered()).count();
+    ///         let (observed, explanation) = (format!("{answers} answers"), format!("{answers} operations were answered."));
+    ///         match answers >= self.0 {
+    ///             true => Assessment::holds(observed, explanation),
+    ///             false => Assessment::refuted(Class::Availability, observed, explanation),
+    ///         }
+    ///     }
+    /// }
+    ///
+    /// let registry = Registry::standard().with_expectation("answers", "The number of answers.", |fields| {
+    ///     Some(Answers(fields.required("at_least", "The smallest number.", count(0..=1_000_000_u32))? as usize))
+    /// });
+    /// let file = br#"{
+    ///     "version": 1, "title": "Ten reads", "duration": "1s",
+    ///     "services": { "store": { "single": {} } },
+    ///     "clients": { "c": { "calls": "store", "arrivals": { "constant": "10/s" }, "operations": { "read": 1 } } },
+    ///     "hypothesis": { "always": [{ "answers": { "at_least": 20 } }] }
+    /// }"#;
+    /// let run = Scenario::parse("a.json", file, &registry)?.run(RunOptions { seed: 1, keep_trace: false })?;
+    /// assert_eq!(run.verdict, Verdict::Refuted(Class::Availability));
+    /// # Ok::<(), Box<dyn std::error::Error>>(())
+    /// ```
+    ///
+    /// # Panics
+    /// If the name does not match `[a-z][a-z0-9_-]*`, or is `of` or `note`, which are fields of every expectation.
+    #[must_use]
+    pub fn with_expectation<J: Judge>(
+        mut self,
+        name: &str,
+        doc: &str,
+        read: impl Fn(&mut Fields<'_>) -> Option<J> + Send + Sync + 'static,
+    ) -> Self {
+        assert!(
+            name_flaw(name).is_none() && !["of", "note"].contains(&name),
+            "an expectation cannot be called {name:?}"
+        );
+        let own = name.to_owned();
+        let settings = object(read).map(move |judge| Descriptor::new(&own, judge));
+        self.expectations.insert(name.to_owned(), kind(name, doc, settings));
+        self
+    }
+
+    pub(crate) fn add<S: 'static>(
+        self,
+        name: &str,
+        doc: &str,
+        replicas: RangeInclusive<u32>,
+        points: &'static [RarePoint],
+        read: impl Fn(&mut Fields<'_>) -> Option<S> + Send + Sync + 'static,
+        deploy: impl Fn(S, u32) -> Result<Arc<dyn Deployable>, String> + Send + Sync + 'static,
+    ) -> Self {
+        self.add_with_default(name, doc, (*replicas.start(), replicas), points, read, deploy)
+    }
+
+    /// As [`Self::add`], for a kind whose default number of replicas is not the smallest.
+    pub(crate) fn add_with_default<S: 'static>(
+        mut self,
+        name: &str,
+        doc: &str,
+        (default, replicas): (u32, RangeInclusive<u32>),
+        points: &'static [RarePoint],
+        read: impl Fn(&mut Fields<'_>) -> Option<S> + Send + Sync + 'static,
+        deploy: impl Fn(S, u32) -> Result<Arc<dyn Deployable>, String> + Send + Sync + 'static,
+    ) -> Self {
+        let settings = object(move |fields| {
+            let replicas = fields.optional("replicas", "The number of replicas.", count(replicas.clone()), default);
+            let protocol = read(fields);
+            let (protocol, replicas) = (protocol?, replicas?);
+            let refuse = |reason| {
+                fields.refuse("replicas", format!("there cannot be {}: {reason}", counted(replicas, "replica")))
+            };
+            deploy(protocol, replicas).map_err(refuse).ok()
+        });
+        self.kinds.insert(name.to_owned(), kind(name, doc, settings));
+        self.points.insert(name.to_owned(), points);
+        self
+    }
+
+    /// The kinds in the order of their names.
+    pub(crate) fn kinds(&self) -> Arc<[Kind<Arc<dyn Deployable>>]> {
+        self.kinds.values().cloned().collect()
+    }
+
+    /// The added expectations in the order of their names.
+    pub(crate) fn expectations(&self) -> AddedExpectations {
+        self.expectations.values().cloned().collect()
+    }
+
+    /// Returns the name of each kind with the points that it declares, sorted by name. See [`Protocol::rare_points`].
+    pub fn rare_points(&self) -> impl Iterator<Item = (&str, &'static [RarePoint])> {
+        self.points.iter().map(|(name, &points)| (name.as_str(), points))
+    }
+
+    /// Returns the name and description of each kind, sorted by name.
+    pub fn names(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.kinds.values().map(|kind| (kind.name.as_str(), kind.doc.as_str()))
+    }
+}

@@ -1,0 +1,142 @@
+//! The settings of `scale`: how the number of a service's replicas follows its load.
+
+use partita_kernel::Span;
+
+use crate::format::machine::Machine;
+use crate::format::registry::Deployable;
+use crate::reader::input::{Fields, count, duration, kind, positive_duration, ratio, tagged};
+use crate::reader::problem::{Place, Problem, Problems};
+
+/// The settings.
+#[derive(Clone, Debug)]
+pub(crate) struct ScaleSpec {
+    pub(crate) min: u32,
+    pub(crate) target: Target,
+    pub(crate) every: Span,
+    pub(crate) tolerance: u64,
+    pub(crate) stabilize_down: Span,
+    pub(crate) ready_after: Span,
+    pub(crate) callers_learn_after: Span,
+}
+
+/// What each replica is to have.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Target {
+    /// Its cores compute for this share of the time, in parts per billion.
+    Busy(u64),
+    /// The number of concurrent requests.
+    Requests(u64),
+    /// The number of queued messages per replica.
+    Messages(u64),
+}
+
+impl ScaleSpec {
+    /// Finds settings that make no sense for a service.
+    pub(crate) fn check(&self, place: &Place, (name, what): (&str, &dyn Deployable), problems: &mut Problems) {
+        let says = if !what.scales() {
+            format!(
+                "the replicas of \"{name}\" hold data, so their number cannot follow the load: only a `handler` \
+                 can scale"
+            )
+        } else if self.min > what.replicas() {
+            format!("`min` is {}, but `replicas`, the maximum, is {}", self.min, what.replicas())
+        } else if what.declaration().health().is_some_and(|health| health.callers_learn_after.is_some()) {
+            format!(
+                "the callers of \"{name}\" have one list of its replicas: move `callers_learn_after` from `health` to `scale`"
+            )
+        } else if matches!(self.target, Target::Messages(_)) && what.takes_from().is_none() {
+            format!("\"{name}\" does not take its work from a queue, so it has no `messages`")
+        } else {
+            return;
+        };
+        problems.add(Problem::new(place, says));
+    }
+
+    /// Warns of settings with which the number of replicas never changes.
+    pub(crate) fn warn(
+        &self,
+        place: &Place,
+        (name, what): (&str, &dyn Deployable),
+        Machine { host, size, .. }: &Machine,
+        warnings: &mut Problems,
+    ) {
+        if self.min == what.replicas() {
+            let says =
+                format!("the number of replicas of \"{name}\" cannot change: `min` equals `replicas`, the maximum");
+            warnings.add(Problem::new(place, says).help("raise `replicas`"));
+        } else if matches!(self.target, Target::Busy(_))
+            && !what.declaration().may_compute()
+            && size.work.is_empty()
+            && host.cpu.is_zero()
+            && host.send_cpu.is_zero()
+        {
+            let says = format!(
+                "\"{name}\" has no `work` step and no `host.cpu`, so for the autoscaler its cores are never busy"
+            );
+            warnings.add(Problem::new(place, says).help("scale by another target, such as { \"requests\": 10 }"));
+        }
+    }
+}
+
+pub(crate) fn scale(fields: &mut Fields<'_>) -> Option<ScaleSpec> {
+    let min = fields.optional(
+        "min",
+        "The smallest number of replicas, which is also the initial number; `replicas` is the largest.",
+        count(1..=1_001),
+        1,
+    );
+    let targets = vec![
+        kind("busy", "The share of the time in which its cores are busy.", ratio().map(Target::Busy)),
+        kind(
+            "requests",
+            "The number of requests that it serves at a time.",
+            count(1..=1_000_000).map(Target::Requests),
+        ),
+        kind(
+            "messages",
+            "The number of messages in the queue from which it takes its work, or the lag of its consumer group.",
+            count(1..=1_000_000_000).map(Target::Messages),
+        ),
+    ];
+    let target = fields.optional(
+        "target",
+        "The target load per replica. One decision at most doubles the replicas, or adds four if that is more.",
+        tagged("target", targets),
+        serde_json::json!({ "busy": 0.7 }),
+    );
+    let every =
+        fields.optional("every", "The interval between measurements of the load.", positive_duration(), "15s");
+    let tolerance = fields.optional(
+        "tolerance",
+        "The deviation from the target that causes no scaling, as a share of the target.",
+        ratio(),
+        0.1,
+    );
+    let stabilize_down = fields.optional(
+        "stabilize_down",
+        "How long fewer replicas must suffice before some are stopped.",
+        duration(),
+        "5m",
+    );
+    let ready_after = fields.optional(
+        "ready_after",
+        "The time from a decision until a new replica starts to serve.",
+        duration(),
+        "30s",
+    );
+    let callers_learn_after = fields.optional(
+        "callers_learn_after",
+        "The time until callers learn that a replica was added or is being removed.",
+        duration(),
+        "1s",
+    );
+    Some(ScaleSpec {
+        min: min?,
+        target: target?,
+        every: every?,
+        tolerance: tolerance?,
+        stabilize_down: stabilize_down?,
+        ready_after: ready_after?,
+        callers_learn_after: callers_learn_after?,
+    })
+}

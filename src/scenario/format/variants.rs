@@ -1,0 +1,148 @@
+//! Variants of a scenario file with other values: those of its grid, tried one by one, and those that a seed draws.
+
+use std::fmt::Write as _;
+use std::sync::Arc;
+
+use serde_json::Value;
+
+use partita_kernel::{Purpose, Streams};
+
+use crate::format::controls::{Control, WrittenControl};
+use crate::format::grid::{WrittenGrid, check_pointer, pointer_of};
+use crate::format::registry::Registry;
+use crate::format::vary::{Varied, VariedFile, WrittenVariation};
+use crate::model::scenario::Scenario;
+use crate::reader::document::Document;
+use crate::reader::problem::{Place, Problem, Problems, quoted};
+use crate::reader::tree::escaped;
+
+impl WrittenGrid {
+    /// Tries each value by itself.
+    /// Combinations are read when the sweep begins.
+    pub(crate) fn check(&self, document: &Document, registry: &Registry, problems: &mut Problems) {
+        let says_of =
+            |found: Problems| found.iter().map(|problem| problem.says.as_str()).collect::<Vec<_>>().join("; ");
+        for label in &self.variants {
+            if let Err(says) = with(document, registry, [("/variant", &Value::from(label.as_str()))]) {
+                let span = document
+                    .tree()
+                    .pointer(&format!("/variants/{}", escaped(label)))
+                    .map_or(0..0, |it| it.span.clone());
+                let place = Place { pointer: "/variants".to_owned(), span: 0..0 }.child(label, span);
+                problems.add(Problem::new(&place, format!("the variant {}: {says}", quoted(label))));
+            }
+        }
+        for (key, values) in &self.dimensions {
+            let pointer = pointer_of(&key.value);
+            if let Err(says) = check_pointer(&pointer).and_then(|()| document.check_parameter(&pointer, true)) {
+                problems.add(Problem::new(&key.place, says));
+                continue;
+            }
+            for value in values {
+                let json = value.value.to_string();
+                match document.set(&pointer, &json) {
+                    Err(says) => problems.add(Problem::new(&key.place, says)),
+                    Ok(changed) => {
+                        let Err(found) = Scenario::read_base(&changed, registry) else { continue };
+                        problems
+                            .add(Problem::new(&value.place, format!("{json} at {}: {}", key.value, says_of(found))));
+                    }
+                }
+            }
+        }
+    }
+}
+
+impl WrittenControl {
+    /// The control, after each of its ends was tried by itself; in a document that was changed only its place.
+    pub(crate) fn tried(
+        self,
+        document: &Document,
+        registry: &Registry,
+        resolved: &Value,
+    ) -> Result<Control, Problem> {
+        let (control, ends) = self.control(document.tree(), resolved)?;
+        for (place, value) in ends {
+            let changes = control.at.iter().map(|pointer| (pointer.as_str(), &value));
+            let tried = match document.is_changed() {
+                true => set(document, changes).map(drop),
+                false => with(document, registry, changes).map(drop),
+            };
+            if let Err(says) = tried {
+                return Err(Problem::new(&place, format!("{value} is invalid at {}: {says}", control.at.join(", "))));
+            }
+        }
+        Ok(control)
+    }
+}
+
+const DRAWN: Purpose = Purpose::new("vary");
+
+/// What cannot be drawn, since the drawing depends on it.
+const FIXED: [&str; 7] = ["/seed", "/swarm", "/sweep", "/version", "/parameters", "/variants", "/variant"];
+
+fn is_within(pointer: &str, part: &str) -> bool {
+    pointer.strip_prefix(part).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+impl Varied {
+    /// What is varied in a file, which is right as it stands. Each value alone has to be right, too.
+    pub(crate) fn new(
+        document: &Document,
+        registry: &Registry,
+        vary: WrittenVariation,
+        problems: &mut Problems,
+    ) -> Self {
+        for (pointer, values) in &vary {
+            if let Some(part) = FIXED.into_iter().find(|part| is_within(&pointer.value, part)) {
+                problems.add(Problem::new(&pointer.place, format!("{part} cannot be drawn")));
+                continue;
+            }
+            for value in values.samples() {
+                if let Err(says) = with(document, registry, [(pointer.value.as_str(), &value)]) {
+                    problems.add(Problem::new(&pointer.place, format!("{value} is invalid there: {says}")));
+                }
+            }
+        }
+        Self(Arc::new(VariedFile { document: document.clone(), registry: registry.clone(), vary }))
+    }
+
+    /// The scenario of a seed, and what it has drawn, in words.
+    ///
+    /// # Errors
+    /// If values that fit alone do not fit together.
+    pub(crate) fn draw(&self, seed: u64) -> Result<(Scenario, String), String> {
+        let VariedFile { document, registry, vary } = &*self.0;
+        let mut streams = Streams::new(seed);
+        let mut drawn = Vec::new();
+        for (pointer, values) in vary {
+            let mut stream = streams.open(DRAWN, &pointer.value).map_err(|clash| clash.to_string())?;
+            drawn.push((pointer.value.as_str(), values.draw(&mut stream)));
+        }
+        let mut words = String::from("Drawn:");
+        for (number, (pointer, value)) in drawn.iter().enumerate() {
+            let comma = if number == 0 { "" } else { "," };
+            write!(words, "{comma} {pointer} = {value}").map_err(|error| error.to_string())?;
+        }
+        let scenario = with(document, registry, drawn.iter().map(|(pointer, value)| (*pointer, value)))
+            .map_err(|says| format!("the values for seed {seed} conflict ({words}): {says}"))?;
+        Ok((scenario, words + "."))
+    }
+}
+
+/// The file's scenario with these values set, in their order.
+fn with<'a>(
+    document: &Document,
+    registry: &Registry,
+    values: impl IntoIterator<Item = (&'a str, &'a Value)>,
+) -> Result<Scenario, String> {
+    let document = set(document, values)?;
+    let says =
+        |problems: Problems| problems.iter().map(|problem| problem.says.clone()).collect::<Vec<_>>().join("; ");
+    Scenario::read_base(&document, registry).map(|base| base.scenario).map_err(says)
+}
+
+fn set<'a>(document: &Document, values: impl IntoIterator<Item = (&'a str, &'a Value)>) -> Result<Document, String> {
+    let set = |document: Document, (pointer, value): (&str, &Value)| document.set(pointer, &value.to_string());
+    values.into_iter().try_fold(document.clone(), set)
+}

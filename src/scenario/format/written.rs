@@ -1,0 +1,253 @@
+//! The parts of a scenario file, as written.
+
+use std::sync::Arc;
+
+use serde_json::json;
+
+use partita_host::{Limits, PrioritySettings};
+use partita_kernel::Span;
+use partita_store::RarePoint;
+
+use crate::format::chaos::{WrittenChaos, chaos};
+use crate::format::clients::{WrittenClient, client};
+use crate::format::controls::{WrittenControls, controls};
+use crate::format::expected_verdict::{ExpectedVerdict, read_expected_verdict};
+use crate::format::faults::{Services, WrittenFault, faults};
+use crate::format::grid::{WrittenGrid, grid};
+use crate::format::heal::{Heal, read_heal};
+use crate::format::hypothesis::{Hypothesis, hypothesis};
+use crate::format::machine::{Machine, machine};
+use crate::format::nemesis::{WrittenNemesis, nemeses};
+use crate::format::network::{Hosts, NetworkSpec, empty, hosts, network};
+use crate::format::parameters;
+use crate::format::points::{self, WrittenPoint};
+use crate::format::registry::{Deployable, Registry};
+use crate::format::scale::scale;
+use crate::format::scheduling::scheduling;
+use crate::format::shards::in_shards;
+use crate::model::scenario::Operated;
+use crate::reader::input::{
+    Fields, Shape, Spanned, boolean, count, duration, list, map, name, object, one_of, positive_duration, size, text,
+};
+
+/// The version of the format.
+pub const VERSION: u32 = 1;
+
+/// A service as written: what it is, the machines that it runs on, and its place in the organisation.
+pub(crate) type Deployed = (Arc<dyn Deployable>, Machine, Operated);
+
+/// The parts of a file, as written. A part with problems is missing, or reads as its default: the file is refused
+/// anyway, and the names in the rest can still be checked.
+pub(crate) struct WrittenFile {
+    pub(crate) title: String,
+    pub(crate) story: String,
+    pub(crate) question: String,
+    pub(crate) answer: String,
+    pub(crate) seed: u64,
+    pub(crate) warm_up: Span,
+    pub(crate) duration: Span,
+    pub(crate) settle: Span,
+    pub(crate) final_reads: bool,
+    pub(crate) shuffle_ties: bool,
+    pub(crate) priorities: Option<PrioritySettings>,
+    pub(crate) heal: Heal,
+    pub(crate) limits: Limits,
+    pub(crate) memory_limit: Option<u64>,
+    pub(crate) hosts: Option<Hosts>,
+    pub(crate) network: NetworkSpec,
+    pub(crate) services: Option<Vec<(Spanned<String>, Option<Deployed>)>>,
+    pub(crate) clients: Option<Vec<(Spanned<String>, Option<WrittenClient>)>>,
+    pub(crate) breaks: Breaks,
+    pub(crate) hypothesis: Hypothesis,
+    pub(crate) only_measures: bool,
+    pub(crate) expected_verdict: ExpectedVerdict,
+    pub(crate) grid: Option<WrittenGrid>,
+    pub(crate) controls: WrittenControls,
+}
+
+/// What breaks, as written.
+pub(crate) struct Breaks {
+    pub(crate) faults: Vec<WrittenFault>,
+    pub(crate) nemeses: Vec<(Spanned<String>, Option<WrittenNemesis>)>,
+    pub(crate) chaos: WrittenChaos,
+    pub(crate) points: Vec<(Spanned<String>, WrittenPoint)>,
+}
+
+pub(crate) fn file(registry: &Registry) -> Shape<WrittenFile> {
+    let registry = registry.clone();
+    object(move |fields| read(fields, &registry))
+}
+
+fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
+    let kinds = registry.kinds();
+    let of_services = kinds.clone();
+    let service = object(move |fields| {
+        let what = fields.kind_among("service", &of_services);
+        let host = fields.optional("host", "The machines of its replicas, all alike.", machine(), empty());
+        let team =
+            fields.maybe("team", "The team that runs it; `partita topology` lists the calls between teams.", text());
+        let callers = fields.maybe(
+            "callers",
+            "The clients and services that may call it; requests of others are refused. By default all may.",
+            list(name().spanned()),
+        );
+        let scale = fields.maybe(
+            "scale",
+            "Lets the number of replicas follow the load, up to `replicas`; only for a `handler`. Clients need \
+             `guards`, or they keep to the replicas that they know.",
+            object(scale).spanned(),
+        );
+        // A program may have added a kind of this name.
+        let what = if of_services.iter().any(|kind| kind.name == "shards") { what } else { in_shards(fields, what) };
+        Some((what?, host?, Operated { team: team?, callers: callers?, scale: scale? }))
+    });
+    let schema = fields.maybe("$schema", "The location of the JSON Schema, for editors.", text());
+    let version = fields.required("version", "The version of this format.", count(VERSION..=VERSION));
+    let title = fields.required("title", "One line about the scenario.", text());
+    let story = fields.optional("story", "Background, and what to expect.", text(), "");
+    let question =
+        fields.optional("question", "What to predict before the run; the report begins with it.", text(), "");
+    let answer = fields.optional("answer", "The answer to `question`, shown when a reader asks for it.", text(), "");
+    let seed =
+        fields.optional("seed", "Determines every random choice; `--seed` overrides it.", count(0..=u64::MAX), 1);
+    let warm_up = fields.optional(
+        "warm_up",
+        "Operations due before this time are in the history but count in no figure; less than `duration`.",
+        duration(),
+        "0s",
+    );
+    let length =
+        fields.required("duration", "The time during which operations start, warm-up included.", positive_duration());
+    let settle = fields.optional(
+        "settle",
+        "How long the run continues after the last operation has ended and faults have healed.",
+        duration(),
+        "1s",
+    );
+    let final_reads = fields.optional(
+        "final_reads",
+        "Whether the run then reads every key once through every replica, and settles again.",
+        boolean(),
+        false,
+    );
+    let ties = fields.optional(
+        "ties",
+        "The order of events of one class at one instant.",
+        one_of([("first_in_first_out", false), ("shuffled", true)]),
+        "first_in_first_out",
+    );
+    let priorities =
+        fields.maybe("scheduling", "Extra delays of messages that make rare schedules likely.", scheduling());
+    let heal = read_heal(fields);
+    let limits = fields.optional("limits", "The limits at which a run is aborted.", object(limits), empty());
+    let (limits, memory_limit) = limits.unwrap_or_default();
+    let hosts = fields.optional("hosts", "Zones, and the placement of services in them.", hosts(), empty());
+    let network = fields.optional("network", "The behaviour of links.", network(), empty());
+    let services = fields.required("services", "The services, by name; at least one.", map(service.lenient()));
+    let clients =
+        fields.optional("clients", "The clients of the services, by name.", map(client().lenient()), empty());
+    let breaks = breaks(fields, kinds, &points::all(registry.rare_points().map(|(_, points)| points)));
+    let hypothesis = fields.optional(
+        "hypothesis",
+        "The expectations on which the verdict rests.",
+        hypothesis(registry.expectations()),
+        empty(),
+    );
+    let only_measures = fields.maybe(
+        "only_measures",
+        "Whether the scenario has no hypothesis on purpose, so that a complete run holds.",
+        boolean(),
+    );
+    let only_measures = only_measures == Some(Some(true));
+    if only_measures && hypothesis.as_ref().is_some_and(|hypothesis| !hypothesis.clauses().is_empty()) {
+        fields.refuse("only_measures", "this scenario has expectations: remove either them or this field");
+    }
+    let expected_verdict = read_expected_verdict(fields);
+    let variants = parameters::declare(fields);
+    let grid = fields.maybe("sweep", "The values and seeds of `partita sweep`; `partita run` ignores them.", grid());
+    let controls =
+        fields.maybe("controls", "The controls that a reader can adjust, by title; a run ignores them.", controls());
+    if let (Some(warm_up), Some(length)) = (warm_up, length)
+        && warm_up >= length
+    {
+        fields.refuse("warm_up", format!("the warm-up ({warm_up}) must be shorter than the duration ({length})"));
+    }
+    if services.as_ref().is_some_and(Vec::is_empty) {
+        fields.refuse("services", "a scenario needs a service");
+    }
+    if let (Some(Heal::Nothing), Some(hypothesis)) = (heal, &hypothesis)
+        && let Some(clause) = hypothesis.clauses().iter().find(|clause| clause.what.needs.healing)
+    {
+        let says = format!("\"{}\" can be judged only after faults have healed", clause.what.name);
+        fields.refuse("heal", says);
+    }
+    // These two are only checked.
+    drop((schema, version));
+    Some(WrittenFile {
+        title: title.unwrap_or_default(),
+        story: story.unwrap_or_default(),
+        question: question.unwrap_or_default(),
+        answer: answer.unwrap_or_default(),
+        seed: seed.unwrap_or_default(),
+        warm_up: warm_up.unwrap_or_default(),
+        duration: length.unwrap_or(Span::MAX),
+        settle: settle.unwrap_or_default(),
+        final_reads: final_reads.unwrap_or_default(),
+        shuffle_ties: ties.unwrap_or_default(),
+        priorities: priorities.flatten(),
+        heal: heal.unwrap_or_default(),
+        limits,
+        memory_limit,
+        hosts,
+        network: network.unwrap_or_default(),
+        services,
+        clients,
+        breaks,
+        hypothesis: hypothesis.unwrap_or_default(),
+        only_measures,
+        expected_verdict,
+        grid: WrittenGrid::with_variants(grid.flatten(), variants),
+        controls: controls.flatten().unwrap_or_default(),
+    })
+}
+
+fn breaks(fields: &mut Fields<'_>, services: Services, known: &[RarePoint]) -> Breaks {
+    let faults = fields.optional("faults", "The faults of the run.", faults(services.clone()), json!([]));
+    let nemeses = fields.optional("nemesis", "Generators of faults, by name.", nemeses(services), empty());
+    let chaos = chaos(fields);
+    let points = fields.optional(
+        "maybe",
+        "Points in the nodes' code that are switched on, by name, each with a ratio: the share of the passes in \
+         which the rare behaviour occurs.",
+        points::points(known),
+        empty(),
+    );
+    Breaks {
+        faults: faults.unwrap_or_default().into_iter().flatten().collect(),
+        nemeses: nemeses.unwrap_or_default(),
+        chaos,
+        points: points.unwrap_or_default(),
+    }
+}
+
+fn limits(fields: &mut Fields<'_>) -> Option<(Limits, Option<u64>)> {
+    let default = Limits::default();
+    let events = fields.optional(
+        "events",
+        "Events in the whole run; with more it is inconclusive.",
+        count(1..=1 << 36),
+        default.events,
+    );
+    let at_once = fields.optional(
+        "events_at_one_instant",
+        "Events at one instant; more are an endless loop, which refutes the run.",
+        count(1..=1 << 36),
+        default.events_at_one_instant,
+    );
+    let memory = fields.maybe(
+        "memory",
+        "The estimated memory of one run; with more it is inconclusive. By default 8GB, and 3GB in the playground.",
+        size(),
+    );
+    Some((Limits { events: events?, events_at_one_instant: at_once? }, memory?))
+}

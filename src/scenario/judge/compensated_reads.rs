@@ -1,0 +1,69 @@
+//! Reads that return an element after its compensation, as from a cache.
+
+use std::collections::BTreeMap;
+
+use partita_check::{Check, Class, Verdict};
+use partita_host::{CallError, Key, Reply, Request, Value};
+use partita_kernel::{Gather, Time};
+use partita_load::Outcome;
+
+use crate::observe::evidence::undos::element_of;
+use crate::observe::evidence::{ServiceEvidence, places};
+use crate::observe::hops;
+
+impl ServiceEvidence<'_> {
+    /// Refutes a check of linearizability if a client's read returned an element whose compensation had been acknowledged before the
+    /// read began. The history hides such elements.
+    pub(crate) fn find_compensated_read(&self, check: &mut Check) {
+        let Self { scenario, scope, recording, .. } = *self;
+        let holder = scope.holder;
+        if !scenario.routes_by_request() || scope.answering.len() != 1 || matches!(check.verdict, Verdict::Refuted(_))
+        {
+            return;
+        }
+        let removed = self.removed_for_good(holder);
+        let stale = |place: usize| {
+            let read = &recording.history.operations[place];
+            let (Request::Read { key }, Outcome::Ok(Value::List(elements))) = (&read.request, &read.outcome) else {
+                return None;
+            };
+            let gone =
+                |&element: &i64| Some((element, *removed.get(&(*key, element)).filter(|at| **at < read.invoked)?));
+            elements.iter().find_map(gone).map(|(element, at)| (place, read, *key, element, at))
+        };
+        let places = places(scenario, recording, (self.service, scope));
+        let Some((place, read, key, element, at)) = places.into_iter().find_map(stale) else { return };
+        (check.verdict, check.observed) = (Verdict::Refuted(Class::Safety), "not linearizable".to_owned());
+        (check.anomaly, check.operations) = (Some("compensated element".to_owned()), vec![place]);
+        check.explanation = format!(
+            "{} began at {} and found the element {element} in {key}, but {} had acknowledged its compensation at {at}.",
+            recording.history.id(read),
+            read.invoked,
+            self.quoted(holder)
+        );
+    }
+
+    /// Returns when a store acknowledged the compensation of each element, unless some write of it may have come later.
+    fn removed_for_good(&self, store: usize) -> BTreeMap<(Key, i64), Time> {
+        let (mut removed, mut written) = (BTreeMap::new(), BTreeMap::<_, Time>::new());
+        for call in hops::received(self.simulation, &self.scenario.services[store].name) {
+            match (&call.asked.0, &call.ended) {
+                (Request::Undo { write, .. }, Some((at, Ok(Reply::Ok(_))))) => {
+                    element_of(write).into_iter().for_each(|it| _ = removed.entry(it).or_insert((call.made, *at)));
+                }
+                (_, Some((_, Ok(Reply::NotDone(_)) | Err(CallError::Refused)))) => {}
+                (write, ended) => {
+                    // Each key has a compensation of its own, so a second write of the element may remain.
+                    let until = if let Some((at, Ok(Reply::Ok(_)))) = ended { *at } else { Time::MAX };
+                    let again = |last: &mut Time| *last = Time::MAX;
+                    element_of(write)
+                        .into_iter()
+                        .for_each(|it| _ = written.entry(it).and_modify(again).or_insert(until));
+                }
+            }
+        }
+        let is_final =
+            |(element, (sent, _)): &(_, (Time, Time))| written.get(element).is_some_and(|last| last <= sent);
+        removed.into_iter().filter(is_final).map(|(element, (_, at))| (element, at)).gather()
+    }
+}

@@ -1,0 +1,29 @@
+//! The histories that an application exports. Its clients' operations lack side writes and compensations, so other checkers get what
+//! the run's own data checks judge.
+
+use partita_check::Check;
+use partita_load::{History, Outcome};
+
+use crate::observe::evidence::ServiceEvidence;
+
+impl ServiceEvidence<'_> {
+    /// Returns the histories of the services that clients call or checks name, each with the names of its service and its stores. There
+    /// are none unless the history of clients is partial.
+    pub(crate) fn exported(services: &[Self], checks: &[Check]) -> Vec<(String, String, History)> {
+        let is_named = |service: &Self| checks.iter().any(|check| check.service.as_deref() == Some(service.name));
+        let services =
+            services.iter().filter(|it| it.scenario.has_partial_history() && (it.is_called || is_named(it)));
+        let parts = services.flat_map(|it| if it.parts.is_empty() { std::slice::from_ref(it) } else { &it.parts });
+        let export = |part: &Self| {
+            let stores = part.scope.answering.iter().map(|&store| part.scenario.services[store].name.as_str());
+            let mut history = part.history().clone();
+            // Such a read says nothing, and one that is not judged may stand in the middle of its session.
+            history.operations.retain(|it| !(it.request.is_read() && matches!(it.outcome, Outcome::Info(_))));
+            (part.name.to_owned(), stores.collect::<Vec<_>>().join("+"), history)
+        };
+        parts
+            .map(export)
+            .filter(|(_, stores, history)| !stores.is_empty() && !history.operations.is_empty())
+            .collect()
+    }
+}

@@ -1,0 +1,11 @@
+//! The checks of a finished run.
+
+pub(crate) mod agreement;
+pub(crate) mod compensated_reads;
+pub(crate) mod discarded;
+pub(crate) mod exports;
+pub(crate) mod hypothesis;
+pub(crate) mod observations;
+pub(crate) mod parts;
+pub(crate) mod shards;
+pub(crate) mod stores;

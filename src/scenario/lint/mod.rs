@@ -1,0 +1,9 @@
+//! Errors and warnings that follow from several parts of a scenario together.
+
+pub(crate) mod fencing;
+pub(crate) mod flow;
+pub(crate) mod groups;
+pub(crate) mod guard_remarks;
+pub(crate) mod operations;
+pub(crate) mod replica_reads;
+pub(crate) mod warnings;

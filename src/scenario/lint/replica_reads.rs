@@ -1,0 +1,49 @@
+//! The read preferences of clients and calls, and the stores that they reach.
+
+use partita_host::ReadPreference;
+
+use crate::model::scenario::Scenario;
+use crate::reader::input::Spanned;
+use crate::reader::problem::{Problem, quoted};
+
+impl Scenario {
+    /// Returns each preference for replicas: the name of its client or service, the service that is called, and the preference.
+    fn read_preferences(&self) -> impl Iterator<Item = (&str, usize, ReadPreference)> {
+        let of_clients = self.clients.iter().map(|it| (it.name.as_str(), it.service, it.written.reads));
+        let of_calls = self.services.iter().flat_map(move |service| {
+            let versions = std::iter::once(&service.what).chain(&service.others);
+            let calls = versions.flat_map(|what| what.declaration().read_preferences());
+            calls.filter_map(move |(callee, reads)| Some((service.name.as_str(), self.routes.place(callee)?, *reads)))
+        });
+        of_clients.chain(of_calls).filter(|(.., reads)| *reads != ReadPreference::Primary)
+    }
+
+    /// Whether requests have to name their session.
+    pub(crate) fn has_reads_of_own_writes(&self) -> bool {
+        self.read_preferences().any(|(.., reads)| reads == ReadPreference::OwnWrites)
+    }
+
+    /// Whether some reads of a store may be answered by its replicas.
+    pub(crate) fn has_reads_at_replicas(&self, store: usize) -> bool {
+        self.services[store].what.declaration().serves_replica_reads()
+            && self.read_preferences().any(|(_, callee, _)| self.routes.behind(callee).contains(&store))
+    }
+
+    /// Warns of the preferences that reach no store with a primary. `names` are those of the services and clients.
+    pub(crate) fn warn_of_idle_read_preferences<'a>(&mut self, names: impl Iterator<Item = &'a Spanned<String>>) {
+        let is_honoured = |callee: usize| self.routes.behind(callee).iter().any(|&it| self.has_reads_at_replicas(it));
+        let mut warnings = Vec::new();
+        for name in names {
+            let mut own = self.read_preferences().filter(|(caller, ..)| *caller == name.value);
+            warnings.extend(own.find(|&(_, callee, _)| !is_honoured(callee)).map(|(_, callee, _)| {
+                let says = format!(
+                    "`reads` of {} has no effect, because {} is no store with a primary and leads to none",
+                    quoted(&name.value),
+                    quoted(&self.services[callee].name)
+                );
+                Problem::new(&name.place, says).help("leave it out: other stores decide by their own settings")
+            }));
+        }
+        warnings.into_iter().for_each(|warning| self.warnings.add(warning));
+    }
+}

@@ -1,0 +1,202 @@
+//! Warnings about valid but possibly unintended settings: zones that follow from the order of keys, chaos without a target, a load
+//! that needs gigabytes.
+
+use std::collections::BTreeSet;
+
+use serde_json::{Value, json};
+
+use partita_kernel::SplitMix64;
+use partita_store::Tolerance;
+
+use crate::format::clients::WrittenClient;
+use crate::format::expectations::COMPLETION_TIME;
+use crate::format::written::Deployed;
+use crate::model::scenario::Scenario;
+use crate::reader::input::Spanned;
+use crate::reader::problem::{Problem, Problems, quoted};
+use crate::run::memory::{ADVICE, Forecast};
+
+/// Services and clients without a zone of their own, where there are several: they live in the first one, which depends on the
+/// order of the keys. `resolved` says where from now on.
+pub(crate) fn without_zones<'a>(
+    zones: &[String],
+    services: impl Iterator<Item = &'a Spanned<String>>,
+    clients: impl Iterator<Item = &'a Spanned<String>>,
+    resolved: &mut Value,
+    warnings: &mut Problems,
+) {
+    let [first, _, ..] = zones else { return };
+    let lives = format!("the first of {}: {}", zones.len(), quoted(first));
+    for service in services {
+        let name = &service.value;
+        resolved["hosts"]["placement"][name] = json!([first]);
+        let says = format!("no zone is given for the replicas of {}: they are in {lives}", quoted(name));
+        let help = format!("add {}: [{}] to \"placement\" in \"hosts\"", quoted(name), quoted(first));
+        warnings.add(Problem::new(&service.place, says).help(help));
+    }
+    for client in clients {
+        let name = &client.value;
+        resolved["clients"][name]["zone"] = json!(first);
+        let says = format!("no zone is given for the client {}: it is in {lives}", quoted(name));
+        warnings.add(Problem::new(&client.place, says).help(format!("add \"zone\": {}", quoted(first))));
+    }
+}
+
+/// Callers that prefer their zone in a scenario with only one.
+pub(crate) fn preferring_the_only_zone(
+    services: &[(Spanned<String>, Option<Deployed>)],
+    clients: &[(Spanned<String>, Option<WrittenClient>)],
+    warnings: &mut Problems,
+) {
+    let services =
+        services.iter().filter_map(|(name, it)| it.as_ref()?.0.declaration().prefers_zone().then_some(name));
+    let clients =
+        clients.iter().filter_map(|(name, it)| it.as_ref()?.guarded.as_ref()?.1.prefers_zone.then_some(name));
+    for caller in services.chain(clients) {
+        let says =
+            format!("`prefer_zone` of {} has no effect, because there is only one zone", quoted(&caller.value));
+        warnings.add(Problem::new(&caller.place, says).help("add \"zones\" and a \"placement\" to \"hosts\""));
+    }
+}
+
+/// Workers whose first heartbeat comes when their message is visible again.
+pub(crate) fn late_heartbeats(services: &[(Spanned<String>, Option<Deployed>)], warnings: &mut Problems) {
+    let declarations = || services.iter().filter_map(|(name, it)| Some((name, it.as_ref()?.0.declaration())));
+    for (worker, declaration) in declarations() {
+        let queue = declarations().find(|(name, _)| declaration.takes_from() == Some(&name.value));
+        let timeout = queue.and_then(|(_, queue)| queue.visibility_timeout());
+        if let Some((every, timeout)) =
+            declaration.heartbeat().zip(timeout).filter(|(every, timeout)| every >= timeout)
+        {
+            let name = quoted(&worker.value);
+            let says =
+                format!("the `heartbeat` of {name} comes after {every}, but its message is back after {timeout}");
+            warnings.add(Problem::new(&worker.place, says).help("send about three in each `visibility_timeout`"));
+        }
+    }
+}
+
+/// An expectation of `completion_time` that has no batch job to judge.
+pub(crate) fn without_batch<'a>(scenario: &mut Scenario, mut clients: impl Iterator<Item = &'a Spanned<String>>) {
+    let first = clients.next();
+    for clause in scenario.hypothesis.clauses().iter().filter(|clause| clause.what.name == COMPLETION_TIME) {
+        let mut meant =
+            scenario.clients.iter().filter(|it| clause.subject.as_ref().is_none_or(|of| of.value == it.name));
+        if let Some(client) = clause.subject.as_ref().or(first).filter(|_| meant.all(|it| it.written.batch.is_none()))
+        {
+            let problem = Problem::new(&client.place, "`completion_time` has no batch job to judge");
+            scenario.warnings.add(problem.help("give a client \"arrivals\": { \"batch\": { \"items\": 100 } }"));
+        }
+    }
+}
+
+/// Clients whose `timeout` cuts off more than a thousandth of their `patience`.
+pub(crate) fn cut_patience(clients: &[(Spanned<String>, Option<WrittenClient>)], warnings: &mut Problems) {
+    for (name, client) in clients {
+        let Some(WrittenClient { patience: Some(patience), timeout, .. }) = client else { continue };
+        let mut draws = SplitMix64::new(0);
+        if (0..4_000).filter(|_| patience.sample(&mut draws) > *timeout).count() > 4 {
+            let says = format!("the `timeout` of {}, {timeout}, cuts its `patience` short", quoted(&name.value));
+            warnings.add(Problem::new(&name.place, says).help("raise \"timeout\""));
+        }
+    }
+}
+
+/// Services that chaos leaves alone, because their kinds say that they tolerate nothing.
+pub(crate) fn spared_by_chaos(services: &[(Spanned<String>, Option<Deployed>)], warnings: &mut Problems) {
+    let tolerates_nothing = |deployed: &Deployed| deployed.0.tolerates() == Tolerance::NOTHING;
+    for (service, _) in services.iter().filter(|(_, deployed)| deployed.as_ref().is_some_and(tolerates_nothing)) {
+        let name = quoted(&service.value);
+        let says = format!("chaos spares the replicas of {name}: their kind tolerates no fault");
+        warnings.add(Problem::new(&service.place, says).help("`Protocol::tolerates` declares the tolerated faults"));
+    }
+}
+
+/// Warns of a load that needs much memory, at the client with the most operations.
+pub(crate) fn large_load<'a>(scenario: &mut Scenario, mut clients: impl Iterator<Item = &'a Spanned<String>>) {
+    if let Some((name, says)) = Forecast::new(scenario, &scenario.plan).large()
+        && let Some(client) = clients.find(|client| client.value == name)
+    {
+        scenario.warnings.add(Problem::new(&client.place, says).help(ADVICE));
+    }
+}
+
+/// Warnings as sentences, each once.
+pub(crate) fn sentences(warnings: &Problems) -> impl Iterator<Item = String> {
+    let mut said = BTreeSet::new();
+    warnings.iter().filter(move |warning| said.insert(&warning.says)).map(|warning| {
+        let (first, rest) = warning.says.split_at(warning.says.chars().next().map_or(0, char::len_utf8));
+        format!("{}{rest}.", first.to_uppercase())
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Document, Registry, RunOptions};
+
+    fn read(value: &Value) -> Scenario {
+        let document = Document::from_value("test", value).expect("not too deep");
+        Scenario::read(&document, &Registry::standard()).unwrap_or_else(|problems| panic!("{problems}"))
+    }
+
+    /// Two offices, a server room, and people who are said to be in none of them.
+    fn offices(first: &str, second: &str) -> Value {
+        json!({
+            "version": 1, "title": "Offices", "duration": "1s",
+            "hosts": { "zones": { first: {}, second: {} }, "placement": { "files": ["oslo"] } },
+            "network": { "between": [{ "zones": ["oslo", "rome"], "latency": "30ms" }] },
+            "services": { "files": { "single": {} }, "mail": { "single": {} } },
+            "clients": { "staff": { "calls": "files", "arrivals": { "constant": "9/s" }, "operations": { "read": 1 } } }
+        })
+    }
+
+    #[test]
+    fn a_node_without_a_zone_is_told_where_it_lives() {
+        let check = |first: &str, second: &str| {
+            let scenario = read(&offices(first, second));
+            let says: Vec<_> = sentences(&scenario.warnings).collect();
+            let expected = [
+                format!("No zone is given for the replicas of \"mail\": they are in the first of 2: \"{first}\"."),
+                format!("No zone is given for the client \"staff\": it is in the first of 2: \"{first}\"."),
+            ];
+            assert_eq!(says, expected);
+            let run = |scenario: &Scenario| scenario.run(RunOptions { seed: 1, keep_trace: false }).expect("a run");
+            let one = run(&scenario);
+            assert!(expected.iter().all(|note| one.notes.contains(note)), "{:?}", one.notes);
+            // Written out, it no longer depends on the order of the zones.
+            let mut resolved = one.resolved.clone();
+            resolved["hosts"]["zones"] = json!({ second: {}, first: {} });
+            let again = read(&resolved);
+            assert!(again.warnings.is_empty(), "{}", again.warnings);
+            assert_eq!(run(&again).digest().value(), one.digest().value());
+        };
+        check("oslo", "rome");
+        check("rome", "oslo");
+    }
+
+    #[test]
+    fn a_load_of_gigabytes_is_announced() {
+        let check = |rate: &str, duration: &str, expected: &[&str]| {
+            let mut value = offices("oslo", "rome");
+            (value["hosts"], value["network"]) = (json!({ "zones": { "oslo": {} } }), json!({}));
+            (value["clients"]["staff"]["arrivals"], value["duration"]) =
+                (json!({ "poisson": rate }), json!(duration));
+            let scenario = read(&value);
+            assert_eq!(sentences(&scenario.warnings).collect::<Vec<_>>(), expected);
+            assert_eq!(scenario.has_large_load(), !expected.is_empty());
+        };
+        let says = "The client \"staff\" starts about 5000000 operations, which need 3 GB of memory or more.";
+        check("1000/s", "833s", &[]);
+        check("1000/s", "5000s", &[says]);
+        check("5000000/s", "1s", &[says]);
+    }
+
+    #[test]
+    fn one_zone_is_no_question() {
+        let mut value = offices("oslo", "rome");
+        value["hosts"] = json!({ "zones": { "oslo": {} } });
+        value["network"] = json!({});
+        assert!(read(&value).warnings.is_empty());
+    }
+}

@@ -1,0 +1,158 @@
+//! The stores behind the services of a scenario, and what follows from them for checks and exports.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use partita_check::Expectation;
+use partita_host::Request;
+use partita_kernel::Gather;
+use partita_store::SideCalls;
+
+use crate::format::expectations::JudgedBy;
+use crate::format::registry::Deployable;
+use crate::model::routes::{any_write, keeps_messages};
+use crate::model::scenario::{Scenario, ServiceSpec};
+
+impl Scenario {
+    /// For each service, the stores that a write has to reach once that service has acknowledged it. It leaves out the stores that
+    /// depend on a switch, or on which of several competing workers takes the write.
+    pub(crate) fn required_stores(&self) -> Vec<BTreeSet<usize>> {
+        let routes = &self.routes;
+        let needed = |kind: &dyn Deployable| -> BTreeSet<usize> {
+            let names = kind.needs(&any_write()).into_iter().map(|call| call.service).chain(kind.passes_on_to());
+            names.filter_map(|name| routes.place(&name)).gather()
+        };
+        let in_all_versions =
+            |service: &ServiceSpec| service.versions().map(needed).reduce(|one, other| &one & &other);
+        let needed: Vec<_> = self.services.iter().map(|it| in_all_versions(it).unwrap_or_default()).collect();
+        let own = |service| routes.is_store(service).then_some(service).into_iter().gather();
+        let mut required: Vec<BTreeSet<usize>> = (0..self.services.len()).map(own).collect();
+        loop {
+            let mut has_grown = false;
+            for service in (0..required.len()).filter(|&service| !routes.is_store(service)) {
+                // Every consumer group gets the write, and one worker in each.
+                let mut by_group = BTreeMap::<_, BTreeSet<usize>>::new();
+                for &worker in routes.workers(service) {
+                    let group = by_group.entry(self.services[worker].what.declaration().group());
+                    group.and_modify(|it| *it = &*it & &required[worker]).or_insert_with(|| required[worker].clone());
+                }
+                let mut stores: BTreeSet<usize> = by_group.into_values().flatten().gather();
+                stores.extend(needed[service].iter().flat_map(|&next| &required[next]));
+                has_grown |= stores.len() > required[service].len();
+                required[service] = stores;
+            }
+            if !has_grown {
+                return required;
+            }
+        }
+    }
+
+    /// Returns the service that a service reads as a member of a consumer group, and the name of that group.
+    pub(crate) fn subscription(&self, service: usize) -> Option<(usize, &str)> {
+        let declaration = self.services[service].what.declaration();
+        Some((self.routes.place(declaration.takes_from()?)?, declaration.group()?))
+    }
+
+    /// Returns the source of a service that alone gets the messages of its group, and no requests. It is judged by these messages.
+    pub(crate) fn only_source(&self, service: usize) -> Option<usize> {
+        let subscription = self.subscription(service)?;
+        let name = &self.services[service].name;
+        let interferes = |other: usize| {
+            other != service && self.subscription(other) == Some(subscription)
+                || self.services[other].what.declaration().calls().iter().any(|call| call.service == *name)
+        };
+        (!self.called().contains(&service) && !(0..self.services.len()).any(interferes)).then_some(subscription.0)
+    }
+
+    /// Returns the advice for a service whose requests reach no store.
+    pub(crate) fn without_store(&self, service: usize) -> Option<String> {
+        let ServiceSpec { name, what, .. } = &self.services[self.holder(service)];
+        let who = if keeps_messages(&**what) { "workers" } else { "steps" };
+        if self.routes.stores(service).is_empty() {
+            return Some(format!("No store is behind \"{name}\": let its {who} call one."));
+        }
+        let advice = "side calls never provide the answer. Name the store with \"of\"";
+        (self.side_calls() != SideCalls::None && self.object_scopes[service].whole.stores.is_empty())
+            .then(|| format!("No store answers for \"{name}\": {advice}."))
+    }
+
+    /// Returns a test for the requests to a service that may read or change objects.
+    pub(crate) fn about_objects(&self, service: usize) -> impl Fn(&Request) -> bool {
+        let (mut stores, mut answering) = (self.routes.stores(service), self.routes.answering_stores(service));
+        if stores.is_empty() {
+            (stores, answering) = (vec![self.holder(service)], vec![self.holder(service)]);
+        }
+        let is_polled = keeps_messages(&*self.services[service].what);
+        move |request| {
+            let stores = if request.is_read() { &answering } else { &stores };
+            !matches!(request, Request::Undo { .. } | Request::Group { .. })
+                && (!is_polled || self.services[service].what.is_about_objects(request))
+                && stores.iter().any(|&store| self.services[store].what.is_about_objects(request))
+        }
+    }
+
+    /// Whether requests that do not pass through a service may reach a store from which it has its answers. Side calls and
+    /// other endpoints count as such requests.
+    pub(crate) fn shares_stores(&self, service: usize) -> bool {
+        let reached = self.routes.bypassing(service, &self.called());
+        let is_shared = |store: &usize| reached.contains(store) || self.routes_by_request();
+        !self.routes.is_store(service) && self.routes.answering_stores(service).iter().any(is_shared)
+    }
+
+    /// Whether the operations of clients do not tell what their stores got: in an application, or if a handler that follows changes
+    /// writes to such a store.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_partial_history(&self) -> bool {
+        let of_clients: BTreeSet<usize> = self.called().iter().flat_map(|&it| self.routes.stores(it)).gather();
+        let writes_there = |service: usize| {
+            self.services[service].what.declaration().follows_changes()
+                && self.routes.stores(service).iter().any(|store| of_clients.contains(store))
+        };
+        self.routes_by_request() || (0..self.services.len()).any(writes_there)
+    }
+
+    /// Whether verdicts or the figures of objects depend on the calls between services. If not, a run needs those calls only to
+    /// explain a refutation.
+    #[doc(hidden)]
+    pub fn needs_inner_histories(&self) -> bool {
+        let is_entangled = |service: usize| {
+            self.routes.is_inner(service) || self.routes.stores(service).len() > 1 || self.shares_stores(service)
+        };
+        let clauses = self.hypothesis.clauses().into_iter();
+        // Expectations of load read the host's measures.
+        let named = clauses
+            .filter(|it| !(it.what.needs.load && matches!(it.what.judged_by, JudgedBy::Callers(_))))
+            .filter_map(|it| self.routes.place(&it.subject?.value));
+        let looks_behind = |(_, expectation): &(_, Expectation)| {
+            matches!(expectation, Expectation::Age { .. } | Expectation::Convergence)
+        };
+        self.has_calls_between_services()
+            && (self.called().into_iter().chain(named).any(is_entangled)
+                || self.hypothesis.expectations.iter().any(looks_behind))
+    }
+
+    /// For each client of a run's history, the names of the service that it calls and of the store that has its objects. Stores
+    /// that are behind one service have one name together, `a+b`. A service without a store stands for itself.
+    #[doc(hidden)]
+    pub fn stores_of_clients(&self) -> Vec<(&str, String)> {
+        let called = self.called();
+        let mut groups: Vec<BTreeSet<usize>> = Vec::new();
+        let stores = |service: usize| -> BTreeSet<usize> {
+            let stores = self.routes.stores(service);
+            if stores.is_empty() { BTreeSet::from([service]) } else { stores.into_iter().gather() }
+        };
+        for mut group in called.iter().map(|&service| stores(service)) {
+            let (apart, joined): (Vec<_>, Vec<_>) = groups.into_iter().partition(|other| other.is_disjoint(&group));
+            group.extend(joined.into_iter().flatten());
+            groups = apart;
+            groups.push(group);
+        }
+        let name = |service: &usize| self.services[*service].name.as_str();
+        let named = |service: usize| {
+            let own = stores(service);
+            let group = groups.iter().filter(|group| !group.is_disjoint(&own)).flatten();
+            (name(&service), group.map(name).collect::<Vec<_>>().join("+"))
+        };
+        (0..).map_while(|client| self.service_of(client)).map(named).collect()
+    }
+}

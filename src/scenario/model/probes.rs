@@ -1,0 +1,34 @@
+//! What follows from the calls of health probes before a run: a service depends on all that its probes need.
+
+use std::collections::BTreeMap;
+
+use partita_host::{NodeId, NodeSet};
+use partita_store::RoutedRequest;
+
+use crate::model::scenario::Scenario;
+use crate::run::reach::Connections;
+
+impl Scenario {
+    /// The services without which the probes of a service take all its replicas out, each with the request that it gets.
+    pub(super) fn needed_by_probes(&self, service: usize) -> impl Iterator<Item = (usize, &RoutedRequest)> {
+        let needs = self.services[service].what.declaration().probe_needs().iter();
+        needs.filter_map(|needed| Some((self.routes.place(&needed.service)?, &needed.asked)))
+    }
+
+    /// The nodes that are left of the `live` ones, once probes have taken out the replicas that miss a dependency.
+    pub(super) fn left_by_probes(&self, mut live: NodeSet, replicas: &[Vec<NodeId>]) -> NodeSet {
+        loop {
+            let reachable = |node: NodeId| if live.contains(node) { live.clone() } else { NodeSet::default() };
+            let seen = Connections { scenario: self, replicas, reachable: &reachable, at_first: true };
+            let fails = |service: &usize| {
+                let Some(&replica) = replicas[*service].iter().find(|&&node| live.contains(node)) else {
+                    return false;
+                };
+                self.needed_by_probes(*service)
+                    .any(|(needed, asked)| !seen.serves((replica, needed), asked, &mut BTreeMap::new()))
+            };
+            let Some(service) = (0..replicas.len()).find(fails) else { return live };
+            replicas[service].iter().for_each(|&node| _ = live.remove(node));
+        }
+    }
+}

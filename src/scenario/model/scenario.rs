@@ -1,0 +1,352 @@
+//! A parsed and checked scenario, and the properties derived from it without a run.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use serde_json::Value;
+
+use partita_check::Budget;
+use partita_fault::Plan;
+use partita_host::{EndpointId, Limits, Link, MachineUpgrade, NodeId, PrioritySettings, Simulation, ZoneId};
+use partita_kernel::{Gather, Span, Time};
+use partita_load::{ClientSettings, Load};
+use partita_store::{Declaration, HealthChecks, SideCalls};
+
+use crate::format::chaos::Chaos;
+use crate::format::clients::WrittenClient;
+use crate::format::controls::Control;
+use crate::format::expected_verdict::ExpectedVerdict;
+use crate::format::faults::Services;
+use crate::format::grid::Grid;
+use crate::format::heal::Heal;
+use crate::format::hypothesis::Hypothesis;
+use crate::format::machine::Machine;
+use crate::format::nemesis::Generator;
+use crate::format::points::Switch;
+use crate::format::registry::Deployable;
+use crate::format::scale::ScaleSpec;
+use crate::format::vary::Varied;
+use crate::model::object_scopes::ObjectScopes;
+use crate::model::routes::Routes;
+use crate::reader::input::Spanned;
+use crate::reader::problem::Problems;
+
+/// A parsed and validated scenario: services, clients, faults and expectations.
+#[derive(Clone)]
+pub struct Scenario {
+    /// A one-line title.
+    pub title: String,
+    /// The background, in prose.
+    pub story: String,
+    /// A question for the reader to answer before the run.
+    pub question: String,
+    /// The answer to the question, shown after the reader's prediction.
+    pub answer: String,
+    /// The default seed.
+    pub seed: u64,
+    /// Operations that are due before this time are not measured.
+    pub warm_up: Span,
+    /// The time during which operations start.
+    pub duration: Span,
+    /// How long the run continues after the last operation has ended and all faults have healed.
+    pub settle: Span,
+    /// Whether every key is read once more through every replica after that.
+    pub final_reads: bool,
+    /// The expectations.
+    pub hypothesis: Hypothesis,
+    /// The file with every default filled in, without its grid and controls.
+    pub resolved: Value,
+    /// The values and seeds of the file's `sweep`.
+    pub grid: Option<Grid>,
+    /// The controls that the file offers a reader, in its order.
+    pub controls: Vec<Control>,
+    /// Warnings about valid but possibly unintended settings.
+    pub warnings: Problems,
+    pub(crate) shuffle_ties: bool,
+    /// How messages are scheduled, if not by their latencies alone.
+    pub(crate) priorities: Option<PrioritySettings>,
+    pub(crate) heal: Heal,
+    pub(crate) limits: Limits,
+    /// The memory limit of a run in bytes, if the file sets one.
+    pub(crate) memory_limit: Option<u64>,
+    /// The result of [`Self::holder`] for each service.
+    pub(crate) holders: Vec<usize>,
+    pub(crate) routes: Routes,
+    /// For each service, its requests by the objects that they are about.
+    pub(crate) object_scopes: Vec<ObjectScopes>,
+    /// Whether a value of the file was changed from outside.
+    pub(crate) is_changed: bool,
+    pub(crate) only_measures: bool,
+    pub(crate) expected_verdict: ExpectedVerdict,
+    pub(crate) has_parameters: bool,
+    /// The columns of the figures that its sweep plots.
+    pub(crate) plotted: Vec<String>,
+    /// The names of the zones; of the only one, which need not have any, perhaps the empty name.
+    pub(crate) zones: Vec<String>,
+    pub(crate) link: Link,
+    pub(crate) zone_links: Vec<(ZoneId, ZoneId, Link)>,
+    pub(crate) node_links: Vec<(NodeId, NodeId, Link)>,
+    pub(crate) services: Vec<ServiceSpec>,
+    pub(crate) clients: Vec<ClientSpec>,
+    pub(crate) plan: Plan,
+    pub(crate) nemeses: Vec<Generator>,
+    pub(crate) chaos: Option<Chaos>,
+    /// The kinds that other settings of a service may be of.
+    pub(crate) kinds: Services,
+    /// The file, if a seed draws some of its values.
+    pub(crate) varied: Option<Varied>,
+    /// The points of `Context::maybe` that are switched on.
+    pub(crate) points: Vec<Switch>,
+    /// Ends its runs when it is set.
+    pub(crate) cancelled: Option<&'static AtomicBool>,
+}
+
+#[derive(Clone)]
+pub(crate) struct ServiceSpec {
+    pub(crate) name: String,
+    pub(crate) what: Arc<dyn Deployable>,
+    pub(crate) machine: Machine,
+    pub(crate) operated: Operated,
+    pub(crate) placement: Vec<ZoneId>,
+    /// Other settings of the same kind, which faults bring.
+    pub(crate) others: Vec<Arc<dyn Deployable>>,
+    /// The machine that comes with each of them.
+    pub(crate) upgrades: Vec<MachineUpgrade>,
+}
+
+impl ServiceSpec {
+    /// Its settings at the start, then those that faults bring.
+    pub(crate) fn versions(&self) -> impl Iterator<Item = &dyn Deployable> {
+        std::iter::once(&self.what).chain(&self.others).map(|what| &**what)
+    }
+
+    /// The health checks of the first of its settings that have any.
+    pub(crate) fn health(&self) -> Option<&HealthChecks> {
+        self.versions().find_map(|what| what.declaration().health())
+    }
+}
+
+#[derive(Clone)]
+pub(crate) struct ClientSpec {
+    pub(crate) name: String,
+    pub(crate) zone: ZoneId,
+    pub(crate) node: NodeId,
+    /// The service that it calls, as an index.
+    pub(crate) service: usize,
+    pub(crate) targets: Vec<NodeId>,
+    pub(crate) prefer: Option<NodeId>,
+    pub(crate) written: WrittenClient,
+}
+
+/// How a service is operated: its team, the clients and services that may call it (`None`: all), and whether its number of replicas
+/// follows its load.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Operated {
+    pub(crate) team: Option<String>,
+    pub(crate) callers: Option<Vec<Spanned<String>>>,
+    pub(crate) scale: Option<Spanned<ScaleSpec>>,
+}
+
+/// The service and zone of a node.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
+pub struct Home {
+    /// The service that it is a replica of; `None` for a client.
+    pub service: Option<String>,
+    /// The name of its zone; empty if the scenario names no zones.
+    pub zone: String,
+}
+
+impl Scenario {
+    /// Returns this scenario with a cancellation flag. Soon after the flag is set, runs in progress end with
+    /// [`RunError::Cancelled`](crate::RunError::Cancelled). The flag does not affect runs that finish.
+    #[must_use]
+    pub const fn cancelled_by(mut self, flag: &'static AtomicBool) -> Self {
+        self.cancelled = Some(flag);
+        self
+    }
+
+    /// The flag that ends its runs, if there is one.
+    #[doc(hidden)]
+    pub const fn cancelled(&self) -> Option<&'static AtomicBool> {
+        self.cancelled
+    }
+
+    /// Whether its runs are given up.
+    #[doc(hidden)]
+    pub fn is_cancelled(&self) -> bool {
+        self.cancelled.is_some_and(|flag| flag.load(Ordering::Relaxed))
+    }
+
+    /// The written answer if it describes the run with this seed, and otherwise the empty text. It describes the unchanged file
+    /// with the seed of that file.
+    #[doc(hidden)]
+    pub fn answer_for(&self, seed: u64) -> &str {
+        if self.is_changed || seed != self.seed { "" } else { &self.answer }
+    }
+
+    /// The resolved file to be kept for runs with this seed: without a question and an answer that do not describe them.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn resolved_for(&self, seed: u64) -> Value {
+        let mut resolved = self.resolved.clone();
+        if self.answer_for(seed) != self.answer {
+            (resolved["question"], resolved["answer"]) = (Value::from(""), Value::from(""));
+        }
+        resolved
+    }
+
+    /// Whether the file says that it has no hypothesis.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn only_measures(&self) -> bool {
+        self.only_measures
+    }
+
+    /// Returns the verdict with which the scenario passes in a suite.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn expected_verdict(&self) -> ExpectedVerdict {
+        self.expected_verdict
+    }
+
+    /// Whether the file has parameters, so that a pointer into the resolved scenario may lead nowhere in the file.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn has_parameters(&self) -> bool {
+        self.has_parameters
+    }
+
+    /// Returns the columns of the figures that the file wants plotted.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn plotted(&self) -> &[String] {
+        &self.plotted
+    }
+
+    /// What a check of its runs may spend.
+    pub(crate) fn budget(&self) -> Budget {
+        Budget { cancelled: self.cancelled, ..Budget::default() }
+    }
+
+    /// The longest that an operation of any client may take by the client's clock.
+    pub(crate) fn longest_timeout(&self) -> Span {
+        self.clients.iter().map(|client| client.written.timeout).max().unwrap_or_default()
+    }
+
+    /// When operations that are still open are waited for no longer: the longest of them has had twice its time.
+    pub(crate) fn patience(&self) -> Time {
+        Time::ZERO + self.duration + self.longest_timeout().times(2)
+    }
+
+    /// The services with callers, as indices.
+    pub(crate) fn called(&self) -> Vec<usize> {
+        let is_called = |&service: &usize| self.clients.iter().any(|client| client.service == service);
+        (0..self.services.len()).filter(is_called).collect()
+    }
+
+    /// Returns the services to which final reads go. An endpoint or a side call may do anything for a read, so with these they go to the stores.
+    pub(crate) fn read_at_end(&self) -> Vec<usize> {
+        let called = self.called();
+        if !self.has_unsafe_reads() {
+            return called;
+        }
+        let behind: BTreeSet<_> = called.into_iter().flat_map(|service| self.routes.stores(service)).gather();
+        behind.into_iter().collect()
+    }
+
+    /// The service that has the objects for which clients ask a service: itself, unless all requests lead to another one.
+    pub(crate) fn holder(&self, service: usize) -> usize {
+        self.holders[service]
+    }
+
+    /// Returns the declaration of the service of this name.
+    pub(crate) fn declaration(&self, service: &str) -> Option<&Declaration> {
+        self.services.iter().find(|known| known.name == service).map(|known| known.what.declaration())
+    }
+
+    /// Returns the name of a service's kind, for display. What the service does is in its [declaration](Deployable::declaration).
+    #[doc(hidden)]
+    pub fn kind_of(&self, service: &str) -> Option<&str> {
+        let written = &self.resolved["services"][service];
+        self.kinds.iter().map(|kind| kind.name.as_str()).find(|kind| written.get(kind).is_some())
+    }
+
+    /// Whether services call others.
+    pub(crate) fn has_calls_between_services(&self) -> bool {
+        let calls = |what: &Declaration| !what.calls().is_empty() || !what.probe_calls().is_empty();
+        self.services.iter().any(|service| calls(service.what.declaration()))
+    }
+
+    /// The service that a client of a history calls: one of the scenario's clients, or behind them, in the order of
+    /// [`Self::read_at_end`], those of the final reads.
+    pub(crate) fn service_of(&self, client: u32) -> Option<usize> {
+        let client = client as usize;
+        match self.clients.get(client) {
+            Some(client) => Some(client.service),
+            None => self.read_at_end().get(client - self.clients.len()).copied(),
+        }
+    }
+
+    /// Returns [`Self::service_of`] for all these clients.
+    pub(crate) fn services_of_clients(&self) -> Vec<usize> {
+        self.clients.iter().map(|client| client.service).chain(self.read_at_end()).collect()
+    }
+
+    /// Returns the services with their names.
+    pub fn services(&self) -> impl Iterator<Item = (&str, &dyn Deployable)> {
+        self.services.iter().map(|service| (service.name.as_str(), &*service.what))
+    }
+
+    /// The homes of the nodes, in their order: services as the file has them, then clients.
+    pub(crate) fn homes(&self) -> Vec<Home> {
+        let zone = |zone: ZoneId| self.zones.get(zone.0 as usize).cloned().unwrap_or_default();
+        let replicas = self.services.iter().flat_map(|service| {
+            let home = |&at: &ZoneId| Home { service: Some(service.name.clone()), zone: zone(at) };
+            service.placement.iter().map(home).collect::<Vec<_>>()
+        });
+        replicas.chain(self.clients.iter().map(|client| Home { service: None, zone: zone(client.zone) })).collect()
+    }
+}
+
+/// The load with this number that reads after the load of the file, scheduled.
+///
+/// Its reads get idempotency keys of their own wherever a key can matter. Elsewhere they reuse those of the first load, because keys are
+/// part of the digest.
+pub(crate) fn later_load(
+    scenario: &Scenario,
+    number: u32,
+    clients: Vec<(NodeId, ClientSettings)>,
+    endpoints: Vec<(NodeId, BTreeMap<u64, EndpointId>)>,
+    seed: u64,
+    simulation: &mut Simulation,
+) -> Option<Load> {
+    let mut load = Load::new(clients, seed).ok()?.numbered(number);
+    if scenario.has_calls_between_services() || scenario.services.iter().any(|it| it.what.recognises_reads()) {
+        load.separate_keys();
+    }
+    if scenario.side_calls() >= SideCalls::Generated {
+        load.name_operations();
+    }
+    endpoints.into_iter().for_each(|(client, endpoints)| load.set_endpoints(client, endpoints));
+    load.schedule(simulation);
+    Some(load)
+}
+
+/// What a client is told to do, and where it lives.
+pub(crate) fn client_settings(scenario: &Scenario, client: &ClientSpec) -> (NodeId, ClientSettings) {
+    let written = client.written.clone();
+    let settings = ClientSettings {
+        name: client.name.clone(),
+        targets: client.targets.clone(),
+        prefer: client.prefer,
+        policy: written.policy,
+        answers: written.answers,
+        inserts: written.inserts,
+        timeout: written.timeout,
+        stop: Time::ZERO + scenario.duration,
+        workload: written.workload,
+    };
+    (client.node, settings)
+}

@@ -1,0 +1,39 @@
+//! The progress and the figures of batch jobs.
+
+use partita_check::{Figure, Quantity, Subject};
+use partita_kernel::Time;
+use partita_load::Recording;
+
+use crate::format::expectations::{BatchProgress, COMPLETION_TIME};
+use crate::model::scenario::{ClientSpec, Scenario};
+
+/// The progress of each batch job of a run that has ended at `end`.
+pub(crate) fn progress<'a>(scenario: &'a Scenario, recording: &Recording, end: Time) -> Vec<BatchProgress<'a>> {
+    let of_client = |(index, client): (u32, &'a ClientSpec)| {
+        let job = client.written.batch?;
+        let own = || recording.history.operations.iter().filter(|operation| operation.client == index);
+        let (started, answered) = (own().count(), own().filter(|it| it.outcome.is_answered()).count());
+        Some(BatchProgress {
+            client: &client.name,
+            items: job.items,
+            start: job.start,
+            stop: end.min(Time::ZERO + scenario.duration),
+            answered: answered as u64,
+            failed: (started - answered) as u64,
+            lost: recording.script(index).iter().filter(|item| item.at < end).count().saturating_sub(started) as u64,
+            last_end: own().map(|operation| operation.completed).max().unwrap_or(job.start),
+        })
+    };
+    (0..).zip(&scenario.clients).filter_map(of_client).collect()
+}
+
+pub(crate) fn figures(batches: &[BatchProgress<'_>]) -> impl Iterator<Item = Figure> {
+    batches.iter().flat_map(|job| {
+        let time = job.completion_time().map_or(Quantity::Never, Quantity::Time);
+        [(COMPLETION_TIME, time), ("items_done", Quantity::Count(job.answered))].map(|(name, quantity)| Figure {
+            name,
+            subject: Subject::Client(job.client.to_owned()),
+            quantity,
+        })
+    })
+}

@@ -1,0 +1,104 @@
+//! The operations and figures of single endpoints.
+
+use std::collections::BTreeSet;
+
+use partita_check::{Figure, Windows, figures_of_part};
+use partita_host::{EndpointId, Simulation};
+use partita_kernel::Gather;
+use partita_load::{History, Operation, Recording};
+
+use crate::format::hypothesis::Clause;
+use crate::model::scenario::Scenario;
+use crate::observe::hops;
+use crate::observe::load::{Named, is_operation};
+
+/// Returns the figures of each endpoint of each client. Their subject is a client named `client/endpoint`.
+pub(crate) fn figures(scenario: &Scenario, recording: &Recording, windows: &Windows) -> Vec<Figure> {
+    let mut figures = Vec::new();
+    for (index, client) in (0..).zip(&scenario.clients) {
+        // By name, because a script has its endpoints in the order of their first use.
+        let endpoints: BTreeSet<_> = client.written.endpoints.names.iter().map(|name| &name.value).gather();
+        for endpoint in endpoints {
+            let callers = CallerFilter {
+                named: Some(Named::Client(index)),
+                endpoint: Some(EndpointId::new(endpoint)),
+                shard: None,
+            };
+            let is_meant = |operation: &Operation| callers.contains(scenario, recording, operation);
+            let name = format!("{}/{endpoint}", client.name);
+            figures.extend(figures_of_part(&name, &recording.history, windows, &is_meant));
+        }
+    }
+    figures
+}
+
+/// The operations that an expectation is about: those of a client, of the callers of a service, or of all clients, perhaps only at
+/// one endpoint.
+#[derive(Clone, Copy)]
+pub(crate) struct CallerFilter {
+    pub(crate) named: Option<Named>,
+    pub(crate) endpoint: Option<EndpointId>,
+    /// The shard of the service that is named.
+    pub(crate) shard: Option<u32>,
+}
+
+impl CallerFilter {
+    pub(crate) fn of(scenario: &Scenario, Clause { subject, endpoint, shard, .. }: &Clause) -> Self {
+        Self {
+            named: subject.as_ref().and_then(|name| Named::find(scenario, &name.value)),
+            endpoint: endpoint.as_ref().map(|name| EndpointId::new(&name.value)),
+            shard: shard.as_ref().map(|shard| shard.value),
+        }
+    }
+
+    /// Returns the client, service or shard whose load is meant.
+    pub(crate) const fn loaded(self) -> Option<Named> {
+        match (self.named, self.shard) {
+            (Some(Named::Service(service)), Some(shard)) => Some(Named::Shard(service, shard)),
+            (named, _) => named,
+        }
+    }
+
+    /// Whether an operation of a client is meant.
+    pub(crate) fn contains(self, scenario: &Scenario, recording: &Recording, operation: &Operation) -> bool {
+        let is_of_caller = match self.loaded() {
+            None => true,
+            Some(Named::Shard(service, shard)) => {
+                scenario.service_of(operation.client) == Some(service)
+                    && scenario.services[service].shard_for(&operation.request) == shard
+            }
+            Some(Named::Client(client)) => operation.client == client,
+            Some(Named::Service(service)) => scenario.service_of(operation.client) == Some(service),
+        };
+        is_of_caller
+            && self.endpoint.is_none_or(|it| recording.endpoint(operation.client, operation.number) == Some(it))
+    }
+
+    /// Returns the history of these operations, with their places in the history of the run; `None` if that is the whole history.
+    pub(crate) fn history(
+        self,
+        scenario: &Scenario,
+        recording: &Recording,
+        simulation: &Simulation,
+    ) -> Option<(History, Vec<Option<usize>>)> {
+        if self.named.is_none() && self.endpoint.is_none() {
+            return None;
+        }
+        let History { clients, operations: all } = &recording.history;
+        let places: Vec<usize> =
+            (0..all.len()).filter(|&index| self.contains(scenario, recording, &all[index])).collect();
+        let own = History {
+            clients: clients.clone(),
+            operations: places.iter().map(|&index| all[index].clone()).collect(),
+        };
+        let Some(Named::Service(service)) = self.named else {
+            return Some((own, places.into_iter().map(Some).collect()));
+        };
+        let calls = hops::history(scenario, service, simulation, |request, headers| {
+            is_operation(request)
+                && self.shard.is_none_or(|it| scenario.services[service].shard_for(request) == it)
+                && self.endpoint.is_none_or(|it| headers.endpoint() == Some(it))
+        });
+        Some(hops::with_calls(own, &places, calls))
+    }
+}

@@ -1,0 +1,388 @@
+//! The evidence by which each service is judged. An object is a store and a key, so each service has its own history, and the
+//! final state of the stores behind it.
+
+pub(crate) mod deliveries;
+pub(crate) mod undos;
+
+use std::borrow::Cow;
+use std::cell::OnceCell;
+use std::collections::BTreeSet;
+
+use partita_check::{
+    AnyModel, Budget, Check, Declared, Evidence, Expectation, Figure, JudgedIsolation, Linearizability, Phase,
+    Quantity, Replica, Verdict, Windows, diverged_as_asked, linearizable_as_asked, service_figures_since,
+};
+use partita_host::{Key, Request, RoleTaken, Simulation, Violation};
+use partita_kernel::{Gather, Span, Time, stable_hash};
+use partita_load::{History, Operation, Recording};
+
+use crate::explain::clock_order;
+use crate::model::object_scopes::{ObjectScope, ObjectScopes};
+use crate::model::scenario::Scenario;
+use crate::observe::hops;
+use deliveries::Deliveries;
+use undos::UndoneWrites;
+pub(crate) use undos::element_of;
+
+/// What the clients of one service saw, and what its live replicas hold at the end.
+pub(crate) struct ServiceEvidence<'a> {
+    pub(crate) scenario: &'a Scenario,
+    pub(crate) simulation: &'a Simulation,
+    pub(crate) name: &'a str,
+    /// Whether some client calls it.
+    pub(crate) is_called: bool,
+    /// Whether its checks name the service, because others are judged, too.
+    pub(crate) is_named: bool,
+    /// Its place in the scenario.
+    pub(crate) service: usize,
+    /// The requests that it is about, and their stores.
+    pub(crate) scope: &'a ObjectScope,
+    /// The evidence for each group of endpoints with the same stores, if there are several groups.
+    pub(crate) parts: Vec<Self>,
+    pub(crate) recording: &'a Recording,
+    /// Made on first use: most checks and figures ask only for the services that clients call.
+    pub(crate) own: OnceCell<OwnHistory<'a>>,
+    /// What its live replicas hold; none if they do not show their objects.
+    pub(crate) replicas: Vec<Replica>,
+    pub(crate) hides_objects: bool,
+    pub(crate) violations: Option<Vec<(&'static str, String)>>,
+    pub(crate) roles: Vec<Declared>,
+    /// The roles that its kind may take on; nothing if it declares none.
+    pub(crate) declares: &'static [&'static str],
+    pub(crate) applied: Cow<'a, [Request]>,
+    pub(crate) model: Option<&'a AnyModel>,
+    /// What was found of its transactions, by the first expectation that asks.
+    pub(crate) isolation: JudgedIsolation,
+    /// Made on first use: only several stores and explanations need them.
+    pub(crate) deliveries: OnceCell<Deliveries<'a>>,
+}
+
+/// The operations of all callers on the objects of one service.
+pub(crate) struct OwnHistory<'a> {
+    pub(crate) history: Cow<'a, History>,
+    /// Where each of its operations stands in the history of the run, if it does there; `None` if that is its own.
+    pub(crate) places: Option<Vec<Option<usize>>>,
+}
+
+impl<'a> ServiceEvidence<'a> {
+    pub(crate) fn own(&self) -> &OwnHistory<'a> {
+        let Self { scenario, simulation, service, scope, recording, .. } = *self;
+        self.own.get_or_init(|| {
+            let (whole, is_about_objects) = (&recording.history, scenario.about_objects(service));
+            let mut calls = hops::history(scenario, service, simulation, |request, headers| {
+                is_about_objects(request) && scope.contains(headers.endpoint(), request)
+            });
+            calls.operations.retain(|operation| !operation.is_degraded());
+            let undone = UndoneWrites::at(scenario, simulation, scope.stores.iter().copied());
+            let mut calls = UndoneWrites::at(scenario, simulation, [service]).withdraw(calls);
+            let places = places(scenario, recording, (service, scope));
+            let mut others = hops::bypassing_writes(scenario, (service, scope), simulation);
+            if let Some(source) = scenario.only_source(service) {
+                let messages = hops::history(scenario, source, simulation, |request, headers| {
+                    scope.has_message(headers.endpoint(), request)
+                });
+                let all = messages.operations.iter().chain(places.iter().map(|&place| &whole.operations[place]));
+                let own: BTreeSet<_> = all.map(|write| stable_hash(&write.request)).gather();
+                others.operations.retain(|write| !own.contains(&stable_hash(&write.request)));
+                calls.append(messages);
+            }
+            calls.append(undone.withdraw(others));
+            if places.len() == whole.operations.len() && calls.operations.is_empty() && undone.is_empty() {
+                return OwnHistory { history: Cow::Borrowed(whole), places: None };
+            }
+            let (mut history, places) = hops::with_calls(selected(whole, &places), &places, calls);
+            if !undone.is_empty() {
+                undone.hide(&mut history);
+            }
+            OwnHistory { history: Cow::Owned(history), places: Some(places) }
+        })
+    }
+
+    /// The operations of its callers, and the writes that reached its stores in other ways.
+    pub(crate) fn history(&self) -> &History {
+        &self.own().history
+    }
+
+    /// The operations at these places in the history of the run.
+    pub(crate) fn operations_of_run(&self, places: &[usize]) -> Vec<&'a Operation> {
+        places.iter().map(|&place| &self.recording.history.operations[place]).collect()
+    }
+
+    /// Whether its history is not linearizable on one of these objects.
+    pub(crate) fn is_refuted_on(&self, keys: &BTreeSet<Key>) -> bool {
+        let (mut history, budget) = (self.history().clone(), self.scenario.budget());
+        history.operations.retain(|operation| operation.request.key().is_none_or(|key| keys.contains(&key)));
+        let answer = match self.model {
+            Some(model) => model.linearizable(&history, budget),
+            None => linearizable_as_asked(&history, budget),
+        };
+        matches!(answer, Linearizability::Refuted { .. })
+    }
+
+    /// The evidence on every service: first those that clients call, in the order of [`Scenario::called`].
+    pub(crate) fn of_all(scenario: &'a Scenario, recording: &'a Recording, simulation: &'a Simulation) -> Vec<Self> {
+        let called = scenario.called();
+        let others = (0..scenario.services.len()).filter(|service| !called.contains(service));
+        let of_scope = |service: usize, scope: &'a ObjectScope| {
+            let name = scenario.services[service].name.as_str();
+            let what = &scenario.services[service].what;
+            let has_invariants = what.has_invariants();
+            let violations = has_invariants.then(|| violations(simulation, name));
+            let is_called = called.contains(&service);
+            let is_named = if is_called { called.len() > 1 } else { scenario.services.len() > 1 };
+            let replicas = live_replicas(scenario, scope.holder, simulation);
+            let (hides_objects, replicas) = (replicas.is_none(), replicas.unwrap_or_default());
+            let holder = &scenario.services[scope.holder];
+            let (roles, declares) = (roles(simulation, name), what.roles());
+            let (applied, model) = (simulation.applied(&holder.name), holder.what.model());
+            let of_stores = || scope.answering.iter().copied();
+            let model = model.or_else(|| of_stores().find_map(|store| scenario.services[store].what.model()));
+            let isolation = JudgedIsolation::new();
+            Self {
+                scenario,
+                simulation,
+                name,
+                is_called,
+                is_named,
+                service,
+                scope,
+                parts: Vec::new(),
+                recording,
+                own: OnceCell::new(),
+                replicas,
+                hides_objects,
+                violations,
+                roles,
+                declares,
+                applied,
+                model,
+                isolation,
+                deliveries: OnceCell::new(),
+            }
+        };
+        let evidence = |service: usize| {
+            let ObjectScopes { whole, parts } = &scenario.object_scopes[service];
+            Self { parts: parts.iter().map(|part| of_scope(service, part)).collect(), ..of_scope(service, whole) }
+        };
+        called.iter().copied().chain(others).map(evidence).collect()
+    }
+
+    /// Its name.
+    pub(crate) const fn name(&self) -> &'a str {
+        self.name
+    }
+
+    /// Its place among the services of the scenario.
+    pub(crate) const fn place(&self) -> usize {
+        self.service
+    }
+
+    /// What its callers have changed, or may have.
+    pub(crate) fn writes(&self) -> History {
+        let mut history = self.history().clone();
+        history.operations.retain(|operation| !operation.request.is_read());
+        history
+    }
+
+    /// How many operations its callers asked for.
+    pub(crate) fn operations(&self) -> usize {
+        self.history().operations.len()
+    }
+
+    /// Whether some client calls it.
+    pub(crate) const fn is_called(&self) -> bool {
+        self.is_called
+    }
+
+    /// Whether clients ask it for objects, or its replicas show some.
+    pub(crate) fn has_data(&self) -> bool {
+        !self.hides_objects || !self.history().operations.is_empty()
+    }
+
+    /// What is measured of this service's data; `converged` says how long the replicas took to agree, if they do.
+    pub(crate) fn figures(&self, converged: impl FnOnce(&[Replica], bool) -> Quantity) -> Vec<Figure> {
+        if self.parts.is_empty() {
+            self.own_figures(converged, Some(Time::ZERO + self.scenario.warm_up))
+        } else {
+            self.figures_of_parts()
+        }
+    }
+
+    pub(crate) fn own_figures(
+        &self,
+        converged: impl FnOnce(&[Replica], bool) -> Quantity,
+        warm_up: Option<Time>,
+    ) -> Vec<Figure> {
+        let agree = diverged_as_asked(self.history(), &self.replicas).is_empty();
+        let mut figures = service_figures_since(
+            self.name,
+            self.history(),
+            &self.replicas,
+            converged(&self.replicas, agree),
+            warm_up,
+        );
+        // Services in front of stores may hold writes back, or spread them over several stores.
+        let is_exact = |lost: &Figure| {
+            let may_discard = self.scenario.services[self.scope.holder].what.declaration().discards_writes();
+            lost.quantity == Quantity::Count(0) && self.has_one_store() && !may_discard
+        };
+        if let Some(lost) = figures.iter_mut().find(|figure| figure.name == "lost_writes" && !is_exact(figure)) {
+            lost.quantity = Quantity::Count(self.missing_writes(&self.stores()).lost.len() as u64);
+        }
+        figures
+    }
+
+    /// Whether no store is behind it but the one from which it has all its answers.
+    pub(crate) fn has_one_store(&self) -> bool {
+        self.scope.stores.iter().all(|&store| store == self.scope.holder)
+    }
+
+    /// Whether it shows what an expectation speaks of that is about replicas.
+    pub(crate) fn shows(&self, expectation: &Expectation) -> bool {
+        match expectation {
+            Expectation::Invariants => self.violations.is_some(),
+            Expectation::Convergence if self.is_called => !self.hides_objects,
+            Expectation::Convergence => self.replicas.iter().any(|replica| !replica.entries.is_empty()),
+            _ => expectation.role().is_some_and(|role| {
+                self.declares.contains(&role) || self.roles.iter().any(|declared| declared.role == role)
+            }),
+        }
+    }
+
+    /// Judges an expectation of this service alone. Where others are called too, the check names the service.
+    pub(crate) fn judge(&self, phase: Phase, expectation: &Expectation, windows: &Windows, budget: Budget) -> Check {
+        if !self.parts.is_empty() && (!expectation.is_of_replicas() || *expectation == Expectation::Convergence) {
+            return self.judge_parts(phase, expectation, windows, budget);
+        }
+        let violations = self.violations.as_deref();
+        let evidence = Evidence {
+            history: self.history(),
+            windows,
+            replicas: &self.replicas,
+            violations,
+            roles: &self.roles,
+            applied: &self.applied,
+            model: self.model,
+            recovery: None,
+            isolation: Some(&self.isolation),
+            budget,
+        };
+        let mut check = match expectation {
+            Expectation::LostWrites { .. }
+            | Expectation::Doubled { .. }
+            | Expectation::Resurrected { .. }
+            | Expectation::Convergence => self.judge_state(phase, expectation, &evidence),
+            _ => self
+                .judge_shards(phase, expectation, &evidence)
+                .unwrap_or_else(|| expectation.judge(phase, &evidence)),
+        };
+        if check.verdict == Verdict::Inconclusive
+            && !expectation.is_of_replicas()
+            && self.history().operations.is_empty()
+            && let Some(advice) = self.scenario.without_store(self.service)
+        {
+            check.explanation = advice;
+        }
+        clock_order::explain(&mut check, self.history(), self.simulation);
+        check.service = Some(self.name.to_owned());
+        if self.is_named {
+            check.name = format!("{}:{}", check.name, self.name);
+        }
+        if let Some(places) = &self.own().places {
+            check.moved_to(places);
+        }
+        if *expectation == Expectation::Linearizable {
+            self.find_compensated_read(&mut check);
+        }
+        check
+    }
+
+    /// The time from the last write that another service sent to a store to the end of the run, if that is less than half of `settle`.
+    pub(crate) fn late_write(&self, store: usize) -> Option<Span> {
+        let Self { scenario, simulation, .. } = *self;
+        let calls = hops::received(simulation, &scenario.services[store].name);
+        let is_of_client = |node| scenario.clients.iter().any(|client| client.node == node);
+        let last = calls
+            .filter(|call| !call.asked.0.is_read() && !call.asked.0.is_of_worker() && !is_of_client(call.caller))
+            .last()?;
+        Some(simulation.now().since(last.made)).filter(|quiet| quiet.times(2) < scenario.settle)
+    }
+}
+
+/// Where the operations stand in the history that are about the objects of one service.
+pub(crate) fn places(
+    scenario: &Scenario,
+    recording: &Recording,
+    (service, scope): (usize, &ObjectScope),
+) -> Vec<usize> {
+    let (history, is_about_objects) = (&recording.history, scenario.about_objects(service));
+    let called = scenario.services_of_clients();
+    let source = scenario.only_source(service);
+    let is_meant = |&index: &usize| {
+        let operation = &history.operations[index];
+        let Some(&called) = called.get(operation.client as usize) else { return false };
+        let is_final_read = operation.client as usize >= scenario.clients.len();
+        let is_own = match is_final_read && called != service {
+            true => scenario.has_unsafe_reads() && called == scope.holder,
+            false => {
+                called == service
+                    && scope.contains(recording.endpoint(operation.client, operation.number), &operation.request)
+            }
+        };
+        let endpoint = || recording.endpoint(operation.client, operation.number);
+        let is_own = is_own || source == Some(called) && scope.has_message(endpoint(), &operation.request);
+        is_own && !operation.is_degraded() && is_about_objects(&operation.request)
+    };
+    (0..history.operations.len()).filter(is_meant).collect()
+}
+
+fn selected(history: &History, places: &[usize]) -> History {
+    let operations = places.iter().map(|&index| history.operations[index].clone()).collect();
+    History { clients: history.clients.clone(), operations }
+}
+
+/// The roles that the replicas of a service took on.
+pub(crate) fn roles(simulation: &Simulation, service: &str) -> Vec<Declared> {
+    let replicas: Vec<_> = simulation.replicas(service).collect();
+    let of_service = simulation.roles().iter().filter(|taken| replicas.contains(&taken.node));
+    let declared = of_service.map(|&RoleTaken { at, node, role, epoch, until }| {
+        let node = simulation.name(node).to_owned();
+        Declared { at, until, node, role, epoch }
+    });
+    declared.collect()
+}
+
+/// What was seen of the service's replicas that its invariants forbid: the invariant, and when, where and what.
+fn violations(simulation: &Simulation, service: &str) -> Vec<(&'static str, String)> {
+    let replicas: Vec<_> = simulation.replicas(service).collect();
+    let of_service = simulation.violations().iter().filter(|violation| replicas.contains(&violation.node));
+    of_service
+        .map(|Violation { at, node, breach, .. }| {
+            (breach.invariant, format!("At {at}, on {}: {}", simulation.name(*node), breach.explanation))
+        })
+        .collect()
+}
+
+/// What the live replicas of a service hold, as they say themselves; `None` if they do not show their objects.
+pub(crate) fn live_replicas(scenario: &Scenario, service: usize, simulation: &Simulation) -> Option<Vec<Replica>> {
+    let service = &scenario.services[scenario.holder(service)];
+    let nodes: Vec<_> = simulation.replicas(&service.name).collect();
+    let with_data = nodes.iter().enumerate().filter(|(number, _)| !service.what.declaration().is_witness(*number));
+    let live = with_data.map(|(_, &node)| node).filter(|&node| simulation.is_up(node));
+    let views = live.map(|node| {
+        let view = simulation.inspect(node);
+        (!view.hides_objects).then_some((node, view.entries))
+    });
+    let views: Vec<_> = views.collect::<Option<_>>()?;
+    // A shard without live replicas shows no keys, and the other shards are not to hold them.
+    let mut keys = simulation.keys_of_shards(&service.name);
+    keys.extend(views.iter().flat_map(|(_, entries)| entries.iter().map(|(key, ..)| *key)));
+    let keys: Vec<_> = keys.into_iter().collect();
+    let holders = service.what.holders(&keys, &nodes);
+    let replica = |(node, entries)| {
+        let elsewhere = keys.iter().zip(&holders).filter(|(_, holders)| !holders.contains(node));
+        let elsewhere = elsewhere.map(|(key, _)| *key).collect();
+        Replica { node: simulation.name(node).to_owned(), entries, elsewhere }
+    };
+    Some(views.into_iter().map(replica).collect())
+}

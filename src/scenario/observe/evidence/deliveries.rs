@@ -1,0 +1,95 @@
+//! Where each write went: the calls and the deliveries of queues that carried it. Services pass requests on unchanged, so a write is
+//! known by its request.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use partita_host::{CallError, Exchange, NodeId, Reply, Request, Simulation};
+use partita_kernel::{Gather, stable_hash};
+
+use crate::model::scenario::Scenario;
+use crate::observe::hops::{insert_behind, merged_inserts};
+
+/// One passage of a write to a service.
+#[derive(Clone, Copy)]
+pub(crate) struct WriteDelivery<'a> {
+    /// The sending service; `None` for a client.
+    pub(crate) from: Option<usize>,
+    pub(crate) to: usize,
+    /// The call, or the poll of a worker that got the write as its answer.
+    pub(crate) call: &'a Exchange,
+}
+
+impl WriteDelivery<'_> {
+    fn result(&self) -> Option<&Result<Reply, CallError>> {
+        self.call.ended.as_ref().map(|(_, result)| result)
+    }
+
+    /// Whether the sender was told that the write is done.
+    pub(crate) fn is_acknowledged(&self) -> bool {
+        matches!(self.result(), Some(Ok(Reply::Ok(_))))
+    }
+
+    /// Whether it may have had an effect.
+    pub(crate) fn may_count(&self) -> bool {
+        !matches!(self.result(), Some(Ok(Reply::NotDone(_)) | Err(CallError::Refused)))
+    }
+
+    /// Whether a worker took it from a queue, or a group's member from its source.
+    pub(crate) fn is_from_queue(&self) -> bool {
+        matches!(self.result(), Some(Ok(Reply::Message(_) | Reply::Group(_))))
+    }
+}
+
+/// The deliveries of all writes of a run.
+pub(crate) struct Deliveries<'a> {
+    by_request: BTreeMap<u64, Vec<WriteDelivery<'a>>>,
+    services: BTreeMap<NodeId, usize>,
+    simulation: &'a Simulation,
+}
+
+impl<'a> Deliveries<'a> {
+    pub(crate) fn new(scenario: &Scenario, simulation: &'a Simulation) -> Self {
+        let replicas = scenario.services.iter().zip(0..);
+        let services: BTreeMap<NodeId, usize> =
+            replicas.flat_map(|(it, place)| simulation.replicas(&it.name).map(move |node| (node, place))).gather();
+        let mut by_request: BTreeMap<u64, Vec<WriteDelivery<'a>>> = BTreeMap::new();
+        let merged = merged_inserts(simulation);
+        for call in simulation.exchanges() {
+            let [caller, callee] = [call.caller, call.callee].map(|node| services.get(&node).copied());
+            let reply = call.ended.as_ref().and_then(|(_, result)| result.as_ref().ok());
+            let taken = reply.into_iter().flat_map(Reply::delivered_messages).map(|it| (&it.request, callee, caller));
+            let sent = (!call.asked.0.is_of_worker()).then_some((&call.asked.0, caller, callee));
+            for (request, from, to) in taken.chain(sent) {
+                let Some(to) = to.filter(|_| !request.is_read()) else { continue };
+                for request in std::iter::once(request).chain(insert_behind(&merged, request)) {
+                    by_request.entry(stable_hash(request)).or_default().push(WriteDelivery { from, to, call });
+                }
+            }
+        }
+        Self { by_request, services, simulation }
+    }
+
+    /// The deliveries of a write, in the order of their calls.
+    pub(crate) fn of(&self, request: &Request) -> &[WriteDelivery<'a>] {
+        self.by_request.get(&stable_hash(request)).map_or(&[], Vec::as_slice)
+    }
+
+    /// The deliveries of all writes to a service.
+    pub(crate) fn to(&self, service: usize) -> impl Iterator<Item = &WriteDelivery<'a>> {
+        self.by_request.values().flatten().filter(move |delivery| delivery.to == service)
+    }
+
+    /// The services that have acknowledged a write.
+    pub(crate) fn acknowledged_by(&self, request: &Request) -> BTreeSet<usize> {
+        self.of(request).iter().filter(|delivery| delivery.is_acknowledged()).map(|delivery| delivery.to).gather()
+    }
+
+    /// How often the replicas of a service have counted an event.
+    pub(crate) fn counted(&self, service: usize, event: &str) -> u64 {
+        let counts = self.simulation.counts();
+        counts
+            .filter(|(node, name, _)| *name == event && self.services.get(node) == Some(&service))
+            .map(|it| it.2)
+            .sum()
+    }
+}

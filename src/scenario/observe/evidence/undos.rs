@@ -1,0 +1,84 @@
+//! Histories net of compensations. The models of logs, sets and counters know no removal, so a compensated write becomes one of unknown
+//! outcome that no read has seen.
+
+use std::collections::BTreeSet;
+
+use partita_host::{CallError, Key, Reply, Request, Simulation, Value};
+use partita_kernel::{Gather, stable_hash};
+use partita_load::{History, Operation, Outcome};
+
+use crate::model::scenario::Scenario;
+use crate::observe::hops;
+
+/// The writes that some services may have compensated.
+#[derive(Default)]
+pub(crate) struct UndoneWrites {
+    hashes: BTreeSet<u64>,
+    elements: BTreeSet<(Key, i64)>,
+    counters: BTreeSet<Key>,
+}
+
+/// Returns the key and the element of an append or an insertion.
+pub(crate) const fn element_of(request: &Request) -> Option<(Key, i64)> {
+    if let Request::Append { key, element } | Request::Insert { key, element } = *request {
+        Some((key, element))
+    } else {
+        None
+    }
+}
+
+impl UndoneWrites {
+    pub(crate) fn at(
+        scenario: &Scenario,
+        simulation: &Simulation,
+        services: impl IntoIterator<Item = usize>,
+    ) -> Self {
+        let mut undone = Self::default();
+        let services = services.into_iter().filter(|_| scenario.routes_by_request());
+        for call in services.flat_map(|service| hops::received(simulation, &scenario.services[service].name)) {
+            let had_no_effect =
+                matches!(call.ended, Some((_, Ok(Reply::No(_) | Reply::NotDone(_)) | Err(CallError::Refused))));
+            if let (Request::Undo { write, .. }, false) = (&call.asked.0, had_no_effect) {
+                undone.hashes.insert(stable_hash(&**write));
+                undone.elements.extend(element_of(write));
+                undone.counters.extend(write.key().filter(|_| element_of(write).is_none()));
+            }
+        }
+        undone
+    }
+
+    pub(crate) fn contains(&self, write: &Request) -> bool {
+        !self.hashes.is_empty() && self.hashes.contains(&stable_hash(write))
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.hashes.is_empty()
+    }
+
+    /// Makes the outcome of these writes unknown. Equal additions cannot be told apart, so that goes for all of them.
+    pub(crate) fn withdraw(&self, mut history: History) -> History {
+        for write in history.operations.iter_mut().filter(|it| it.outcome.is_answered() && self.contains(&it.request))
+        {
+            write.outcome = Outcome::Info("it was compensated".to_owned());
+        }
+        history
+    }
+
+    /// Hides these writes from the reads of a history, except those that are still acknowledged there.
+    pub(crate) fn hide(&self, history: &mut History) {
+        let is_acknowledged = |it: &&Operation| matches!(it.outcome, Outcome::Ok(_));
+        let kept: BTreeSet<_> =
+            history.operations.iter().filter(is_acknowledged).filter_map(|it| element_of(&it.request)).gather();
+        for read in &mut history.operations {
+            let (Request::Read { key }, Outcome::Ok(value)) = (&read.request, &mut read.outcome) else { continue };
+            if self.counters.contains(key) {
+                read.outcome = Outcome::Info("its counter had compensations".to_owned());
+            } else if let Value::List(elements) = value {
+                elements.retain(|&it| kept.contains(&(*key, it)) || !self.elements.contains(&(*key, it)));
+                if elements.is_empty() {
+                    *value = Value::Nil;
+                }
+            }
+        }
+    }
+}

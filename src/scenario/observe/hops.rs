@@ -1,0 +1,219 @@
+//! The history of a service that other services call: the requests of all its callers, as the host saw them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use partita_host::{CallError, Exchange, Headers, Key, NodeId, NodeSet, NotDone, Reply, Request, Simulation, Value};
+use partita_kernel::{Gather, Time, permute, stable_hash};
+use partita_load::{History, Operation, Outcome};
+
+use crate::model::object_scopes::ObjectScope;
+use crate::model::scenario::Scenario;
+
+/// What other services asked of a service, as far as it `is_meant`. Calls with one idempotency key are one operation if the service recognises keys,
+/// from the first one on up to the first definite answer; otherwise each may have an effect of its own. Every operation is a session
+/// of its own: callers serve many requests at a time.
+pub(crate) fn history(
+    scenario: &Scenario,
+    service: usize,
+    simulation: &Simulation,
+    is_meant: impl Fn(&Request, Headers) -> bool,
+) -> History {
+    operations(simulation, attempts(scenario, service, simulation, of_services(scenario, is_meant)))
+}
+
+/// The writes that reached the stores of a scope in another way than as its requests. Its callers may read them. If it answers from
+/// several stores, it may read another one than they went to, so their outcome is unknown.
+pub(crate) fn bypassing_writes(
+    scenario: &Scenario,
+    (service, scope): (usize, &ObjectScope),
+    simulation: &Simulation,
+) -> History {
+    let mut history = History::default();
+    if !scenario.shares_stores(service) {
+        return history;
+    }
+    let clients: NodeSet = scenario.clients.iter().map(|client| client.node).collect();
+    let key = |call: &Exchange| call.asked.1.idempotency;
+    let merged = merged_inserts(simulation);
+    let identity = |call: &Exchange, headers: Headers| {
+        stable_hash(&(insert_behind(&merged, &call.asked.0).unwrap_or(&call.asked.0), headers.generating_call()))
+    };
+    let own = received_with_headers(simulation, &scenario.services[service].name)
+        .filter(|(call, headers)| !call.asked.0.is_read() && scope.contains(headers.endpoint(), &call.asked.0));
+    let requests: BTreeSet<_> = own.clone().map(|(call, headers)| identity(call, headers)).gather();
+    let own: BTreeSet<_> = own.filter_map(|(call, _)| key(call)).gather();
+    let of_clients: BTreeSet<_> =
+        simulation.exchanges().iter().filter(|call| clients.contains(call.caller)).filter_map(key).gather();
+    // A service may pass a write on under a key of its own.
+    let is_own = |call: &Exchange, headers| match key(call).filter(|key| of_clients.contains(key)) {
+        Some(key) => own.contains(&key),
+        None => requests.contains(&identity(call, headers)),
+    };
+    let stores = &scope.answering;
+    for &store in stores {
+        let is_about_objects = scenario.about_objects(store);
+        let is_meant = |call: &Exchange, headers| {
+            !call.asked.0.is_read() && is_about_objects(&call.asked.0) && !is_own(call, headers)
+        };
+        history.append(operations(simulation, attempts(scenario, store, simulation, is_meant)));
+    }
+    for write in &mut history.operations {
+        if let Some(insert) = insert_behind(&merged, &write.request) {
+            write.request = insert.clone();
+        }
+    }
+    for write in history.operations.iter_mut().filter(|write| stores.len() > 1 && write.outcome.is_answered()) {
+        write.outcome = Outcome::Info("it went to one of several stores".to_owned());
+    }
+    history
+}
+
+/// The insertions that callers made by writing a whole set, by the hash of that write.
+pub(crate) type MergedInserts<'s> = BTreeMap<u64, &'s Request>;
+
+pub(crate) fn merged_inserts(simulation: &Simulation) -> MergedInserts<'_> {
+    let mut merged = MergedInserts::new();
+    // A later attempt may write a set again that has its element already.
+    for (write, merge) in simulation.merges() {
+        merged.entry(stable_hash(&write.asked.0)).or_insert(&merge.insert);
+    }
+    merged
+}
+
+/// Returns the insertion that a request stands for, if it is such a write.
+pub(crate) fn insert_behind<'s>(merged: &MergedInserts<'s>, request: &Request) -> Option<&'s Request> {
+    (!merged.is_empty()).then(|| merged.get(&stable_hash(request)).copied())?
+}
+
+/// Returns a test for the calls that services made with such requests.
+fn of_services(
+    scenario: &Scenario,
+    is_meant: impl Fn(&Request, Headers) -> bool,
+) -> impl Fn(&Exchange, Headers) -> bool {
+    let clients: NodeSet = scenario.clients.iter().map(|client| client.node).collect();
+    move |exchange, headers| !clients.contains(exchange.caller) && is_meant(&exchange.asked.0, headers)
+}
+
+/// The history of some calls, each with the index of its operation. An operation has the number of its first call, by which a trace
+/// finds it.
+fn operations<'s>(simulation: &Simulation, attempts: impl Iterator<Item = (usize, NumberedCall<'s>)>) -> History {
+    let mut callers: BTreeMap<NodeId, u32> = BTreeMap::new();
+    let mut history = History::default();
+    for (index, (number, exchange)) in attempts {
+        if let Some(first) = history.operations.get_mut(index) {
+            again(first, exchange, simulation.now());
+            continue;
+        }
+        let unused = u32::try_from(callers.len()).unwrap_or(u32::MAX);
+        let client = *callers.entry(exchange.caller).or_insert_with(|| {
+            history.clients.push(simulation.name(exchange.caller).to_owned());
+            unused
+        });
+        history.operations.push(operation((client, number), exchange, simulation.now()));
+    }
+    history
+}
+
+/// The calls of that [`history`], each with the index of its operation.
+fn attempts<'s>(
+    scenario: &'s Scenario,
+    service: usize,
+    simulation: &'s Simulation,
+    is_meant: impl Fn(&Exchange, Headers) -> bool,
+) -> impl Iterator<Item = (usize, NumberedCall<'s>)> {
+    let service = &scenario.services[service];
+    let applies_once = service.what.applies_once();
+    let (mut known, mut operations) = (BTreeMap::new(), 0);
+    // The call that follows a redirect takes its place.
+    let is_replaced = move |call: &Exchange| {
+        !applies_once && matches!(call.ended, Some((_, Ok(Reply::NotDone(NotDone::Redirect(Some(_)))))))
+    };
+    let meant = numbered(simulation, &service.name)
+        .filter(move |(_, (call, headers))| is_meant(call, *headers) && !is_replaced(call));
+    meant.map(move |(number, (exchange, _))| {
+        let key = exchange.asked.1.idempotency.filter(|_| applies_once);
+        let index = key.map_or(operations, |key| *known.entry(key).or_insert(operations));
+        operations = operations.max(index + 1);
+        (index, (number, exchange))
+    })
+}
+
+/// The calls to the replicas of a service, by any caller, without those of health probes.
+pub(crate) fn received<'s>(simulation: &'s Simulation, service: &str) -> impl Iterator<Item = &'s Exchange> + Clone {
+    received_with_headers(simulation, service).map(|(exchange, _)| exchange)
+}
+
+/// Returns the same calls, each with its headers.
+pub(crate) fn received_with_headers<'s>(
+    simulation: &'s Simulation,
+    service: &str,
+) -> impl Iterator<Item = (&'s Exchange, Headers)> + Clone + use<'s> {
+    numbered(simulation, service).map(|(_, call)| call)
+}
+
+/// A call with its number in the run.
+type NumberedCall<'s> = (u64, &'s Exchange);
+
+/// Returns the same calls, each with its number in the run too.
+fn numbered<'s>(
+    simulation: &'s Simulation,
+    service: &str,
+) -> impl Iterator<Item = (u64, (&'s Exchange, Headers))> + Clone + use<'s> {
+    simulation.exchanges_to(service).filter(|(_, (exchange, _))| exchange.asked.0.key() != Some(Key::PROBE))
+}
+
+/// A history of clients together with the `calls` of services, and where the operations of the former stand in the history of the
+/// run: `places` says where they came from.
+pub(crate) fn with_calls(mut history: History, places: &[usize], calls: History) -> (History, Vec<Option<usize>>) {
+    history.append(calls);
+    let order = history.invocation_order();
+    let places = order.iter().map(|&index| places.get(index).copied()).collect();
+    permute(order, &mut |one, other| history.operations.swap(one, other));
+    (history, places)
+}
+
+fn operation((client, number): (u32, u64), exchange: &Exchange, now: Time) -> Operation {
+    let (completed, outcome) = outcome(exchange, now);
+    let request = exchange.asked.0.clone();
+    let made = exchange.made;
+    Operation { client, number, session: number, request, intended: made, invoked: made, completed, outcome }
+}
+
+/// Another attempt at an operation: only a definite answer to it ends the matter.
+fn again(operation: &mut Operation, exchange: &Exchange, now: Time) {
+    if operation.outcome.is_answered() {
+        return;
+    }
+    let (completed, outcome) = outcome(exchange, now);
+    operation.completed = operation.completed.max(completed);
+    // What may have taken effect once may still do so, whatever became of a later attempt.
+    if outcome.is_answered() || !matches!(operation.outcome, Outcome::Info(_)) {
+        operation.outcome = outcome;
+        operation.completed = completed;
+    }
+}
+
+/// How an exchange ended, as the caller knows it.
+fn outcome(exchange: &Exchange, now: Time) -> (Time, Outcome) {
+    let Some((at, result)) = &exchange.ended else {
+        return (now, Outcome::Info("its caller never learned more".to_owned()));
+    };
+    let outcome = match result {
+        Ok(Reply::Ok(value)) => Outcome::Ok(value.clone()),
+        Ok(Reply::No(value)) => Outcome::No(value.clone()),
+        // A service stops acting on a lock when it asks to release it, and leaves the rest to the lease.
+        Ok(Reply::NotDone(_)) | Err(CallError::Refused) if matches!(exchange.asked.0, Request::Release { .. }) => {
+            Outcome::Info("its caller left the lock to the lease".to_owned())
+        }
+        Ok(Reply::NotDone(_)) | Err(CallError::Refused) => Outcome::Fail("refused".to_owned()),
+        Ok(Reply::Unknown(reason)) => Outcome::Info(reason.clone()),
+        Ok(Reply::Message(_) | Reply::Group(_)) => Outcome::Ok(Value::Nil),
+        // It says nothing about the object.
+        Ok(Reply::Degraded(value)) if exchange.asked.0.is_read() => Outcome::No(value.clone()),
+        Ok(Reply::Degraded(_)) => Outcome::Info("a degraded answer does not tell its effect".to_owned()),
+        Err(error) => Outcome::Info(error.to_string()),
+        #[cfg(not(clippy))]
+        _ => unreachable!("clippy checks that each variant has an arm"),
+    };
+    (*at, outcome)
+}

@@ -1,0 +1,256 @@
+//! The load of clients and services in a window: what expectations of load observe, read from the host's measures.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use partita_check::{Expectation, Interval, Strain};
+use partita_host::{
+    CONNECTIONS, CallCounts, EXPIRED_AT_WORK, GROUP_LAG, NodeId, REQUESTS, ReplicaLoad, ReplyTo, Request, Simulation,
+    shard_name,
+};
+use partita_kernel::{Span, Time};
+use partita_load::Recording;
+
+use crate::model::scenario::Scenario;
+
+/// The counts of a cache: reads that it answered from memory, and the others.
+pub(crate) const CACHE_HITS: &str = "cache_hits";
+pub(crate) const CACHE_MISSES: &str = "cache_misses";
+
+/// A client, service or shard that an expectation names.
+#[derive(Clone, Copy)]
+pub(crate) enum Named {
+    Client(u32),
+    Service(usize),
+    Shard(usize, u32),
+}
+
+impl Named {
+    pub(crate) fn find(scenario: &Scenario, name: &str) -> Option<Self> {
+        let service = scenario.services.iter().position(|service| service.name == name).map(Self::Service);
+        let mut clients = (0..).zip(&scenario.clients);
+        service.or_else(|| clients.find(|(_, client)| client.name == name).map(|(place, _)| Self::Client(place)))
+    }
+}
+
+/// Whether a request counts for the load of a service. Workers wait at a queue for as long as it is empty, which is no fault of the queue.
+pub(crate) const fn is_operation(request: &Request) -> bool {
+    !request.is_of_worker()
+}
+
+/// The measures of a finished run, read through a window.
+#[derive(Clone, Copy)]
+pub(crate) struct LoadJudge<'a> {
+    pub(crate) scenario: &'a Scenario,
+    pub(crate) recording: &'a Recording,
+    pub(crate) simulation: &'a Simulation,
+    /// The intervals that count.
+    pub(crate) intervals: &'a [Interval],
+}
+
+impl<'a> LoadJudge<'a> {
+    /// What an expectation of load asks for: of one client or service, or of all clients or services. `None` if that has no such load.
+    pub(crate) fn strain(&self, expectation: &Expectation, named: Option<Named>) -> Option<Strain> {
+        let place = |node: NodeId, at: Time| (self.simulation.name(node).to_owned(), at);
+        Some(match (expectation, named) {
+            (Expectation::Attempts { .. }, Some(Named::Service(_) | Named::Shard(..))) => {
+                let CallCounts { attempts, operations, .. } = self.received(&self.nodes(named));
+                Strain::Attempts { sent: attempts, operations }
+            }
+            (Expectation::Attempts { .. }, _) => {
+                let (sent, operations) = self.attempts_of(named);
+                Strain::Attempts { sent, operations }
+            }
+            (Expectation::Busy { .. }, _) => {
+                let loaded = self.services(named).filter(|&service| self.is_loaded(service));
+                let nodes: Vec<_> = loaded.flat_map(|service| self.replicas_meant(service, named)).collect();
+                let (computed, cores) = self.busy_nodes(&nodes)?;
+                Strain::Busy { computed, cores }
+            }
+            (Expectation::Wasted { .. }, _) => self.wasted(named),
+            (Expectation::Hits { .. }, _) => {
+                let hits = self.count(named, CACHE_HITS);
+                Strain::Hits { hits, reads: hits + self.count(named, CACHE_MISSES) }
+            }
+            (Expectation::Waiting { .. }, _) => {
+                let loads = self.loads(&self.nodes(named)).into_iter();
+                match loads
+                    .filter_map(|load| load.most_waiting.map(|(most, at)| (most, Reverse(at), load.node)))
+                    .max()
+                {
+                    Some((most, Reverse(at), node)) => Strain::Waiting(most, Some(place(node, at))),
+                    None => {
+                        // A backlog that is gone is a result, even if no load has followed.
+                        let whole_run =
+                            LoadJudge { intervals: &[Interval { start: Time::ZERO, end: Time::MAX }], ..*self };
+                        let was_loaded = self.services(named).any(|service| whole_run.is_loaded(service));
+                        (was_loaded && !self.intervals.is_empty()).then_some(Strain::Waiting(0, None))?
+                    }
+                }
+            }
+            (Expectation::Waited { .. }, _) => {
+                let loads = self.loads(&self.nodes(named)).into_iter();
+                match loads.filter_map(|load| load.waited.map(|(span, at)| (span, Reverse(at), load.node))).max() {
+                    Some((longest, Reverse(at), node)) => Strain::Waited(longest, Some(place(node, at))),
+                    None => Strain::Waited(Span::ZERO, None),
+                }
+            }
+            (Expectation::Notified { within, .. }, _) => {
+                let waits = self.notices(named);
+                let is_in_time =
+                    |wait: &&Option<Span>| wait.is_some_and(|wait| within.is_none_or(|within| wait <= within));
+                Strain::Notified {
+                    captured: waits.len() as u64,
+                    in_time: waits.iter().filter(is_in_time).count() as u64,
+                    never: waits.iter().filter(|wait| wait.is_none()).count() as u64,
+                }
+            }
+            _ => return None,
+        })
+    }
+
+    /// The node and the interval of the longest wait or line.
+    pub(crate) fn place_of(&self, strain: &Strain) -> Option<(NodeId, (Time, Time))> {
+        let (name, interval) = match *strain {
+            Strain::Waited(longest, Some((ref name, at))) => (name, (at, at + longest)),
+            Strain::Waiting(_, Some((ref name, at))) => (name, (at, at)),
+            _ => return None,
+        };
+        Some((self.simulation.nodes().find(|&node| self.simulation.name(node) == name)?, interval))
+    }
+
+    pub(crate) fn counts(&self, at: Time) -> bool {
+        self.intervals.iter().any(|interval| interval.contains(at))
+    }
+
+    /// The intervals up to the end of the load. Its last instant is left out: it has no length, and the probes for liveness begin there.
+    pub(crate) fn window(&self) -> Vec<Range<Time>> {
+        let end = Time::ZERO + self.scenario.duration;
+        let parts = self.intervals.iter().map(|interval| interval.start..interval.end.min(end));
+        parts.filter(|part| !part.is_empty()).collect()
+    }
+
+    /// The services whose own work is meant.
+    fn services(&self, named: Option<Named>) -> Range<usize> {
+        match named {
+            None => 0..self.scenario.services.len(),
+            Some(Named::Service(service) | Named::Shard(service, _)) => service..service + 1,
+            Some(Named::Client(_)) => 0..0,
+        }
+    }
+
+    /// The replicas of a service, or of its shard if one is named.
+    fn replicas_meant(&self, service: usize, named: Option<Named>) -> impl Iterator<Item = NodeId> + use<> {
+        let name = &self.scenario.services[service].name;
+        match named {
+            Some(Named::Shard(_, shard)) => self.simulation.replicas(&shard_name(name, shard)),
+            _ => self.simulation.replicas(name),
+        }
+    }
+
+    /// The replicas of the services whose own work is meant.
+    pub(crate) fn nodes(&self, named: Option<Named>) -> Vec<NodeId> {
+        self.services(named).flat_map(|service| self.replicas_meant(service, named)).collect()
+    }
+
+    pub(crate) fn loads(&self, nodes: &[NodeId]) -> Vec<ReplicaLoad> {
+        let window = self.window();
+        nodes.iter().map(|&node| self.simulation.load_in(node, &window)).collect()
+    }
+
+    pub(crate) fn received(&self, nodes: &[NodeId]) -> CallCounts {
+        let window = self.window();
+        nodes.iter().map(|&node| self.simulation.calls_received(node, &window)).sum()
+    }
+
+    fn count(&self, named: Option<Named>, name: &str) -> u64 {
+        let window = self.window();
+        self.nodes(named).into_iter().filter_map(|node| self.simulation.counts_in(node, &window).remove(name)).sum()
+    }
+
+    /// Whether a service was called, or had work of another origin, such as the messages of a queue.
+    fn is_loaded(&self, service: usize) -> bool {
+        let (nodes, window) = (self.nodes(Some(Named::Service(service))), self.window());
+        self.received(&nodes).calls > 0
+            || self.loads(&nodes).iter().any(|load| !load.busy.is_zero() || load.most_waiting.is_some())
+            || nodes.iter().any(|&node| self.simulation.highest_in(node, REQUESTS, &window) > 0)
+    }
+
+    /// The time in which the cores of some nodes were busy, and all their time while the nodes were up.
+    pub(crate) fn busy_nodes(&self, nodes: &[NodeId]) -> Option<(Span, Span)> {
+        let times = self.loads(nodes).into_iter().map(|load| (load.busy, load.core_time));
+        times.reduce(|one, other| (one.0 + other.0, one.1 + other.1))
+    }
+
+    /// The largest number that waited at a node, and when it was first reached; `None` if nothing waited.
+    pub(crate) fn most_waiting(&self, node: NodeId) -> Option<(u64, Time)> {
+        self.simulation.load_in(node, &self.window()).most_waiting
+    }
+
+    /// The largest number of open connections at one of these nodes; `None` if they have no limit, and so do not count them.
+    pub(crate) fn most_connections(&self, nodes: &[NodeId]) -> Option<u64> {
+        let counting = nodes.iter().filter(|&&node| self.simulation.gauge_level(node, CONNECTIONS).is_some());
+        counting.map(|&node| self.simulation.highest_in(node, CONNECTIONS, &self.window())).max()
+    }
+
+    /// The largest lag of a service's consumer group; `None` if it is in none.
+    pub(crate) fn largest_lag(&self, service: usize) -> Option<u64> {
+        let service = Some(&self.scenario.services[service]).filter(|it| it.what.declaration().group().is_some())?;
+        Some(self.simulation.highest_in(self.simulation.replicas(&service.name).next()?, GROUP_LAG, &self.window()))
+    }
+
+    /// The largest lag among the services that are meant, with the name of that service. `None` if no message has tested it.
+    pub(crate) fn largest_lag_among(&self, named: Option<Named>) -> Option<(u64, &'a str)> {
+        let whole_run = LoadJudge { intervals: &[Interval { start: Time::ZERO, end: Time::MAX }], ..*self };
+        let tested =
+            self.services(named).filter(|&it| whole_run.largest_lag(it) > Some(0) && !self.window().is_empty());
+        tested.filter_map(|it| Some((self.largest_lag(it)?, self.scenario.services[it].name.as_str()))).max()
+    }
+
+    /// How long each caller waited from an early answer to the notice that the work is done; `None` if there was no notice.
+    pub(crate) fn notices(&self, named: Option<Named>) -> Vec<Option<Span>> {
+        let nodes = self.nodes(named);
+        let mut captured: BTreeMap<ReplyTo, Time> = BTreeMap::new();
+        for answer in self.simulation.early_answers() {
+            let is_meant = match named {
+                Some(Named::Client(place)) => answer.to.client == self.scenario.clients[place as usize].node,
+                _ => nodes.contains(&answer.callee),
+            };
+            if is_meant && self.counts(answer.made) {
+                captured.entry(answer.to).or_insert(answer.at);
+            }
+        }
+        let mut told: BTreeMap<ReplyTo, Time> = BTreeMap::new();
+        for notice in self.simulation.notices() {
+            told.entry(notice.to).or_insert(notice.at);
+        }
+        captured.into_iter().map(|(sender, at)| told.get(&sender).map(|told| told.since(at))).collect()
+    }
+
+    /// The requests that one client or all clients have sent, and their operations.
+    pub(crate) fn attempts_of(&self, client: Option<Named>) -> (u64, u64) {
+        let is_meant = |of: u32| if let Some(Named::Client(client)) = client { of == client } else { true };
+        let operations = self.recording.history.operations.iter().zip(&self.recording.contacts);
+        let mine = operations.filter(|(operation, _)| is_meant(operation.client) && self.counts(operation.intended));
+        mine.fold((0, 0), |(sent, operations), (_, contacts)| (sent + contacts.len() as u64, operations + 1))
+    }
+
+    /// The work whose result was of no use.
+    pub(crate) fn wasted(&self, named: Option<Named>) -> Strain {
+        let CallCounts { too_late, twice, replies, .. } = match named {
+            Some(Named::Client(place)) => {
+                self.simulation.calls_sent(self.scenario.clients[place as usize].node, &self.window())
+            }
+            _ => self.received(&self.nodes(named)),
+        };
+        Strain::Wasted { too_late, twice, unanswered: self.count(named, EXPIRED_AT_WORK), answers: replies }
+    }
+}
+
+impl Scenario {
+    /// Whether a service answers early, and notifies the client when the request is done.
+    pub(crate) fn notifies(&self, service: usize) -> bool {
+        self.services[service].what.declaration().notifies()
+    }
+}

@@ -1,0 +1,215 @@
+//! The figures of each client and service. None includes the warm-up, and none depends on what a run keeps.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use partita_check::{BILLION, Figure, Quantity, Strain, Subject};
+use partita_host::{CONNECTIONS, CallCounts, GROUP_LAG, MESSAGES, NodeId, REQUESTS, ReplicaLoad, WAITED, shard_name};
+use partita_kernel::{Arrange, Span, Time};
+use partita_load::Operation;
+
+use super::catalog::{CACHE_HITS, CACHE_MISSES, COUNTS, CountedBy, JUDGED, SHARE_OF_REQUESTS, SHARE_PREFIX};
+use crate::observe::endpoints::CallerFilter;
+use crate::observe::guard_uses::GuardUse;
+use crate::observe::load::{LoadJudge, Named};
+
+type NamedQuantities = Vec<(&'static str, Quantity)>;
+
+/// The figures of all clients and services. `load` has the window of the phase `always`.
+pub(crate) fn figures(load: &LoadJudge<'_>, guards: &[GuardUse]) -> Vec<Figure> {
+    let (mut figures, mut counts, has_load) = (Vec::new(), Vec::new(), has_load_figures(load));
+    let of = |subject: &Subject, quantities: NamedQuantities| -> Vec<Figure> {
+        quantities.into_iter().map(|(name, quantity)| Figure { name, subject: subject.clone(), quantity }).collect()
+    };
+    for (place, client) in (0..).zip(&load.scenario.clients) {
+        let subject = Subject::Client(client.name.clone());
+        counts.extend(of(&subject, counted(load, Named::Client(place), &client.name, &[client.node], guards)));
+        if has_load {
+            figures.extend(of(&subject, of_client(load, place)));
+        }
+    }
+    for (place, service) in load.scenario.services.iter().enumerate() {
+        let (subject, replicas) = (Subject::Service(service.name.clone()), load.nodes(Some(Named::Service(place))));
+        counts.extend(of(&subject, counted(load, Named::Service(place), &service.name, &replicas, guards)));
+        if has_load {
+            let loads = load.loads(&replicas);
+            figures.extend(of(
+                &subject,
+                [of_callers(load, place, None), of_notices(load, place), of_load(&loads)].concat(),
+            ));
+            counts.extend(of(&subject, of_waits(&loads)));
+            let lag = load.largest_lag(place).map(|lag| (GROUP_LAG, Quantity::Count(lag)));
+            counts.extend(of(&subject, lag.into_iter().collect()));
+            let most = load.most_connections(&replicas).map(|most| ("most_connections", Quantity::Count(most)));
+            counts.extend(of(&subject, most.into_iter().collect()));
+        }
+    }
+    // The columns of tables follow this order, and keep it.
+    counts
+        .arrange_by_key(|figure| (matches!(figure.quantity, Quantity::Time(_)), figure.subject.clone(), figure.name));
+    for (place, service) in load.scenario.services.iter().enumerate() {
+        let Some(shards) = service.what.shards() else { continue };
+        let all = load.received(&load.nodes(Some(Named::Service(place)))).operations;
+        for shard in 0..shards {
+            let subject = Subject::Service(shard_name(&service.name, shard));
+            counts.extend(of(&subject, of_shard(load, (place, shard), all)));
+        }
+    }
+    [figures, counts].concat()
+}
+
+/// The figures of a shard of a service that has got `all` requests.
+fn of_shard(load: &LoadJudge<'_>, (service, shard): (usize, u32), all: u64) -> NamedQuantities {
+    let replicas = load.nodes(Some(Named::Shard(service, shard)));
+    let (requests, loads) = (load.received(&replicas).operations, load.loads(&replicas));
+    let traffic = vec![("requests", Quantity::Count(requests)), (SHARE_OF_REQUESTS, ratio(requests, all))];
+    [traffic, of_callers(load, service, Some(shard)), of_load(&loads), of_waits(&loads)].concat()
+}
+
+/// Whether a run has figures of load. It has none if clients call only stores that work in no time, so the tables of such runs stay narrow.
+fn has_load_figures(load: &LoadJudge<'_>) -> bool {
+    let simulation = load.simulation;
+    let can_be_loaded = |node: NodeId| {
+        simulation.busy_time(node) > 0
+            || [REQUESTS, MESSAGES, CONNECTIONS].iter().any(|gauge| simulation.gauge_level(node, gauge).is_some())
+    };
+    load.scenario.is_about_calls() || load.nodes(None).into_iter().any(can_be_loaded)
+}
+
+fn of_client(load: &LoadJudge<'_>, client: u32) -> NamedQuantities {
+    let (sent, operations) = load.attempts_of(Some(Named::Client(client)));
+    let operations_of = load.recording.history.operations.iter().filter(|operation| operation.client == client);
+    let reads = operations_of.filter(|operation| operation.request.is_read() && load.counts(operation.intended));
+    let answered = reads.clone().filter(|read| read.outcome.is_answered()).count() as u64;
+    let degraded = reads.filter(|read| read.is_degraded()).count() as u64;
+    vec![("attempts_per_operation", ratio(sent, operations)), ("degraded", ratio(degraded, answered))]
+}
+
+/// How the callers of a service, or of one of its shards, were served.
+fn of_callers(load: &LoadJudge<'_>, service: usize, shard: Option<u32>) -> NamedQuantities {
+    let LoadJudge { scenario, recording, simulation, intervals } = *load;
+    let window: Vec<_> = intervals.iter().map(|interval| interval.start..interval.end).collect();
+    let callers = CallerFilter { named: Some(Named::Service(service)), endpoint: None, shard };
+    let replicas = load.nodes(callers.loaded()).into_iter();
+    let calls: CallCounts = replicas.map(|node| simulation.calls_received(node, &window)).sum();
+    let (mut asked, mut answered) = match scenario.services[service].what.applies_once() {
+        true => (calls.inner_operations, calls.inner_operations_answered),
+        false => (calls.inner_calls, calls.inner_calls_answered),
+    };
+    // Final reads come after the window.
+    let has_clients = scenario.clients.iter().any(|client| client.service == service);
+    for operation in if has_clients { &recording.history.operations[..] } else { &[] } {
+        if callers.contains(scenario, recording, operation) && load.counts(operation.intended) {
+            asked += 1;
+            answered += u64::from(operation.outcome.is_answered());
+        }
+    }
+    let mut quantities = vec![("availability", ratio(answered, asked))];
+    if let Strain::Wasted { too_late, twice, unanswered, answers } = load.wasted(callers.loaded()) {
+        quantities.push(("wasted", ratio(too_late + twice + unanswered, answers + unanswered)));
+    }
+    quantities
+}
+
+fn of_notices(load: &LoadJudge<'_>, service: usize) -> NamedQuantities {
+    if !load.scenario.notifies(service) {
+        return Vec::new();
+    }
+    let mut notices = load.notices(Some(Named::Service(service)));
+    notices.sort_unstable_by_key(|wait| wait.unwrap_or(Span::MAX));
+    let quantile = |percent: usize| {
+        let rank = (notices.len() * percent).div_ceil(100).checked_sub(1);
+        rank.map_or(Quantity::Nothing, |rank| notices[rank].map_or(Quantity::Never, Quantity::Time))
+    };
+    let never = notices.iter().filter(|wait| wait.is_none()).count() as u64;
+    vec![("notified_p50", quantile(50)), ("notified_p99", quantile(99)), ("never_notified", Quantity::Count(never))]
+}
+
+fn of_load(replicas: &[ReplicaLoad]) -> NamedQuantities {
+    let sum = |of: fn(&ReplicaLoad) -> Span| replicas.iter().map(of).fold(Span::ZERO, |sum, span| sum + span);
+    let backlog = |load: &ReplicaLoad| {
+        (load.most_waiting.map_or(0, |(most, _)| most), load.backlog_gone_after.unwrap_or(Span::MAX))
+    };
+    let (most, gone) = replicas.iter().map(backlog).max().unwrap_or_default();
+    vec![
+        ("most_waiting", Quantity::Count(most)),
+        ("backlog_gone_after", if gone == Span::MAX { Quantity::Never } else { Quantity::Time(gone) }),
+        ("busy", ratio(sum(|load| load.busy).as_nanos(), sum(|load| load.core_time).as_nanos())),
+    ]
+}
+
+fn of_waits(replicas: &[ReplicaLoad]) -> NamedQuantities {
+    let waited = replicas.iter().filter_map(|load| load.waited).max().map_or(Span::ZERO, |(longest, _)| longest);
+    let total = replicas.iter().fold(Span::ZERO, |sum, load| sum + load.time_in_line);
+    vec![(WAITED, Quantity::Time(waited)), ("total_waiting_time", Quantity::Time(total))]
+}
+
+/// What the nodes of a client or service have counted and measured of themselves.
+fn counted(load: &LoadJudge<'_>, named: Named, name: &str, nodes: &[NodeId], guards: &[GuardUse]) -> NamedQuantities {
+    let simulation = load.simulation;
+    let is_final_read = |operation: &&Operation| operation.client as usize >= load.scenario.clients.len();
+    let final_reads = load.recording.history.operations.iter().rev().take_while(is_final_read);
+    let end = final_reads.map(|read| read.intended).min().unwrap_or(Time::MAX);
+    let (loaded, to_the_end) = (load.window(), [Range { start: Time::ZERO + load.scenario.warm_up, end }]);
+    let (mut sums, mut longest) = (BTreeMap::<&str, u64>::new(), BTreeMap::<&str, Span>::new());
+    for &node in nodes {
+        let judged = simulation.counts_in(node, &loaded).into_iter().filter(|(name, _)| JUDGED.contains(name));
+        let others = simulation.counts_in(node, &to_the_end).into_iter().filter(|(name, _)| !JUDGED.contains(name));
+        for (name, count) in judged.chain(others) {
+            let sum = sums.entry(name).or_default();
+            *sum = sum.saturating_add(count);
+        }
+        for (name, span) in simulation.longest_in(node, &to_the_end).into_iter().filter(|(name, _)| *name != WAITED) {
+            let known = longest.entry(name).or_default();
+            *known = span.max(*known);
+        }
+    }
+    let is_cache = sums.contains_key(CACHE_HITS) || sums.contains_key(CACHE_MISSES);
+    let own = || guards.iter().filter(|guard| guard.of == name);
+    let services = &load.scenario.services;
+    let declares = |count: &str| matches!(named, Named::Service(place) if services[place].what.declaration().counts().iter().any(|it| it == count));
+    let can_count = |count: &str, by: CountedBy| match by {
+        CountedBy::Declaration => declares(count),
+        CountedBy::Fence => {
+            declares(count) && services.iter().any(|it| !it.what.declaration().fenced_calls().is_empty())
+        }
+        CountedBy::Gauge(gauge) => nodes.iter().any(|&node| simulation.gauge_level(node, gauge).is_some()),
+        CountedBy::Cache => is_cache,
+        CountedBy::EntryGuard => own().any(|guard| guard.calls.is_none()),
+        CountedBy::Guard(name) => own().any(|guard| guard.calls.is_some() && guard.did.guard == name),
+    };
+    for (name, _) in COUNTS.into_iter().filter(|&(name, by)| can_count(name, by)) {
+        sums.entry(name).or_default();
+    }
+    let waits = sums.iter().filter(|(name, _)| name.starts_with(SHARE_PREFIX)).map(|(_, &time)| time);
+    let whole =
+        waits.reduce(u64::saturating_add).map_or(0, |waits| total_time(load, (named, nodes), waits, &to_the_end));
+    let counts = sums.into_iter().map(|(name, sum)| match name.starts_with(SHARE_PREFIX) {
+        true => (name, ratio(sum, whole)),
+        false => (name, Quantity::Count(sum)),
+    });
+    counts.chain(longest.into_iter().map(|(name, span)| (name, Quantity::Time(span)))).collect()
+}
+
+/// The base of the shares of time, in nanoseconds: the time of all requests. A service that also calls in the background or in
+/// parallel may have spent more in its calls, including their `waits` for guards, and then that is the base.
+fn total_time(load: &LoadJudge<'_>, (named, nodes): (Named, &[NodeId]), waits: u64, window: &[Range<Time>]) -> u64 {
+    let simulation = load.simulation;
+    match named {
+        Named::Service(_) | Named::Shard(..) => {
+            let received: CallCounts = nodes.iter().map(|&node| simulation.calls_received(node, window)).sum();
+            let sent: CallCounts = nodes.iter().map(|&node| simulation.calls_sent(node, window)).sum();
+            received.time.as_nanos().max(sent.time.as_nanos().saturating_add(waits))
+        }
+        Named::Client(client) => {
+            let operations = load.recording.history.operations.iter().filter(|operation| operation.client == client);
+            let times = operations.map(|operation| operation.completed.since(operation.invoked.max(window[0].start)));
+            times.fold(Span::ZERO, |sum, span| sum + span).as_nanos().max(waits)
+        }
+    }
+}
+
+fn ratio(part: u64, whole: u64) -> Quantity {
+    let ratio = (u128::from(part) * u128::from(BILLION)).checked_div(u128::from(whole));
+    ratio.and_then(|ratio| u64::try_from(ratio).ok()).map_or(Quantity::Nothing, Quantity::Share)
+}

@@ -1,0 +1,39 @@
+//! The load of the single replicas of a finished run, and the bottleneck that it shows.
+
+use std::cmp::Reverse;
+
+use partita_check::{BILLION, Figure, Quantity, Subject};
+use partita_host::{ReplicaLoad, parse_shard_name};
+
+use super::catalog::SHARE_OF_REQUESTS;
+use crate::observe::outcome::Run;
+
+/// A replica is saturated if its cores were busy for this share of the time, in billionths, and more than one waited for them.
+const SATURATED: u64 = BILLION / 10 * 9;
+
+impl Run {
+    /// The load of each replica, from the end of the warm-up to the end of the load.
+    #[must_use]
+    pub fn replica_loads(&self) -> &[ReplicaLoad] {
+        self.recording.replica_loads()
+    }
+
+    /// Returns the share of a service's requests that each of its shards has got; none if it has no shards.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn shares_of_shards(&self, service: &str) -> Vec<Quantity> {
+        let is_of_shard = |figure: &&Figure| matches!(&figure.subject, Subject::Service(name) if parse_shard_name(name).is_some_and(|it| it.0 == service));
+        let shares = self.figures.iter().filter(|figure| figure.name == SHARE_OF_REQUESTS);
+        shares.filter(is_of_shard).map(|figure| figure.quantity).collect()
+    }
+
+    /// The saturated replica with the most waiting time, if a replica was saturated.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn bottleneck(&self) -> Option<&ReplicaLoad> {
+        let is_saturated = |load: &&ReplicaLoad| {
+            load.busy_share() >= Some(SATURATED) && load.most_waiting.is_some_and(|(most, _)| most > 1)
+        };
+        self.replica_loads().iter().filter(is_saturated).max_by_key(|load| (load.time_in_line, Reverse(load.node)))
+    }
+}

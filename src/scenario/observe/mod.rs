@@ -1,0 +1,14 @@
+//! The evidence and the figures of a finished run.
+
+pub(crate) mod batches;
+pub(crate) mod coverage;
+pub(crate) mod elections;
+pub(crate) mod endpoints;
+pub(crate) mod evidence;
+pub(crate) mod gauges;
+pub(crate) mod guard_uses;
+pub(crate) mod hops;
+pub(crate) mod load;
+pub(crate) mod measures;
+pub(crate) mod outcome;
+pub(crate) mod resolve;

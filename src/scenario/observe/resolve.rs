@@ -1,0 +1,169 @@
+//! The resolved scenario: the inputs of a run in the format of the file, with no randomness left except what the seed decides.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value, json};
+
+use partita_fault::{Effect, Fault, LinkEffect, Plan, Start};
+use partita_host::{EndpointId, MessageDeed, MessageFault, NodeId, Request};
+use partita_kernel::Gather;
+use partita_load::ScriptedOperation;
+
+use crate::format::clients::BATCH;
+use crate::format::faults::explicit;
+use crate::format::nemesis::Generator;
+use crate::format::points::Switch;
+use crate::model::scenario::Scenario;
+use crate::observe::outcome::Run;
+
+/// The file with defaults, seed, ids and the targets of the faults filled in. After the faults of the file the plan
+/// has those that the nemeses `made`; a nemesis that made none stays, so that it is still found wanting.
+pub(crate) fn resolved(
+    scenario: &Scenario,
+    seed: u64,
+    (plan, made): (&Plan, &[(Generator, usize)]),
+    (chaos, points): (Option<&str>, &[Switch]),
+    names: &[String],
+) -> Value {
+    let mut resolved = scenario.resolved_for(seed);
+    // A path from where the author's file lies; the resolved one lies elsewhere.
+    resolved.as_object_mut().and_then(|resolved| resolved.shift_remove("$schema"));
+    resolved["seed"] = json!(seed);
+    let name = |node: NodeId| names.get(node.0 as usize).cloned().unwrap_or_default();
+    let mut generated = plan.faults.iter().skip(scenario.plan.faults.len());
+    for (number, (generator, made)) in made.iter().enumerate() {
+        let entries: Vec<_> = generated.by_ref().take(*made).map(|fault| generator.entry(fault)).collect();
+        if *made > 0 && number < scenario.nemeses.len() {
+            resolved["nemesis"].as_object_mut().and_then(|nemeses| nemeses.shift_remove(&generator.nemesis.name));
+        }
+        resolved["faults"].as_array_mut().into_iter().for_each(|faults| faults.extend(entries.iter().cloned()));
+    }
+    // What was added under way stands behind all others.
+    let late: Vec<_> = generated.filter_map(|fault| message_entry(fault, &name)).collect();
+    resolved["faults"].as_array_mut().into_iter().for_each(|faults| faults.extend(late.iter().cloned()));
+    for point in points {
+        resolved["maybe"][point.name.as_str()] = point.entry();
+    }
+    // A preset that made nothing stays, so that it is found wanting; a swarm may draw nothing.
+    let has_made = made.iter().skip(scenario.nemeses.len()).any(|(_, made)| *made > 0);
+    for generator in [has_made.then_some("chaos"), Some("swarm")].into_iter().flatten() {
+        resolved.as_object_mut().and_then(|resolved| resolved.shift_remove(generator));
+    }
+    if let (Some(chaos), None) = (chaos, resolved.get("chaos")) {
+        let note = resolved["note"].as_str().map(|note| format!("{note}\n")).unwrap_or_default();
+        resolved["note"] = json!(note + chaos);
+    }
+    for (fault, entry) in plan.faults.iter().zip(resolved["faults"].as_array_mut().into_iter().flatten()) {
+        entry["id"] = json!(fault.id);
+        if fault.keep.is_none() {
+            entry.as_object_mut().and_then(|entry| entry.shift_remove("keep"));
+        }
+        let was = scenario.plan.faults.iter().find(|was| was.id == fault.id).map(|was| &was.start);
+        let is_moved = matches!((was, &fault.start), (Some(Start::At(was)), Start::At(at)) if was != at);
+        if is_moved {
+            entry["may_miss"] = json!(true);
+        }
+        let settings = &mut entry[fault.what.kind()];
+        if let (Start::At(at), true) = (&fault.start, settings["at"].is_object() || is_moved) {
+            settings["at"] = json!(at.to_string());
+        }
+        for (field, value) in explicit(&fault.what, &name) {
+            match value {
+                Some(value) => settings[field] = value,
+                None => {
+                    settings.as_object_mut().and_then(|settings| settings.shift_remove(field));
+                }
+            }
+        }
+    }
+    resolved
+}
+
+/// What a file says of a fault that holds one message back.
+fn message_entry(fault: &Fault, name: &impl Fn(NodeId) -> String) -> Option<Value> {
+    let Effect::Links(LinkEffect::Message(what)) = &fault.what else { return None };
+    let MessageDeed::Delay(span) = what.deed else { return None };
+    let MessageFault { from, to, kind, nth, .. } = what;
+    let message =
+        json!({ "from": name(*from), "to": name(*to), "kind": kind, "nth": nth, "delay": span.to_string() });
+    Some(json!({ "id": fault.id, "message": message }))
+}
+
+/// The resolved scenario of a run, with clients that follow a script: each of their operations, and the replica that they asked
+/// first. A batch job stays as it is, because the start of each item depends on the answers before it.
+#[must_use]
+pub fn scripted(run: &Run) -> Value {
+    let mut scripted = run.resolved.clone();
+    for (index, name) in (0u32..).zip(&run.history().clients) {
+        let endpoints = endpoint_names(&run.resolved["clients"][name]);
+        let entry = |operation: &ScriptedOperation| {
+            let mut entry = script_entry(operation, run);
+            if let Some(endpoint) = run.recording.endpoint(index, operation.number) {
+                entry["endpoint"] = json!(endpoints.get(&endpoint));
+            }
+            entry
+        };
+        let script: Vec<_> = run.recording.script(index).iter().map(entry).collect();
+        let client = scripted["clients"].get_mut(name.as_str()).and_then(Value::as_object_mut);
+        if let Some(client) = client.filter(|client| client.get("arrivals").is_none_or(|it| it.get(BATCH).is_none()))
+        {
+            for replaced in ["arrivals", "endpoints", "keys", "sessions", "transactions"] {
+                client.remove(replaced);
+            }
+            client.insert("operations".to_owned(), json!({ "script": script }));
+        }
+    }
+    scripted
+}
+
+/// Returns the names of the endpoints of a resolved client.
+fn endpoint_names(client: &Value) -> BTreeMap<EndpointId, &str> {
+    let weighted = client["endpoints"].as_object().into_iter().flat_map(|all| all.keys()).map(String::as_str);
+    let script = client["operations"]["script"].as_array().into_iter().flatten();
+    let listed = script.filter_map(|operation| operation["endpoint"].as_str());
+    weighted.chain(listed).map(|name| (EndpointId::new(name), name)).gather()
+}
+
+fn script_entry(operation: &ScriptedOperation, run: &Run) -> Value {
+    let ScriptedOperation { number, session, at, request, answers, asks } = operation;
+    let mut entry = json!({ "number": number, "session": session, "at": at.to_string() });
+    if let Some(answers) = answers {
+        entry["answers"] = json!(answers);
+    }
+    if let Some(asks) = asks {
+        entry["asks"] = json!(run.name(*asks));
+    }
+    let kind = if let Request::Custom { .. } = request { "custom" } else { request.kind() };
+    entry[kind] = settings(request);
+    entry
+}
+
+/// What a script says of a request.
+fn settings(request: &Request) -> Value {
+    match request {
+        Request::Transaction(parts) => parts.iter().map(|part| json!({ part.kind(): settings(part) })).collect(),
+        Request::Custom { name, body } => json!({ "name": name, "body": body }),
+        Request::Write { key, value } => json!({ "key": key.0, "value": plain(value) }),
+        Request::CompareAndSet { key, expected, new } => {
+            json!({ "key": key.0, "expected": plain(expected), "new": plain(new) })
+        }
+        Request::Append { key, element } | Request::Insert { key, element } | Request::Enqueue { key, element } => {
+            json!({ "key": key.0, "element": element })
+        }
+        Request::Add { key, delta } => json!({ "key": key.0, "delta": delta }),
+        Request::Release { key, token } => json!({ "key": key.0, "token": token }),
+        request => json!({ "key": request.key().map(|key| key.0) }),
+    }
+}
+
+/// A register's value as scripts write it.
+fn plain(value: &partita_host::Value) -> Value {
+    match value {
+        partita_host::Value::Nil => json!("nil"),
+        partita_host::Value::Int(number) => json!(number),
+        partita_host::Value::List(elements) => json!(elements),
+        partita_host::Value::Siblings(values) | partita_host::Value::Answers(values) => {
+            values.iter().map(plain).collect()
+        }
+    }
+}

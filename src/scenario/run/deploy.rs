@@ -1,0 +1,154 @@
+//! The simulation of a scenario at its start.
+
+use std::sync::Arc;
+
+use partita_host::{BuildError, Builder, NodeSet, Simulation};
+
+use crate::format::chaos::Unleashed;
+use crate::format::expectations::JudgedBy;
+use crate::format::hypothesis::Clause;
+use crate::format::registry::Watched;
+use crate::model::scenario::{Scenario, ServiceSpec};
+
+/// How to run a scenario.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
+pub struct RunOptions {
+    /// The seed of all random choices.
+    pub seed: u64,
+    /// Whether to keep every record of the trace. That does not change the run, unless the records make it reach its memory
+    /// limit.
+    pub keep_trace: bool,
+}
+
+impl Scenario {
+    /// The simulation at its start, without faults and load.
+    pub(crate) fn simulation(
+        &self,
+        options: RunOptions,
+        chaos: Option<&Unleashed>,
+    ) -> Result<Simulation, BuildError> {
+        let mut builder = Builder::new(options.seed);
+        for _ in 1..self.zones.len() {
+            builder.zone();
+        }
+        builder.links(self.link.clone()).limits(self.limits);
+        for (from, to, link) in &self.zone_links {
+            builder.zone_link(*from, *to, link.clone());
+        }
+        for (from, to, link) in &self.node_links {
+            builder.link(*from, *to, link.clone());
+        }
+        if options.keep_trace {
+            builder.keep_trace();
+        }
+        if self.keeps_calls(options.keep_trace) {
+            builder.keep_calls();
+        }
+        if self.shuffle_ties {
+            builder.shuffle_ties();
+        }
+        if let Some(priorities) = self.priorities {
+            builder.prioritize(priorities);
+        }
+        let needs = self.hypothesis.needs();
+        let watched = Watched { invariants: needs.invariants, order: needs.order };
+        let others =
+            |number: usize| chaos.and_then(|chaos| chaos.others.get(number)).unwrap_or(&self.services[number].others);
+        for (number, service) in self.services.iter().enumerate() {
+            let ServiceSpec { name, what, machine, placement, .. } = service;
+            let nodes = what.deploy(name, placement, &machine.host, watched, others(number), &mut builder);
+            builder.clock_stepout(nodes, machine.stepout);
+        }
+        let drawn = chaos.map_or(&[][..], |chaos| &chaos.points);
+        self.points.iter().chain(drawn).for_each(|switch| switch.switch_on(&mut builder));
+        for client in &self.clients {
+            builder.client(&client.name, client.zone);
+        }
+        let mut simulation = builder.finish()?;
+        self.limit_callers(&mut simulation);
+        if !options.keep_trace {
+            simulation.drop_readings();
+        }
+        for (number, ServiceSpec { name, what, machine, upgrades, .. }) in self.services.iter().enumerate() {
+            if others(number).is_empty() {
+                simulation.declare_fixed_settings(name);
+            }
+            simulation.plan_machines(name, &machine.size, upgrades);
+            let what = Arc::clone(what);
+            simulation.declare_leader_rule(name, move |request| what.needs_leader(request));
+        }
+        self.declare_side_writes(&mut simulation);
+        self.declare_replica_reads(&mut simulation);
+        self.declare_groups(&mut simulation);
+        if let Some(flag) = self.cancelled {
+            simulation.cancelled_by(flag);
+        }
+        Ok(simulation)
+    }
+
+    /// Whether a run keeps every call. Figures do not need them, so without a trace it keeps them only for inner histories.
+    pub(crate) fn keeps_calls(&self, keeps_trace: bool) -> bool {
+        keeps_trace && self.is_about_calls() || self.needs_inner_histories() || self.judges_objects_behind_calls()
+    }
+
+    /// Whether it has services that call others, scale or have probes, guards, or an expectation of load.
+    pub(crate) fn is_about_calls(&self) -> bool {
+        let scales =
+            self.services.iter().any(|service| service.operated.scale.is_some() || service.health().is_some());
+        let has_guards = self.clients.iter().any(|client| client.written.guarded.is_some());
+        self.has_calls_between_services() || scales || has_guards || self.hypothesis.needs().load
+    }
+
+    /// Whether an expectation judges objects behind services. The explanation of its refutation follows the calls.
+    fn judges_objects_behind_calls(&self) -> bool {
+        let is_of_objects =
+            |clause: &Clause| matches!(clause.what.judged_by, JudgedBy::EachService(_) | JudgedBy::Stores(_));
+        self.has_calls_between_services() && self.hypothesis.clauses().iter().any(is_of_objects)
+    }
+
+    /// Tells callers which services may write for any request, themselves or by way of others.
+    fn declare_side_writes(&self, simulation: &mut Simulation) {
+        let writes = |service: &usize| self.side_calls_of(*service) == partita_store::SideCalls::Writes;
+        let writers: Vec<usize> = (0..self.services.len()).filter(writes).collect();
+        for (place, service) in self.services.iter().enumerate().filter(|_| !writers.is_empty()) {
+            if self.routes.behind(place).iter().any(|behind| writers.contains(behind)) {
+                simulation.declare_side_writes(&service.name);
+            }
+        }
+    }
+
+    /// Tells callers which stores follow read preferences, and takes their witnesses off the list.
+    fn declare_replica_reads(&self, simulation: &mut Simulation) {
+        for service in self.services.iter().filter(|service| service.what.declaration().serves_replica_reads()) {
+            simulation.declare_replica_reads(&service.name);
+            let nodes = simulation.replicas(&service.name).enumerate();
+            let with_data = nodes.filter(|(number, _)| !service.what.declaration().is_witness(*number));
+            simulation.list_replicas(&service.name, &with_data.map(|(_, node)| node).collect());
+        }
+    }
+
+    /// Tells services which consumer groups read them. A service has the measures of the group in which it starts.
+    fn declare_groups(&self, simulation: &mut Simulation) {
+        for service in &self.services {
+            for (version, kind) in service.versions().map(|kind| kind.declaration()).enumerate() {
+                if let (Some(source), Some(group)) = (kind.takes_from(), kind.group()) {
+                    simulation.declare_group(source, group, (version == 0).then_some(&service.name));
+                }
+            }
+        }
+    }
+
+    /// Lets only those call a service that may.
+    fn limit_callers(&self, simulation: &mut Simulation) {
+        for service in &self.services {
+            let Some(callers) = &service.operated.callers else { continue };
+            let is_allowed = |name: &str| callers.iter().any(|caller| caller.value == name);
+            let clients = self.clients.iter().filter(|client| is_allowed(&client.name)).map(|client| client.node);
+            let services = self.services.iter().filter(|service| is_allowed(&service.name));
+            let replicas = services.flat_map(|service| simulation.replicas(&service.name).collect::<Vec<_>>());
+            let allowed: NodeSet = clients.chain(replicas).collect();
+            simulation.limit_callers(&service.name, &allowed);
+        }
+    }
+}

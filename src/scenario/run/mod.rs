@@ -1,0 +1,14 @@
+//! Drives the simulation of a scenario, from its deployment to its end.
+
+pub(crate) mod active;
+pub(crate) mod deploy;
+pub(crate) mod health_log;
+pub(crate) mod life_cycles;
+pub(crate) mod memory;
+pub(crate) mod prober;
+pub(crate) mod reach;
+pub(crate) mod recovery;
+pub(crate) mod replica_set;
+pub(crate) mod scaling;
+pub(crate) mod settling;
+pub(crate) mod snapshots;

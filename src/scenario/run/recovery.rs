@@ -1,0 +1,170 @@
+//! Recovery after the load: healing, and the check that clients then make progress.
+
+use std::collections::BTreeMap;
+
+use partita_call::{Policy, Reason};
+use partita_check::{Recovery, probes};
+use partita_host::{CrashKeeps, CrashSettings, EndpointId, FaultId, NodeId, Request, Simulation};
+use partita_kernel::{Draw, Gather, Purpose, Span, Streams, Time, stable_hash_str};
+use partita_load::{ClientSettings, History, Load, Operation, Outcome, Recording, ScriptedOperation, Workload};
+use partita_store::SideCalls;
+
+use crate::model::scenario::{Scenario, client_settings, later_load};
+use crate::run::reach::Reach;
+
+const CORE: Purpose = Purpose::new("core");
+
+/// How the replicas outside the core fail: as by a loss of power.
+const FAILS: CrashSettings = CrashSettings { silent: true, keeps: CrashKeeps::Independent };
+
+/// Lets the replicas outside a random majority of every service or shard fail permanently, and returns them.
+pub(crate) fn freeze(simulation: &mut Simulation, scenario: &Scenario, seed: u64) -> Vec<NodeId> {
+    let mut streams = Streams::new(seed);
+    let fault = FaultId(stable_hash_str("outside the core"));
+    let mut frozen = Vec::new();
+    for service in &scenario.services {
+        // Services have different names, so their streams are different.
+        let mut stream = streams.open(CORE, &service.name).ok();
+        for group in simulation.groups_of(&service.name) {
+            let mut replicas: Vec<_> = simulation.present(&group).collect();
+            stream.iter_mut().for_each(|stream| stream.shuffle(&mut replicas));
+            let core = replicas.len() / 2 + 1;
+            frozen.extend(replicas.into_iter().skip(core));
+        }
+    }
+    frozen.sort_unstable();
+    frozen.iter().for_each(|&node| simulation.crash(fault, node, FAILS));
+    frozen
+}
+
+/// Clients that are asked once more for everything that they use.
+#[derive(Clone)]
+pub(crate) struct Probing {
+    pub(crate) load: Load,
+    healed: Time,
+    total: usize,
+    /// When they are given up.
+    pub(crate) deadline: Time,
+}
+
+/// The operations start within the first such part of the time that they have: at once would be a stampede.
+const STARTS_WITHIN: u64 = 10;
+
+/// An operation that was open in the instant of the heal was open while things were broken.
+const AFTER: Span = Span::from_nanos(1);
+
+/// Returns how many operations a client makes for each object. A read that writes may be compensated, and then the store refuses its
+/// key for good, so only a new operation can succeed.
+fn tries(scenario: &Scenario) -> usize {
+    if scenario.side_calls() == SideCalls::Writes { 12 } else { 1 }
+}
+
+impl Probing {
+    /// The clients of a scenario whose hypothesis speaks of liveness, after a load; `None` for any other.
+    pub(crate) fn new(scenario: &Scenario, load: &Load, seed: u64, simulation: &mut Simulation) -> Option<Self> {
+        let within = scenario.hypothesis.needs().probes?;
+        let healed = simulation.now();
+        let deadline = healed + within;
+        let recording = load.clone().finish(healed);
+        let (mut total, tries) = (0, tries(scenario));
+        let starts_within = if tries == 1 { Span::from_nanos(within.as_nanos() / STARTS_WITHIN) } else { within };
+        let (mut clients, mut endpoints) = (Vec::new(), Vec::new());
+        for (index, client) in (0..).zip(&scenario.clients) {
+            let once: Vec<_> = match client.written.endpoints.names.is_empty() && tries == 1 {
+                true => probes(&recording.history, index).into_iter().map(|request| (request, None)).collect(),
+                false => reads_by_endpoint(&recording, index).collect(),
+            };
+            let (requests, of_requests): (Vec<_>, Vec<_>) = (0..tries).flat_map(|_| once.iter().cloned()).unzip();
+            let numbered = (0..).zip(of_requests).filter_map(|(number, endpoint)| Some((number, endpoint?)));
+            endpoints.push((client.node, numbered.gather()));
+            total += requests.len();
+            let apart = Span::from_nanos(starts_within.as_nanos() / (requests.len() as u64).max(1));
+            let planned = (0..).zip(requests).map(|(number, request)| {
+                let at = healed + AFTER + apart.times(number);
+                ScriptedOperation { number, session: None, at, request, answers: None, asks: None }
+            });
+            let (node, settings) = client_settings(scenario, client);
+            // A client that does not give up: each of its attempts is as patient as its operations were.
+            let patience = settings.policy.attempt_timeout.unwrap_or(settings.timeout);
+            let attempts = if tries == 1 { u32::MAX } else { settings.policy.attempts };
+            let policy = Policy { attempts, attempt_timeout: Some(patience), ..settings.policy };
+            let workload = Workload::Scripted(planned.collect());
+            clients.push((node, ClientSettings { policy, timeout: within, stop: deadline, workload, ..settings }));
+        }
+        let load = later_load(scenario, 1, clients, endpoints, seed, simulation)?;
+        Some(Self { load, healed, total, deadline })
+    }
+
+    /// Whether every operation has ended.
+    pub(crate) fn is_over(&self) -> bool {
+        self.load.ended() == self.total
+    }
+
+    /// What came of it.
+    pub(crate) fn finish(self, scenario: &Scenario, simulation: &Simulation, reach: &Reach) -> Recovery {
+        let now = simulation.now();
+        let is_over = self.is_over();
+        let recording = self.load.finish(now);
+        let by_design = reach.unavailable_by_design(scenario, &recording, now);
+        let pending = if is_over { Vec::new() } else { pending(simulation) };
+        let probes = by_endpoint(scenario, recording);
+        let excused = excused(&probes, &by_design);
+        Recovery { healed: self.healed, probes, excused, pending }
+    }
+}
+
+/// Returns for each probe whether it does not count: no replica could serve it, the service has no such operation, or another probe of
+/// its object did better.
+fn excused(probes: &History, by_design: &[bool]) -> Vec<bool> {
+    let mut best = BTreeMap::new();
+    for (place, probe) in probes.operations.iter().enumerate() {
+        let rank = (!probe.outcome.is_answered(), probe.completed, place);
+        let known = best.entry((probe.client, probe.request.key())).or_insert(rank);
+        *known = rank.min(*known);
+    }
+    let is_excused = |(place, probe): (usize, &Operation)| {
+        by_design[place]
+            || matches!(&probe.outcome, Outcome::Fail(why) if Reason::parse(why) == Reason::Unsupported)
+            || best[&(probe.client, probe.request.key())].2 != place
+    };
+    probes.operations.iter().enumerate().map(is_excused).collect()
+}
+
+/// Returns the history in which each endpoint of a client is a client of its own, such as `users/home`.
+fn by_endpoint(scenario: &Scenario, mut recording: Recording) -> History {
+    let (mut history, mut numbers) = (std::mem::take(&mut recording.history), BTreeMap::new());
+    for operation in &mut history.operations {
+        let Some(endpoint) = recording.endpoint(operation.client, operation.number) else { continue };
+        let client = operation.client as usize;
+        operation.client = *numbers.entry((client, endpoint)).or_insert_with(|| {
+            history.clients.push(format!("{}/{}", history.clients[client], scenario.endpoint_name(endpoint)));
+            history.clients.len() as u32 - 1
+        });
+    }
+    history
+}
+
+/// Returns a read of each object at each endpoint at which a client has read it. Other endpoints may have no steps for a read.
+fn reads_by_endpoint(recording: &Recording, client: u32) -> impl Iterator<Item = (Request, Option<EndpointId>)> {
+    let reads = recording.history.operations.iter().filter(|it| it.client == client && it.request.is_read());
+    let last: BTreeMap<_, _> =
+        reads.map(|it| ((recording.endpoint(client, it.number), it.request.key()), &it.request)).gather();
+    last.into_iter().map(|((endpoint, _), request)| (request.clone(), endpoint))
+}
+
+/// What nodes wait for.
+fn pending(simulation: &Simulation) -> Vec<(String, Vec<String>)> {
+    let mut pending = Vec::new();
+    for node in simulation.nodes() {
+        let mut reasons = simulation.inspect(node).waits_for;
+        if !simulation.is_up(node) {
+            reasons.push("its process, which is down".to_owned());
+        } else if !simulation.is_ready(node) {
+            reasons.push("its own readiness".to_owned());
+        }
+        if !reasons.is_empty() {
+            pending.push((simulation.name(node).to_owned(), reasons));
+        }
+    }
+    pending
+}

@@ -1,0 +1,221 @@
+//! The life cycle of the replicas of a service that scales or has health probes: parked, starting, ready or unready, draining, and parked
+//! again.
+//!
+//! A crash is separate from it: a replica that has crashed stays ready until a probe notices, and callers go on asking it. Callers know the
+//! replicas that were ready `callers_learn_after` ago.
+
+use std::collections::VecDeque;
+
+use partita_check::counted;
+use partita_host::{NodeId, NodeSet, Simulation, class};
+use partita_kernel::{Span, Time};
+
+use crate::model::scenario::ServiceSpec;
+
+/// The token that wakes the sets of replicas and their autoscalers.
+pub(crate) const SCALE: u64 = 16;
+
+/// How long a draining replica runs at least after callers have learnt of its removal, and how often it is looked at from then on
+/// until it has finished its work.
+const LEAST_DRAIN: Span = Span::from_secs(30);
+const DRAIN_CHECK: Span = Span::from_secs(1);
+
+/// The default of `callers_learn_after` for a service without `scale`.
+const CALLERS_LEARN_AFTER: Span = Span::from_secs(1);
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum ReplicaStage {
+    Parked,
+    /// A replica that was still draining keeps its process.
+    Starting {
+        ready_at: Time,
+    },
+    /// It is in service since an instant, and callers took it for unready until another.
+    Ready {
+        since: Time,
+        unready_until: Time,
+    },
+    /// It is in service, and has failed a probe or has not passed its first one.
+    Unready {
+        since: Time,
+    },
+    Draining {
+        check_at: Time,
+    },
+}
+
+/// The replicas of one service.
+#[derive(Clone)]
+pub(crate) struct ReplicaSet {
+    service: String,
+    replicas: Vec<(NodeId, ReplicaStage)>,
+    ready_after: Span,
+    pub(crate) callers_learn_after: Span,
+    /// Whether a new replica is unready until a probe says otherwise.
+    is_probed: bool,
+    lists_all_if_none: bool,
+    /// The lists that callers are still to learn, each with its time.
+    announcements: VecDeque<(Time, NodeSet)>,
+    /// The number of ready replicas after each change.
+    ready_counts: Vec<(Time, u32)>,
+    unready_counts: Vec<(Time, u32)>,
+}
+
+impl ReplicaSet {
+    /// The first `min` replicas are ready, and the others are parked. Without `scale` all are ready.
+    pub(crate) fn new(service: &ServiceSpec, simulation: &mut Simulation) -> Self {
+        let (scale, health) = (service.operated.scale.as_ref().map(|scale| &scale.value), service.health());
+        let min = scale.map_or(service.what.replicas(), |scale| scale.min);
+        let ready = ReplicaStage::Ready { since: Time::ZERO, unready_until: Time::ZERO };
+        let stage = |index| if index < min { ready } else { ReplicaStage::Parked };
+        let replicas: Vec<_> = simulation.replicas(&service.name).zip((0..).map(stage)).collect();
+        replicas.iter().skip(min as usize).for_each(|&(node, _)| simulation.park(node));
+        simulation.list(&service.name, min);
+        let callers_learn_after =
+            scale.map(|scale| scale.callers_learn_after).or_else(|| health?.callers_learn_after);
+        Self {
+            service: service.name.clone(),
+            replicas,
+            ready_after: scale.map_or(Span::ZERO, |scale| scale.ready_after),
+            callers_learn_after: callers_learn_after.unwrap_or(CALLERS_LEARN_AFTER),
+            is_probed: health.is_some(),
+            lists_all_if_none: health.is_some_and(|health| health.lists_all_if_none),
+            announcements: VecDeque::new(),
+            ready_counts: vec![(Time::ZERO, min)],
+            unready_counts: vec![(Time::ZERO, 0)],
+        }
+    }
+
+    /// All replicas, whatever their stage.
+    pub(crate) fn nodes(&self) -> impl ExactSizeIterator<Item = NodeId> + '_ {
+        self.replicas.iter().map(|&(node, _)| node)
+    }
+
+    /// The ready and the unready replicas, each with the time since which it is in service and the time until which callers took it
+    /// for unready.
+    pub(crate) fn in_service(&self) -> impl Iterator<Item = (NodeId, Time, Time)> + '_ {
+        self.replicas.iter().filter_map(|&(node, stage)| match stage {
+            ReplicaStage::Ready { since, unready_until } => Some((node, since, unready_until)),
+            ReplicaStage::Unready { since } => Some((node, since, Time::MAX)),
+            _ => None,
+        })
+    }
+
+    /// Whether the replica with this index is ready; `None` if it is not in service.
+    pub(crate) fn readiness(&self, index: usize) -> Option<bool> {
+        match self.replicas[index].1 {
+            ReplicaStage::Ready { .. } => Some(true),
+            ReplicaStage::Unready { .. } => Some(false),
+            _ => None,
+        }
+    }
+
+    /// Makes a replica that is in service ready or unready. Returns whether that is a change.
+    pub(crate) fn set_readiness(&mut self, index: usize, is_ready: bool, simulation: &mut Simulation) -> bool {
+        let (now, stage) = (simulation.now(), &mut self.replicas[index].1);
+        *stage = match (*stage, is_ready) {
+            (ReplicaStage::Ready { since, .. }, false) => ReplicaStage::Unready { since },
+            (ReplicaStage::Unready { since }, true) => {
+                ReplicaStage::Ready { since, unready_until: now + self.callers_learn_after }
+            }
+            _ => return false,
+        };
+        self.announce(now);
+        simulation.schedule_token(now + self.callers_learn_after, class::CHECK, SCALE);
+        true
+    }
+
+    pub(crate) fn unready_counts(&self) -> &[(Time, u32)] {
+        &self.unready_counts
+    }
+
+    pub(crate) fn ready_counts(&self) -> &[(Time, u32)] {
+        &self.ready_counts
+    }
+
+    /// Makes the transitions and announcements that are due. Returns the indices of the replicas that have come into service.
+    pub(crate) fn advance(&mut self, simulation: &mut Simulation) -> Vec<usize> {
+        let (now, mut started) = (simulation.now(), Vec::new());
+        for (index, (node, stage)) in self.replicas.iter_mut().enumerate() {
+            match *stage {
+                ReplicaStage::Starting { ready_at } if ready_at <= now => {
+                    simulation.unpark(*node);
+                    simulation.set_draining(*node, false);
+                    *stage = match self.is_probed {
+                        true => ReplicaStage::Unready { since: now },
+                        false => ReplicaStage::Ready { since: now, unready_until: Time::ZERO },
+                    };
+                    started.push(index);
+                }
+                ReplicaStage::Draining { check_at } if check_at <= now && simulation.has_work_in_progress(*node) => {
+                    *stage = ReplicaStage::Draining { check_at: now + DRAIN_CHECK };
+                    simulation.schedule_token(now + DRAIN_CHECK, class::CHECK, SCALE);
+                }
+                ReplicaStage::Draining { check_at } if check_at <= now => {
+                    simulation.park(*node);
+                    *stage = ReplicaStage::Parked;
+                }
+                _ => {}
+            }
+        }
+        if !started.is_empty() {
+            self.announce(now);
+        }
+        while let Some((_, listed)) = self.announcements.front().filter(|(at, _)| *at <= now) {
+            simulation.list_ready_replicas(&self.service, listed);
+            self.announcements.pop_front();
+        }
+        started
+    }
+
+    fn announce(&mut self, now: Time) {
+        let all: NodeSet = self.in_service().map(|(node, ..)| node).collect();
+        let ready: NodeSet =
+            self.in_service().filter(|&(.., until)| until < Time::MAX).map(|(node, ..)| node).collect();
+        self.ready_counts.push((now, ready.len() as u32));
+        self.unready_counts.push((now, (all.len() - ready.len()) as u32));
+        let listed = if ready.is_empty() && self.lists_all_if_none { all } else { ready };
+        self.announcements.push_back((now + self.callers_learn_after, listed));
+    }
+
+    /// Starts more replicas, those with the lowest numbers first.
+    pub(crate) fn add(&mut self, count: u32, simulation: &mut Simulation) {
+        let ready_at = simulation.now() + self.ready_after;
+        let stages = self.replicas.iter_mut().map(|(_, stage)| stage);
+        let spare = stages.filter(|stage| matches!(stage, ReplicaStage::Parked | ReplicaStage::Draining { .. }));
+        spare.take(count as usize).for_each(|stage| *stage = ReplicaStage::Starting { ready_at });
+        simulation.schedule_token(ready_at, class::CHECK, SCALE);
+        simulation.schedule_token(ready_at + self.callers_learn_after, class::CHECK, SCALE);
+    }
+
+    /// Removes replicas in the order of Kubernetes: those that still start, then those that are unready or down, then the newest.
+    pub(crate) fn remove(&mut self, count: u32, simulation: &mut Simulation) {
+        let now = simulation.now();
+        let check_at = now + self.callers_learn_after + LEAST_DRAIN;
+        let rank = |(index, &(node, stage)): (usize, &(NodeId, ReplicaStage))| match stage {
+            ReplicaStage::Starting { ready_at } => Some((2, ready_at, index)),
+            ReplicaStage::Unready { since } => Some((1, since, index)),
+            ReplicaStage::Ready { since, .. } => Some((u8::from(!simulation.is_responsive(node)), since, index)),
+            ReplicaStage::Parked | ReplicaStage::Draining { .. } => None,
+        };
+        let mut ranked: Vec<_> = self.replicas.iter().enumerate().filter_map(rank).collect();
+        ranked.sort_unstable();
+        for (.., index) in ranked.into_iter().rev().take(count as usize) {
+            let (node, stage) = &mut self.replicas[index];
+            *stage =
+                if simulation.is_parked(*node) { ReplicaStage::Parked } else { ReplicaStage::Draining { check_at } };
+            simulation.set_draining(*node, true);
+        }
+        self.announce(now);
+        simulation.schedule_token(check_at, class::CHECK, SCALE);
+        simulation.schedule_token(now + self.callers_learn_after, class::CHECK, SCALE);
+    }
+}
+
+/// The first changes of a number of replicas, as a list for a note.
+pub(crate) fn changes_in_words(changes: &[(Time, u32)]) -> String {
+    const LISTED: usize = 8;
+    let mut parts: Vec<_> = changes.iter().take(LISTED).map(|(at, count)| format!("{count} from {at}")).collect();
+    parts.extend((changes.len() > LISTED).then(|| format!("and {}", counted(changes.len() - LISTED, "more change"))));
+    parts.join(", ")
+}
