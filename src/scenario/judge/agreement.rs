@@ -10,9 +10,9 @@ use partita_store::{CallSelection, RoutedRequest};
 
 use crate::format::expectations::{Assessment, StoreComparison};
 use crate::format::hypothesis::Clause;
-use crate::judge::stores::captured_at;
 use crate::model::paths::FollowedSettings;
 use crate::model::scenario::Scenario;
+use crate::observe::evidence::stores::captured_at;
 use crate::observe::evidence::{element_of, live_replicas};
 use crate::observe::hops;
 use crate::reader::problem::quoted;

@@ -1,12 +1,11 @@
 //! Writes that a store has acknowledged and then discarded in a failover. They are lost even if their register was overwritten since,
 //! which neither the history nor the final state would show.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use partita_check::{Check, Class, Edge, LEADER, Verdict};
-use partita_host::{DiscardedWrite, Request};
-use partita_kernel::{Gather, stable_hash};
-use partita_load::{History, Operation, Outcome};
+use partita_host::Request;
+use partita_load::{History, Operation};
 
 use crate::observe::evidence::ServiceEvidence;
 
@@ -14,33 +13,6 @@ use crate::observe::evidence::ServiceEvidence;
 const NAMED: usize = 10;
 
 impl ServiceEvidence<'_> {
-    fn discarded_at(&self, store: Option<usize>) -> Vec<DiscardedWrite> {
-        let stores = store.map_or_else(|| self.scope.stores.iter().copied().collect(), |store| vec![store]);
-        stores
-            .into_iter()
-            .flat_map(|store| self.simulation.discarded_by(&self.scenario.services[store].name))
-            .collect()
-    }
-
-    /// Returns the places of the acknowledged writes that a store has discarded, and that no retry has repeated. Equal additions cannot
-    /// be told apart, so a counter is judged by its sum alone.
-    pub(crate) fn discarded_writes(&self, history: &History, store: Option<usize>) -> BTreeSet<usize> {
-        let mut discarded = BTreeMap::<u64, usize>::new();
-        for write in self.discarded_at(store) {
-            if !write.has_copy && !matches!(write.request, Request::Add { .. }) {
-                *discarded.entry(stable_hash(&write.request)).or_default() += 1;
-            }
-        }
-        if discarded.is_empty() {
-            return BTreeSet::new();
-        }
-        let mut take = |request: &Request| {
-            discarded.get_mut(&stable_hash(request)).filter(|left| **left > 0).map(|left| *left -= 1).is_some()
-        };
-        let operations = history.operations.iter().enumerate();
-        operations.filter(|(_, it)| matches!(it.outcome, Outcome::Ok(_)) && take(&it.request)).map(|it| it.0).gather()
-    }
-
     /// Returns the sentence on the failover that has discarded a write.
     pub(crate) fn why_discarded(&self, request: &Request, store: Option<usize>) -> Option<String> {
         let write = self.discarded_at(store).into_iter().find(|write| write.request == *request)?;

@@ -7,5 +7,6 @@ pub(crate) mod exports;
 pub(crate) mod hypothesis;
 pub(crate) mod observations;
 pub(crate) mod parts;
+pub(crate) mod service;
 pub(crate) mod shards;
 pub(crate) mod stores;

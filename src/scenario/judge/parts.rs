@@ -1,11 +1,8 @@
-//! Checks and figures of a service whose endpoints have their answers from different stores. Each group of endpoints is judged alone.
+//! Checks of a service whose endpoints have their answers from different stores. Each group of endpoints is judged alone.
 
-use partita_check::{Budget, Check, Expectation, Figure, Phase, Quantity, Verdict, Windows};
+use partita_check::{Budget, Check, Expectation, Phase, Verdict, Windows};
 
 use crate::observe::evidence::ServiceEvidence;
-
-/// The figures that count events, so that those of the parts add up. Of the others the largest counts.
-const SUMS: [&str; 3] = ["stale_reads", "lost_writes", "conflicting_reads"];
 
 impl ServiceEvidence<'_> {
     /// Returns the check of the part with the gravest verdict. A part that could not have refuted the expectation, such as one that
@@ -35,21 +32,4 @@ impl ServiceEvidence<'_> {
         }
         checks.swap_remove(checks.iter().position(|check| check.verdict == verdict).unwrap_or_default())
     }
-
-    pub(crate) fn figures_of_parts(&self) -> Vec<Figure> {
-        let of_parts = self.parts.iter().map(|part| part.own_figures(|_, _| Quantity::Nothing, None));
-        let together = |one: Vec<Figure>, other: Vec<Figure>| one.into_iter().zip(other).map(combined).collect();
-        of_parts.reduce(together).unwrap_or_default()
-    }
-}
-
-fn combined((one, other): (Figure, Figure)) -> Figure {
-    let quantity = match (one.quantity, other.quantity) {
-        (Quantity::Count(a), Quantity::Count(b)) => {
-            Quantity::Count(if SUMS.contains(&one.name) { a + b } else { a.max(b) })
-        }
-        (Quantity::Time(a), Quantity::Time(b)) => Quantity::Time(a.max(b)),
-        (Quantity::Nothing, quantity) | (quantity, _) => quantity,
-    };
-    Figure { quantity, ..one }
 }

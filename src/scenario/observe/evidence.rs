@@ -2,21 +2,19 @@
 //! final state of the stores behind it.
 
 pub(crate) mod deliveries;
+mod figures;
+pub(crate) mod stores;
 pub(crate) mod undos;
 
 use std::borrow::Cow;
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
-use partita_check::{
-    AnyModel, Budget, Check, Declared, Evidence, Expectation, Figure, JudgedIsolation, Linearizability, Phase,
-    Quantity, Replica, Verdict, Windows, diverged_as_asked, linearizable_as_asked, service_figures_since,
-};
-use partita_host::{Key, Request, RoleTaken, Simulation, Violation};
-use partita_kernel::{Gather, Span, Time, stable_hash};
+use partita_check::{AnyModel, Declared, JudgedIsolation, Replica};
+use partita_host::{Request, RoleTaken, Simulation, Violation};
+use partita_kernel::{Gather, stable_hash};
 use partita_load::{History, Operation, Recording};
 
-use crate::explain::clock_order;
 use crate::model::object_scopes::{ObjectScope, ObjectScopes};
 use crate::model::scenario::Scenario;
 use crate::observe::hops;
@@ -108,17 +106,6 @@ impl<'a> ServiceEvidence<'a> {
         places.iter().map(|&place| &self.recording.history.operations[place]).collect()
     }
 
-    /// Whether its history is not linearizable on one of these objects.
-    pub(crate) fn is_refuted_on(&self, keys: &BTreeSet<Key>) -> bool {
-        let (mut history, budget) = (self.history().clone(), self.scenario.budget());
-        history.operations.retain(|operation| operation.request.key().is_none_or(|key| keys.contains(&key)));
-        let answer = match self.model {
-            Some(model) => model.linearizable(&history, budget),
-            None => linearizable_as_asked(&history, budget),
-        };
-        matches!(answer, Linearizability::Refuted { .. })
-    }
-
     /// The evidence on every service: first those that clients call, in the order of [`Scenario::called`].
     pub(crate) fn of_all(scenario: &'a Scenario, recording: &'a Recording, simulation: &'a Simulation) -> Vec<Self> {
         let called = scenario.called();
@@ -199,113 +186,9 @@ impl<'a> ServiceEvidence<'a> {
         !self.hides_objects || !self.history().operations.is_empty()
     }
 
-    /// What is measured of this service's data; `converged` says how long the replicas took to agree, if they do.
-    pub(crate) fn figures(&self, converged: impl FnOnce(&[Replica], bool) -> Quantity) -> Vec<Figure> {
-        if self.parts.is_empty() {
-            self.own_figures(converged, Some(Time::ZERO + self.scenario.warm_up))
-        } else {
-            self.figures_of_parts()
-        }
-    }
-
-    pub(crate) fn own_figures(
-        &self,
-        converged: impl FnOnce(&[Replica], bool) -> Quantity,
-        warm_up: Option<Time>,
-    ) -> Vec<Figure> {
-        let agree = diverged_as_asked(self.history(), &self.replicas).is_empty();
-        let mut figures = service_figures_since(
-            self.name,
-            self.history(),
-            &self.replicas,
-            converged(&self.replicas, agree),
-            warm_up,
-        );
-        // Services in front of stores may hold writes back, or spread them over several stores.
-        let is_exact = |lost: &Figure| {
-            let may_discard = self.scenario.services[self.scope.holder].what.declaration().discards_writes();
-            lost.quantity == Quantity::Count(0) && self.has_one_store() && !may_discard
-        };
-        if let Some(lost) = figures.iter_mut().find(|figure| figure.name == "lost_writes" && !is_exact(figure)) {
-            lost.quantity = Quantity::Count(self.missing_writes(&self.stores()).lost.len() as u64);
-        }
-        figures
-    }
-
     /// Whether no store is behind it but the one from which it has all its answers.
     pub(crate) fn has_one_store(&self) -> bool {
         self.scope.stores.iter().all(|&store| store == self.scope.holder)
-    }
-
-    /// Whether it shows what an expectation speaks of that is about replicas.
-    pub(crate) fn shows(&self, expectation: &Expectation) -> bool {
-        match expectation {
-            Expectation::Invariants => self.violations.is_some(),
-            Expectation::Convergence if self.is_called => !self.hides_objects,
-            Expectation::Convergence => self.replicas.iter().any(|replica| !replica.entries.is_empty()),
-            _ => expectation.role().is_some_and(|role| {
-                self.declares.contains(&role) || self.roles.iter().any(|declared| declared.role == role)
-            }),
-        }
-    }
-
-    /// Judges an expectation of this service alone. Where others are called too, the check names the service.
-    pub(crate) fn judge(&self, phase: Phase, expectation: &Expectation, windows: &Windows, budget: Budget) -> Check {
-        if !self.parts.is_empty() && (!expectation.is_of_replicas() || *expectation == Expectation::Convergence) {
-            return self.judge_parts(phase, expectation, windows, budget);
-        }
-        let violations = self.violations.as_deref();
-        let evidence = Evidence {
-            history: self.history(),
-            windows,
-            replicas: &self.replicas,
-            violations,
-            roles: &self.roles,
-            applied: &self.applied,
-            model: self.model,
-            recovery: None,
-            isolation: Some(&self.isolation),
-            budget,
-        };
-        let mut check = match expectation {
-            Expectation::LostWrites { .. }
-            | Expectation::Doubled { .. }
-            | Expectation::Resurrected { .. }
-            | Expectation::Convergence => self.judge_state(phase, expectation, &evidence),
-            _ => self
-                .judge_shards(phase, expectation, &evidence)
-                .unwrap_or_else(|| expectation.judge(phase, &evidence)),
-        };
-        if check.verdict == Verdict::Inconclusive
-            && !expectation.is_of_replicas()
-            && self.history().operations.is_empty()
-            && let Some(advice) = self.scenario.without_store(self.service)
-        {
-            check.explanation = advice;
-        }
-        clock_order::explain(&mut check, self.history(), self.simulation);
-        check.service = Some(self.name.to_owned());
-        if self.is_named {
-            check.name = format!("{}:{}", check.name, self.name);
-        }
-        if let Some(places) = &self.own().places {
-            check.moved_to(places);
-        }
-        if *expectation == Expectation::Linearizable {
-            self.find_compensated_read(&mut check);
-        }
-        check
-    }
-
-    /// The time from the last write that another service sent to a store to the end of the run, if that is less than half of `settle`.
-    pub(crate) fn late_write(&self, store: usize) -> Option<Span> {
-        let Self { scenario, simulation, .. } = *self;
-        let calls = hops::received(simulation, &scenario.services[store].name);
-        let is_of_client = |node| scenario.clients.iter().any(|client| client.node == node);
-        let last = calls
-            .filter(|call| !call.asked.0.is_read() && !call.asked.0.is_of_worker() && !is_of_client(call.caller))
-            .last()?;
-        Some(simulation.now().since(last.made)).filter(|quiet| quiet.times(2) < scenario.settle)
     }
 }
 

@@ -1,0 +1,60 @@
+//! The figures of the data of a service, such as lost writes and stale reads.
+
+use crate::observe::evidence::ServiceEvidence;
+use partita_check::{Figure, Quantity, Replica, diverged_as_asked, service_figures_since};
+use partita_kernel::Time;
+
+/// The figures that count events, so that those of the parts add up. Of the others the largest counts.
+const SUMS: [&str; 3] = ["stale_reads", "lost_writes", "conflicting_reads"];
+
+impl ServiceEvidence<'_> {
+    /// What is measured of this service's data; `converged` says how long the replicas took to agree, if they do.
+    pub(crate) fn figures(&self, converged: impl FnOnce(&[Replica], bool) -> Quantity) -> Vec<Figure> {
+        if self.parts.is_empty() {
+            self.own_figures(converged, Some(Time::ZERO + self.scenario.warm_up))
+        } else {
+            self.figures_of_parts()
+        }
+    }
+
+    fn own_figures(
+        &self,
+        converged: impl FnOnce(&[Replica], bool) -> Quantity,
+        warm_up: Option<Time>,
+    ) -> Vec<Figure> {
+        let agree = diverged_as_asked(self.history(), &self.replicas).is_empty();
+        let mut figures = service_figures_since(
+            self.name,
+            self.history(),
+            &self.replicas,
+            converged(&self.replicas, agree),
+            warm_up,
+        );
+        // Services in front of stores may hold writes back, or spread them over several stores.
+        let is_exact = |lost: &Figure| {
+            let may_discard = self.scenario.services[self.scope.holder].what.declaration().discards_writes();
+            lost.quantity == Quantity::Count(0) && self.has_one_store() && !may_discard
+        };
+        if let Some(lost) = figures.iter_mut().find(|figure| figure.name == "lost_writes" && !is_exact(figure)) {
+            lost.quantity = Quantity::Count(self.missing_writes(&self.stores()).lost.len() as u64);
+        }
+        figures
+    }
+
+    fn figures_of_parts(&self) -> Vec<Figure> {
+        let of_parts = self.parts.iter().map(|part| part.own_figures(|_, _| Quantity::Nothing, None));
+        let together = |one: Vec<Figure>, other: Vec<Figure>| one.into_iter().zip(other).map(combined).collect();
+        of_parts.reduce(together).unwrap_or_default()
+    }
+}
+
+fn combined((one, other): (Figure, Figure)) -> Figure {
+    let quantity = match (one.quantity, other.quantity) {
+        (Quantity::Count(a), Quantity::Count(b)) => {
+            Quantity::Count(if SUMS.contains(&one.name) { a + b } else { a.max(b) })
+        }
+        (Quantity::Time(a), Quantity::Time(b)) => Quantity::Time(a.max(b)),
+        (Quantity::Nothing, quantity) | (quantity, _) => quantity,
+    };
+    Figure { quantity, ..one }
+}

@@ -1,0 +1,188 @@
+//! The final state of the stores behind a service, and the acknowledged writes that each store lacks.
+
+use crate::model::scenario::Scenario;
+use crate::observe::evidence::deliveries::Deliveries;
+use crate::observe::evidence::{ServiceEvidence, live_replicas};
+use partita_check::{FinalState, Replica, lost_writes_describing};
+use partita_host::{DiscardedWrite, Request, Simulation};
+use partita_kernel::{Gather, stable_hash};
+use partita_load::{History, Operation, Outcome};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The history of a service as it concerns one store, and the final state of that store.
+pub(crate) struct StoreEvidence<'e> {
+    /// `None` for the writes that no store had to get, which are looked for in all of them.
+    pub(crate) store: Option<usize>,
+    /// It has the operations of the service at their places. Those that say nothing about the store have an unknown outcome.
+    pub(crate) history: Cow<'e, History>,
+    /// `None` if the replicas do not show their objects.
+    pub(crate) replicas: Option<Cow<'e, [Replica]>>,
+    /// Whether equal requests went different ways, so that it is unknown which of them had to reach the store.
+    pub(crate) is_ambiguous: bool,
+}
+
+/// The writes that stores lack, as places in the history of the service.
+#[derive(Default)]
+pub(crate) struct MissingWrites {
+    pub(crate) lost: BTreeSet<usize>,
+    /// Those that still wait in front of their store, each with that store.
+    pub(crate) late: BTreeMap<usize, Option<usize>>,
+}
+
+fn is_acknowledged_write(operation: &Operation) -> bool {
+    !operation.request.is_read() && matches!(operation.outcome, Outcome::Ok(_))
+}
+
+/// The same history, in which the answers to some operations are unknown.
+fn without_answers(history: &History, is_left_out: impl Fn(&Operation) -> bool) -> History {
+    let mut history = history.clone();
+    for operation in history.operations.iter_mut().filter(|it| it.outcome.is_answered() && is_left_out(it)) {
+        operation.outcome = Outcome::Info("it was not due at this store".to_owned());
+    }
+    history
+}
+
+/// The hashes of the requests that live nodes in front of a store, or of any store, have acknowledged and not passed on yet.
+fn captured(scenario: &Scenario, simulation: &Simulation, store: Option<usize>) -> BTreeSet<u64> {
+    let routes = &scenario.routes;
+    let leads_there = |place| !routes.is_store(place) && store.is_none_or(|to| routes.stores(place).contains(&to));
+    let in_front = (0..scenario.services.len()).filter(|&place| leads_there(place));
+    let groups: BTreeSet<_> = in_front.clone().filter_map(|place| scenario.subscription(place)).gather();
+    let holders: BTreeSet<_> = in_front.chain(groups.iter().map(|&(source, _)| source)).gather();
+    let requests = holders.into_iter().flat_map(|place| captured_at(scenario, simulation, place, &groups));
+    requests.map(|request| stable_hash(&request)).gather()
+}
+
+/// The requests that the live replicas of a service have not passed on yet. Of consumer groups, only these count, each given with its
+/// source.
+pub(crate) fn captured_at(
+    scenario: &Scenario,
+    simulation: &Simulation,
+    service: usize,
+    groups: &BTreeSet<(usize, &str)>,
+) -> Vec<Request> {
+    let live = simulation.replicas(&scenario.services[service].name).filter(|&node| simulation.is_up(node));
+    let all = live.flat_map(|node| simulation.inspect(node).into_captured());
+    let meant = all.filter(|(group, _)| group.as_deref().is_none_or(|group| groups.contains(&(service, group))));
+    meant.map(|(_, request)| request).collect()
+}
+
+impl StoreEvidence<'_> {
+    fn lost(&self, history: &History, service: &ServiceEvidence<'_>) -> BTreeSet<usize> {
+        let end = FinalState::new(self.replicas.as_deref().unwrap_or_default());
+        let absent = lost_writes_describing(history, &end, &|_| false).lost.into_iter().map(|lost| lost.write);
+        absent.chain(service.discarded_writes(history, self.store)).gather()
+    }
+}
+
+impl<'a> ServiceEvidence<'a> {
+    /// The evidence for each store that had to get a write, or for the only store.
+    pub(crate) fn stores(&self) -> Vec<StoreEvidence<'_>> {
+        let Self { scenario, simulation, service, .. } = *self;
+        let (stores, history) = (self.scope.stores.iter().copied().collect::<Vec<_>>(), self.history());
+        let holder = self.scope.holder;
+        let as_one = || StoreEvidence {
+            store: Some(holder),
+            history: Cow::Borrowed(history),
+            replicas: (!self.hides_objects).then_some(Cow::Borrowed(&self.replicas)),
+            is_ambiguous: false,
+        };
+        if self.has_one_store() {
+            return vec![as_one()];
+        }
+        let (deliveries, required, behind) =
+            (self.deliveries(), scenario.required_stores(), scenario.routes.behind(service));
+        let source = scenario.only_source(service);
+        // For each acknowledged request: how many operations made it, and the stores that had to get it.
+        let mut writes: BTreeMap<u64, (&Request, usize, BTreeSet<usize>)> = BTreeMap::new();
+        for Operation { request, .. } in history.operations.iter().filter(|it| is_acknowledged_write(it)) {
+            let due = || {
+                let mut services = deliveries.acknowledged_by(request);
+                services.extend(source.filter(|source| services.contains(source)).map(|_| service));
+                services.intersection(&behind).flat_map(|&service| &required[service]).copied().gather()
+            };
+            writes.entry(stable_hash(request)).or_insert_with(|| (request, 0, due())).1 += 1;
+        }
+        let of_store = |store: Option<usize>| {
+            let is_due = |due: &BTreeSet<usize>| store.map_or(due.is_empty(), |store| due.contains(&store));
+            let is_left_out = |operation: &Operation| match operation.request.is_read() {
+                true => store != Some(holder),
+                false => !writes.get(&stable_hash(&operation.request)).is_some_and(|(.., due)| is_due(due)),
+            };
+            let is_unclear = |(request, operations, _): &(&Request, usize, _)| {
+                let arrived = deliveries.of(request).iter().filter(|it| Some(it.to) == store && it.is_acknowledged());
+                let keys: BTreeSet<_> = arrived.map(|it| it.call.asked.1.idempotency).gather();
+                *operations > 1 && keys.len() < *operations && store.is_none_or(|it| !required[service].contains(&it))
+            };
+            let mut due = writes.values().filter(|(.., due)| is_due(due)).peekable();
+            due.peek()?;
+            let shown = stores.iter().filter(|&&it| store.is_none_or(|store| store == it));
+            let replicas: Option<Vec<_>> = shown.map(|&store| live_replicas(scenario, store, simulation)).collect();
+            Some(StoreEvidence {
+                store,
+                history: Cow::Owned(without_answers(history, is_left_out)),
+                replicas: replicas.map(|replicas| Cow::Owned(replicas.concat())),
+                is_ambiguous: due.any(is_unclear),
+            })
+        };
+        let written: Vec<_> = stores.iter().copied().map(Some).chain([None]).filter_map(of_store).collect();
+        if !written.is_empty() {
+            return written;
+        }
+        let replicas = live_replicas(scenario, stores[0], simulation).map(Cow::Owned);
+        let history = Cow::Owned(without_answers(history, |operation| operation.request.is_read()));
+        vec![StoreEvidence { store: Some(stores[0]), history, replicas, is_ambiguous: false }]
+    }
+
+    /// The history of a store as if nothing had been acknowledged that still waits in front of it; `None` if nothing does.
+    pub(crate) fn without_captured(&self, evidence: &StoreEvidence<'_>) -> Option<History> {
+        let captured = captured(self.scenario, self.simulation, evidence.store);
+        let waits = |operation: &Operation| captured.contains(&stable_hash(&operation.request));
+        (!captured.is_empty()).then(|| without_answers(&evidence.history, waits))
+    }
+
+    /// The acknowledged writes that a store lacks.
+    pub(crate) fn missing_writes(&self, stores: &[StoreEvidence<'_>]) -> MissingWrites {
+        let mut missing = MissingWrites::default();
+        for evidence in stores.iter().filter(|evidence| !evidence.is_ambiguous) {
+            let absent = evidence.lost(&evidence.history, self);
+            let settled = if absent.is_empty() { None } else { self.without_captured(evidence) };
+            let lost = settled.map_or_else(|| absent.clone(), |history| evidence.lost(&history, self));
+            missing.late.extend(absent.difference(&lost).map(|&write| (write, evidence.store)));
+            missing.lost.extend(lost);
+        }
+        missing
+    }
+
+    pub(crate) fn deliveries(&self) -> &Deliveries<'a> {
+        self.deliveries.get_or_init(|| Deliveries::new(self.scenario, self.simulation))
+    }
+
+    pub(crate) fn discarded_at(&self, store: Option<usize>) -> Vec<DiscardedWrite> {
+        let stores = store.map_or_else(|| self.scope.stores.iter().copied().collect(), |store| vec![store]);
+        stores
+            .into_iter()
+            .flat_map(|store| self.simulation.discarded_by(&self.scenario.services[store].name))
+            .collect()
+    }
+
+    /// Returns the places of the acknowledged writes that a store has discarded, and that no retry has repeated. Equal additions cannot
+    /// be told apart, so a counter is judged by its sum alone.
+    pub(crate) fn discarded_writes(&self, history: &History, store: Option<usize>) -> BTreeSet<usize> {
+        let mut discarded = BTreeMap::<u64, usize>::new();
+        for write in self.discarded_at(store) {
+            if !write.has_copy && !matches!(write.request, Request::Add { .. }) {
+                *discarded.entry(stable_hash(&write.request)).or_default() += 1;
+            }
+        }
+        if discarded.is_empty() {
+            return BTreeSet::new();
+        }
+        let mut take = |request: &Request| {
+            discarded.get_mut(&stable_hash(request)).filter(|left| **left > 0).map(|left| *left -= 1).is_some()
+        };
+        let operations = history.operations.iter().enumerate();
+        operations.filter(|(_, it)| matches!(it.outcome, Outcome::Ok(_)) && take(&it.request)).map(|it| it.0).gather()
+    }
+}
