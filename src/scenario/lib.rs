@@ -4,19 +4,18 @@
 //!
 //! This module uses neither the file system nor the terminal. A file arrives as bytes, and `cli` renders the problems.
 
-mod choices;
 mod explain;
 mod format;
 mod judge;
 mod lint;
 mod model;
 mod observe;
+mod pipeline;
 mod reader;
 mod run;
 
 pub use reader::input;
 
-pub use choices::{Choice, RunInProgress};
 #[doc(hidden)]
 pub use explain::turning_points::{Turn, TurnEvent};
 pub use format::chaos::chaos_page;
@@ -40,8 +39,9 @@ pub use model::topology::{Connection, LateCall, Multiplied, Participant, SingleP
 pub use observe::coverage::{Aspect, Covered};
 pub use observe::gauges::Gauge;
 pub use observe::guard_uses::GuardUse;
-pub use observe::outcome::{Run, RunError};
+pub use observe::outcome::Run;
 pub use observe::resolve::scripted;
+pub use pipeline::choices::{Choice, RunInProgress};
 pub use reader::document::Document;
 pub use reader::problem::{Place, Problem, Problems, Source, closest};
 pub use reader::tree::{Member, Tree, TreeValue};
@@ -51,6 +51,7 @@ pub use reader::units::{Frequency, duration};
 #[doc(hidden)]
 pub use reader::units::{in_one_unit, per_second};
 pub use run::deploy::RunOptions;
+pub use run::error::RunError;
 
 /// The earlier name of [`TreeValue`].
 #[doc(hidden)]

@@ -1,19 +1,18 @@
 //! Notes on common mistakes in the code of a node. They change no verdict.
 
-use partita_fault::FaultReport;
-use partita_host::{MisuseLog, NodeId, Simulation};
+use partita_host::NodeId;
 use partita_kernel::Arrange;
 use partita_store::Tolerance;
 
 use crate::model::scenario::Scenario;
+use crate::observe::finished::FinishedRun;
 
 /// Returns one note for each mistake and service.
-pub(crate) fn mistakes(
-    scenario: &Scenario,
-    simulation: &Simulation,
-    misuse: &MisuseLog,
-    faults: &[FaultReport],
-) -> Vec<String> {
+pub(crate) fn mistakes(run: &FinishedRun<'_>) -> Vec<String> {
+    // A run that has ended early may have ended before any replica could be ready.
+    let FinishedRun { scenario, simulation, faults, misuse: Some(misuse), ended_early: None, .. } = run else {
+        return Vec::new();
+    };
     let mut notes = Vec::new();
     for (name, service) in scenario.services() {
         let replicas: Vec<NodeId> = simulation.replicas(name).collect();

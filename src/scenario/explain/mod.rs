@@ -4,6 +4,7 @@ pub(crate) mod cause;
 pub(crate) mod clock_order;
 pub(crate) mod lost_update;
 pub(crate) mod mistakes;
+pub(crate) mod notes;
 pub(crate) mod origin;
 pub(crate) mod reasons;
 pub(crate) mod turning_points;

@@ -9,9 +9,10 @@ use partita_load::Operation;
 
 use crate::format::heal::Heal;
 use crate::model::routes::keeps_messages;
+use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::deliveries::WriteDelivery;
 use crate::observe::evidence::undos::UndoneWrites;
-use crate::observe::evidence::{ServiceEvidence, live_replicas};
+use crate::run::replicas::live_replicas;
 
 /// The events that a worker and a queue count when a message gets no further.
 const NOT_UNDERSTOOD: &str = "not_understood";

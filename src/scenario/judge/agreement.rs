@@ -12,10 +12,11 @@ use crate::format::expectations::{Assessment, StoreComparison};
 use crate::format::hypothesis::Clause;
 use crate::model::paths::FollowedSettings;
 use crate::model::scenario::Scenario;
+use crate::observe::evidence::element_of;
 use crate::observe::evidence::stores::captured_at;
-use crate::observe::evidence::{element_of, live_replicas};
 use crate::observe::hops;
 use crate::reader::problem::quoted;
+use crate::run::replicas::live_replicas;
 
 /// The compared stores at the end of a run.
 pub(crate) struct FinalStates<'a> {

@@ -1,63 +1,64 @@
 //! The verdict of a run: checks of the hypothesis, and of whether it was put to the test.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use partita_check::{Check, Class, Evidence, Expectation, Figure, Phase, Recovery, Verdict, Windows, counted};
-use partita_fault::{Demand, Effect, FaultReport, Targets};
-use partita_host::{End, NodeId, NodeSet, Point, Simulation};
+use partita_check::{Check, Class, Evidence, Expectation, Phase, Recovery, Verdict, Windows, counted};
+use partita_fault::FaultReport;
+use partita_host::{End, Point, Simulation};
 use partita_kernel::Gather;
-use partita_load::{History, Operation, Recording};
-use partita_store::{Crashes, Tolerance};
+use partita_load::{History, Operation};
 
 use crate::explain::cause::{Explainer, Symptom};
 use crate::explain::origin::origin;
 use crate::format::chaos::{CHAOS, Chaos};
-use crate::format::expectations::{BatchProgress, JudgedBy};
+use crate::format::expectations::JudgedBy;
 use crate::format::hypothesis::Clause;
 use crate::judge::agreement::FinalStates;
-use crate::judge::observations::ObservedRun;
+use crate::judge::observations;
 use crate::model::scenario::Scenario;
 use crate::observe::endpoints::CallerFilter;
 use crate::observe::evidence::ServiceEvidence;
+use crate::observe::finished::FinishedRun;
 use crate::observe::hops;
-use crate::observe::load::{LoadJudge, Named};
-
-/// What a run is judged by.
-pub(crate) struct Finished<'a> {
-    pub(crate) recording: &'a Recording,
-    pub(crate) windows: &'a Windows,
-    pub(crate) services: &'a [ServiceEvidence<'a>],
-    pub(crate) figures: &'a [Figure],
-    pub(crate) batches: &'a [BatchProgress<'a>],
-    pub(crate) faults: &'a [FaultReport],
-    pub(crate) recovery: Option<&'a Recovery>,
-    pub(crate) ended_early: Option<&'a End>,
-    pub(crate) simulation: &'a Simulation,
-    /// `None` if the run kept no record of its requests.
-    pub(crate) explainer: Option<&'a Explainer<'a>>,
-}
+use crate::observe::load::Named;
+use crate::run::memory;
 
 /// Judges a run: every expectation, then whether the run came to its end, then whether every fault touched
 /// something.
-pub(crate) fn judge(scenario: &Scenario, finished: &Finished<'_>) -> Vec<Check> {
-    let Finished { recording, windows, figures, faults, ended_early, simulation, batches, explainer, .. } = *finished;
+pub(crate) fn judge(
+    run: &FinishedRun<'_>,
+    services: &[ServiceEvidence<'_>],
+    explainer: Option<&Explainer<'_>>,
+) -> Vec<Check> {
+    let FinishedRun { scenario, recording, windows, faults, ended_early, simulation, .. } = run;
+    match ended_early {
+        Some(End::MemorySpent) => {
+            let explanation =
+                run.excess.clone().unwrap_or_else(|| memory::reached(scenario, simulation, run.footprint));
+            return vec![incomplete("the memory limit was reached", explanation)];
+        }
+        Some(End::Cancelled) => {
+            let explanation = format!("The run was interrupted at {} of {}.", simulation.now(), scenario.duration);
+            return vec![incomplete("the run was interrupted", explanation)];
+        }
+        _ => {}
+    }
     let mut checks = Vec::new();
-    let observed = ObservedRun { scenario, recording, windows, figures, simulation, batches, explainer };
     for clause in scenario.hypothesis.clauses() {
         let (phase, subject) = (clause.phase, clause.subject.as_ref().map(|subject| subject.value.as_str()));
         match &clause.what.judged_by {
-            JudgedBy::EachService(it) => checks.extend(of_services(scenario, finished, (phase, it), subject)),
+            JudgedBy::EachService(it) => checks.extend(of_services(run, services, (phase, it), subject)),
             JudgedBy::AgainstStore(it, store) => {
-                checks.push(of_two(scenario, finished, (phase, it), subject, store.as_deref()));
+                checks.push(of_two(run, services, (phase, it), subject, store.as_deref()));
             }
-            JudgedBy::Callers(it) => checks.push(of_callers(scenario, finished, it, &clause)),
+            JudgedBy::Callers(it) => checks.push(of_callers(run, explainer, it, &clause)),
             JudgedBy::Stores(comparison) => {
                 checks.push(FinalStates::new(scenario, simulation, comparison).check(&clause, recording, windows));
             }
-            JudgedBy::Observations(judge) => checks.push(observed.check(&clause, &**judge)),
+            JudgedBy::Observations(judge) => checks.push(observations::check(run, explainer, &clause, &**judge)),
         }
     }
-    checks.extend(ended_early.map(|end| ended(end, simulation)));
+    checks.extend(ended_early.as_ref().map(|end| ended(end, simulation)));
     let must_touch = |fault: &&FaultReport| !fault.may_miss && fault.nemesis.is_none();
     checks.extend(faults.iter().filter(must_touch).filter(|fault| fault.touched == 0).map(idle));
     checks.extend(idle_nemeses(scenario, faults));
@@ -93,12 +94,12 @@ fn without_hypothesis(scenario: &Scenario) -> Check {
 
 /// Judges an expectation of what the answers of a service say, of each service that it concerns.
 fn of_services(
-    scenario: &Scenario,
-    finished: &Finished<'_>,
+    run: &FinishedRun<'_>,
+    services: &[ServiceEvidence<'_>],
     (phase, expectation): (Phase, &Expectation),
     subject: Option<&str>,
 ) -> Vec<Check> {
-    let Finished { windows, services, .. } = *finished;
+    let FinishedRun { scenario, windows, .. } = run;
     let concerned = match subject {
         Some(name) => services.iter().filter(|service| service.name() == name).collect(),
         None => concerned(expectation, services),
@@ -139,13 +140,13 @@ fn answers<'a>(
 
 /// Judges the reads of a client or of a service's callers, or of all clients, by the writes that another service has got.
 fn of_two(
-    scenario: &Scenario,
-    finished: &Finished<'_>,
+    run: &FinishedRun<'_>,
+    services: &[ServiceEvidence<'_>],
     (phase, expectation): (Phase, &Expectation),
     subject: Option<&str>,
     truth: Option<&str>,
 ) -> Check {
-    let Finished { recording, windows, services, simulation, .. } = *finished;
+    let FinishedRun { scenario, recording, windows, simulation, .. } = run;
     let named = subject.and_then(|name| Named::find(scenario, name));
     let all = || (recording.history.clone(), (0..recording.history.operations.len()).map(Some).collect());
     let (history, places) = CallerFilter { named, endpoint: None, shard: None }
@@ -177,21 +178,27 @@ fn of_two(
 }
 
 /// Judges an expectation of how callers were served: all clients, or one client, or the callers of one service.
-fn of_callers(scenario: &Scenario, finished: &Finished<'_>, expectation: &Expectation, clause: &Clause) -> Check {
-    let Finished { recording, windows, recovery, simulation, .. } = *finished;
+fn of_callers(
+    run: &FinishedRun<'_>,
+    explainer: Option<&Explainer<'_>>,
+    expectation: &Expectation,
+    clause: &Clause,
+) -> Check {
+    let FinishedRun { scenario, recording, windows, recovery, simulation, .. } = run;
     let (phase, callers) = (clause.phase, CallerFilter::of(scenario, clause));
     let mut check = if expectation.is_of_strain() {
-        let load = LoadJudge { scenario, recording, simulation, intervals: windows.of(phase) };
+        let load = run.load_in(phase);
         let strain = load.strain(expectation, callers.loaded());
         let mut check = expectation.judge_strain(phase, strain.as_ref());
         let name = check.name.clone() + &clause.suffix();
         let place = strain.filter(|_| matches!(check.verdict, Verdict::Refuted(_))).and_then(|it| load.place_of(&it));
-        if let Some(cause) = finished.explainer.zip(place).and_then(|(it, place)| it.explain_wait(name, place)) {
+        if let Some(cause) = explainer.zip(place).and_then(|(it, place)| it.explain_wait(name, place)) {
             check.explanation = format!("{} {cause}", check.explanation);
         }
         check
     } else {
-        let judge = |history: &History| expectation.judge(phase, &answers(scenario, history, windows, recovery));
+        let judge =
+            |history: &History| expectation.judge(phase, &answers(scenario, history, windows, recovery.as_ref()));
         match callers.history(scenario, recording, simulation) {
             None => judge(&recording.history),
             Some((history, places)) => {
@@ -201,7 +208,7 @@ fn of_callers(scenario: &Scenario, finished: &Finished<'_>, expectation: &Expect
             }
         }
     };
-    if let Some(cause) = cause(scenario, finished, expectation, clause, check.verdict) {
+    if let Some(cause) = cause(run, explainer, expectation, clause, check.verdict) {
         // A paragraph of its own: short reports have no more.
         check.explanation = format!("{cause}\n{}", check.explanation);
     }
@@ -214,8 +221,8 @@ fn of_callers(scenario: &Scenario, finished: &Finished<'_>, expectation: &Expect
 
 /// Why requests were not answered, or late, where that refutes an expectation.
 fn cause(
-    scenario: &Scenario,
-    finished: &Finished<'_>,
+    run: &FinishedRun<'_>,
+    explainer: Option<&Explainer<'_>>,
     expectation: &Expectation,
     clause: &Clause,
     verdict: Verdict,
@@ -226,7 +233,7 @@ fn cause(
         (Verdict::Refuted(_), Expectation::Degraded { .. }) => Symptom::Degraded,
         _ => return None,
     };
-    let Finished { recording, windows, simulation, explainer, .. } = *finished;
+    let FinishedRun { scenario, recording, .. } = run;
     let (phase, callers) = (clause.phase, CallerFilter::of(scenario, clause));
     if let Some(Named::Service(service)) = callers.named {
         let name = &scenario.services[service].name;
@@ -236,7 +243,7 @@ fn cause(
         }
     }
     let is_meant = |operation: &Operation| callers.contains(scenario, recording, operation);
-    let load = LoadJudge { scenario, recording, simulation, intervals: windows.of(phase) };
+    let load = run.load_in(phase);
     explainer?.explain((format!("{}{}", expectation.name(), clause.suffix()), phase), symptom, load, is_meant)
 }
 
@@ -288,7 +295,7 @@ fn ended(end: &End, simulation: &Simulation) -> Check {
 }
 
 /// The check of a run that was stopped before its end.
-pub(crate) fn incomplete(observed: &str, explanation: String) -> Check {
+fn incomplete(observed: &str, explanation: String) -> Check {
     Check {
         name: "completes".to_owned(),
         service: None,
@@ -410,75 +417,6 @@ fn idle_point((name, point): (&str, Point)) -> Check {
         operations: Vec::new(),
         edges: Vec::new(),
     }
-}
-
-/// Disks that do not hold what they were told: what is missing there, no node has to answer for.
-pub(crate) fn disk_notes(simulation: &Simulation) -> Vec<String> {
-    let note = |node: NodeId| {
-        let files: Vec<_> = simulation.disk(node).damaged().collect();
-        let name = simulation.name(node);
-        (!files.is_empty())
-            .then(|| format!("The disk of \"{name}\" lied: it did not keep what was synced to {}.", files.join(", ")))
-    };
-    simulation.nodes().filter_map(note).collect()
-}
-
-/// The families of chaos that touched nothing: no verdict, for chaos draws what may miss, but what held was not held against
-/// them.
-pub(crate) fn chaos_note(faults: &[FaultReport]) -> Option<String> {
-    let mut families: BTreeMap<&str, u64> = BTreeMap::new();
-    for fault in faults.iter().filter(|fault| fault.nemesis.as_deref() == Some(CHAOS)) {
-        let family = fault.id.rsplit_once('-').map_or(fault.id.as_str(), |(family, _)| family);
-        *families.entry(family).or_default() += fault.touched;
-    }
-    let idle: Vec<_> = families.into_iter().filter(|&(_, touched)| touched == 0).map(|(family, _)| family).collect();
-    (!idle.is_empty()).then(|| format!("Generated faults that had no effect: {}.", idle.join(", ")))
-}
-
-/// Whether a fault needs more than this tolerance of a kind of service.
-pub(crate) fn is_beyond(demand: Demand, tolerance: Tolerance) -> bool {
-    match demand {
-        Demand::Nothing => false,
-        Demand::Crashes => tolerance.crashes == Crashes::None,
-        Demand::Pauses => !tolerance.pauses,
-        Demand::Partitions => !tolerance.partitions,
-        Demand::Messages => !tolerance.messages,
-        Demand::Damage => !tolerance.damage,
-        Demand::WallClocks => !tolerance.clocks,
-        Demand::Drift(ppb) => ppb > tolerance.drift_ppb,
-        Demand::LostClocks => !tolerance.clocks || tolerance.drift_ppb < Tolerance::ANY_DRIFT,
-        Demand::TooMuch => true,
-    }
-}
-
-/// Notes on faults that a kind of service does not promise to tolerate, and on nodes that never healed.
-pub(crate) fn notes(scenario: &Scenario, frozen: &[NodeId], simulation: &Simulation) -> Vec<String> {
-    let mut notes = Vec::new();
-    if !frozen.is_empty() {
-        let names: Vec<_> = frozen.iter().map(|&node| simulation.name(node)).collect();
-        notes.push(format!("Outside the core, and never healed: {}.", names.join(", ")));
-    }
-    for (name, service) in scenario.services() {
-        let tolerance = service.tolerates();
-        let replicas: NodeSet = simulation.replicas(name).collect();
-        // Faults of nodes concern the services of their possible targets, faults of links every service.
-        let concerns = |what: &Effect| {
-            what.profile().targets == Targets::Links
-                || what.may_hit(simulation).iter().any(|node| replicas.contains(node))
-        };
-        // A replay has the faults that a nemesis made, which say its name; chaos keeps to what is tolerated.
-        let scripted = scenario.plan.faults.iter().filter(|fault| fault.nemesis.as_deref() != Some(CHAOS));
-        let scripted = scripted.map(|fault| (fault.nemesis.as_ref().unwrap_or(&fault.id).as_str(), &fault.what));
-        let generated = scenario.nemeses.iter().map(|it| (it.nemesis.name.as_str(), &it.nemesis.what));
-        let mut said = BTreeSet::new();
-        for (id, what) in scripted.chain(generated).filter(|&(id, _)| said.insert(id)) {
-            if is_beyond(what.profile().demand, tolerance) && concerns(what) {
-                let kind = what.kind();
-                notes.push(format!("\"{name}\" does not promise to tolerate the fault \"{id}\" ({kind})."));
-            }
-        }
-    }
-    notes
 }
 
 #[cfg(test)]

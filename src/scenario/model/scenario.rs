@@ -273,6 +273,11 @@ impl Scenario {
         self.kinds.iter().map(|kind| kind.name.as_str()).find(|kind| written.get(kind).is_some())
     }
 
+    /// Whether a service answers early, and notifies the client when the request is done.
+    pub(crate) fn notifies(&self, service: usize) -> bool {
+        self.services[service].what.declaration().notifies()
+    }
+
     /// Whether services call others.
     pub(crate) fn has_calls_between_services(&self) -> bool {
         let calls = |what: &Declaration| !what.calls().is_empty() || !what.probe_calls().is_empty();

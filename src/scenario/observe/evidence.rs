@@ -18,6 +18,7 @@ use partita_load::{History, Operation, Recording};
 use crate::model::object_scopes::{ObjectScope, ObjectScopes};
 use crate::model::scenario::Scenario;
 use crate::observe::hops;
+use crate::run::replicas::live_replicas;
 use deliveries::Deliveries;
 use undos::UndoneWrites;
 pub(crate) use undos::element_of;
@@ -244,28 +245,4 @@ fn violations(simulation: &Simulation, service: &str) -> Vec<(&'static str, Stri
             (breach.invariant, format!("At {at}, on {}: {}", simulation.name(*node), breach.explanation))
         })
         .collect()
-}
-
-/// What the live replicas of a service hold, as they say themselves; `None` if they do not show their objects.
-pub(crate) fn live_replicas(scenario: &Scenario, service: usize, simulation: &Simulation) -> Option<Vec<Replica>> {
-    let service = &scenario.services[scenario.holder(service)];
-    let nodes: Vec<_> = simulation.replicas(&service.name).collect();
-    let with_data = nodes.iter().enumerate().filter(|(number, _)| !service.what.declaration().is_witness(*number));
-    let live = with_data.map(|(_, &node)| node).filter(|&node| simulation.is_up(node));
-    let views = live.map(|node| {
-        let view = simulation.inspect(node);
-        (!view.hides_objects).then_some((node, view.entries))
-    });
-    let views: Vec<_> = views.collect::<Option<_>>()?;
-    // A shard without live replicas shows no keys, and the other shards are not to hold them.
-    let mut keys = simulation.keys_of_shards(&service.name);
-    keys.extend(views.iter().flat_map(|(_, entries)| entries.iter().map(|(key, ..)| *key)));
-    let keys: Vec<_> = keys.into_iter().collect();
-    let holders = service.what.holders(&keys, &nodes);
-    let replica = |(node, entries)| {
-        let elsewhere = keys.iter().zip(&holders).filter(|(_, holders)| !holders.contains(node));
-        let elsewhere = elsewhere.map(|(key, _)| *key).collect();
-        Replica { node: simulation.name(node).to_owned(), entries, elsewhere }
-    };
-    Some(views.into_iter().map(replica).collect())
 }

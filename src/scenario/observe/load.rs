@@ -4,15 +4,14 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use partita_check::{Expectation, Interval, Strain};
+use partita_check::{Expectation, Interval, Phase, Strain};
 use partita_host::{
-    CONNECTIONS, CallCounts, EXPIRED_AT_WORK, GROUP_LAG, NodeId, REQUESTS, ReplicaLoad, ReplyTo, Request, Simulation,
-    shard_name,
+    CONNECTIONS, CallCounts, EXPIRED_AT_WORK, GROUP_LAG, NodeId, REQUESTS, ReplicaLoad, ReplyTo, Request, shard_name,
 };
 use partita_kernel::{Span, Time};
-use partita_load::Recording;
 
 use crate::model::scenario::Scenario;
+use crate::observe::finished::FinishedRun;
 
 /// The counts of a cache: reads that it answered from memory, and the others.
 pub(crate) const CACHE_HITS: &str = "cache_hits";
@@ -41,18 +40,23 @@ pub(crate) const fn is_operation(request: &Request) -> bool {
 
 /// The measures of a finished run, read through a window.
 #[derive(Clone, Copy)]
-pub(crate) struct LoadJudge<'a> {
-    pub(crate) scenario: &'a Scenario,
-    pub(crate) recording: &'a Recording,
-    pub(crate) simulation: &'a Simulation,
+pub(crate) struct LoadWindow<'a> {
+    pub(crate) run: &'a FinishedRun<'a>,
     /// The intervals that count.
     pub(crate) intervals: &'a [Interval],
 }
 
-impl<'a> LoadJudge<'a> {
+impl FinishedRun<'_> {
+    /// The measures of the load in a phase.
+    pub(crate) fn load_in(&self, phase: Phase) -> LoadWindow<'_> {
+        LoadWindow { run: self, intervals: self.windows.of(phase) }
+    }
+}
+
+impl<'a> LoadWindow<'a> {
     /// What an expectation of load asks for: of one client or service, or of all clients or services. `None` if that has no such load.
     pub(crate) fn strain(&self, expectation: &Expectation, named: Option<Named>) -> Option<Strain> {
-        let place = |node: NodeId, at: Time| (self.simulation.name(node).to_owned(), at);
+        let place = |node: NodeId, at: Time| (self.run.simulation.name(node).to_owned(), at);
         Some(match (expectation, named) {
             (Expectation::Attempts { .. }, Some(Named::Service(_) | Named::Shard(..))) => {
                 let CallCounts { attempts, operations, .. } = self.received(&self.nodes(named));
@@ -83,7 +87,7 @@ impl<'a> LoadJudge<'a> {
                     None => {
                         // A backlog that is gone is a result, even if no load has followed.
                         let whole_run =
-                            LoadJudge { intervals: &[Interval { start: Time::ZERO, end: Time::MAX }], ..*self };
+                            LoadWindow { intervals: &[Interval { start: Time::ZERO, end: Time::MAX }], ..*self };
                         let was_loaded = self.services(named).any(|service| whole_run.is_loaded(service));
                         (was_loaded && !self.intervals.is_empty()).then_some(Strain::Waiting(0, None))?
                     }
@@ -117,7 +121,7 @@ impl<'a> LoadJudge<'a> {
             Strain::Waiting(_, Some((ref name, at))) => (name, (at, at)),
             _ => return None,
         };
-        Some((self.simulation.nodes().find(|&node| self.simulation.name(node) == name)?, interval))
+        Some((self.run.simulation.nodes().find(|&node| self.run.simulation.name(node) == name)?, interval))
     }
 
     pub(crate) fn counts(&self, at: Time) -> bool {
@@ -126,7 +130,7 @@ impl<'a> LoadJudge<'a> {
 
     /// The intervals up to the end of the load. Its last instant is left out: it has no length, and the probes for liveness begin there.
     pub(crate) fn window(&self) -> Vec<Range<Time>> {
-        let end = Time::ZERO + self.scenario.duration;
+        let end = Time::ZERO + self.run.scenario.duration;
         let parts = self.intervals.iter().map(|interval| interval.start..interval.end.min(end));
         parts.filter(|part| !part.is_empty()).collect()
     }
@@ -134,7 +138,7 @@ impl<'a> LoadJudge<'a> {
     /// The services whose own work is meant.
     fn services(&self, named: Option<Named>) -> Range<usize> {
         match named {
-            None => 0..self.scenario.services.len(),
+            None => 0..self.run.scenario.services.len(),
             Some(Named::Service(service) | Named::Shard(service, _)) => service..service + 1,
             Some(Named::Client(_)) => 0..0,
         }
@@ -142,10 +146,10 @@ impl<'a> LoadJudge<'a> {
 
     /// The replicas of a service, or of its shard if one is named.
     fn replicas_meant(&self, service: usize, named: Option<Named>) -> impl Iterator<Item = NodeId> + use<> {
-        let name = &self.scenario.services[service].name;
+        let name = &self.run.scenario.services[service].name;
         match named {
-            Some(Named::Shard(_, shard)) => self.simulation.replicas(&shard_name(name, shard)),
-            _ => self.simulation.replicas(name),
+            Some(Named::Shard(_, shard)) => self.run.simulation.replicas(&shard_name(name, shard)),
+            _ => self.run.simulation.replicas(name),
         }
     }
 
@@ -156,17 +160,20 @@ impl<'a> LoadJudge<'a> {
 
     pub(crate) fn loads(&self, nodes: &[NodeId]) -> Vec<ReplicaLoad> {
         let window = self.window();
-        nodes.iter().map(|&node| self.simulation.load_in(node, &window)).collect()
+        nodes.iter().map(|&node| self.run.simulation.load_in(node, &window)).collect()
     }
 
     pub(crate) fn received(&self, nodes: &[NodeId]) -> CallCounts {
         let window = self.window();
-        nodes.iter().map(|&node| self.simulation.calls_received(node, &window)).sum()
+        nodes.iter().map(|&node| self.run.simulation.calls_received(node, &window)).sum()
     }
 
     fn count(&self, named: Option<Named>, name: &str) -> u64 {
         let window = self.window();
-        self.nodes(named).into_iter().filter_map(|node| self.simulation.counts_in(node, &window).remove(name)).sum()
+        self.nodes(named)
+            .into_iter()
+            .filter_map(|node| self.run.simulation.counts_in(node, &window).remove(name))
+            .sum()
     }
 
     /// Whether a service was called, or had work of another origin, such as the messages of a queue.
@@ -174,7 +181,7 @@ impl<'a> LoadJudge<'a> {
         let (nodes, window) = (self.nodes(Some(Named::Service(service))), self.window());
         self.received(&nodes).calls > 0
             || self.loads(&nodes).iter().any(|load| !load.busy.is_zero() || load.most_waiting.is_some())
-            || nodes.iter().any(|&node| self.simulation.highest_in(node, REQUESTS, &window) > 0)
+            || nodes.iter().any(|&node| self.run.simulation.highest_in(node, REQUESTS, &window) > 0)
     }
 
     /// The time in which the cores of some nodes were busy, and all their time while the nodes were up.
@@ -185,36 +192,41 @@ impl<'a> LoadJudge<'a> {
 
     /// The largest number that waited at a node, and when it was first reached; `None` if nothing waited.
     pub(crate) fn most_waiting(&self, node: NodeId) -> Option<(u64, Time)> {
-        self.simulation.load_in(node, &self.window()).most_waiting
+        self.run.simulation.load_in(node, &self.window()).most_waiting
     }
 
     /// The largest number of open connections at one of these nodes; `None` if they have no limit, and so do not count them.
     pub(crate) fn most_connections(&self, nodes: &[NodeId]) -> Option<u64> {
-        let counting = nodes.iter().filter(|&&node| self.simulation.gauge_level(node, CONNECTIONS).is_some());
-        counting.map(|&node| self.simulation.highest_in(node, CONNECTIONS, &self.window())).max()
+        let counting = nodes.iter().filter(|&&node| self.run.simulation.gauge_level(node, CONNECTIONS).is_some());
+        counting.map(|&node| self.run.simulation.highest_in(node, CONNECTIONS, &self.window())).max()
     }
 
     /// The largest lag of a service's consumer group; `None` if it is in none.
     pub(crate) fn largest_lag(&self, service: usize) -> Option<u64> {
-        let service = Some(&self.scenario.services[service]).filter(|it| it.what.declaration().group().is_some())?;
-        Some(self.simulation.highest_in(self.simulation.replicas(&service.name).next()?, GROUP_LAG, &self.window()))
+        let service =
+            Some(&self.run.scenario.services[service]).filter(|it| it.what.declaration().group().is_some())?;
+        Some(self.run.simulation.highest_in(
+            self.run.simulation.replicas(&service.name).next()?,
+            GROUP_LAG,
+            &self.window(),
+        ))
     }
 
     /// The largest lag among the services that are meant, with the name of that service. `None` if no message has tested it.
     pub(crate) fn largest_lag_among(&self, named: Option<Named>) -> Option<(u64, &'a str)> {
-        let whole_run = LoadJudge { intervals: &[Interval { start: Time::ZERO, end: Time::MAX }], ..*self };
+        let whole_run = LoadWindow { intervals: &[Interval { start: Time::ZERO, end: Time::MAX }], ..*self };
         let tested =
             self.services(named).filter(|&it| whole_run.largest_lag(it) > Some(0) && !self.window().is_empty());
-        tested.filter_map(|it| Some((self.largest_lag(it)?, self.scenario.services[it].name.as_str()))).max()
+        tested.filter_map(|it| Some((self.largest_lag(it)?, self.run.scenario.services[it].name.as_str()))).max()
     }
 
     /// How long each caller waited from an early answer to the notice that the work is done; `None` if there was no notice.
     pub(crate) fn notices(&self, named: Option<Named>) -> Vec<Option<Span>> {
         let nodes = self.nodes(named);
         let mut captured: BTreeMap<ReplyTo, Time> = BTreeMap::new();
-        for answer in self.simulation.early_answers() {
+        for answer in self.run.simulation.early_answers() {
             let is_meant = match named {
-                Some(Named::Client(place)) => answer.to.client == self.scenario.clients[place as usize].node,
+                Some(Named::Client(place)) => answer.to.client == self.run.scenario.clients[place as usize].node,
                 _ => nodes.contains(&answer.callee),
             };
             if is_meant && self.counts(answer.made) {
@@ -222,7 +234,7 @@ impl<'a> LoadJudge<'a> {
             }
         }
         let mut told: BTreeMap<ReplyTo, Time> = BTreeMap::new();
-        for notice in self.simulation.notices() {
+        for notice in self.run.simulation.notices() {
             told.entry(notice.to).or_insert(notice.at);
         }
         captured.into_iter().map(|(sender, at)| told.get(&sender).map(|told| told.since(at))).collect()
@@ -231,7 +243,7 @@ impl<'a> LoadJudge<'a> {
     /// The requests that one client or all clients have sent, and their operations.
     pub(crate) fn attempts_of(&self, client: Option<Named>) -> (u64, u64) {
         let is_meant = |of: u32| if let Some(Named::Client(client)) = client { of == client } else { true };
-        let operations = self.recording.history.operations.iter().zip(&self.recording.contacts);
+        let operations = self.run.recording.history.operations.iter().zip(&self.run.recording.contacts);
         let mine = operations.filter(|(operation, _)| is_meant(operation.client) && self.counts(operation.intended));
         mine.fold((0, 0), |(sent, operations), (_, contacts)| (sent + contacts.len() as u64, operations + 1))
     }
@@ -240,17 +252,10 @@ impl<'a> LoadJudge<'a> {
     pub(crate) fn wasted(&self, named: Option<Named>) -> Strain {
         let CallCounts { too_late, twice, replies, .. } = match named {
             Some(Named::Client(place)) => {
-                self.simulation.calls_sent(self.scenario.clients[place as usize].node, &self.window())
+                self.run.simulation.calls_sent(self.run.scenario.clients[place as usize].node, &self.window())
             }
             _ => self.received(&self.nodes(named)),
         };
         Strain::Wasted { too_late, twice, unanswered: self.count(named, EXPIRED_AT_WORK), answers: replies }
-    }
-}
-
-impl Scenario {
-    /// Whether a service answers early, and notifies the client when the request is done.
-    pub(crate) fn notifies(&self, service: usize) -> bool {
-        self.services[service].what.declaration().notifies()
     }
 }

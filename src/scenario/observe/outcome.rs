@@ -1,12 +1,10 @@
-//! A finished run, or the error that prevented it.
-
-use std::fmt;
+//! The public result of a run.
 
 use partita_check::{Check, Figure, Metrics, Phase, Verdict, Windows};
-use partita_fault::{FaultReport, PlanError};
-use partita_host::{BuildError, Census, End, Exchange, NodeId, Point, SentMessage};
+use partita_fault::FaultReport;
+use partita_host::{Census, End, Exchange, NodeId, Point, SentMessage};
 use partita_kernel::{Digest, Time, Trace};
-use partita_load::{History, LoadError, Operation, Recording};
+use partita_load::{History, Operation, Recording};
 
 use crate::model::scenario::Home;
 use crate::observe::coverage::Covered;
@@ -114,38 +112,3 @@ impl Run {
         self.names.get(node.0 as usize).map_or("?", String::as_str)
     }
 }
-
-/// Why a scenario cannot be run, although its file is well-formed.
-#[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
-pub enum RunError {
-    /// Its nodes cannot be built.
-    Build(BuildError),
-    /// Its clients are invalid.
-    Load(LoadError),
-    /// Its faults are invalid.
-    Plan(PlanError),
-    /// The values that the seed drew are invalid; the string says why.
-    Drawn(String),
-    /// It was [cancelled](crate::Scenario::cancelled_by).
-    Cancelled,
-    /// An exploration needs a copy of the run, but cloning a node has panicked with this message.
-    NotCloneable(String),
-}
-
-impl fmt::Display for RunError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Build(error) => error.fmt(f),
-            Self::Load(error) => error.fmt(f),
-            Self::Plan(error) => error.fmt(f),
-            Self::Drawn(says) => f.write_str(says),
-            Self::Cancelled => f.write_str("it was cancelled before its end"),
-            Self::NotCloneable(message) => {
-                write!(f, "exploration clones the nodes, but {message}; use `sweep` to try many seeds instead")
-            }
-        }
-    }
-}
-
-impl std::error::Error for RunError {}

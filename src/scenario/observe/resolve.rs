@@ -4,27 +4,23 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use partita_fault::{Effect, Fault, LinkEffect, Plan, Start};
+use partita_fault::{Effect, Fault, LinkEffect, Start};
 use partita_host::{EndpointId, MessageDeed, MessageFault, NodeId, Request};
 use partita_kernel::Gather;
 use partita_load::ScriptedOperation;
 
 use crate::format::clients::BATCH;
 use crate::format::faults::explicit;
-use crate::format::nemesis::Generator;
-use crate::format::points::Switch;
-use crate::model::scenario::Scenario;
+use crate::observe::finished::FinishedRun;
 use crate::observe::outcome::Run;
+use crate::run::active::Draws;
 
 /// The file with defaults, seed, ids and the targets of the faults filled in. After the faults of the file the plan
 /// has those that the nemeses `made`; a nemesis that made none stays, so that it is still found wanting.
-pub(crate) fn resolved(
-    scenario: &Scenario,
-    seed: u64,
-    (plan, made): (&Plan, &[(Generator, usize)]),
-    (chaos, points): (Option<&str>, &[Switch]),
-    names: &[String],
-) -> Value {
+pub(crate) fn resolved(run: &FinishedRun<'_>, names: &[String]) -> Value {
+    let FinishedRun { scenario, seed, .. } = *run;
+    let Draws { generated: made, description: chaos, points } = &run.draws;
+    let plan = run.injector.resolved();
     let mut resolved = scenario.resolved_for(seed);
     // A path from where the author's file lies; the resolved one lies elsewhere.
     resolved.as_object_mut().and_then(|resolved| resolved.shift_remove("$schema"));

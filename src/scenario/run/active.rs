@@ -1,35 +1,22 @@
-//! One run of a scenario: builds the simulation, lets faults and clients act on it, and gathers the results.
+//! A run in progress: the simulation, and the faults and clients that act on it.
 
 use std::sync::Arc;
 
-use partita_check::{
-    Check, Interval, Metrics, Phase, Quantity, Recovery, Windows, load_figures_from, performance_figures,
-};
-use partita_fault::{FaultReport, Injector};
+use partita_check::Recovery;
+use partita_fault::Injector;
 use partita_host::{End, NodeId, Simulation, Step, class};
 use partita_kernel::{Span, Streams, Time};
 use partita_load::Load;
 
-use crate::explain::cause::Explainer;
-use crate::explain::mistakes::{mistakes, spared_by_chaos};
 use crate::format::chaos::Unleashed;
 use crate::format::heal::Heal;
 use crate::format::nemesis::{self, Generator};
 use crate::format::points::Switch;
-use crate::judge::hypothesis::{Finished, incomplete, judge};
 use crate::model::scenario::{Scenario, client_settings};
-use crate::observe::batches;
-use crate::observe::coverage::Covered;
-use crate::observe::evidence::ServiceEvidence;
-use crate::observe::gauges::gauges;
-use crate::observe::guard_uses::guard_uses;
-use crate::observe::load::LoadJudge;
-use crate::observe::measures;
-use crate::observe::outcome::{Run, RunError};
-use crate::observe::resolve;
 use crate::run::deploy::RunOptions;
+use crate::run::error::RunError;
 use crate::run::life_cycles::LifeCycles;
-use crate::run::memory::{self, Forecast};
+use crate::run::memory::Forecast;
 use crate::run::prober::PROBES;
 use crate::run::reach::Reach;
 use crate::run::recovery::{Probing, freeze};
@@ -43,53 +30,6 @@ const END_OF_RECOVERY: u64 = 2;
 const END_OF_PATIENCE: u64 = 3;
 
 impl Scenario {
-    /// Runs the scenario once.
-    ///
-    /// # Errors
-    /// If the random streams of two names clash, the values that the seed has drawn are inconsistent, or the run was
-    /// [cancelled](Self::cancelled_by).
-    pub fn run(&self, options: RunOptions) -> Result<Run, RunError> {
-        self.play(options, true)
-    }
-
-    /// [`Self::run`] for a row of a sweep: without notes, causes, the resolved scenario and the hash of the final state.
-    #[doc(hidden)]
-    pub fn measure(&self, seed: u64) -> Result<Run, RunError> {
-        self.play(RunOptions { seed, keep_trace: false }, false)
-    }
-
-    /// [`Self::run`] for a user who waits: it calls `watch` with the simulated time as the run advances. A run that is cancelled
-    /// is returned as far as it came. Without the record of requests, it has no causes and no note on the slowest requests.
-    #[doc(hidden)]
-    pub fn run_watched(
-        &self,
-        options: RunOptions,
-        records_requests: bool,
-        watch: &dyn Fn(Time),
-    ) -> Result<Run, RunError> {
-        self.with_driver(options, |mut driver| {
-            driver.simulation.keep_spans(records_requests);
-            driver.drive_watched(watch)
-        })
-    }
-
-    fn play(&self, options: RunOptions, is_reported: bool) -> Result<Run, RunError> {
-        let run = self.with_driver(options, |mut driver| {
-            driver.simulation.keep_spans(is_reported);
-            driver.simulation.keep_misuse(is_reported);
-            ActiveRun { is_reported, ..driver }.drive()
-        })?;
-        // Its checks may have given up, too.
-        if self.is_cancelled() { Err(RunError::Cancelled) } else { Ok(run) }
-    }
-
-    fn with_driver(&self, options: RunOptions, drive: impl FnOnce(ActiveRun<'_>) -> Run) -> Result<Run, RunError> {
-        Ok(match self.draw(options.seed)? {
-            None => drive(self.driver(options, None)?),
-            Some((scenario, words)) => drive(scenario.driver(options, Some(words))?),
-        })
-    }
-
     /// The scenario with the values that a seed draws, and these in words; `None` if it draws none.
     pub(crate) fn draw(&self, seed: u64) -> Result<Option<(Self, String)>, RunError> {
         let drawn = self.varied.as_ref().map(|varied| varied.draw(seed)).transpose().map_err(RunError::Drawn)?;
@@ -106,7 +46,8 @@ impl Scenario {
         simulation.keep_spans(true);
         simulation.keep_misuse(true);
         let mut driver = ActiveRun::new(self, simulation, options.seed, chaos)?;
-        driver.chaos = [driver.chaos, drawn].into_iter().flatten().reduce(|chaos, drawn| format!("{chaos} {drawn}"));
+        driver.draws.description =
+            [driver.draws.description, drawn].into_iter().flatten().reduce(|chaos, drawn| format!("{chaos} {drawn}"));
         Ok(driver)
     }
 }
@@ -114,32 +55,36 @@ impl Scenario {
 /// A run under way. A clone goes on as the original would.
 #[derive(Clone)]
 pub(crate) struct ActiveRun<'a> {
-    scenario: &'a Scenario,
-    seed: u64,
+    pub(crate) scenario: &'a Scenario,
+    pub(crate) seed: u64,
     pub(crate) simulation: Simulation,
     pub(crate) injector: Injector,
-    /// What made faults, and how many, in their order. They stand in the plan after all others.
-    made: Vec<(Generator, usize)>,
-    /// What the seed has drawn of chaos, in words.
-    chaos: Option<String>,
-    /// The points that chaos has switched on.
-    points: Vec<Switch>,
+    pub(crate) draws: Draws,
     pub(crate) load: Load,
-    reach: Reach,
+    pub(crate) reach: Reach,
     pub(crate) stage: RunStage,
     /// When everything heals at the latest, although operations are open: their clients may be held, or their clocks crawl.
     patience: Time,
     /// What clients showed after everything had healed, if they were asked.
-    recovery: Option<Recovery>,
+    pub(crate) recovery: Option<Recovery>,
     /// Compares the replicas while clients probe for liveness; the run then settles with it.
     comparison: Option<Box<Settling>>,
     /// The replicas that have failed permanently.
-    frozen: Vec<NodeId>,
-    life_cycles: LifeCycles,
+    pub(crate) frozen: Vec<NodeId>,
+    pub(crate) life_cycles: LifeCycles,
     /// Why the load cannot fit into the memory limit, if that is known from the start.
-    excess: Option<String>,
-    /// Whether what only reports of this run read is to be found out, too.
-    is_reported: bool,
+    pub(crate) excess: Option<String>,
+}
+
+/// The random choices that the seed made before the run started.
+#[derive(Clone)]
+pub(crate) struct Draws {
+    /// Each generator with the number of its faults. These follow the faults of the file in the plan, in this order.
+    pub(crate) generated: Vec<(Generator, usize)>,
+    /// The description of the drawn chaos and of the drawn values.
+    pub(crate) description: Option<String>,
+    /// The points that chaos switched on.
+    pub(crate) points: Vec<Switch>,
 }
 
 /// How far a run is.
@@ -189,14 +134,14 @@ impl<'a> ActiveRun<'a> {
         if scenario.side_calls() >= partita_store::SideCalls::Generated {
             load.name_operations();
         }
-        let (mut plan, mut made) = (scenario.plan.clone(), Vec::new());
+        let (mut plan, mut generated) = (scenario.plan.clone(), Vec::new());
         let mut streams = Streams::new(seed);
-        let (words, points, unleashed) =
+        let (description, points, unleashed) =
             chaos.map_or_else(Default::default, |chaos| (Some(chaos.words), chaos.points, chaos.generators));
         let generators: Vec<_> = scenario.nemeses.iter().cloned().chain(unleashed).collect();
         let drawn = nemesis::drawn(&generators, &mut streams).map_err(RunError::Plan)?;
         for (generator, faults) in generators.into_iter().zip(drawn) {
-            made.push((generator, faults.len()));
+            generated.push((generator, faults.len()));
             plan.faults.extend(faults);
         }
         let excess = Forecast::new(scenario, &plan).excess();
@@ -221,9 +166,7 @@ impl<'a> ActiveRun<'a> {
             seed,
             simulation,
             injector,
-            made,
-            chaos: words,
-            points,
+            draws: Draws { generated, description, points },
             load,
             reach,
             stage: RunStage::Load,
@@ -233,21 +176,17 @@ impl<'a> ActiveRun<'a> {
             frozen: Vec::new(),
             life_cycles,
             excess,
-            is_reported: true,
         })
     }
 
-    /// Until the last operation has ended; then everything heals, clients probe for liveness, and the run settles.
-    pub(crate) fn drive(self) -> Run {
-        self.drive_watched(|_| ())
-    }
-
-    fn drive_watched(mut self, watch: impl Fn(Time)) -> Run {
+    /// Runs through the load, the recovery and the settling. Calls `watch` with the simulated time after each step, and returns
+    /// why the run ended early, if it did.
+    pub(crate) fn drive(&mut self, watch: impl Fn(Time)) -> Option<End> {
         loop {
             let step = self.next_step();
             watch(self.simulation.now());
-            if let Some(ended) = self.follow(step) {
-                return self.finish(ended);
+            if let Some(ended_early) = self.follow(step) {
+                return ended_early;
             }
         }
     }
@@ -411,163 +350,6 @@ impl<'a> ActiveRun<'a> {
         let Self { scenario, seed, simulation, load, stage: RunStage::Settling(settling), .. } = self else { return };
         if !settling.read_next_store(scenario, *seed, load, simulation) {
             self.rest();
-        }
-    }
-
-    pub(crate) fn finish(self, ended_early: Option<End>) -> Run {
-        let Self {
-            scenario,
-            seed,
-            mut simulation,
-            injector,
-            made,
-            chaos,
-            points,
-            load,
-            reach,
-            stage,
-            recovery,
-            frozen,
-            life_cycles,
-            excess,
-            is_reported,
-            ..
-        } = self;
-        let (misuse, footprint) = (simulation.take_misuse(), simulation.footprint());
-        let (simulated, spans) = (simulation.now(), simulation.take_spans());
-        simulation.forget_keys();
-        let mut settled = if let RunStage::Settling(settling) = stage { Some(settling) } else { None };
-        let homes = scenario.homes();
-        let guards = guard_uses(&homes, &simulation, load.guards(simulated));
-        let mut recording = load.finish(simulated);
-        let loaded = recording.history.operations.len();
-        for reads in settled.iter_mut().flat_map(|settling| settling.finish(simulated)) {
-            recording.append(reads);
-        }
-        let history = &recording.history;
-        let faults = injector.report(&simulation);
-        let last = |fault: &FaultReport| Some(Interval { start: fault.start?, end: fault.end.unwrap_or(Time::MAX) });
-        let lasted: Vec<_> = faults.iter().filter_map(last).collect();
-        let (warm_up, end) = (Time::ZERO + scenario.warm_up, Time::ZERO + scenario.duration);
-        let windows = Windows::new(warm_up, end, &lasted, scenario.hypothesis.within);
-        let services = ServiceEvidence::of_all(scenario, &recording, &simulation);
-        let names: Vec<_> = simulation.nodes().map(|node| simulation.name(node).to_owned()).collect();
-        let explainer = spans.as_ref().map(|spans| {
-            Explainer::new(scenario, &simulation, (spans, history), &faults, &reach)
-                .with_health(life_cycles.health_logs(scenario))
-        });
-        let metrics = Metrics::of(history, &windows, Phase::Always);
-        let unavailable_by_design = reach.unavailable_by_design(scenario, &recording, simulated);
-        let mut figures =
-            load_figures_from(&metrics, history, &windows, scenario.clients.len(), &unavailable_by_design);
-        let intervals = windows.of(Phase::Always);
-        let measured = LoadJudge { scenario, recording: &recording, simulation: &simulation, intervals };
-        let replica_loads = measured.loads(&measured.nodes(None));
-        figures.extend(measures::figures(&measured, &guards));
-        figures.extend(life_cycles.figures(scenario, simulated));
-        figures.extend(crate::observe::endpoints::figures(scenario, &recording, &windows));
-        let called = services.iter().filter(|service| service.is_called()).enumerate();
-        for (place, service) in called.filter(|(_, service)| service.has_data()) {
-            let converged = |replicas: &[_], agree| {
-                let settled = settled.as_ref();
-                settled.map_or(Quantity::Nothing, |settled| settled.converged(place, (replicas, agree), simulated))
-            };
-            figures.extend(service.figures(converged));
-        }
-        let batches = batches::progress(scenario, &recording, simulated);
-        figures.extend(batches::figures(&batches));
-        figures.extend(performance_figures(&metrics, history, &windows));
-        figures.extend(crate::observe::elections::figures(scenario, &simulation, &faults));
-        let finished = Finished {
-            batches: &batches,
-            explainer: explainer.as_ref(),
-            recording: &recording,
-            windows: &windows,
-            services: &services,
-            figures: &figures,
-            faults: &faults,
-            recovery: recovery.as_ref(),
-            ended_early: ended_early.as_ref(),
-            simulation: &simulation,
-        };
-        let checks = match ended_early {
-            Some(End::MemorySpent) => {
-                let explanation = excess.unwrap_or_else(|| memory::reached(scenario, &simulation, footprint));
-                vec![incomplete("the memory limit was reached", explanation)]
-            }
-            Some(End::Cancelled) => {
-                let explanation = format!("The run was interrupted at {simulated} of {}.", scenario.duration);
-                vec![incomplete("the run was interrupted", explanation)]
-            }
-            _ => judge(scenario, &finished),
-        };
-        let verdict = Check::verdict_of(&checks);
-        let (mut notes, mut latency_note, mut resolved, mut final_state, mut judged) = Default::default();
-        // A run that has ended early may have ended before any replica could be ready.
-        let misuse = misuse.filter(|_| ended_early.is_none());
-        let mistakes = misuse.map_or_else(Vec::new, |misuse| mistakes(scenario, &simulation, &misuse, &faults));
-        if is_reported {
-            let drawn = (chaos.as_deref(), points.as_slice());
-            resolved = resolve::resolved(scenario, seed, (&injector.resolved(), &made), drawn, &names);
-            notes = [mistakes.clone(), crate::judge::hypothesis::notes(scenario, &frozen, &simulation)].concat();
-            notes.extend(crate::judge::hypothesis::disk_notes(&simulation));
-            notes.extend(crate::lint::warnings::sentences(&scenario.warnings));
-            notes.extend(crate::judge::hypothesis::chaos_note(&faults));
-            notes.extend(scenario.notes_on_unjudged_writes());
-            notes.extend(life_cycles.notes(scenario));
-            notes.extend(crate::format::points::note(&simulation, &scenario.points));
-            latency_note = explainer.as_ref().and_then(Explainer::slowest);
-            notes.extend(latency_note.clone());
-            final_state = simulation.final_state();
-            judged = ServiceEvidence::exported(&services, &checks);
-        }
-        let largest_causes = explainer.map(Explainer::into_largest_causes).unwrap_or_default();
-        let points = simulation.maybes().map(|(name, point)| (name.to_owned(), point)).collect();
-        let (census, events) = (simulation.census(), simulation.events());
-        let reached = simulation.reached().collect();
-        let covered = Covered::by(scenario, &simulation, &homes, &faults);
-        let keeps_records = !simulation.trace().records().is_empty();
-        let gauges = if keeps_records {
-            [gauges(scenario, &simulation), life_cycles.gauges(scenario)].concat()
-        } else {
-            Vec::new()
-        };
-        let exchanges = if keeps_records { simulation.take_exchanges() } else { Vec::new() };
-        recording.set_details(spans.filter(|_| keeps_records), largest_causes);
-        recording.set_latency_note(latency_note);
-        recording.set_mistakes(mistakes.into_iter().chain(spared_by_chaos(scenario)).collect());
-        recording.set_judged_histories(judged);
-        let (trace, messages) = simulation.into_trace();
-        recording.set_replica_loads(replica_loads);
-        Run {
-            seed,
-            verdict,
-            checks,
-            notes,
-            chaos,
-            final_reads: recording.history.operations.len() - loaded,
-            unavailable_by_design,
-            windows,
-            metrics,
-            figures,
-            faults,
-            census,
-            ended_early,
-            simulated,
-            events,
-            final_state,
-            covered,
-            points,
-            reached,
-            names,
-            homes,
-            trace,
-            messages,
-            exchanges,
-            gauges,
-            guards,
-            resolved,
-            recording,
         }
     }
 }

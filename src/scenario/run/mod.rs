@@ -2,6 +2,7 @@
 
 pub(crate) mod active;
 pub(crate) mod deploy;
+pub(crate) mod error;
 pub(crate) mod health_log;
 pub(crate) mod life_cycles;
 pub(crate) mod memory;
@@ -9,6 +10,7 @@ pub(crate) mod prober;
 pub(crate) mod reach;
 pub(crate) mod recovery;
 pub(crate) mod replica_set;
+pub(crate) mod replicas;
 pub(crate) mod scaling;
 pub(crate) mod settling;
 pub(crate) mod snapshots;

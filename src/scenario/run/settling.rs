@@ -8,7 +8,7 @@ use partita_kernel::{Span, Time};
 use partita_load::{ClientSettings, Load, Recording, ScriptedOperation, Workload};
 
 use crate::model::scenario::{ClientSpec, Scenario, client_settings, later_load};
-use crate::observe::evidence::live_replicas;
+use crate::run::replicas::live_replicas;
 
 /// How often the replicas are compared while the run settles.
 const LOOKS: u64 = 100;

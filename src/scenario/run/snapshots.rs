@@ -4,8 +4,8 @@ use partita_host::{GuardAccount, NodeId, Simulation};
 use partita_kernel::Time;
 
 use crate::model::scenario::Scenario;
-use crate::observe::outcome::RunError;
 use crate::run::deploy::RunOptions;
+use crate::run::error::RunError;
 
 impl Scenario {
     /// Makes the run again, one event at a time. At each of the ascending instants, after all events of that instant, it calls `look`

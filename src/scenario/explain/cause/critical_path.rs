@@ -81,7 +81,7 @@ impl Explainer<'_> {
     /// The use of a part of a call that its serving does not cover, and the node to name for it.
     fn use_between_hosts(&self, call: &RequestSpan, is_lost: bool, (from, to): (Time, Time)) -> (TimeUse, NodeId) {
         // A paused client holds its requests and their replies.
-        let is_paused = || self.simulation.time_responsive(call.node, from, to).times(2) < to.since(from);
+        let is_paused = || self.run.simulation.time_responsive(call.node, from, to).times(2) < to.since(from);
         match is_lost {
             true => (TimeUse::LostCall, call.peer),
             false if self.service(call.node).is_none() && is_paused() => {

@@ -1,25 +1,19 @@
-//! The parts of a finished run that explanations read.
+//! The explainer of a run, and its lookups of services, shards and operations.
 
 use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
 
-use partita_fault::FaultReport;
-use partita_host::{NodeId, Simulation, SpanTrees};
+use partita_host::{NodeId, SpanTrees};
 use partita_kernel::Time;
-use partita_load::{History, Operation};
+use partita_load::Operation;
 
-use crate::model::scenario::Scenario;
+use crate::observe::finished::FinishedRun;
 use crate::run::health_log::HealthLog;
-use crate::run::reach::Reach;
 
-/// The record of a finished run.
+/// Finds causes in the trees of the requests of a finished run.
 pub(crate) struct Explainer<'a> {
-    pub(crate) scenario: &'a Scenario,
-    pub(crate) simulation: &'a Simulation,
+    pub(crate) run: &'a FinishedRun<'a>,
     pub(crate) trees: &'a SpanTrees,
-    pub(crate) history: &'a History,
-    pub(crate) faults: &'a [FaultReport],
-    pub(crate) reach: &'a Reach,
     /// The record of the health probes of each service that has any.
     health: Vec<Option<HealthLog<'a>>>,
     /// The service of each node.
@@ -31,34 +25,16 @@ pub(crate) struct Explainer<'a> {
 }
 
 impl<'a> Explainer<'a> {
-    pub(crate) fn new(
-        scenario: &'a Scenario,
-        simulation: &'a Simulation,
-        (trees, history): (&'a SpanTrees, &'a History),
-        faults: &'a [FaultReport],
-        reach: &'a Reach,
-    ) -> Self {
+    /// Returns `None` if the run kept no record of its requests.
+    pub(crate) fn new(run: &'a FinishedRun<'a>) -> Option<Self> {
+        let FinishedRun { scenario, simulation, .. } = run;
+        let (trees, health) = (run.spans.as_ref()?, run.life_cycles.health_logs(scenario));
         let mut services = vec![None; simulation.nodes().count()];
         for (place, service) in scenario.services.iter().enumerate() {
             simulation.replicas(&service.name).for_each(|node| services[node.0 as usize] = Some(place));
         }
         let leaderless = vec![OnceCell::new(); services.len()];
-        Self {
-            scenario,
-            simulation,
-            trees,
-            history,
-            faults,
-            reach,
-            health: Vec::new(),
-            services,
-            leaderless,
-            largest: RefCell::default(),
-        }
-    }
-
-    pub(crate) fn with_health(self, health: Vec<Option<HealthLog<'a>>>) -> Self {
-        Self { health, ..self }
+        Some(Self { run, trees, health, services, leaderless, largest: RefCell::default() })
     }
 
     /// The record of the probes of a node's service.
@@ -73,13 +49,13 @@ impl<'a> Explainer<'a> {
     /// Returns the shard of a replica, if its service has shards.
     pub(crate) fn shard(&self, node: NodeId) -> Option<u32> {
         let service = self.service(node)?;
-        let spec = &self.scenario.services[service];
-        spec.what.shards().map(|_| (node.0 - self.reach.replicas(service)[0].0) / spec.group_size())
+        let spec = &self.run.scenario.services[service];
+        spec.what.shards().map(|_| (node.0 - self.run.reach.replicas(service)[0].0) / spec.group_size())
     }
 
     /// Returns the replicas of a node's shard, or else of its service; none for a client.
     pub(crate) fn peers(&self, node: NodeId) -> &'a [NodeId] {
-        let groups = |service: usize| self.scenario.services[service].groups(self.reach.replicas(service));
+        let groups = |service: usize| self.run.scenario.services[service].groups(self.run.reach.replicas(service));
         self.service(node).and_then(|it| groups(it).nth(self.shard(node).unwrap_or(0) as usize)).unwrap_or_default()
     }
 
@@ -90,14 +66,14 @@ impl<'a> Explainer<'a> {
 
     /// Names a replica's shard, or else its service, in a sentence.
     pub(crate) fn group_name(&self, node: NodeId) -> String {
-        let name = &self.scenario.services[self.service(node).unwrap_or_default()].name;
+        let name = &self.run.scenario.services[self.service(node).unwrap_or_default()].name;
         self.shard(node).map_or_else(|| format!("\"{name}\""), |shard| format!("shard {shard} of \"{name}\""))
     }
 
     /// The wanted operations, each with the root of its tree.
     pub(crate) fn operations(&self, is_wanted: impl Fn(&Operation) -> bool) -> Vec<(&'a Operation, usize)> {
-        let roots: Vec<_> = self.history.clients.iter().map(|client| self.trees.roots_of(client)).collect();
-        let wanted = self.history.operations.iter().filter(|operation| is_wanted(operation));
+        let roots: Vec<_> = self.run.history().clients.iter().map(|client| self.trees.roots_of(client)).collect();
+        let wanted = self.run.history().operations.iter().filter(|operation| is_wanted(operation));
         wanted
             .filter_map(|operation| Some((operation, roots[operation.client as usize](operation.number)?)))
             .collect()

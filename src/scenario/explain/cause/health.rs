@@ -19,7 +19,7 @@ impl<'a> Explainer<'a> {
         let is_met = |&(from, to): &(Time, Time)| {
             times.range(from + log.callers_learn_after..=to + log.callers_learn_after).next().is_some()
         };
-        log.outages(self.simulation.now()).into_iter().filter(is_met).collect()
+        log.outages(self.run.simulation.now()).into_iter().filter(is_met).collect()
     }
 
     /// The causes of the failed probes that left a group without a ready replica, or that killed the processes which it needed.

@@ -22,7 +22,7 @@ use partita_kernel::{Gather, Span, Time};
 use partita_load::Operation;
 
 use crate::explain::words::sentences::{self, Account, FailureSubject};
-use crate::observe::load::LoadJudge;
+use crate::observe::load::LoadWindow;
 use critical_path::TimeUse;
 pub(crate) use explainer::Explainer;
 use faults::{Whereabouts, active_at, named, prolongs};
@@ -45,7 +45,7 @@ impl<'a> Explainer<'a> {
         &self,
         (check, phase): (String, Phase),
         symptom: Symptom,
-        load: LoadJudge<'a>,
+        load: LoadWindow<'a>,
         is_meant: impl Fn(&Operation) -> bool,
     ) -> Option<String> {
         let all = self.operations(|operation| is_meant(operation) && load.counts(operation.intended));
@@ -75,8 +75,8 @@ impl<'a> Explainer<'a> {
     }
 
     /// The account of a batch job for the check with this name: why its items failed, or else where they spent their time.
-    pub(crate) fn explain_batch(&self, check: String, client: &str, load: LoadJudge<'a>) -> Option<String> {
-        let items = self.operations(|operation| self.history.clients[operation.client as usize] == client);
+    pub(crate) fn explain_batch(&self, check: String, client: &str, load: LoadWindow<'a>) -> Option<String> {
+        let items = self.operations(|operation| self.run.history().clients[operation.client as usize] == client);
         let failed = items.iter().filter(|(operation, _)| !operation.outcome.is_answered());
         let causes = failed.map(|&(operation, root)| self.cause_of(root, &operation.request)).collect();
         let account = Account { explainer: self, load, phase: Phase::Always };
@@ -91,9 +91,9 @@ impl<'a> Explainer<'a> {
     /// The account for the check with this name of a wait or a line at a node: the faults that halted or slowed the node meanwhile.
     pub(crate) fn explain_wait(&self, check: String, place: Whereabouts) -> Option<String> {
         let delays = |fault: &FaultReport, harm| prolongs(TimeUse::Within(SpanKind::HostWait), fault, harm);
-        let active = active_at(self.faults, &[place], delays);
+        let active = active_at(&self.run.faults, &[place], delays);
         let families: BTreeSet<_> = active.iter().map(|fault| fault.kind).gather();
-        let service = self.service(place.0).map(|service| &self.scenario.services[service].name);
+        let service = self.service(place.0).map(|service| &self.run.scenario.services[service].name);
         self.note_cause(check, format!("{service:?} {families:?}"));
         let was = if active.len() == 1 { "was" } else { "were" };
         named(&active).map(|fault| format!("Meanwhile {fault} {was} active there."))
@@ -106,10 +106,10 @@ impl<'a> Explainer<'a> {
 
     /// The note on where the slowest answered requests spent their time; nothing if no service calls another.
     pub(crate) fn slowest(&self) -> Option<String> {
-        let load = Time::ZERO + self.scenario.warm_up..Time::ZERO + self.scenario.duration;
+        let load = Time::ZERO + self.run.scenario.warm_up..Time::ZERO + self.run.scenario.duration;
         let counts = |it: &Operation| it.outcome.is_answered() && load.contains(&it.intended);
         let latency = |operation: &Operation| operation.completed.since(operation.intended);
-        let all = self.scenario.has_calls_between_services().then_some(&self.history.operations)?;
+        let all = self.run.scenario.has_calls_between_services().then_some(&self.run.history().operations)?;
         let mut latencies: Vec<_> = all.iter().filter(|it| counts(it)).map(latency).collect();
         let count = latencies.len().div_ceil(SLOWEST);
         let least = *latencies.select_nth_unstable_by_key(count.checked_sub(1)?, |&it| std::cmp::Reverse(it)).1;

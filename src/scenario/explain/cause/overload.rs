@@ -9,7 +9,7 @@ use partita_kernel::{Gather, Span, Time};
 
 use super::explainer::Explainer;
 use super::faults::{Whereabouts, named};
-use crate::observe::load::LoadJudge;
+use crate::observe::load::LoadWindow;
 
 /// From this share of the time on, in percent, cores have no time left.
 const BUSY: u128 = 85;
@@ -25,7 +25,7 @@ impl<'a> Explainer<'a> {
     /// That these nodes had no time left in a phase, and after which faults that began; it ends a sentence.
     pub(crate) fn saturation(
         &self,
-        (load, phase): (&LoadJudge<'_>, Phase),
+        (load, phase): (&LoadWindow<'_>, Phase),
         nodes: &[NodeId],
         places: &[Whereabouts],
     ) -> Option<String> {
@@ -53,7 +53,7 @@ impl<'a> Explainer<'a> {
             let mut hit = fault.targets.iter().copied().chain(fault.found.iter().map(|it| it.0));
             hit.any(|node| way.contains(&self.first_peer(node)))
         };
-        let earlier = self.faults.iter().filter(|fault| fault.touched > 0 && is_on_way(fault));
+        let earlier = self.run.faults.iter().filter(|fault| fault.touched > 0 && is_on_way(fault));
         let mut earlier: Vec<_> =
             earlier.filter_map(|fault| Some((fault.start.filter(|&it| it <= overloaded)?, fault))).collect();
         let last = earlier.iter().map(|&(start, _)| start).max().unwrap_or(Time::ZERO);
@@ -72,9 +72,9 @@ impl<'a> Explainer<'a> {
             is_through[roots[index]] |= is_request(span) && nodes.contains(&span.node);
         }
         let on_way = spans.iter().zip(roots).filter(|&(_, root)| is_through[root]);
-        let mut way = vec![false; self.simulation.nodes().count()];
+        let mut way = vec![false; self.run.simulation.nodes().count()];
         on_way.flat_map(|(span, _)| [span.node, span.peer]).for_each(|node| way[node.0 as usize] = true);
-        self.simulation.nodes().filter(|node| way[node.0 as usize]).map(|node| self.first_peer(node)).gather()
+        self.run.simulation.nodes().filter(|node| way[node.0 as usize]).map(|node| self.first_peer(node)).gather()
     }
 
     /// Whether these nodes kept up shortly before an instant. The share of the requests that wait is about that of the time in which a

@@ -54,16 +54,16 @@ impl<'a> Explainer<'a> {
     /// The number of replicas that could talk to each other at an instant, if that was too few to serve the request: for the replica that
     /// was asked, or for all that the caller could reach.
     fn too_few_replicas(&self, service: usize, caller: NodeId, cause: &Cause<'_>, at: Time) -> Option<usize> {
-        let (what, replicas) = (&self.scenario.services[service].what, self.peers(cause.node));
+        let (what, replicas) = (&self.run.scenario.services[service].what, self.peers(cause.node));
         // The record does not tell such a read from one that needs the primary.
-        if cause.request.is_read() && self.scenario.has_reads_at_replicas(service) {
+        if cause.request.is_read() && self.run.scenario.has_reads_at_replicas(service) {
             return None;
         }
-        let in_reach = self.reach.reachable_at(caller, at);
+        let in_reach = self.run.reach.reachable_at(caller, at);
         let asked = if in_reach.contains(cause.node) { std::slice::from_ref(&cause.node) } else { replicas };
         let mut most = None;
         for &replica in asked.iter().filter(|&&replica| in_reach.contains(replica)) {
-            let peers = self.reach.reachable_at(replica, at);
+            let peers = self.run.reach.reachable_at(replica, at);
             if what.can_serve(cause.request, replica, &peers, replicas) {
                 return None;
             }
@@ -75,7 +75,7 @@ impl<'a> Explainer<'a> {
     /// Whether a request needs a majority of a replica's peers, and not some of those that hold its key.
     pub(crate) fn needs_majority(&self, node: NodeId, request: &Request) -> bool {
         let (what, replicas) =
-            (&self.scenario.services[self.service(node).unwrap_or_default()].what, self.peers(node));
+            (&self.run.scenario.services[self.service(node).unwrap_or_default()].what, self.peers(node));
         let needed_by = |&asked: &NodeId| {
             let mut peers: NodeSet = replicas.iter().copied().collect();
             for &other in replicas.iter().filter(|&&other| other != asked) {
@@ -94,7 +94,8 @@ impl<'a> Explainer<'a> {
 
     /// The peer of a replica that was the leader until an instant.
     pub(crate) fn leader_until(&self, node: NodeId, at: Time) -> Option<NodeId> {
-        let mut led = self.simulation.roles().iter().filter(|taken| taken.role == LEADER && taken.until == Some(at));
+        let mut led =
+            self.run.simulation.roles().iter().filter(|taken| taken.role == LEADER && taken.until == Some(at));
         led.find(|taken| self.peers(node).contains(&taken.node)).map(|taken| taken.node)
     }
 
@@ -102,15 +103,15 @@ impl<'a> Explainer<'a> {
     pub(crate) fn leaderless(&self, node: NodeId) -> &[(Time, Time)] {
         let Some(service) = self.service(node) else { return &[] };
         self.leaderless[self.first_peer(node).0 as usize].get_or_init(|| {
-            let roles = self.simulation.roles().iter();
+            let roles = self.run.simulation.roles().iter();
             let led = roles.filter(|taken| taken.role == LEADER && self.peers(node).contains(&taken.node));
             let mut led: Vec<_> = led.map(|taken| (taken.at, taken.until.unwrap_or(Time::MAX))).collect();
-            if led.is_empty() && !self.scenario.services[service].what.roles().contains(&LEADER) {
+            if led.is_empty() && !self.run.scenario.services[service].what.roles().contains(&LEADER) {
                 return Vec::new();
             }
             led.arrange();
             let (mut until, mut gaps) = (Time::ZERO, Vec::new());
-            for (from, to) in led.into_iter().chain([(self.simulation.now(), Time::MAX)]) {
+            for (from, to) in led.into_iter().chain([(self.run.simulation.now(), Time::MAX)]) {
                 gaps.extend((until < from).then_some((until, from)));
                 until = until.max(to);
             }

@@ -104,7 +104,7 @@ impl Explainer<'_> {
 
     /// The names of some nodes; that of their service if they are many.
     pub(crate) fn who(&self, nodes: &[NodeId]) -> String {
-        let names: Vec<_> = nodes.iter().map(|&node| self.simulation.name(node)).collect();
+        let names: Vec<_> = nodes.iter().map(|&node| self.run.simulation.name(node)).collect();
         let service = nodes.first().and_then(|&first| self.service(first));
         let service = service.filter(|&service| nodes.iter().all(|&node| self.service(node) == Some(service)));
         let is_one_group = service.is_some() && nodes.iter().all(|node| self.peers(nodes[0]).contains(node));
@@ -112,7 +112,7 @@ impl Explainer<'_> {
         let shard = shard.map_or(String::new(), |shard| format!(" (shard {shard})"));
         match (service, names.split_last()) {
             (Some(_), _) if names.len() > NAMED && is_one_group => self.group_name(nodes[0]),
-            (Some(service), _) if names.len() > NAMED => format!("\"{}\"", self.scenario.services[service].name),
+            (Some(service), _) if names.len() > NAMED => format!("\"{}\"", self.run.scenario.services[service].name),
             (_, Some(_)) if names.len() > NAMED => format!("one of {} nodes", names.len()),
             (_, Some((last, []))) => format!("{last}{shard}"),
             (_, Some((last, others))) => format!("{} and {last}{shard}", others.join(", ")),

@@ -13,7 +13,7 @@ use crate::explain::cause::explainer::Explainer;
 use crate::explain::cause::failure::{Cause, CauseKind};
 use crate::explain::cause::faults::{Whereabouts, active_at, named, prolongs, separates};
 use crate::format::faults::Harm;
-use crate::observe::load::LoadJudge;
+use crate::observe::load::LoadWindow;
 
 /// The number of groups of requests that get a sentence.
 const GROUPS: usize = 3;
@@ -39,7 +39,7 @@ pub(crate) enum FailureSubject {
 pub(crate) struct Account<'e, 'a> {
     pub(crate) explainer: &'e Explainer<'a>,
     /// The load in the check's phase.
-    pub(crate) load: LoadJudge<'a>,
+    pub(crate) load: LoadWindow<'a>,
     pub(crate) phase: Phase,
 }
 
@@ -199,7 +199,7 @@ impl<'a> Account<'_, 'a> {
         places: &[Whereabouts],
     ) -> String {
         let service = nodes.first().and_then(|&node| self.explainer.service(node));
-        let service = service.map_or("", |service| &self.explainer.scenario.services[service].name);
+        let service = service.map_or("", |service| &self.explainer.run.scenario.services[service].name);
         let fault = if self.prolonging(used, nodes, places).0.is_empty() { "" } else { " with a fault" };
         format!("{:?} {service} {}{fault}", CauseKind::Slow(used), guard.unwrap_or_default())
     }
@@ -207,7 +207,7 @@ impl<'a> Account<'_, 'a> {
     /// What happened to a group of failures, from the verb on.
     fn predicate(&self, group: &[Cause<'a>], subject: FailureSubject) -> String {
         let (first, nodes) = (group[0], nodes_of(group));
-        let (who, faults) = (self.explainer.who(&nodes), self.explainer.faults);
+        let (who, faults) = (self.explainer.who(&nodes), &self.explainer.run.faults);
         let (were, their) = if group.len() == 1 { ("was", "its") } else { ("were", "their") };
         let guard = first.name.unwrap_or("guard").replace('_', " ");
         let is_detailed = matches!(subject, FailureSubject::Requests(_));
@@ -294,7 +294,7 @@ impl<'a> Account<'_, 'a> {
 
     fn faults_named_by(&self, group: &[Cause<'a>]) -> Vec<&'a FaultReport> {
         let names: BTreeSet<_> = group.iter().filter_map(|cause| cause.name).gather();
-        self.explainer.faults.iter().filter(|fault| names.contains(fault.id.as_str())).collect()
+        self.explainer.run.faults.iter().filter(|fault| names.contains(fault.id.as_str())).collect()
     }
 
     fn loss(&self, loss: CallLoss, group: &[Cause<'a>], nodes: &[NodeId]) -> String {
@@ -328,7 +328,7 @@ impl<'a> Account<'_, 'a> {
     /// A sentence on the pools that held connections at the last refusal of a group, with a space before it; nothing if none did.
     fn pool_holders(&self, group: &[Cause<'a>]) -> String {
         let last = group.iter().max_by_key(|cause| cause.to).unwrap_or(&group[0]);
-        let Some(held) = self.explainer.simulation.connections_at_refusal(last.node, last.from) else {
+        let Some(held) = self.explainer.run.simulation.connections_at_refusal(last.node, last.from) else {
             return String::new();
         };
         let (who, limit) = (self.explainer.who(&[last.node]), held.limit);
@@ -358,7 +358,7 @@ impl<'a> Account<'_, 'a> {
     ) -> Vec<&'a FaultReport> {
         let of_node = |&node: &NodeId| {
             let places: Vec<_> = intervals.iter().map(|&interval| (node, interval)).collect();
-            active_at(self.explainer.faults, &places, &is_wanted)
+            active_at(&self.explainer.run.faults, &places, &is_wanted)
         };
         let mut faults: Vec<_> = nodes.iter().flat_map(of_node).collect();
         faults.arrange_by_key(|fault| &fault.id);
@@ -379,7 +379,7 @@ impl<'a> Account<'_, 'a> {
             (replicas.len(), if is_majority { "no majority" } else { "too few of the needed replicas" });
         let were = if reached == 1 { "was" } else { "were" };
         let service =
-            self.explainer.service(node).map(|place| self.explainer.scenario.services[place].what.declaration());
+            self.explainer.service(node).map(|place| self.explainer.run.scenario.services[place].what.declaration());
         let witnesses = match service.map_or(0, |it| (0..all).filter(|&number| it.is_witness(number)).count()) {
             0 => String::new(),
             1 => format!(" One of the {all} is a witness, which only votes."),
@@ -467,10 +467,10 @@ impl<'a> Account<'_, 'a> {
                 (at_groups(groups), "at that service")
             }
             (TimeUse::Within(SpanKind::Queued), Some(queue)) => {
-                let workers = explainer.scenario.routes.workers(queue).iter();
-                (at_groups(workers.map(|&it| explainer.reach.replicas(it)).collect()), "at its workers")
+                let workers = explainer.run.scenario.routes.workers(queue).iter();
+                (at_groups(workers.map(|&it| explainer.run.reach.replicas(it)).collect()), "at its workers")
             }
-            _ => (active_at(explainer.faults, places, is_wanted), "there"),
+            _ => (active_at(&explainer.run.faults, places, is_wanted), "there"),
         }
     }
 

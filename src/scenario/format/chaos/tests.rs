@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::Registry;
-use crate::judge::hypothesis::is_beyond;
+use crate::explain::notes::is_beyond;
 use partita_store::Tolerance;
 
 fn scenario(service: Value, chaos: Value) -> Scenario {

@@ -1,8 +1,9 @@
 //! The final state of the stores behind a service, and the acknowledged writes that each store lacks.
 
 use crate::model::scenario::Scenario;
+use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::deliveries::Deliveries;
-use crate::observe::evidence::{ServiceEvidence, live_replicas};
+use crate::run::replicas::live_replicas;
 use partita_check::{FinalState, Replica, lost_writes_describing};
 use partita_host::{DiscardedWrite, Request, Simulation};
 use partita_kernel::{Gather, stable_hash};

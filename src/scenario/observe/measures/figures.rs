@@ -10,25 +10,26 @@ use partita_load::Operation;
 
 use super::catalog::{CACHE_HITS, CACHE_MISSES, COUNTS, CountedBy, JUDGED, SHARE_OF_REQUESTS, SHARE_PREFIX};
 use crate::observe::endpoints::CallerFilter;
+use crate::observe::finished::FinishedRun;
 use crate::observe::guard_uses::GuardUse;
-use crate::observe::load::{LoadJudge, Named};
+use crate::observe::load::{LoadWindow, Named};
 
 type NamedQuantities = Vec<(&'static str, Quantity)>;
 
 /// The figures of all clients and services. `load` has the window of the phase `always`.
-pub(crate) fn figures(load: &LoadJudge<'_>, guards: &[GuardUse]) -> Vec<Figure> {
+pub(crate) fn figures(load: &LoadWindow<'_>, guards: &[GuardUse]) -> Vec<Figure> {
     let (mut figures, mut counts, has_load) = (Vec::new(), Vec::new(), has_load_figures(load));
     let of = |subject: &Subject, quantities: NamedQuantities| -> Vec<Figure> {
         quantities.into_iter().map(|(name, quantity)| Figure { name, subject: subject.clone(), quantity }).collect()
     };
-    for (place, client) in (0..).zip(&load.scenario.clients) {
+    for (place, client) in (0..).zip(&load.run.scenario.clients) {
         let subject = Subject::Client(client.name.clone());
         counts.extend(of(&subject, counted(load, Named::Client(place), &client.name, &[client.node], guards)));
         if has_load {
             figures.extend(of(&subject, of_client(load, place)));
         }
     }
-    for (place, service) in load.scenario.services.iter().enumerate() {
+    for (place, service) in load.run.scenario.services.iter().enumerate() {
         let (subject, replicas) = (Subject::Service(service.name.clone()), load.nodes(Some(Named::Service(place))));
         counts.extend(of(&subject, counted(load, Named::Service(place), &service.name, &replicas, guards)));
         if has_load {
@@ -47,7 +48,7 @@ pub(crate) fn figures(load: &LoadJudge<'_>, guards: &[GuardUse]) -> Vec<Figure> 
     // The columns of tables follow this order, and keep it.
     counts
         .arrange_by_key(|figure| (matches!(figure.quantity, Quantity::Time(_)), figure.subject.clone(), figure.name));
-    for (place, service) in load.scenario.services.iter().enumerate() {
+    for (place, service) in load.run.scenario.services.iter().enumerate() {
         let Some(shards) = service.what.shards() else { continue };
         let all = load.received(&load.nodes(Some(Named::Service(place)))).operations;
         for shard in 0..shards {
@@ -59,7 +60,7 @@ pub(crate) fn figures(load: &LoadJudge<'_>, guards: &[GuardUse]) -> Vec<Figure> 
 }
 
 /// The figures of a shard of a service that has got `all` requests.
-fn of_shard(load: &LoadJudge<'_>, (service, shard): (usize, u32), all: u64) -> NamedQuantities {
+fn of_shard(load: &LoadWindow<'_>, (service, shard): (usize, u32), all: u64) -> NamedQuantities {
     let replicas = load.nodes(Some(Named::Shard(service, shard)));
     let (requests, loads) = (load.received(&replicas).operations, load.loads(&replicas));
     let traffic = vec![("requests", Quantity::Count(requests)), (SHARE_OF_REQUESTS, ratio(requests, all))];
@@ -67,18 +68,18 @@ fn of_shard(load: &LoadJudge<'_>, (service, shard): (usize, u32), all: u64) -> N
 }
 
 /// Whether a run has figures of load. It has none if clients call only stores that work in no time, so the tables of such runs stay narrow.
-fn has_load_figures(load: &LoadJudge<'_>) -> bool {
-    let simulation = load.simulation;
+fn has_load_figures(load: &LoadWindow<'_>) -> bool {
+    let simulation = &load.run.simulation;
     let can_be_loaded = |node: NodeId| {
         simulation.busy_time(node) > 0
             || [REQUESTS, MESSAGES, CONNECTIONS].iter().any(|gauge| simulation.gauge_level(node, gauge).is_some())
     };
-    load.scenario.is_about_calls() || load.nodes(None).into_iter().any(can_be_loaded)
+    load.run.scenario.is_about_calls() || load.nodes(None).into_iter().any(can_be_loaded)
 }
 
-fn of_client(load: &LoadJudge<'_>, client: u32) -> NamedQuantities {
+fn of_client(load: &LoadWindow<'_>, client: u32) -> NamedQuantities {
     let (sent, operations) = load.attempts_of(Some(Named::Client(client)));
-    let operations_of = load.recording.history.operations.iter().filter(|operation| operation.client == client);
+    let operations_of = load.run.recording.history.operations.iter().filter(|operation| operation.client == client);
     let reads = operations_of.filter(|operation| operation.request.is_read() && load.counts(operation.intended));
     let answered = reads.clone().filter(|read| read.outcome.is_answered()).count() as u64;
     let degraded = reads.filter(|read| read.is_degraded()).count() as u64;
@@ -86,8 +87,8 @@ fn of_client(load: &LoadJudge<'_>, client: u32) -> NamedQuantities {
 }
 
 /// How the callers of a service, or of one of its shards, were served.
-fn of_callers(load: &LoadJudge<'_>, service: usize, shard: Option<u32>) -> NamedQuantities {
-    let LoadJudge { scenario, recording, simulation, intervals } = *load;
+fn of_callers(load: &LoadWindow<'_>, service: usize, shard: Option<u32>) -> NamedQuantities {
+    let LoadWindow { run: FinishedRun { scenario, recording, simulation, .. }, intervals } = *load;
     let window: Vec<_> = intervals.iter().map(|interval| interval.start..interval.end).collect();
     let callers = CallerFilter { named: Some(Named::Service(service)), endpoint: None, shard };
     let replicas = load.nodes(callers.loaded()).into_iter();
@@ -111,8 +112,8 @@ fn of_callers(load: &LoadJudge<'_>, service: usize, shard: Option<u32>) -> Named
     quantities
 }
 
-fn of_notices(load: &LoadJudge<'_>, service: usize) -> NamedQuantities {
-    if !load.scenario.notifies(service) {
+fn of_notices(load: &LoadWindow<'_>, service: usize) -> NamedQuantities {
+    if !load.run.scenario.notifies(service) {
         return Vec::new();
     }
     let mut notices = load.notices(Some(Named::Service(service)));
@@ -145,12 +146,18 @@ fn of_waits(replicas: &[ReplicaLoad]) -> NamedQuantities {
 }
 
 /// What the nodes of a client or service have counted and measured of themselves.
-fn counted(load: &LoadJudge<'_>, named: Named, name: &str, nodes: &[NodeId], guards: &[GuardUse]) -> NamedQuantities {
-    let simulation = load.simulation;
-    let is_final_read = |operation: &&Operation| operation.client as usize >= load.scenario.clients.len();
-    let final_reads = load.recording.history.operations.iter().rev().take_while(is_final_read);
+fn counted(
+    load: &LoadWindow<'_>,
+    named: Named,
+    name: &str,
+    nodes: &[NodeId],
+    guards: &[GuardUse],
+) -> NamedQuantities {
+    let simulation = &load.run.simulation;
+    let is_final_read = |operation: &&Operation| operation.client as usize >= load.run.scenario.clients.len();
+    let final_reads = load.run.recording.history.operations.iter().rev().take_while(is_final_read);
     let end = final_reads.map(|read| read.intended).min().unwrap_or(Time::MAX);
-    let (loaded, to_the_end) = (load.window(), [Range { start: Time::ZERO + load.scenario.warm_up, end }]);
+    let (loaded, to_the_end) = (load.window(), [Range { start: Time::ZERO + load.run.scenario.warm_up, end }]);
     let (mut sums, mut longest) = (BTreeMap::<&str, u64>::new(), BTreeMap::<&str, Span>::new());
     for &node in nodes {
         let judged = simulation.counts_in(node, &loaded).into_iter().filter(|(name, _)| JUDGED.contains(name));
@@ -166,7 +173,7 @@ fn counted(load: &LoadJudge<'_>, named: Named, name: &str, nodes: &[NodeId], gua
     }
     let is_cache = sums.contains_key(CACHE_HITS) || sums.contains_key(CACHE_MISSES);
     let own = || guards.iter().filter(|guard| guard.of == name);
-    let services = &load.scenario.services;
+    let services = &load.run.scenario.services;
     let declares = |count: &str| matches!(named, Named::Service(place) if services[place].what.declaration().counts().iter().any(|it| it == count));
     let can_count = |count: &str, by: CountedBy| match by {
         CountedBy::Declaration => declares(count),
@@ -193,8 +200,8 @@ fn counted(load: &LoadJudge<'_>, named: Named, name: &str, nodes: &[NodeId], gua
 
 /// The base of the shares of time, in nanoseconds: the time of all requests. A service that also calls in the background or in
 /// parallel may have spent more in its calls, including their `waits` for guards, and then that is the base.
-fn total_time(load: &LoadJudge<'_>, (named, nodes): (Named, &[NodeId]), waits: u64, window: &[Range<Time>]) -> u64 {
-    let simulation = load.simulation;
+fn total_time(load: &LoadWindow<'_>, (named, nodes): (Named, &[NodeId]), waits: u64, window: &[Range<Time>]) -> u64 {
+    let simulation = &load.run.simulation;
     match named {
         Named::Service(_) | Named::Shard(..) => {
             let received: CallCounts = nodes.iter().map(|&node| simulation.calls_received(node, window)).sum();
@@ -202,7 +209,8 @@ fn total_time(load: &LoadJudge<'_>, (named, nodes): (Named, &[NodeId]), waits: u
             received.time.as_nanos().max(sent.time.as_nanos().saturating_add(waits))
         }
         Named::Client(client) => {
-            let operations = load.recording.history.operations.iter().filter(|operation| operation.client == client);
+            let operations =
+                load.run.recording.history.operations.iter().filter(|operation| operation.client == client);
             let times = operations.map(|operation| operation.completed.since(operation.invoked.max(window[0].start)));
             times.fold(Span::ZERO, |sum, span| sum + span).as_nanos().max(waits)
         }

@@ -8,10 +8,12 @@ use std::collections::VecDeque;
 use partita_host::{Delivery, End, NodeId};
 use partita_kernel::{Span, Time};
 
+use super::{Detail, conclude};
 use crate::model::scenario::Scenario;
-use crate::observe::outcome::{Run, RunError};
+use crate::observe::outcome::Run;
 use crate::run::active::{ActiveRun, RunStage};
 use crate::run::deploy::RunOptions;
+use crate::run::error::RunError;
 
 /// A point at which a run could take another course.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -143,11 +145,9 @@ impl RunInProgress<'_> {
 
     /// Runs to the end.
     #[must_use]
-    pub fn finish(self) -> Run {
-        match self.ended {
-            Some(ended) => self.driver.finish(ended),
-            None => self.driver.drive(),
-        }
+    pub fn finish(mut self) -> Run {
+        let ended_early = self.ended.unwrap_or_else(|| self.driver.drive(|_| ()));
+        conclude(self.driver, ended_early, Detail::Full)
     }
 
     /// The name of a node.

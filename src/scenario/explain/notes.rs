@@ -1,0 +1,116 @@
+//! The notes of a run: facts that help to interpret its verdict, and do not change it.
+
+use crate::format::chaos::CHAOS;
+use crate::format::points;
+use crate::lint::warnings;
+use crate::model::scenario::Scenario;
+use crate::observe::finished::FinishedRun;
+use crate::run::life_cycles::{LifeCycle, LifeCycles};
+use crate::run::replica_set::changes_in_words;
+use partita_fault::{Demand, Effect, FaultReport, Targets};
+use partita_host::{NodeId, NodeSet, Simulation};
+use partita_store::{Crashes, Tolerance};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Returns the notes on the faults, the settings and the replicas of a run.
+pub(crate) fn notes(run: &FinishedRun<'_>) -> Vec<String> {
+    let FinishedRun { scenario, simulation, .. } = run;
+    let mut notes = tolerance_notes(scenario, &run.frozen, simulation);
+    notes.extend(disk_notes(simulation));
+    notes.extend(warnings::sentences(&scenario.warnings));
+    notes.extend(chaos_note(&run.faults));
+    notes.extend(scenario.notes_on_unjudged_writes());
+    notes.extend(life_cycle_notes(scenario, &run.life_cycles));
+    notes.extend(points::note(simulation, &scenario.points));
+    notes
+}
+
+/// Notes on faults that a kind of service does not promise to tolerate, and on nodes that never healed.
+fn tolerance_notes(scenario: &Scenario, frozen: &[NodeId], simulation: &Simulation) -> Vec<String> {
+    let mut notes = Vec::new();
+    if !frozen.is_empty() {
+        let names: Vec<_> = frozen.iter().map(|&node| simulation.name(node)).collect();
+        notes.push(format!("Outside the core, and never healed: {}.", names.join(", ")));
+    }
+    for (name, service) in scenario.services() {
+        let tolerance = service.tolerates();
+        let replicas: NodeSet = simulation.replicas(name).collect();
+        // Faults of nodes concern the services of their possible targets, faults of links every service.
+        let concerns = |what: &Effect| {
+            what.profile().targets == Targets::Links
+                || what.may_hit(simulation).iter().any(|node| replicas.contains(node))
+        };
+        // A replay has the faults that a nemesis made, which say its name; chaos keeps to what is tolerated.
+        let scripted = scenario.plan.faults.iter().filter(|fault| fault.nemesis.as_deref() != Some(CHAOS));
+        let scripted = scripted.map(|fault| (fault.nemesis.as_ref().unwrap_or(&fault.id).as_str(), &fault.what));
+        let generated = scenario.nemeses.iter().map(|it| (it.nemesis.name.as_str(), &it.nemesis.what));
+        let mut said = BTreeSet::new();
+        for (id, what) in scripted.chain(generated).filter(|&(id, _)| said.insert(id)) {
+            if is_beyond(what.profile().demand, tolerance) && concerns(what) {
+                let kind = what.kind();
+                notes.push(format!("\"{name}\" does not promise to tolerate the fault \"{id}\" ({kind})."));
+            }
+        }
+    }
+    notes
+}
+
+/// Whether a fault needs more than this tolerance of a kind of service.
+pub(crate) fn is_beyond(demand: Demand, tolerance: Tolerance) -> bool {
+    match demand {
+        Demand::Nothing => false,
+        Demand::Crashes => tolerance.crashes == Crashes::None,
+        Demand::Pauses => !tolerance.pauses,
+        Demand::Partitions => !tolerance.partitions,
+        Demand::Messages => !tolerance.messages,
+        Demand::Damage => !tolerance.damage,
+        Demand::WallClocks => !tolerance.clocks,
+        Demand::Drift(ppb) => ppb > tolerance.drift_ppb,
+        Demand::LostClocks => !tolerance.clocks || tolerance.drift_ppb < Tolerance::ANY_DRIFT,
+        Demand::TooMuch => true,
+    }
+}
+
+/// Notes on disks that lost synced data. No node is to blame for such a loss.
+fn disk_notes(simulation: &Simulation) -> Vec<String> {
+    let note = |node: NodeId| {
+        let files: Vec<_> = simulation.disk(node).damaged().collect();
+        let name = simulation.name(node);
+        (!files.is_empty())
+            .then(|| format!("The disk of \"{name}\" lied: it did not keep what was synced to {}.", files.join(", ")))
+    };
+    simulation.nodes().filter_map(note).collect()
+}
+
+/// The note on the families of chaos that had no effect. Chaos may miss, so they do not change the verdict, but they tested nothing.
+fn chaos_note(faults: &[FaultReport]) -> Option<String> {
+    let mut families: BTreeMap<&str, u64> = BTreeMap::new();
+    for fault in faults.iter().filter(|fault| fault.nemesis.as_deref() == Some(CHAOS)) {
+        let family = fault.id.rsplit_once('-').map_or(fault.id.as_str(), |(family, _)| family);
+        *families.entry(family).or_default() += fault.touched;
+    }
+    let idle: Vec<_> = families.into_iter().filter(|&(_, touched)| touched == 0).map(|(family, _)| family).collect();
+    (!idle.is_empty()).then(|| format!("Generated faults that had no effect: {}.", idle.join(", ")))
+}
+
+/// Sentences on the decisions of autoscalers, and on what probes have changed.
+fn life_cycle_notes(scenario: &Scenario, life_cycles: &LifeCycles) -> Vec<String> {
+    let mut notes = Vec::new();
+    for LifeCycle { service, replicas, scaler, prober } in &life_cycles.0 {
+        let name = &scenario.services[*service].name;
+        notes.extend(scaler.as_ref().and_then(|scaler| scaler.note(name)));
+        let Some(prober) = prober.as_ref().filter(|prober| !prober.events().is_empty()) else { continue };
+        let mut counts = replicas.ready_counts().to_vec();
+        counts.dedup_by_key(|&mut (_, count)| count);
+        if let [(_, first), later @ ..] = &counts[..]
+            && !later.is_empty()
+        {
+            notes.push(format!("Ready replicas of {name}: {first} at first, {}.", changes_in_words(later)));
+        }
+        notes.extend(prober.restarts().next().map(|at| match prober.restarts().count() {
+            1 => format!("The liveness probe of {name} killed a process at {at}."),
+            kills => format!("The liveness probe of {name} killed a process {kills} times, first at {at}."),
+        }));
+    }
+    notes
+}

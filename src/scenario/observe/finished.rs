@@ -1,0 +1,154 @@
+//! A finished run, as the checks and the explanations read it.
+
+use partita_check::{
+    Figure, Interval, Metrics, Phase, Quantity, Recovery, Windows, load_figures_from, performance_figures,
+};
+use partita_fault::{FaultReport, Injector};
+use partita_host::{End, Footprint, MisuseLog, NodeId, Simulation, SpanTrees};
+use partita_kernel::Time;
+use partita_load::{History, Recording};
+
+use crate::format::expectations::BatchProgress;
+use crate::model::scenario::{Home, Scenario};
+use crate::observe::evidence::ServiceEvidence;
+use crate::observe::guard_uses::{GuardUse, guard_uses};
+use crate::observe::{batches, elections, endpoints, measures};
+use crate::run::active::{ActiveRun, Draws, RunStage};
+use crate::run::life_cycles::LifeCycles;
+use crate::run::reach::Reach;
+use crate::run::settling::Settling;
+
+/// Everything that a run has left behind, and what was measured of it.
+pub(crate) struct FinishedRun<'a> {
+    pub(crate) scenario: &'a Scenario,
+    pub(crate) seed: u64,
+    pub(crate) draws: Draws,
+    /// Why the run ended early, if it did.
+    pub(crate) ended_early: Option<End>,
+    /// The nodes in their final state, with the host's measures.
+    pub(crate) simulation: Simulation,
+    /// The service and zone of each node.
+    pub(crate) homes: Vec<Home>,
+    /// The operations of the clients, followed by the final reads.
+    pub(crate) recording: Recording,
+    /// The number of final reads.
+    pub(crate) final_reads: usize,
+    /// The trees of the requests, if the run kept them.
+    pub(crate) spans: Option<SpanTrees>,
+    /// The mistakes in the code of nodes, if the run looked for them.
+    pub(crate) misuse: Option<MisuseLog>,
+    /// The memory that the run needed at its end.
+    pub(crate) footprint: Footprint,
+    /// Why the load could not fit into the memory limit, if that was known from the start.
+    pub(crate) excess: Option<String>,
+    pub(crate) injector: Injector,
+    pub(crate) faults: Vec<FaultReport>,
+    /// The replicas that failed permanently.
+    pub(crate) frozen: Vec<NodeId>,
+    pub(crate) reach: Reach,
+    pub(crate) life_cycles: LifeCycles,
+    /// The results of the probes for liveness, if the hypothesis asked for them.
+    pub(crate) recovery: Option<Recovery>,
+    /// The comparisons of the replicas after the load; `None` if the run ended before it could settle.
+    settling: Option<Box<Settling>>,
+    pub(crate) windows: Windows,
+    pub(crate) metrics: Metrics,
+    /// For each operation: whether the faults made an answer impossible.
+    pub(crate) unavailable_by_design: Vec<bool>,
+    pub(crate) guards: Vec<GuardUse>,
+    pub(crate) batches: Vec<BatchProgress<'a>>,
+    /// Empty until [`Self::measure`] is called.
+    pub(crate) figures: Vec<Figure>,
+}
+
+impl<'a> FinishedRun<'a> {
+    /// Closes the records of a run that has been driven to its end.
+    pub(crate) fn new(active: ActiveRun<'a>, ended_early: Option<End>) -> Self {
+        let ActiveRun { scenario, mut simulation, load, injector, reach, .. } = active;
+        let (misuse, footprint) = (simulation.take_misuse(), simulation.footprint());
+        let (now, spans) = (simulation.now(), simulation.take_spans());
+        simulation.forget_keys();
+
+        let homes = scenario.homes();
+        let guards = guard_uses(&homes, &simulation, load.guards(now));
+        let mut settling = if let RunStage::Settling(settling) = active.stage { Some(settling) } else { None };
+        let mut recording = load.finish(now);
+        let load_operations = recording.history.operations.len();
+        for reads in settling.iter_mut().flat_map(|settling| settling.finish(now)) {
+            recording.append(reads);
+        }
+
+        let faults = injector.report(&simulation);
+        let windows = windows(scenario, &faults);
+        Self {
+            final_reads: recording.history.operations.len() - load_operations,
+            metrics: Metrics::of(&recording.history, &windows, Phase::Always),
+            unavailable_by_design: reach.unavailable_by_design(scenario, &recording, now),
+            batches: batches::progress(scenario, &recording, now),
+            figures: Vec::new(),
+            seed: active.seed,
+            draws: active.draws,
+            excess: active.excess,
+            frozen: active.frozen,
+            life_cycles: active.life_cycles,
+            recovery: active.recovery,
+            scenario,
+            ended_early,
+            simulation,
+            homes,
+            recording,
+            spans,
+            misuse,
+            footprint,
+            injector,
+            faults,
+            reach,
+            settling,
+            windows,
+            guards,
+        }
+    }
+
+    /// Computes the figures, and returns the run with the evidence of each service.
+    ///
+    /// The evidence is no field because it borrows from the run. Figures and checks share it, since it caches the histories of
+    /// the services.
+    pub(crate) fn measure(&mut self) -> (&Self, Vec<ServiceEvidence<'_>>) {
+        let services = ServiceEvidence::of_all(self.scenario, &self.recording, &self.simulation);
+        self.figures = self.all_figures(&services);
+        (self, services)
+    }
+
+    pub(crate) const fn history(&self) -> &History {
+        &self.recording.history
+    }
+
+    /// The order of the figures is that of the columns of a sweep, so a new source comes last.
+    fn all_figures(&self, services: &[ServiceEvidence<'_>]) -> Vec<Figure> {
+        let Self { scenario, simulation, recording, windows, metrics, .. } = self;
+        let (history, now) = (self.history(), simulation.now());
+        let mut figures =
+            load_figures_from(metrics, history, windows, scenario.clients.len(), &self.unavailable_by_design);
+        figures.extend(measures::figures(&self.load_in(Phase::Always), &self.guards));
+        figures.extend(self.life_cycles.figures(scenario, now));
+        figures.extend(endpoints::figures(scenario, recording, windows));
+        let called = services.iter().filter(|service| service.is_called()).enumerate();
+        for (place, service) in called.filter(|(_, service)| service.has_data()) {
+            figures.extend(service.figures(|replicas, agree| match &self.settling {
+                Some(settling) => settling.converged(place, (replicas, agree), now),
+                None => Quantity::Nothing,
+            }));
+        }
+        figures.extend(batches::figures(&self.batches));
+        figures.extend(performance_figures(metrics, history, windows));
+        figures.extend(elections::figures(scenario, simulation, &self.faults));
+        figures
+    }
+}
+
+/// The phases of a run, from the times at which its faults were active.
+fn windows(scenario: &Scenario, faults: &[FaultReport]) -> Windows {
+    let interval = |fault: &FaultReport| Some(Interval { start: fault.start?, end: fault.end.unwrap_or(Time::MAX) });
+    let active: Vec<_> = faults.iter().filter_map(interval).collect();
+    Windows::new(Time::ZERO + scenario.warm_up, Time::ZERO + scenario.duration, &active, scenario.hypothesis.within)
+}

@@ -1,0 +1,171 @@
+//! The stages of a run in their order: drive the simulation, observe, judge, explain, and build the public [`Run`].
+
+pub(crate) mod choices;
+
+use partita_check::{Check, Phase};
+use partita_host::End;
+use partita_kernel::Time;
+
+use crate::explain::cause::Explainer;
+use crate::explain::mistakes::{mistakes, spared_by_chaos};
+use crate::explain::notes::notes;
+use crate::judge::hypothesis::judge;
+use crate::model::scenario::Scenario;
+use crate::observe::coverage::Covered;
+use crate::observe::evidence::ServiceEvidence;
+use crate::observe::finished::FinishedRun;
+use crate::observe::gauges::gauges;
+use crate::observe::outcome::Run;
+use crate::observe::resolve::resolved;
+use crate::run::active::ActiveRun;
+use crate::run::deploy::RunOptions;
+use crate::run::error::RunError;
+
+/// How much of a [`Run`] is filled in.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Detail {
+    /// The verdict and the figures, which are all that a row of a sweep needs.
+    Figures,
+    /// Also the causes, the notes, the resolved scenario and the hash of the final state.
+    Full,
+}
+
+impl Scenario {
+    /// Runs the scenario once.
+    ///
+    /// # Errors
+    /// If the random streams of two names clash, the values that the seed has drawn are inconsistent, or the run was
+    /// [cancelled](Self::cancelled_by).
+    pub fn run(&self, options: RunOptions) -> Result<Run, RunError> {
+        self.complete_run(options, Detail::Full)
+    }
+
+    /// [`Self::run`] for a row of a sweep: without notes, causes, the resolved scenario and the hash of the final state.
+    #[doc(hidden)]
+    pub fn measure(&self, seed: u64) -> Result<Run, RunError> {
+        self.complete_run(RunOptions { seed, keep_trace: false }, Detail::Figures)
+    }
+
+    /// [`Self::run`] for a user who waits: it calls `watch` with the simulated time as the run advances. A run that is cancelled
+    /// is returned as far as it came. Without the record of requests, it has no causes and no note on the slowest requests.
+    #[doc(hidden)]
+    pub fn run_watched(
+        &self,
+        options: RunOptions,
+        records_requests: bool,
+        watch: &dyn Fn(Time),
+    ) -> Result<Run, RunError> {
+        self.with_active_run(options, |mut active| {
+            active.simulation.keep_spans(records_requests);
+            let ended_early = active.drive(watch);
+            conclude(active, ended_early, Detail::Full)
+        })
+    }
+
+    fn complete_run(&self, options: RunOptions, detail: Detail) -> Result<Run, RunError> {
+        let run = self.with_active_run(options, |mut active| {
+            active.simulation.keep_spans(detail == Detail::Full);
+            active.simulation.keep_misuse(detail == Detail::Full);
+            let ended_early = active.drive(|_| ());
+            conclude(active, ended_early, detail)
+        })?;
+        // A cancellation after the end of the simulation stops the checkers, so their verdicts are unreliable too.
+        if self.is_cancelled() { Err(RunError::Cancelled) } else { Ok(run) }
+    }
+
+    /// Starts a run with the values that the seed draws, and passes it to `finish`.
+    fn with_active_run(
+        &self,
+        options: RunOptions,
+        finish: impl FnOnce(ActiveRun<'_>) -> Run,
+    ) -> Result<Run, RunError> {
+        Ok(match self.draw(options.seed)? {
+            None => finish(self.driver(options, None)?),
+            Some((scenario, description)) => finish(scenario.driver(options, Some(description))?),
+        })
+    }
+}
+
+/// Observes, judges and explains a run that has been driven to its end.
+fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail) -> Run {
+    let mut finished = FinishedRun::new(active, ended_early);
+    let (run, services) = finished.measure();
+    let explainer = Explainer::new(run);
+    let checks = judge(run, &services, explainer.as_ref());
+
+    let mut mistakes = mistakes(run);
+    let (mut all_notes, mut latency_note, mut judged_histories) = Default::default();
+    if detail == Detail::Full {
+        latency_note = explainer.as_ref().and_then(Explainer::slowest);
+        all_notes = mistakes.iter().cloned().chain(notes(run)).chain(latency_note.clone()).collect();
+        judged_histories = ServiceEvidence::exported(&services, &checks);
+    }
+    mistakes.extend(spared_by_chaos(run.scenario));
+    let largest_causes = explainer.map(Explainer::into_largest_causes).unwrap_or_default();
+    let load = run.load_in(Phase::Always);
+    let replica_loads = load.loads(&load.nodes(None));
+    drop(services);
+
+    let spans = finished.spans.take().filter(|_| has_trace(&finished));
+    finished.recording.set_details(spans, largest_causes);
+    finished.recording.set_latency_note(latency_note);
+    finished.recording.set_mistakes(mistakes);
+    finished.recording.set_judged_histories(judged_histories);
+    finished.recording.set_replica_loads(replica_loads);
+    public_run(finished, checks, all_notes, detail)
+}
+
+fn has_trace(run: &FinishedRun<'_>) -> bool {
+    !run.simulation.trace().records().is_empty()
+}
+
+/// Moves the results into the public [`Run`], which outlives the scenario and the simulation.
+fn public_run(mut run: FinishedRun<'_>, checks: Vec<Check>, notes: Vec<String>, detail: Detail) -> Run {
+    let (gauges, exchanges) = if has_trace(&run) {
+        let gauges = [gauges(run.scenario, &run.simulation), run.life_cycles.gauges(run.scenario)].concat();
+        (gauges, run.simulation.take_exchanges())
+    } else {
+        Default::default()
+    };
+    let simulation = &run.simulation;
+    let names: Vec<_> = simulation.nodes().map(|node| simulation.name(node).to_owned()).collect();
+    let (resolved, final_state) = match detail {
+        Detail::Full => (resolved(&run, &names), simulation.final_state()),
+        Detail::Figures => Default::default(),
+    };
+    let covered = Covered::by(run.scenario, simulation, &run.homes, &run.faults);
+    let points = simulation.maybes().map(|(name, point)| (name.to_owned(), point)).collect();
+    let (census, events, simulated) = (simulation.census(), simulation.events(), simulation.now());
+    let reached = simulation.reached().collect();
+    let (trace, messages) = run.simulation.into_trace();
+    Run {
+        seed: run.seed,
+        verdict: Check::verdict_of(&checks),
+        checks,
+        notes,
+        chaos: run.draws.description,
+        recording: run.recording,
+        final_reads: run.final_reads,
+        unavailable_by_design: run.unavailable_by_design,
+        windows: run.windows,
+        metrics: run.metrics,
+        figures: run.figures,
+        faults: run.faults,
+        census,
+        ended_early: run.ended_early,
+        simulated,
+        events,
+        final_state,
+        covered,
+        points,
+        reached,
+        names,
+        homes: run.homes,
+        trace,
+        messages,
+        exchanges,
+        gauges,
+        guards: run.guards,
+        resolved,
+    }
+}
