@@ -19,21 +19,23 @@ pub use reader::input;
 #[doc(hidden)]
 pub use explain::turning_points::{Turn, TurnEvent};
 pub use format::chaos::chaos_page;
-pub use format::controls::{Control, ControlKind, Setting};
 pub use format::distribution::distribution;
-pub use format::expectations::{Assessment, Judge, Observations};
-#[doc(hidden)]
-pub use format::expected_verdict::ExpectedVerdict;
 #[doc(hidden)]
 pub use format::faults::is_fault;
-pub use format::grid::{Dimension, Grid, check_pointer};
+pub use format::grid::check_pointer;
 #[doc(hidden)]
 pub use format::grid::{pointer_of, range_values};
-pub use format::hypothesis::Hypothesis;
 pub use format::points::points_page;
 pub use format::reference::reference_page;
-pub use format::registry::{Deployable, Registry, Watched};
 pub use format::written::VERSION;
+pub use model::controls::{Control, ControlKind, Setting};
+pub use model::deployable::{Deployable, Watched};
+#[doc(hidden)]
+pub use model::expected_verdict::ExpectedVerdict;
+pub use model::grid::{Dimension, Grid};
+pub use model::hypothesis::Hypothesis;
+pub use model::observations::{Assessment, Judge, Observations};
+pub use model::registry::Registry;
 pub use model::scenario::{Home, Scenario};
 pub use model::topology::{Connection, LateCall, Multiplied, Participant, SinglePoint, Topology};
 pub use observe::coverage::{Aspect, Covered};

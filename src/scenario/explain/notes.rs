@@ -1,8 +1,8 @@
 //! The notes of a run: facts that help to interpret its verdict, and do not change it.
 
 use crate::format::chaos::CHAOS;
-use crate::format::points;
 use crate::lint::warnings;
+use crate::model::points::Switch;
 use crate::model::scenario::Scenario;
 use crate::observe::finished::FinishedRun;
 use crate::run::life_cycles::{LifeCycle, LifeCycles};
@@ -21,7 +21,7 @@ pub(crate) fn notes(run: &FinishedRun<'_>) -> Vec<String> {
     notes.extend(chaos_note(&run.faults));
     notes.extend(scenario.notes_on_unjudged_writes());
     notes.extend(life_cycle_notes(scenario, &run.life_cycles));
-    notes.extend(points::note(simulation, &scenario.points));
+    notes.extend(idle_points_note(simulation, &scenario.points));
     notes
 }
 
@@ -113,4 +113,15 @@ fn life_cycle_notes(scenario: &Scenario, life_cycles: &LifeCycles) -> Vec<String
         }));
     }
     notes
+}
+
+/// The note on points that may miss and were never taken, and so tested nothing.
+fn idle_points_note(simulation: &Simulation, written: &[Switch]) -> Option<String> {
+    let may_miss = |name: &str| !written.iter().any(|switch| switch.name == name && switch.has_to_be_taken());
+    let idle: Vec<_> = simulation
+        .maybes()
+        .filter(|(name, point)| point.taken == 0 && may_miss(name))
+        .map(|(name, _)| name)
+        .collect();
+    (!idle.is_empty()).then(|| format!("Points that were switched on and never taken: {}.", idle.join(", ")))
 }

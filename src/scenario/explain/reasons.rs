@@ -2,12 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use partita_check::Replica;
-use partita_check::counted;
+use partita_check::{Replica, counted};
 use partita_host::{Key, NotDone, Reply, Request, Value};
 use partita_load::Operation;
 
-use crate::format::heal::Heal;
+use crate::model::faults::Heal;
 use crate::model::routes::keeps_messages;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::deliveries::WriteDelivery;

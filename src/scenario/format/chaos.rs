@@ -20,15 +20,16 @@ use partita_store::Crashes;
 use crate::format::faults::{Timing, entries};
 use crate::format::intensity::{ChaosTarget, FaultTemplate, Keeps, Knob};
 use crate::format::layout::Layout;
-use crate::format::nemesis::{Generator, generators, nemeses};
-use crate::format::points::{self, Switch};
-use crate::format::registry::Deployable;
+use crate::format::nemesis::{generators, nemeses};
+use crate::format::points;
+use crate::model::deployable::Deployable;
+use crate::model::faults::{Chaos, Generator, Intensity};
+use crate::model::points::Switch;
 use crate::model::scenario::{ClientSpec, Scenario, ServiceSpec};
 use crate::reader::document::Document;
 use crate::reader::problem::Problems;
 pub use page::chaos_page;
-use settings::Intensity;
-pub(crate) use settings::{Chaos, WrittenChaos, chaos};
+pub(crate) use settings::{WrittenChaos, chaos};
 
 /// The chaos of a run.
 pub(crate) struct Unleashed {

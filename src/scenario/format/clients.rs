@@ -16,6 +16,8 @@ use crate::format::distribution::distribution;
 use crate::format::guards::{guards, resend_writes};
 use crate::format::network::empty;
 use crate::format::read_preference::read_preference;
+use crate::model::client::{BatchJob, ClientEndpoints};
+use crate::model::client::{Guarded, WrittenClient};
 use crate::reader::input::{
     Fields, Kind, Shape, Spanned, bare, count, integer, kind, list, name, number, object, one_of, positive_duration,
     rate, tagged, text,
@@ -28,35 +30,10 @@ mod schedule;
 mod transactions;
 mod weights;
 
-pub(crate) use batch::{BATCH, BatchJob};
-pub(crate) use endpoints::{ClientEndpoints, MOST_ENDPOINTS};
+pub(crate) use batch::BATCH;
+pub(crate) use endpoints::MOST_ENDPOINTS;
 use transactions::{element, value};
 use weights::{Listed, Operations, weights};
-
-/// A client as written: names are still names.
-#[derive(Clone, Debug)]
-pub(crate) struct WrittenClient {
-    pub(crate) calls: Spanned<String>,
-    pub(crate) zone: Option<Spanned<String>>,
-    pub(crate) prefer: Option<Spanned<String>>,
-    pub(crate) workload: Workload,
-    pub(crate) batch: Option<BatchJob>,
-    /// If there is one, the workload has the rate 1/s.
-    pub(crate) schedule: Option<Arc<RateSchedule>>,
-    pub(crate) patience: Option<Sampler>,
-    /// The first target of each operation of its script, if it names one.
-    pub(crate) asks: Vec<Option<Spanned<String>>>,
-    pub(crate) endpoints: ClientEndpoints,
-    pub(crate) timeout: Span,
-    pub(crate) answers: Answers,
-    pub(crate) inserts: Inserts,
-    pub(crate) reads: partita_host::ReadPreference,
-    pub(crate) policy: Policy,
-    pub(crate) guarded: Option<Guarded>,
-}
-
-/// The guards of a client's calls, and the choice of replicas.
-pub(crate) type Guarded = (Arc<[Guard]>, BalanceSpec);
 
 pub(crate) fn client() -> Shape<WrittenClient> {
     object(|fields| {

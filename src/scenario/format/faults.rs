@@ -15,9 +15,10 @@ use partita_kernel::{Span, Time};
 
 use crate::format::layout::Layout;
 use crate::format::trigger::Begins;
+use crate::model::registry::Services;
 use crate::reader::input::{Fields, Kind, Shape, Spanned, boolean, count, either, list, name, object, one_of};
 use crate::reader::problem::{Place, Problem, Problems};
-pub(crate) use entry::{FamilyEntry, Harm, Services, Timed, Timing};
+pub(crate) use entry::{FamilyEntry, Harm, Timed, Timing};
 pub(crate) use explicit::explicit;
 pub(crate) use names::{Names, Unresolved};
 

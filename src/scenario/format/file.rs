@@ -3,10 +3,10 @@
 use serde_json::Value;
 
 use crate::format::assemble::Base;
-use crate::format::registry::Registry;
-use crate::format::vary::Varied;
 use crate::format::written::file;
+use crate::model::registry::Registry;
 use crate::model::scenario::Scenario;
+use crate::model::variation::Varied;
 use crate::reader::document::Document;
 use crate::reader::problem::Problems;
 

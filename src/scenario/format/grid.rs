@@ -2,30 +2,11 @@
 
 use serde_json::{Value, json};
 
+use crate::model::grid::{Dimension, Grid};
 use crate::reader::input::{
     Fields, Shape, Spanned, anything, count, either, list, non_empty_list, object, text, titled,
 };
 use crate::reader::range::Range;
-
-/// The values and seeds of a file's `sweep`.
-#[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
-pub struct Grid {
-    /// The varied values; every combination is a point of the grid.
-    pub dimensions: Vec<Dimension>,
-    /// The number of seeds per point, starting at the file's seed.
-    pub repeat: u64,
-}
-
-/// One dimension of a grid.
-#[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
-pub struct Dimension {
-    /// The JSON Pointer of the varied value.
-    pub pointer: String,
-    /// The values, as serialised JSON; at least one.
-    pub values: Vec<String>,
-}
 
 /// A grid as it stands in a file.
 pub(crate) struct WrittenGrid {

@@ -1,124 +1,19 @@
 //! The `hypothesis` part of a scenario: the expectations and their phases.
 
-use std::sync::Arc;
-
 use partita_check::{Expectation, Phase};
 use partita_kernel::Span;
 
-use crate::format::expectations::{Descriptor, JudgedBy, Needs, PerEndpoint, Scope, described, in_role, standard};
+use crate::format::expectations::{described, in_role, standard};
 use crate::format::shard_names::shard;
+use crate::model::descriptor::{Descriptor, JudgedBy};
+use crate::model::hypothesis::{Clause, Hypothesis, Narrowing};
+use crate::model::registry::AddedExpectations;
 use crate::reader::input::{
     Fields, Kind, Shape, Spanned, duration, either, kind, list, name, named, object, untagged,
 };
-use crate::reader::problem::{Problem, Problems};
-
-/// The expectations of a run.
-#[derive(Clone, Debug, Default)]
-pub struct Hypothesis {
-    /// The expectations that are variants of [`Expectation`], with their phase, in the order of the file. `figure` and those added
-    /// to the [registry](crate::Registry::with_expectation) are judged too, but are not in this list.
-    pub expectations: Vec<(Phase, Expectation)>,
-    /// The time from the end of the last fault to the start of the phase "after".
-    pub within: Span,
-    /// The roles that expectations name.
-    pub(crate) roles: Vec<Spanned<String>>,
-    /// For each of `expectations`: the client or service and the endpoint that it names.
-    subjects: Vec<Narrowing>,
-    /// The other expectations, each with its place among all.
-    others: Vec<(usize, Clause)>,
-}
-
-/// One expectation of a hypothesis.
-#[derive(Clone, Debug)]
-pub(crate) struct Clause {
-    pub(crate) phase: Phase,
-    /// The client or service that it is about, if it names one.
-    pub(crate) subject: Option<Spanned<String>>,
-    pub(crate) endpoint: Option<Spanned<String>>,
-    pub(crate) shard: Option<Spanned<u32>>,
-    pub(crate) what: Descriptor,
-}
-
-/// The values of `of`, `endpoint` and `shard`.
-type Narrowing = (Option<Spanned<String>>, Option<Spanned<String>>, Option<Spanned<u32>>);
-
-impl Clause {
-    /// Returns what follows the name of the expectation in the name of its check, such as `:users/checkout`.
-    pub(crate) fn suffix(&self) -> String {
-        let shard = self.shard.as_ref().map(|shard| shard.value.to_string());
-        let names = self.subject.iter().map(|name| &name.value).chain(&shard);
-        let names: Vec<_> = names.chain(self.endpoint.iter().map(|name| &name.value)).map(String::as_str).collect();
-        if names.is_empty() { String::new() } else { format!(":{}", names.join("/")) }
-    }
-}
+use crate::reader::problem::Problem;
 
 impl Hypothesis {
-    /// Returns all expectations in the order of the file. They are converted anew, because a program may change `expectations`.
-    pub(crate) fn clauses(&self) -> Vec<Clause> {
-        let clause = |(place, (phase, expectation)): (usize, &(Phase, Expectation))| Clause {
-            phase: *phase,
-            subject: self.subjects.get(place).and_then(|(subject, ..)| subject.clone()),
-            endpoint: self.subjects.get(place).and_then(|(_, endpoint, _)| endpoint.clone()),
-            shard: self.subjects.get(place).and_then(|(.., shard)| shard.clone()),
-            what: expectation.into(),
-        };
-        let mut clauses: Vec<_> = self.expectations.iter().enumerate().map(clause).collect();
-        for (place, clause) in &self.others {
-            clauses.insert(clauses.len().min(*place), clause.clone());
-        }
-        clauses
-    }
-
-    /// Returns the evidence that a run has to gather.
-    pub(crate) fn needs(&self) -> Needs {
-        self.clauses().iter().fold(Needs::default(), |needs, clause| needs.and(clause.what.needs))
-    }
-
-    /// Finds expectations of clients and services that do not exist, or that they cannot be about.
-    pub(crate) fn check_subjects(&self, services: &[&str], clients: &[&str], problems: &mut Problems) {
-        for Clause { subject, endpoint, what, .. } in self.clauses() {
-            let is_of_client = subject.as_ref().is_some_and(|name| clients.contains(&name.value.as_str()));
-            match (endpoint, what.per_endpoint) {
-                (Some(endpoint), PerEndpoint::Never) => {
-                    let says = format!("\"{}\" cannot be judged for one endpoint", what.name);
-                    let help = "`availability`, `latency`, `degraded`, `figure` and `agree` can";
-                    problems.add(Problem::new(&endpoint.place, says).help(help));
-                }
-                (Some(endpoint), PerEndpoint::OfClient) if !is_of_client => {
-                    let says = "the figures of an endpoint belong to a client: name it with \"of\"";
-                    problems.add(Problem::new(&endpoint.place, says));
-                }
-                _ => {}
-            }
-            let Some(Spanned { value: name, place }) = &subject else { continue };
-            let (is_service, is_client) = (services.contains(&name.as_str()), clients.contains(&name.as_str()));
-            if what.scope == Scope::AllClients {
-                let says = format!("\"{}\" always applies to all clients: leave out \"of\"", what.name);
-                problems.add(Problem::new(place, says));
-            } else if !is_service && !is_client {
-                let known = services.iter().chain(clients).copied();
-                problems.add(Problem::unknown_name(place, "service or client", name, known));
-            } else if !is_service && what.scope == Scope::Service {
-                let says = format!("\"{}\" applies only to a service, but \"{name}\" is a client", what.name);
-                problems.add(Problem::new(place, says));
-            }
-        }
-    }
-
-    /// Finds expectations of endpoints that are not among these.
-    pub(crate) fn check_endpoints(&self, known: &[&str], problems: &mut Problems) {
-        for Spanned { value, place } in self.clauses().iter().filter_map(|clause| clause.endpoint.as_ref()) {
-            if known.is_empty() {
-                let problem =
-                    Problem::new(place, format!("no endpoint is named \"{value}\": this scenario has no endpoints"));
-                problems.add(problem.help("give a client \"endpoints\" in place of \"operations\""));
-            } else if !known.contains(&value.as_str()) {
-                let known: std::collections::BTreeSet<_> = known.iter().copied().collect();
-                problems.add(Problem::unknown_name(place, "endpoint", value, known));
-            }
-        }
-    }
-
     fn add(&mut self, phase: Phase, (expectation, (subject, endpoint, shard)): WrittenClause) {
         match expectation {
             WrittenExpectation::Variant(expectation, role) => {
@@ -149,9 +44,6 @@ enum WrittenExpectation {
 
 /// An expectation, and what it is about.
 type WrittenClause = (WrittenExpectation, Narrowing);
-
-/// The expectations that were added to a registry.
-pub(crate) type AddedExpectations = Arc<[Kind<Descriptor>]>;
 
 pub(crate) fn hypothesis(added: AddedExpectations) -> Shape<Hypothesis> {
     let expectations = list(named("expectation", move || expectation(&added)).spanned());

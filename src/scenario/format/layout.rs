@@ -10,8 +10,8 @@ use partita_fault::{Ground, Selector};
 use partita_host::{MachineSize, MachineUpgrade, NodeId, ZoneId, parse_shard_name};
 use partita_kernel::Span;
 
-use crate::format::registry::Deployable;
-use crate::format::shard_names::WrittenGroup;
+use crate::model::deployable::Deployable;
+use crate::model::shards::WrittenGroup;
 use crate::reader::input::Spanned;
 use crate::reader::problem::{Problem, Problems};
 

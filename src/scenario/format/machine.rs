@@ -6,16 +6,8 @@ use partita_kernel::Span;
 
 use crate::format::distribution::distribution;
 use crate::format::network::empty;
+use crate::model::service::Machine;
 use crate::reader::input::{Fields, Shape, count, drift, duration, factor, named, object, positive_duration, size};
-
-/// The machines of a service.
-#[derive(Clone)]
-pub(crate) struct Machine {
-    pub(crate) host: HostSettings,
-    pub(crate) size: MachineSize,
-    /// How long a difference that its clocks are to step has to last.
-    pub(crate) stepout: Span,
-}
 
 /// The machines that a service runs on.
 pub(crate) fn machine() -> Shape<Machine> {

@@ -24,7 +24,6 @@ pub(crate) mod parameters;
 pub(crate) mod points;
 pub(crate) mod read_preference;
 pub(crate) mod reference;
-pub(crate) mod registry;
 pub(crate) mod scale;
 pub(crate) mod scheduling;
 pub(crate) mod shard_names;

@@ -9,8 +9,11 @@ use partita_host::NodeId;
 use partita_kernel::{Sampler, Span, Streams, Time};
 
 use crate::format::distribution::distribution;
-use crate::format::faults::{self, Names, Services, Timed, Timing, Unresolved, budget, entries, keep, kinds};
+use crate::format::faults;
+use crate::format::faults::{Names, Timed, Timing, Unresolved, budget, entries, keep, kinds};
 use crate::format::layout::Layout;
+use crate::model::faults::Generator;
+use crate::model::registry::Services;
 use crate::reader::input::{Fields, Kind, Shape, Spanned, duration, map, object};
 use crate::reader::problem::{Place, Problem, Problems};
 
@@ -24,20 +27,6 @@ pub(crate) struct WrittenNemesis {
     stop: Option<Span>,
     keep: Option<Spanned<Keep>>,
     place: Place,
-}
-
-/// A nemesis, with the fields of its faults in a file.
-#[derive(Clone)]
-pub(crate) struct Generator {
-    pub(crate) nemesis: Nemesis,
-    /// The settings of a fault, without its times.
-    settings: Value,
-    /// The name of the nemesis that its faults report.
-    group: String,
-    /// The latest end of its faults.
-    over_by: Time,
-    /// The clients whose load its faults may multiply; empty for all families but `surge`.
-    surged: Vec<NodeId>,
 }
 
 pub(crate) fn nemeses(services: Services) -> Shape<Vec<(Spanned<String>, Option<WrittenNemesis>)>> {

@@ -3,27 +3,14 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use serde_json::{Value, json};
-
-use partita_host::{Builder, Simulation};
 use partita_kernel::{Gather, Span, Time};
 use partita_store::RarePoint;
 
-use crate::format::registry::{Deployable, Registry};
+use crate::model::deployable::Deployable;
+use crate::model::points::Switch;
+use crate::model::registry::Registry;
 use crate::reader::input::{Shape, Spanned, boolean, duration, either, named, object, point_names, ratio};
 use crate::reader::problem::{Problem, Problems};
-
-/// A point that is switched on.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct Switch {
-    pub(crate) name: String,
-    /// How many of 10^9 passes do the rare thing.
-    ppb: u64,
-    start: Time,
-    stop: Time,
-    /// Whether a run may pass without its use.
-    may_miss: bool,
-}
 
 /// What a file says of one.
 #[derive(Clone, Copy, Debug)]
@@ -88,52 +75,6 @@ pub(crate) fn switches(
         may_miss: written.may_miss,
     };
     written.iter().map(switch).collect()
-}
-
-impl Switch {
-    /// Switched on for a while by chaos, `permille` times in a thousand: what is drawn may miss.
-    pub(crate) fn drawn(name: &str, permille: u64, start: Span, stop: Span) -> Self {
-        let (start, stop) = (Time::ZERO + start, Time::ZERO + stop);
-        Self { name: name.to_owned(), ppb: permille * PPB_OF_PERMILLE, start, stop, may_miss: true }
-    }
-
-    /// How often, in percent.
-    pub(crate) fn percentage(&self) -> String {
-        let permille = self.ppb / PPB_OF_PERMILLE;
-        if permille.is_multiple_of(10) {
-            format!("{}%", permille / 10)
-        } else {
-            format!("{}.{}%", permille / 10, permille % 10)
-        }
-    }
-
-    /// What a file says of one that was drawn.
-    pub(crate) fn entry(&self) -> Value {
-        json!({
-            "ratio": self.percentage(), "start": self.start.to_string(), "stop": self.stop.to_string(), "may_miss": self.may_miss,
-        })
-    }
-
-    pub(crate) fn switch_on(&self, builder: &mut Builder) {
-        builder.switch_on_between(&self.name, self.ppb, self.start, self.stop);
-    }
-
-    pub(crate) const fn has_to_be_taken(&self) -> bool {
-        !self.may_miss
-    }
-}
-
-const PPB_OF_PERMILLE: u64 = 1_000_000;
-
-/// The points that may miss and were never taken: what held was not held against them.
-pub(crate) fn note(simulation: &Simulation, written: &[Switch]) -> Option<String> {
-    let may_miss = |name: &str| !written.iter().any(|switch| switch.name == name && switch.has_to_be_taken());
-    let idle: Vec<_> = simulation
-        .maybes()
-        .filter(|(name, point)| point.taken == 0 && may_miss(name))
-        .map(|(name, _)| name)
-        .collect();
-    (!idle.is_empty()).then(|| format!("Points that were switched on and never taken: {}.", idle.join(", ")))
 }
 
 /// Generates the Markdown of `docs/points.md`, which lists the points of each kind.

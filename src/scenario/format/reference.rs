@@ -7,7 +7,7 @@ use serde_json::{Map, Value};
 
 use partita_kernel::{Arrange, Gather};
 
-use crate::format::registry::Registry;
+use crate::model::registry::Registry;
 use crate::model::scenario::Scenario;
 
 const INTRO: &str = "\

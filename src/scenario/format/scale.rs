@@ -1,34 +1,9 @@
 //! The settings of `scale`: how the number of a service's replicas follows its load.
 
-use partita_kernel::Span;
-
-use crate::format::machine::Machine;
-use crate::format::registry::Deployable;
+use crate::model::deployable::Deployable;
+use crate::model::service::{Machine, ScaleSpec, Target};
 use crate::reader::input::{Fields, count, duration, kind, positive_duration, ratio, tagged};
 use crate::reader::problem::{Place, Problem, Problems};
-
-/// The settings.
-#[derive(Clone, Debug)]
-pub(crate) struct ScaleSpec {
-    pub(crate) min: u32,
-    pub(crate) target: Target,
-    pub(crate) every: Span,
-    pub(crate) tolerance: u64,
-    pub(crate) stabilize_down: Span,
-    pub(crate) ready_after: Span,
-    pub(crate) callers_learn_after: Span,
-}
-
-/// What each replica is to have.
-#[derive(Clone, Copy, Debug)]
-pub(crate) enum Target {
-    /// Its cores compute for this share of the time, in parts per billion.
-    Busy(u64),
-    /// The number of concurrent requests.
-    Requests(u64),
-    /// The number of queued messages per replica.
-    Messages(u64),
-}
 
 impl ScaleSpec {
     /// Finds settings that make no sense for a service.

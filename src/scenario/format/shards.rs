@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::format::registry::Deployable;
 use crate::format::shard_names::MOST_SHARDS;
+use crate::model::deployable::Deployable;
 use crate::reader::input::{Fields, count, object};
 
 /// The largest number of replicas of all shards together.

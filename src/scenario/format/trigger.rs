@@ -5,7 +5,7 @@ use partita_host::Sign;
 use partita_kernel::Time;
 
 use crate::format::layout::Layout;
-use crate::format::shard_names::WrittenGroup;
+use crate::model::shards::WrittenGroup;
 use crate::reader::input::{Fields, Kind, Shape, count, duration, either, kind, named, object, text};
 use crate::reader::problem::Problems;
 

@@ -7,11 +7,12 @@ use serde_json::Value;
 
 use partita_kernel::{Purpose, Streams};
 
-use crate::format::controls::{Control, WrittenControl};
+use crate::format::controls::WrittenControl;
 use crate::format::grid::{WrittenGrid, check_pointer, pointer_of};
-use crate::format::registry::Registry;
-use crate::format::vary::{Varied, VariedFile, WrittenVariation};
+use crate::model::controls::Control;
+use crate::model::registry::Registry;
 use crate::model::scenario::Scenario;
+use crate::model::variation::{Varied, VariedFile, WrittenVariation};
 use crate::reader::document::Document;
 use crate::reader::problem::{Place, Problem, Problems, quoted};
 use crate::reader::tree::escaped;

@@ -2,28 +2,9 @@
 //!
 //! A drawn value is set in the text, as `--set` does, and the file is read again. So whatever can be written can be drawn.
 
-use std::sync::Arc;
-
-use serde_json::Value;
-
-use partita_kernel::{Draw, Stream};
-
-use crate::format::registry::Registry;
-use crate::reader::document::Document;
-use crate::reader::input::{Fields, Shape, Spanned, anything, by_pointer, either, non_empty_list, object};
+use crate::model::variation::{VariedValues, WrittenVariation};
+use crate::reader::input::{Fields, Shape, anything, by_pointer, either, non_empty_list, object};
 use crate::reader::range::Range;
-
-/// What may be drawn for one value.
-#[derive(Clone, PartialEq, Debug)]
-pub(crate) enum VariedValues {
-    /// One of these, all equally likely.
-    Choices(Vec<Value>),
-    /// A number between two, on a logarithmic scale.
-    Range(Range),
-}
-
-/// What is drawn where.
-pub(crate) type WrittenVariation = Vec<(Spanned<String>, VariedValues)>;
 
 pub(crate) fn vary() -> Shape<WrittenVariation> {
     by_pointer(either(non_empty_list(anything()).map(VariedValues::Choices), object(range).map(VariedValues::Range)))
@@ -57,41 +38,15 @@ fn range(fields: &mut Fields<'_>) -> Option<Range> {
     }
 }
 
-impl VariedValues {
-    pub(crate) fn draw(&self, stream: &mut Stream) -> Value {
-        match self {
-            Self::Choices(choices) => stream.pick(choices).cloned().unwrap_or_default(),
-            Self::Range(range) => range.written(stream.log_uniform(range.low, range.high)),
-        }
-    }
-
-    /// Those that show whether the file would accept all.
-    pub(crate) fn samples(&self) -> Vec<Value> {
-        match self {
-            Self::Choices(choices) => choices.clone(),
-            Self::Range(range) => vec![range.written(range.low), range.written(range.high)],
-        }
-    }
-}
-
-/// A scenario file of which a seed draws some values.
-#[derive(Clone)]
-pub(crate) struct Varied(pub(crate) Arc<VariedFile>);
-
-pub(crate) struct VariedFile {
-    pub(crate) document: Document,
-    pub(crate) registry: Registry,
-    pub(crate) vary: WrittenVariation,
-}
-
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeMap;
 
     use serde_json::json;
 
-    use super::*;
-    use crate::{RunOptions, Scenario};
+    use serde_json::Value;
+
+    use crate::{Document, Registry, RunOptions, Scenario};
 
     fn text(vary: &str) -> String {
         format!(

@@ -1,7 +1,5 @@
 //! The parts of a scenario file, as written.
 
-use std::sync::Arc;
-
 use serde_json::json;
 
 use partita_host::{Limits, PrioritySettings};
@@ -9,32 +7,33 @@ use partita_kernel::Span;
 use partita_store::RarePoint;
 
 use crate::format::chaos::{WrittenChaos, chaos};
-use crate::format::clients::{WrittenClient, client};
+use crate::format::clients::client;
 use crate::format::controls::{WrittenControls, controls};
-use crate::format::expected_verdict::{ExpectedVerdict, read_expected_verdict};
-use crate::format::faults::{Services, WrittenFault, faults};
+use crate::format::expected_verdict::read_expected_verdict;
+use crate::format::faults::{WrittenFault, faults};
 use crate::format::grid::{WrittenGrid, grid};
-use crate::format::heal::{Heal, read_heal};
-use crate::format::hypothesis::{Hypothesis, hypothesis};
-use crate::format::machine::{Machine, machine};
+use crate::format::heal::read_heal;
+use crate::format::hypothesis::hypothesis;
+use crate::format::machine::machine;
 use crate::format::nemesis::{WrittenNemesis, nemeses};
 use crate::format::network::{Hosts, NetworkSpec, empty, hosts, network};
-use crate::format::parameters;
-use crate::format::points::{self, WrittenPoint};
-use crate::format::registry::{Deployable, Registry};
+use crate::format::points::WrittenPoint;
 use crate::format::scale::scale;
 use crate::format::scheduling::scheduling;
 use crate::format::shards::in_shards;
-use crate::model::scenario::Operated;
+use crate::format::{parameters, points};
+use crate::model::client::WrittenClient;
+use crate::model::expected_verdict::ExpectedVerdict;
+use crate::model::faults::Heal;
+use crate::model::hypothesis::Hypothesis;
+use crate::model::registry::{Registry, Services};
+use crate::model::service::{Deployed, Operated};
 use crate::reader::input::{
     Fields, Shape, Spanned, boolean, count, duration, list, map, name, object, one_of, positive_duration, size, text,
 };
 
 /// The version of the format.
 pub const VERSION: u32 = 1;
-
-/// A service as written: what it is, the machines that it runs on, and its place in the organisation.
-pub(crate) type Deployed = (Arc<dyn Deployable>, Machine, Operated);
 
 /// The parts of a file, as written. A part with problems is missing, or reads as its default: the file is refused
 /// anyway, and the names in the rest can still be checked.

@@ -8,8 +8,9 @@ use partita_kernel::{Gather, stable_hash};
 use partita_load::{Operation, Outcome, Recording};
 use partita_store::{CallSelection, RoutedRequest};
 
-use crate::format::expectations::{Assessment, StoreComparison};
-use crate::format::hypothesis::Clause;
+use crate::model::descriptor::StoreComparison;
+use crate::model::hypothesis::Clause;
+use crate::model::observations::Assessment;
 use crate::model::paths::FollowedSettings;
 use crate::model::scenario::Scenario;
 use crate::observe::evidence::element_of;

@@ -10,18 +10,19 @@ use partita_load::{History, Operation};
 
 use crate::explain::cause::{Explainer, Symptom};
 use crate::explain::origin::origin;
-use crate::format::chaos::{CHAOS, Chaos};
-use crate::format::expectations::JudgedBy;
-use crate::format::hypothesis::Clause;
+use crate::format::chaos::CHAOS;
 use crate::judge::agreement::FinalStates;
 use crate::judge::observations;
+use crate::model::descriptor::JudgedBy;
+use crate::model::faults::Chaos;
+use crate::model::hypothesis::Clause;
+use crate::model::memory;
 use crate::model::scenario::Scenario;
 use crate::observe::endpoints::CallerFilter;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::finished::FinishedRun;
 use crate::observe::hops;
 use crate::observe::load::Named;
-use crate::run::memory;
 
 /// Judges a run: every expectation, then whether the run came to its end, then whether every fault touched
 /// something.

@@ -6,8 +6,8 @@ use partita_call::refusal_counts;
 use partita_check::{Check, Subject};
 
 use crate::explain::cause::Explainer;
-use crate::format::expectations::{BatchProgress, Judge, Observations};
-use crate::format::hypothesis::Clause;
+use crate::model::hypothesis::Clause;
+use crate::model::observations::{BatchProgress, Judge, Observations};
 use crate::model::scenario::Scenario;
 use crate::observe::endpoints::CallerFilter;
 use crate::observe::finished::FinishedRun;

@@ -6,7 +6,7 @@ use partita_host::{Key, Request, Value as Held};
 use partita_kernel::Gather;
 use partita_store::Declaration;
 
-use crate::format::written::Deployed;
+use crate::model::service::Deployed;
 use crate::model::topology::circles;
 use crate::reader::input::Spanned;
 use crate::reader::problem::{Problem, Problems, quoted};

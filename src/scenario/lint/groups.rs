@@ -2,7 +2,7 @@
 
 use partita_store::{Declaration, GroupSource};
 
-use crate::format::written::Deployed;
+use crate::model::service::Deployed;
 use crate::reader::input::Spanned;
 use crate::reader::problem::{Problem, Problems, quoted};
 

@@ -6,4 +6,6 @@ pub(crate) mod groups;
 pub(crate) mod guard_remarks;
 pub(crate) mod operations;
 pub(crate) mod replica_reads;
+pub(crate) mod shards;
+pub(crate) mod subjects;
 pub(crate) mod warnings;

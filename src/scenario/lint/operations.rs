@@ -6,7 +6,7 @@ use partita_host::Request;
 use partita_load::OperationKind;
 use partita_store::{CallSelection, Provenance, RoutedRequest};
 
-use crate::format::expectations::JudgedBy;
+use crate::model::descriptor::JudgedBy;
 use crate::model::paths::{FollowedSettings, Visit};
 use crate::model::scenario::{ClientSpec, Scenario};
 use crate::reader::problem::{Place, Problem, Problems, listed, quoted};

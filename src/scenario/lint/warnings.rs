@@ -8,13 +8,13 @@ use serde_json::{Value, json};
 use partita_kernel::SplitMix64;
 use partita_store::Tolerance;
 
-use crate::format::clients::WrittenClient;
-use crate::format::expectations::COMPLETION_TIME;
-use crate::format::written::Deployed;
+use crate::model::client::WrittenClient;
+use crate::model::memory::{ADVICE, Forecast};
+use crate::model::observations::COMPLETION_TIME;
 use crate::model::scenario::Scenario;
+use crate::model::service::Deployed;
 use crate::reader::input::Spanned;
 use crate::reader::problem::{Problem, Problems, quoted};
-use crate::run::memory::{ADVICE, Forecast};
 
 /// Services and clients without a zone of their own, where there are several: they live in the first one, which depends on the
 /// order of the keys. `resolved` says where from now on.

@@ -7,8 +7,8 @@ use partita_host::Request;
 use partita_kernel::Gather;
 use partita_store::SideCalls;
 
-use crate::format::expectations::JudgedBy;
-use crate::format::registry::Deployable;
+use crate::model::deployable::Deployable;
+use crate::model::descriptor::JudgedBy;
 use crate::model::routes::{any_write, keeps_messages};
 use crate::model::scenario::{Scenario, ServiceSpec};
 

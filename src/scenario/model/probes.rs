@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use partita_host::{NodeId, NodeSet};
 use partita_store::RoutedRequest;
 
+use crate::model::connections::Connections;
 use crate::model::scenario::Scenario;
-use crate::run::reach::Connections;
 
 impl Scenario {
     /// The services without which the probes of a service take all its replicas out, each with the request that it gets.

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use partita_host::{Key, Request, Value};
 use partita_kernel::Gather;
 
-use crate::format::registry::Deployable;
+use crate::model::deployable::Deployable;
 
 /// Where the requests to each service may go. Services are indices into those of the scenario.
 #[derive(Clone)]

@@ -1,6 +1,6 @@
 //! A parsed and checked scenario, and the properties derived from it without a run.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -8,28 +8,24 @@ use serde_json::Value;
 
 use partita_check::Budget;
 use partita_fault::Plan;
-use partita_host::{EndpointId, Limits, Link, MachineUpgrade, NodeId, PrioritySettings, Simulation, ZoneId};
+use partita_host::{Limits, Link, MachineUpgrade, NodeId, PrioritySettings, ZoneId};
 use partita_kernel::{Gather, Span, Time};
-use partita_load::{ClientSettings, Load};
-use partita_store::{Declaration, HealthChecks, SideCalls};
+use partita_store::{Declaration, HealthChecks};
 
-use crate::format::chaos::Chaos;
-use crate::format::clients::WrittenClient;
-use crate::format::controls::Control;
-use crate::format::expected_verdict::ExpectedVerdict;
-use crate::format::faults::Services;
-use crate::format::grid::Grid;
-use crate::format::heal::Heal;
-use crate::format::hypothesis::Hypothesis;
-use crate::format::machine::Machine;
-use crate::format::nemesis::Generator;
-use crate::format::points::Switch;
-use crate::format::registry::Deployable;
-use crate::format::scale::ScaleSpec;
-use crate::format::vary::Varied;
+use crate::model::client::WrittenClient;
+use crate::model::controls::Control;
+use crate::model::deployable::Deployable;
+use crate::model::descriptor::JudgedBy;
+use crate::model::expected_verdict::ExpectedVerdict;
+use crate::model::faults::{Chaos, Generator, Heal};
+use crate::model::grid::Grid;
+use crate::model::hypothesis::{Clause, Hypothesis};
 use crate::model::object_scopes::ObjectScopes;
+use crate::model::points::Switch;
+use crate::model::registry::Services;
 use crate::model::routes::Routes;
-use crate::reader::input::Spanned;
+use crate::model::service::{Machine, Operated};
+use crate::model::variation::Varied;
 use crate::reader::problem::Problems;
 
 /// A parsed and validated scenario: services, clients, faults and expectations.
@@ -137,15 +133,6 @@ pub(crate) struct ClientSpec {
     pub(crate) targets: Vec<NodeId>,
     pub(crate) prefer: Option<NodeId>,
     pub(crate) written: WrittenClient,
-}
-
-/// How a service is operated: its team, the clients and services that may call it (`None`: all), and whether its number of replicas
-/// follows its load.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Operated {
-    pub(crate) team: Option<String>,
-    pub(crate) callers: Option<Vec<Spanned<String>>>,
-    pub(crate) scale: Option<Spanned<ScaleSpec>>,
 }
 
 /// The service and zone of a node.
@@ -284,6 +271,26 @@ impl Scenario {
         self.services.iter().any(|service| calls(service.what.declaration()))
     }
 
+    /// Whether a run keeps every call. Figures do not need them, so without a trace it keeps them only for inner histories.
+    pub(crate) fn keeps_calls(&self, keeps_trace: bool) -> bool {
+        keeps_trace && self.is_about_calls() || self.needs_inner_histories() || self.judges_objects_behind_calls()
+    }
+
+    /// Whether it has services that call others, scale or have probes, guards, or an expectation of load.
+    pub(crate) fn is_about_calls(&self) -> bool {
+        let scales =
+            self.services.iter().any(|service| service.operated.scale.is_some() || service.health().is_some());
+        let has_guards = self.clients.iter().any(|client| client.written.guarded.is_some());
+        self.has_calls_between_services() || scales || has_guards || self.hypothesis.needs().load
+    }
+
+    /// Whether an expectation judges objects behind services. The explanation of its refutation follows the calls.
+    fn judges_objects_behind_calls(&self) -> bool {
+        let is_of_objects =
+            |clause: &Clause| matches!(clause.what.judged_by, JudgedBy::EachService(_) | JudgedBy::Stores(_));
+        self.has_calls_between_services() && self.hypothesis.clauses().iter().any(is_of_objects)
+    }
+
     /// The service that a client of a history calls: one of the scenario's clients, or behind them, in the order of
     /// [`Self::read_at_end`], those of the final reads.
     pub(crate) fn service_of(&self, client: u32) -> Option<usize> {
@@ -313,45 +320,4 @@ impl Scenario {
         });
         replicas.chain(self.clients.iter().map(|client| Home { service: None, zone: zone(client.zone) })).collect()
     }
-}
-
-/// The load with this number that reads after the load of the file, scheduled.
-///
-/// Its reads get idempotency keys of their own wherever a key can matter. Elsewhere they reuse those of the first load, because keys are
-/// part of the digest.
-pub(crate) fn later_load(
-    scenario: &Scenario,
-    number: u32,
-    clients: Vec<(NodeId, ClientSettings)>,
-    endpoints: Vec<(NodeId, BTreeMap<u64, EndpointId>)>,
-    seed: u64,
-    simulation: &mut Simulation,
-) -> Option<Load> {
-    let mut load = Load::new(clients, seed).ok()?.numbered(number);
-    if scenario.has_calls_between_services() || scenario.services.iter().any(|it| it.what.recognises_reads()) {
-        load.separate_keys();
-    }
-    if scenario.side_calls() >= SideCalls::Generated {
-        load.name_operations();
-    }
-    endpoints.into_iter().for_each(|(client, endpoints)| load.set_endpoints(client, endpoints));
-    load.schedule(simulation);
-    Some(load)
-}
-
-/// What a client is told to do, and where it lives.
-pub(crate) fn client_settings(scenario: &Scenario, client: &ClientSpec) -> (NodeId, ClientSettings) {
-    let written = client.written.clone();
-    let settings = ClientSettings {
-        name: client.name.clone(),
-        targets: client.targets.clone(),
-        prefer: client.prefer,
-        policy: written.policy,
-        answers: written.answers,
-        inserts: written.inserts,
-        timeout: written.timeout,
-        stop: Time::ZERO + scenario.duration,
-        workload: written.workload,
-    };
-    (client.node, settings)
 }

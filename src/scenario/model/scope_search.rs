@@ -6,8 +6,8 @@ use partita_kernel::Gather;
 use partita_load::OperationKind;
 use partita_store::{CallSelection, RoutedRequest};
 
-use crate::format::expectations::JudgedBy;
-use crate::format::hypothesis::Clause;
+use crate::model::descriptor::JudgedBy;
+use crate::model::hypothesis::Clause;
 use crate::model::object_scopes::{ObjectScope, ObjectScopes};
 use crate::model::paths::{FollowedSettings, Visit};
 use crate::model::scenario::Scenario;

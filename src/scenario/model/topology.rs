@@ -11,9 +11,9 @@ use partita_kernel::{Arrange, Span};
 use partita_load::{Inserts, OperationKind};
 use partita_store::{CallSelection, RoutedRequest};
 
+use crate::model::connections::Connections;
 use crate::model::paths::{FollowedSettings, Visit};
 use crate::model::scenario::{ClientSpec, Scenario, ServiceSpec};
-use crate::run::reach::Connections;
 
 /// The call graph of a scenario.
 #[derive(Clone, PartialEq, Debug)]

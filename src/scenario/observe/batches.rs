@@ -4,7 +4,7 @@ use partita_check::{Figure, Quantity, Subject};
 use partita_kernel::Time;
 use partita_load::Recording;
 
-use crate::format::expectations::{BatchProgress, COMPLETION_TIME};
+use crate::model::observations::{BatchProgress, COMPLETION_TIME};
 use crate::model::scenario::{ClientSpec, Scenario};
 
 /// The progress of each batch job of a run that has ended at `end`.

@@ -9,9 +9,8 @@ use partita_fault::{CLIENT, Effect, Fault, FaultReport, RECOVERING, SERVING};
 use partita_host::{NodeId, Simulation};
 use partita_kernel::{Gather, Time};
 
-use crate::format::chaos::Chaos;
-use crate::model::scenario::Home;
-use crate::model::scenario::Scenario;
+use crate::model::faults::Chaos;
+use crate::model::scenario::{Home, Scenario};
 use crate::run::deploy::RunOptions;
 
 /// A category of coverage.

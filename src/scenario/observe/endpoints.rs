@@ -7,7 +7,7 @@ use partita_host::{EndpointId, Simulation};
 use partita_kernel::Gather;
 use partita_load::{History, Operation, Recording};
 
-use crate::format::hypothesis::Clause;
+use crate::model::hypothesis::Clause;
 use crate::model::scenario::Scenario;
 use crate::observe::hops;
 use crate::observe::load::{Named, is_operation};

@@ -8,7 +8,7 @@ use partita_host::{End, Footprint, MisuseLog, NodeId, Simulation, SpanTrees};
 use partita_kernel::Time;
 use partita_load::{History, Recording};
 
-use crate::format::expectations::BatchProgress;
+use crate::model::observations::BatchProgress;
 use crate::model::scenario::{Home, Scenario};
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::guard_uses::{GuardUse, guard_uses};

@@ -5,9 +5,7 @@ use std::sync::Arc;
 use partita_host::{BuildError, Builder, NodeSet, Simulation};
 
 use crate::format::chaos::Unleashed;
-use crate::format::expectations::JudgedBy;
-use crate::format::hypothesis::Clause;
-use crate::format::registry::Watched;
+use crate::model::deployable::Watched;
 use crate::model::scenario::{Scenario, ServiceSpec};
 
 /// How to run a scenario.
@@ -85,26 +83,6 @@ impl Scenario {
             simulation.cancelled_by(flag);
         }
         Ok(simulation)
-    }
-
-    /// Whether a run keeps every call. Figures do not need them, so without a trace it keeps them only for inner histories.
-    pub(crate) fn keeps_calls(&self, keeps_trace: bool) -> bool {
-        keeps_trace && self.is_about_calls() || self.needs_inner_histories() || self.judges_objects_behind_calls()
-    }
-
-    /// Whether it has services that call others, scale or have probes, guards, or an expectation of load.
-    pub(crate) fn is_about_calls(&self) -> bool {
-        let scales =
-            self.services.iter().any(|service| service.operated.scale.is_some() || service.health().is_some());
-        let has_guards = self.clients.iter().any(|client| client.written.guarded.is_some());
-        self.has_calls_between_services() || scales || has_guards || self.hypothesis.needs().load
-    }
-
-    /// Whether an expectation judges objects behind services. The explanation of its refutation follows the calls.
-    fn judges_objects_behind_calls(&self) -> bool {
-        let is_of_objects =
-            |clause: &Clause| matches!(clause.what.judged_by, JudgedBy::EachService(_) | JudgedBy::Stores(_));
-        self.has_calls_between_services() && self.hypothesis.clauses().iter().any(is_of_objects)
     }
 
     /// Tells callers which services may write for any request, themselves or by way of others.

@@ -1,11 +1,11 @@
 //! Drives the simulation of a scenario, from its deployment to its end.
 
 pub(crate) mod active;
+pub(crate) mod clients;
 pub(crate) mod deploy;
 pub(crate) mod error;
 pub(crate) mod health_log;
 pub(crate) mod life_cycles;
-pub(crate) mod memory;
 pub(crate) mod prober;
 pub(crate) mod reach;
 pub(crate) mod recovery;

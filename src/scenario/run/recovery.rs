@@ -9,7 +9,8 @@ use partita_kernel::{Draw, Gather, Purpose, Span, Streams, Time, stable_hash_str
 use partita_load::{ClientSettings, History, Load, Operation, Outcome, Recording, ScriptedOperation, Workload};
 use partita_store::SideCalls;
 
-use crate::model::scenario::{Scenario, client_settings, later_load};
+use crate::model::scenario::Scenario;
+use crate::run::clients::{client_settings, later_load};
 use crate::run::reach::Reach;
 
 const CORE: Purpose = Purpose::new("core");

@@ -9,8 +9,8 @@ use std::collections::{BTreeMap, VecDeque};
 use partita_host::{GROUP_LAG, NodeId, REQUESTS, Simulation, class};
 use partita_kernel::Time;
 
-use crate::format::scale::{ScaleSpec, Target};
 use crate::model::scenario::Scenario;
+use crate::model::service::{ScaleSpec, Target};
 use crate::run::replica_set::{ReplicaSet, SCALE, changes_in_words};
 
 const BILLION: u128 = 1_000_000_000;

@@ -7,7 +7,8 @@ use partita_host::{Key, NodeId, Request, Simulation, Value};
 use partita_kernel::{Span, Time};
 use partita_load::{ClientSettings, Load, Recording, ScriptedOperation, Workload};
 
-use crate::model::scenario::{ClientSpec, Scenario, client_settings, later_load};
+use crate::model::scenario::{ClientSpec, Scenario};
+use crate::run::clients::{client_settings, later_load};
 use crate::run::replicas::live_replicas;
 
 /// How often the replicas are compared while the run settles.

@@ -4,26 +4,10 @@ use std::fmt;
 
 use serde_json::json;
 
-use crate::format::vary::{WrittenVariation, vary};
+use crate::format::vary::vary;
+use crate::model::faults::{Chaos, Intensity};
+use crate::model::variation::WrittenVariation;
 use crate::reader::input::{Fields, Shape, either, object, one_of};
-
-/// The intensity of chaos.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Intensity {
-    Calm,
-    Realistic,
-    Harsh,
-}
-
-/// The generated faults of a scenario.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Chaos {
-    /// Every family, at a level.
-    Preset(Intensity),
-    /// Each family or not, with a probability of one half; its intensity is drawn, on a logarithmic scale, from calm up
-    /// to a level.
-    Swarm(Intensity),
-}
 
 /// The fields `chaos` and `swarm`.
 #[derive(Default)]

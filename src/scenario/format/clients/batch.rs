@@ -4,6 +4,7 @@ use std::num::NonZeroU32;
 
 use partita_kernel::Time;
 
+use crate::model::client::BatchJob;
 use crate::reader::input::{Fields, count, duration};
 
 /// The key of this arrival process in a scenario file.
@@ -11,14 +12,6 @@ pub(crate) const BATCH: &str = "batch";
 
 /// The most items of a job. They may all fail at one instant, which must stay below the default limit of events there.
 const MOST_ITEMS: u64 = 500_000;
-
-/// A closed loop without think time that ends after its last item.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct BatchJob {
-    pub(crate) items: u64,
-    pub(crate) sessions: NonZeroU32,
-    pub(crate) start: Time,
-}
 
 pub(super) fn batch(fields: &mut Fields<'_>) -> Option<BatchJob> {
     let items = fields.required("items", "The number of operations.", count(1..=MOST_ITEMS));

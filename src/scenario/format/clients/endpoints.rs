@@ -1,28 +1,16 @@
 //! The endpoints that a client asks for.
 
-use std::collections::BTreeMap;
-
 use partita_host::EndpointId;
 use partita_load::{Generated, Workload};
 
 use super::weights::{Operations, Weights, weights};
+use crate::model::client::ClientEndpoints;
 use crate::reader::input::{Fields, Shape, Spanned, map, object};
 
 /// The largest number of endpoints of a client, or of a `by_endpoint` step.
 pub(crate) const MOST_ENDPOINTS: usize = 1_000;
 
 type WeightsByEndpoint = Vec<(Spanned<String>, Weights)>;
-
-/// The endpoints of a client; empty if its requests have none.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct ClientEndpoints {
-    /// Each endpoint once, at its first mention.
-    pub(crate) names: Vec<Spanned<String>>,
-    /// The endpoint of each weight.
-    of_weights: Vec<EndpointId>,
-    /// The endpoints of a script, by the numbers of its operations.
-    pub(crate) of_script: BTreeMap<u64, EndpointId>,
-}
 
 pub(super) fn weights_by_endpoint() -> Shape<WeightsByEndpoint> {
     map(object(weights)).try_map(|endpoints| {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::descriptor::{Descriptor, JudgedBy, Needs, PerEndpoint, Scope, StoreComparison};
+use crate::model::descriptor::{Descriptor, JudgedBy, Needs, PerEndpoint, Scope, StoreComparison};
 use crate::reader::input::{Fields, Kind, Spanned, kind, list, name, object, service_name};
 
 const MOST_STORES: usize = 100;

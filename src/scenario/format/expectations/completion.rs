@@ -3,13 +3,11 @@
 use partita_check::{Class, Subject, Verdict, counted};
 use partita_kernel::{Span, Time};
 
-use super::descriptor::{Descriptor, PerEndpoint};
-use super::observations::{Assessment, BatchProgress, Judge, Observations};
+use crate::model::descriptor::{Descriptor, PerEndpoint};
+use crate::model::observations::COMPLETION_TIME;
+use crate::model::observations::{Assessment, BatchProgress, Judge, Observations};
 use crate::reader::input::{self, Kind, object, positive_duration};
 use crate::reader::problem::quoted;
-
-/// The name of the expectation, and of its figure.
-pub(crate) const COMPLETION_TIME: &str = "completion_time";
 
 pub(super) fn kind() -> Kind<Descriptor> {
     let read = object(|fields| {

@@ -7,8 +7,8 @@ use std::fmt;
 use partita_check::{BILLION, Class, Quantity, Subject};
 use partita_kernel::{Gather, Span};
 
-use super::descriptor::{Descriptor, PerEndpoint};
-use super::observations::{Assessment, Judge, Observations};
+use crate::model::descriptor::{Descriptor, PerEndpoint};
+use crate::model::observations::{Assessment, Judge, Observations};
 use crate::reader::input::{self, Amount, Fields, Kind, amount, object, text};
 use crate::reader::problem::{closest, quoted};
 

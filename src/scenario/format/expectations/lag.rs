@@ -3,8 +3,8 @@
 use partita_check::{Class, Quantity, Subject, counted};
 use partita_host::GROUP_LAG;
 
-use super::descriptor::{Descriptor, PerEndpoint, Scope};
-use super::observations::{Assessment, Judge, Observations};
+use crate::model::descriptor::{Descriptor, PerEndpoint, Scope};
+use crate::model::observations::{Assessment, Judge, Observations};
 use crate::reader::input::{self, Kind, count, object};
 use crate::reader::problem::quoted;
 

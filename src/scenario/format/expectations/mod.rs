@@ -4,19 +4,13 @@
 
 mod agreement;
 mod completion;
-mod convert;
-mod descriptor;
 mod figure;
 mod lag;
-mod observations;
 mod standard;
 
-pub(crate) use completion::COMPLETION_TIME;
-pub(crate) use descriptor::{Descriptor, JudgedBy, Needs, PerEndpoint, Scope, StoreComparison};
-pub(crate) use observations::BatchProgress;
-pub use observations::{Assessment, Judge, Observations};
 pub(crate) use standard::{in_role, standard};
 
+use crate::model::descriptor::Descriptor;
 use crate::reader::input::Kind;
 
 /// The built-in expectations that have no variant of `partita_check::Expectation`.

@@ -1,21 +1,16 @@
 //! The entry of a family of faults: its fields in scenario files, and its templates of chaos.
 
-use std::sync::Arc;
-
 use serde_json::Value;
 
 use crate::format::intensity::FaultTemplate;
-use crate::format::registry::Deployable;
 use crate::format::trigger::{Begins, begins};
+use crate::model::registry::Services;
 use crate::reader::input::{Fields, Kind, Shape, kind, list, object, positive_duration};
 use partita_fault::{Effect, Family, LinkEffect, LinkSelector, NodeEffect};
 use partita_host::LinkFault;
 use partita_kernel::{Span, Time};
 
 use super::names::{Names, Timetable, Turn, Unresolved, Where, links, selector};
-
-/// The kinds of service, for faults that bring other settings.
-pub(crate) type Services = Arc<[Kind<Arc<dyn Deployable>>]>;
 
 /// A family of faults.
 pub(crate) struct FamilyEntry {

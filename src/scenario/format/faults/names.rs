@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::format::layout::Layout;
-use crate::format::shard_names::WrittenGroup;
+use crate::model::shards::WrittenGroup;
 use crate::reader::input::{
     Fields, Kind, Shape, Spanned, count, either, kind, list, name, named, object, one_of, ratio,
 };

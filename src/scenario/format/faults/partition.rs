@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::format::intensity::{ChaosTarget, FaultTemplate, Keeps, partitions, template};
-use crate::format::shard_names::WrittenGroup;
+use crate::model::shards::WrittenGroup;
 use crate::reader::input::{Kind, count, kind, list, object, one_of};
 use partita_fault::{Effect, PartitionShape, Pattern, family};
 use partita_host::CutAt;

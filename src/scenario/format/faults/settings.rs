@@ -6,7 +6,7 @@ use serde_json::json;
 
 use crate::format::intensity::{ChaosTarget, FaultTemplate, Keeps, crashes, template};
 use crate::format::machine::upgraded_machine;
-use crate::format::registry::Deployable;
+use crate::model::deployable::Deployable;
 use crate::reader::input::{Spanned, named, object};
 use crate::reader::problem::Problem;
 use partita_fault::{Effect, NodeEffect, family};

@@ -8,7 +8,8 @@ use partita_store::Protocol;
 
 use crate::format::balance::balance;
 use crate::format::guards::guards;
-use crate::format::registry::{EitherProtocol, Extended};
+use crate::model::deployable::Extended;
+use crate::model::registry::EitherProtocol;
 use crate::reader::input::{
     Fields, bare, boolean, count, duration, kind, positive_duration, ratio, service_name, tagged,
 };

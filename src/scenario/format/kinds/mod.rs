@@ -21,7 +21,7 @@ mod without;
 
 use partita_store::{PrimaryReplica, Protocol, Queue, Raft, Single};
 
-use crate::format::registry::Registry;
+use crate::model::registry::Registry;
 
 impl Registry {
     /// Every built-in kind.

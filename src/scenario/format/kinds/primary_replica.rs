@@ -10,7 +10,7 @@ use partita_store::{
 
 use super::without::without_or_tombstones;
 use crate::format::distribution::distribution;
-use crate::format::registry::{Deployable, Extended};
+use crate::model::deployable::{Deployable, Extended};
 use crate::reader::input::{Fields, boolean, count, object, one_of, positive_duration, ratio};
 
 pub(super) const REPLICAS: RangeInclusive<u32> = 1..=50;

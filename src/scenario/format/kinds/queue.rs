@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use partita_store::{Protocol, Queue, QueueOrder, QueueReplies, Raft, ReplicatedQueue};
 
-use crate::format::registry::{Deployable, Extended};
+use crate::model::deployable::{Deployable, Extended};
 use crate::reader::input::{Fields, boolean, count, duration, one_of, positive_duration, service_name};
 
 /// A queue, and the queue for its dead letters.

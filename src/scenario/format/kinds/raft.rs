@@ -6,7 +6,7 @@ use partita_kernel::Gather;
 use partita_store::{FenceRules, Protocol, Raft, RaftReads, RaftSafeguard};
 
 use super::without::without_or_tombstones;
-use crate::format::registry::{Deployable, Extended};
+use crate::model::deployable::{Deployable, Extended};
 use crate::reader::input::{
     Fields, Kind, bare, boolean, count, either, kind, object, one_of, positive_duration, ratio, tagged,
 };

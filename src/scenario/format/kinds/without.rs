@@ -7,7 +7,7 @@ use partita_host::Birth;
 use partita_kernel::Gather;
 use partita_store::Protocol;
 
-use crate::format::registry::{Deployable, Extended};
+use crate::model::deployable::{Deployable, Extended};
 use crate::reader::input::{Fields, Shape, list, one_of};
 
 /// The safeguards that are taken away. `doc` says what each does.

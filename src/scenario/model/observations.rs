@@ -34,6 +34,9 @@ pub struct Observations<'a> {
     pub(crate) largest_lag: &'a dyn Fn() -> Option<(u64, &'a str)>,
 }
 
+/// The name of the expectation, and of its figure.
+pub(crate) const COMPLETION_TIME: &str = "completion_time";
+
 /// What became of the items of a batch job. The warm-up counts too.
 pub(crate) struct BatchProgress<'a> {
     pub(crate) client: &'a str,
@@ -81,7 +84,7 @@ impl<'a> Observations<'a> {
     }
 
     /// Returns the figures of all subjects, and after them a zero for each declared count.
-    pub(super) fn all_figures(&self) -> impl Iterator<Item = (&'a Subject, &'a str, Quantity)> + use<'a> {
+    pub(crate) fn all_figures(&self) -> impl Iterator<Item = (&'a Subject, &'a str, Quantity)> + use<'a> {
         let measured = self.figures.iter().map(|figure| (&figure.subject, figure.name, figure.quantity));
         measured.chain(self.counts.iter().map(|(subject, name)| (subject, *name, Quantity::Count(0))))
     }
@@ -132,7 +135,7 @@ impl Assessment {
         Self { anomaly: Some(anomaly.into()), ..self }
     }
 
-    pub(super) const fn verdict(&self) -> Verdict {
+    pub(crate) const fn verdict(&self) -> Verdict {
         self.verdict
     }
 

@@ -1,0 +1,55 @@
+//! The settings of a client, as its file gives them.
+
+use partita_call::{BalanceSpec, Guard, Policy};
+use partita_host::EndpointId;
+use partita_kernel::{Sampler, Span, Time};
+use partita_load::{Answers, Inserts, RateSchedule, Workload};
+use std::collections::BTreeMap;
+use std::num::NonZeroU32;
+use std::sync::Arc;
+
+use crate::reader::input::Spanned;
+
+/// A client as written: names are still names.
+#[derive(Clone, Debug)]
+pub(crate) struct WrittenClient {
+    pub(crate) calls: Spanned<String>,
+    pub(crate) zone: Option<Spanned<String>>,
+    pub(crate) prefer: Option<Spanned<String>>,
+    pub(crate) workload: Workload,
+    pub(crate) batch: Option<BatchJob>,
+    /// If there is one, the workload has the rate 1/s.
+    pub(crate) schedule: Option<Arc<RateSchedule>>,
+    pub(crate) patience: Option<Sampler>,
+    /// The first target of each operation of its script, if it names one.
+    pub(crate) asks: Vec<Option<Spanned<String>>>,
+    pub(crate) endpoints: ClientEndpoints,
+    pub(crate) timeout: Span,
+    pub(crate) answers: Answers,
+    pub(crate) inserts: Inserts,
+    pub(crate) reads: partita_host::ReadPreference,
+    pub(crate) policy: Policy,
+    pub(crate) guarded: Option<Guarded>,
+}
+
+/// The guards of a client's calls, and the choice of replicas.
+pub(crate) type Guarded = (Arc<[Guard]>, BalanceSpec);
+
+/// A closed loop without think time that ends after its last item.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct BatchJob {
+    pub(crate) items: u64,
+    pub(crate) sessions: NonZeroU32,
+    pub(crate) start: Time,
+}
+
+/// The endpoints of a client; empty if its requests have none.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ClientEndpoints {
+    /// Each endpoint once, at its first mention.
+    pub(crate) names: Vec<Spanned<String>>,
+    /// The endpoint of each weight.
+    pub(crate) of_weights: Vec<EndpointId>,
+    /// The endpoints of a script, by the numbers of its operations.
+    pub(crate) of_script: BTreeMap<u64, EndpointId>,
+}

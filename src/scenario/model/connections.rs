@@ -1,0 +1,63 @@
+//! Whether a request could be served, given the nodes that can talk to each other.
+
+use std::collections::BTreeMap;
+
+use partita_host::{EndpointId, NodeId, NodeSet};
+use partita_store::{CallSelection, RoutedRequest};
+
+use crate::model::scenario::Scenario;
+
+/// The connections at one instant.
+pub(crate) struct Connections<'a> {
+    pub(crate) scenario: &'a Scenario,
+    /// The replicas of each service.
+    pub(crate) replicas: &'a [Vec<NodeId>],
+    /// The nodes that a node can talk to, itself included unless it is down.
+    pub(crate) reachable: &'a dyn Fn(NodeId) -> NodeSet,
+    /// Whether all replicas have just started, and remember nothing.
+    pub(crate) at_first: bool,
+}
+
+/// Whether a replica serves: by whether the request is a read, its endpoint, and whether it may have any key.
+type KnownReplicas = BTreeMap<(NodeId, bool, Option<EndpointId>, bool), bool>;
+
+impl Connections<'_> {
+    /// Whether a caller could be served: some replica that it can reach can serve, with all the services that it needs for that.
+    /// `known` has the replicas of which that is found out, or is being found out: a circle serves no caller.
+    pub(crate) fn serves(&self, call: (NodeId, usize), asked: &RoutedRequest, known: &mut KnownReplicas) -> bool {
+        // Before a run, a request is an example for all keys.
+        self.serves_keys(call, (asked, self.at_first), known)
+    }
+
+    /// The same for the key of the request, or for any key, which needs every shard.
+    fn serves_keys(
+        &self,
+        (caller, service): (NodeId, usize),
+        (asked, is_any_key): (&RoutedRequest, bool),
+        known: &mut KnownReplicas,
+    ) -> bool {
+        let (spec, replicas) = (&self.scenario.services[service], &self.replicas[service]);
+        let selection = if self.at_first { CallSelection::NeededAtFirst } else { CallSelection::Needed };
+        let (needs, request) = (spec.what.onward(asked, selection).calls, &asked.request);
+        let in_reach = (self.reachable)(caller);
+        let mut serves = |replica: NodeId| {
+            let id = (replica, request.is_read(), asked.endpoint, is_any_key);
+            if let Some(&serves) = known.get(&id) {
+                return serves;
+            }
+            known.insert(id, false);
+            let serves = spec.what.can_serve(request, replica, &(self.reachable)(replica), replicas)
+                && needs.iter().all(|needed| {
+                    // A generated request may have drawn its key.
+                    let asked = (&needed.asked, is_any_key || needed.is_generated);
+                    let service = self.scenario.routes.place(&needed.service);
+                    service.is_some_and(|service| self.serves_keys((replica, service), asked, known))
+                });
+            known.insert(id, serves);
+            serves
+        };
+        let own = spec.shard_for(request);
+        let mut needed = (0..).zip(spec.groups(replicas)).filter(|&(shard, _)| is_any_key || shard == own);
+        needed.all(|(_, group)| group.iter().any(|&replica| in_reach.contains(replica) && serves(replica)))
+    }
+}

@@ -1,0 +1,50 @@
+//! The faults that a run draws from its seed, and the faults that heal after its load.
+
+use partita_fault::Nemesis;
+use partita_host::NodeId;
+use partita_kernel::Time;
+use serde_json::Value;
+
+/// A nemesis, with the fields of its faults in a file.
+#[derive(Clone)]
+pub(crate) struct Generator {
+    pub(crate) nemesis: Nemesis,
+    /// The settings of a fault, without its times.
+    pub(crate) settings: Value,
+    /// The name of the nemesis that its faults report.
+    pub(crate) group: String,
+    /// The latest end of its faults.
+    pub(crate) over_by: Time,
+    /// The clients whose load its faults may multiply; empty for all families but `surge`.
+    pub(crate) surged: Vec<NodeId>,
+}
+
+/// The generated faults of a scenario.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Chaos {
+    /// Every family, at a level.
+    Preset(Intensity),
+    /// Each family or not, with a probability of one half; its intensity is drawn, on a logarithmic scale, from calm up
+    /// to a level.
+    Swarm(Intensity),
+}
+
+/// The intensity of chaos.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Intensity {
+    Calm,
+    Realistic,
+    Harsh,
+}
+
+/// What heals when the load has ended.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) enum Heal {
+    /// Everything.
+    #[default]
+    Everything,
+    /// A majority of every service, drawn at random, and all links; the other replicas stay down permanently.
+    Core,
+    /// Nothing: only safety can be judged.
+    Nothing,
+}

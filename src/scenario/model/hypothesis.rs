@@ -1,0 +1,70 @@
+//! The expectations of a scenario, with their phases and subjects.
+
+use partita_check::{Expectation, Phase};
+use partita_kernel::Span;
+
+use crate::model::descriptor::{Descriptor, Needs};
+use crate::reader::input::Spanned;
+
+/// The expectations of a run.
+#[derive(Clone, Debug, Default)]
+pub struct Hypothesis {
+    /// The expectations that are variants of [`Expectation`], with their phase, in the order of the file. `figure` and those added
+    /// to the [registry](crate::Registry::with_expectation) are judged too, but are not in this list.
+    pub expectations: Vec<(Phase, Expectation)>,
+    /// The time from the end of the last fault to the start of the phase "after".
+    pub within: Span,
+    /// The roles that expectations name.
+    pub(crate) roles: Vec<Spanned<String>>,
+    /// For each of `expectations`: the client or service and the endpoint that it names.
+    pub(crate) subjects: Vec<Narrowing>,
+    /// The other expectations, each with its place among all.
+    pub(crate) others: Vec<(usize, Clause)>,
+}
+
+/// One expectation of a hypothesis.
+#[derive(Clone, Debug)]
+pub(crate) struct Clause {
+    pub(crate) phase: Phase,
+    /// The client or service that it is about, if it names one.
+    pub(crate) subject: Option<Spanned<String>>,
+    pub(crate) endpoint: Option<Spanned<String>>,
+    pub(crate) shard: Option<Spanned<u32>>,
+    pub(crate) what: Descriptor,
+}
+
+/// The values of `of`, `endpoint` and `shard`.
+pub(crate) type Narrowing = (Option<Spanned<String>>, Option<Spanned<String>>, Option<Spanned<u32>>);
+
+impl Clause {
+    /// Returns what follows the name of the expectation in the name of its check, such as `:users/checkout`.
+    pub(crate) fn suffix(&self) -> String {
+        let shard = self.shard.as_ref().map(|shard| shard.value.to_string());
+        let names = self.subject.iter().map(|name| &name.value).chain(&shard);
+        let names: Vec<_> = names.chain(self.endpoint.iter().map(|name| &name.value)).map(String::as_str).collect();
+        if names.is_empty() { String::new() } else { format!(":{}", names.join("/")) }
+    }
+}
+
+impl Hypothesis {
+    /// Returns all expectations in the order of the file. They are converted anew, because a program may change `expectations`.
+    pub(crate) fn clauses(&self) -> Vec<Clause> {
+        let clause = |(place, (phase, expectation)): (usize, &(Phase, Expectation))| Clause {
+            phase: *phase,
+            subject: self.subjects.get(place).and_then(|(subject, ..)| subject.clone()),
+            endpoint: self.subjects.get(place).and_then(|(_, endpoint, _)| endpoint.clone()),
+            shard: self.subjects.get(place).and_then(|(.., shard)| shard.clone()),
+            what: expectation.into(),
+        };
+        let mut clauses: Vec<_> = self.expectations.iter().enumerate().map(clause).collect();
+        for (place, clause) in &self.others {
+            clauses.insert(clauses.len().min(*place), clause.clone());
+        }
+        clauses
+    }
+
+    /// Returns the evidence that a run has to gather.
+    pub(crate) fn needs(&self) -> Needs {
+        self.clauses().iter().fold(Needs::default(), |needs, clause| needs.and(clause.what.needs))
+    }
+}

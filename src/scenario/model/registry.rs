@@ -1,0 +1,208 @@
+//! The registry of the kinds of service and the expectations that a scenario file can name.
+//!
+//! A kind is one entry: its name, what it is, how its settings are read, and the [`Protocol`] that they make. The
+//! built-in kinds have nothing that a user's cannot have.
+
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+use partita_check::{AnyModel, Model, counted};
+use partita_store::{Protocol, RarePoint};
+
+use crate::model::deployable::{Deployable, Extended, deploy};
+use crate::model::descriptor::Descriptor;
+use crate::model::observations::Judge;
+use crate::reader::input::{Fields, Kind, count, kind, name_flaw, object};
+
+/// The expectations that were added to a registry.
+pub(crate) type AddedExpectations = Arc<[Kind<Descriptor>]>;
+
+/// The kinds of service, for faults that bring other settings.
+pub(crate) type Services = Arc<[Kind<Arc<dyn Deployable>>]>;
+
+/// One of two protocols.
+pub(crate) enum EitherProtocol<P: Protocol, Q> {
+    One(Box<Extended<P>>),
+    Other(Q),
+}
+
+/// The kinds of service and the expectations that scenario files can use. [`Registry::standard`] has the built-in ones; add your
+/// own.
+#[derive(Clone, Default)]
+pub struct Registry {
+    kinds: BTreeMap<String, Kind<Arc<dyn Deployable>>>,
+    points: BTreeMap<String, &'static [RarePoint]>,
+    expectations: BTreeMap<String, Kind<Descriptor>>,
+}
+
+impl Registry {
+    /// Returns a registry with no kinds of service, and only the built-in expectations.
+    #[must_use]
+    pub fn new() -> Self {
+        Self::default()
+    }
+
+    /// Adds a kind of service, or replaces the one of that name. `name` is its key in scenario files and `doc` one sentence
+    /// about it. `replicas` is the allowed range for the number of replicas, whose start is the default. `read` reads the kind's
+    /// own settings and returns the protocol.
+    #[must_use]
+    pub fn with<P: Protocol>(
+        self,
+        name: &str,
+        doc: &str,
+        replicas: RangeInclusive<u32>,
+        read: impl Fn(&mut Fields<'_>) -> Option<P> + Send + Sync + 'static,
+    ) -> Self {
+        self.add(name, doc, replicas, P::rare_points(), read, |protocol, replicas| deploy(protocol, replicas, None))
+    }
+
+    /// As [`Registry::with`], for a kind that is one of two protocols, as its settings say.
+    #[must_use]
+    pub(crate) fn with_either<P: Protocol, Q: Protocol>(
+        self,
+        name: &str,
+        doc: &str,
+        replicas: RangeInclusive<u32>,
+        read: impl Fn(&mut Fields<'_>) -> Option<EitherProtocol<P, Q>> + Send + Sync + 'static,
+    ) -> Self {
+        self.add(name, doc, replicas, P::rare_points(), read, |protocol, replicas| match protocol {
+            EitherProtocol::One(it) => {
+                it.protocol.refuses(replicas).map_or_else(|| Ok(it.deployed(replicas, None)), Err)
+            }
+            EitherProtocol::Other(protocol) => deploy(protocol, replicas, None),
+        })
+    }
+
+    /// Like [`Registry::with`], for a kind with its own type of objects. `model` is their sequential specification, against which
+    /// `linearizable` checks histories. Implement [`Model::object`] so that custom requests can address them.
+    #[must_use]
+    pub fn with_model<P: Protocol>(
+        self,
+        name: &str,
+        doc: &str,
+        replicas: RangeInclusive<u32>,
+        model: impl Model + Send + Sync + 'static,
+        read: impl Fn(&mut Fields<'_>) -> Option<P> + Send + Sync + 'static,
+    ) -> Self {
+        let model = AnyModel::new(model);
+        self.add(name, doc, replicas, P::rare_points(), read, move |protocol, replicas| {
+            deploy(protocol, replicas, Some(model.clone()))
+        })
+    }
+
+    /// Adds an expectation, or replaces the one of that name. `name` is its key in a `hypothesis` and `doc` one sentence about it.
+    /// `read` reads its settings and returns its [`Judge`].
+    ///
+    /// ```
+    /// # mod partita { pub use partita_check as check; pub use partita_scenario as scenario; }
+    /// use partita::check::{Class, Verdict};
+    /// use partita::scenario::input::count;
+    /// use partita::scenario::{Assessment, Judge, Observations, Registry, RunOptions, Scenario};
+    ///
+    /// struct Answers(usize);
+    ///
+    /// impl Judge for Answers {
+    ///     fn expected(&self) -> String {
+    ///         format!("at least {} answers", self.0)
+    ///     }
+    ///
+    ///     fn judge(&self, seen: &Observations<'_>) -> Assessment {
+    ///         let answers = seen.operations().filter(|(_, operation)| operation.outcome.is_answered()).count();
+    ///         let (observed, explanation) = (format!("{answers} answers"), format!("{answers} operations were answered."));
+    ///         match answers >= self.0 {
+    ///             true => Assessment::holds(observed, explanation),
+    ///             false => Assessment::refuted(Class::Availability, observed, explanation),
+    ///         }
+    ///     }
+    /// }
+    ///
+    /// let registry = Registry::standard().with_expectation("answers", "The number of answers.", |fields| {
+    ///     Some(Answers(fields.required("at_least", "The smallest number.", count(0..=1_000_000_u32))? as usize))
+    /// });
+    /// let file = br#"{
+    ///     "version": 1, "title": "Ten reads", "duration": "1s",
+    ///     "services": { "store": { "single": {} } },
+    ///     "clients": { "c": { "calls": "store", "arrivals": { "constant": "10/s" }, "operations": { "read": 1 } } },
+    ///     "hypothesis": { "always": [{ "answers": { "at_least": 20 } }] }
+    /// }"#;
+    /// let run = Scenario::parse("a.json", file, &registry)?.run(RunOptions { seed: 1, keep_trace: false })?;
+    /// assert_eq!(run.verdict, Verdict::Refuted(Class::Availability));
+    /// # Ok::<(), Box<dyn std::error::Error>>(())
+    /// ```
+    ///
+    /// # Panics
+    /// If the name does not match `[a-z][a-z0-9_-]*`, or is `of` or `note`, which are fields of every expectation.
+    #[must_use]
+    pub fn with_expectation<J: Judge>(
+        mut self,
+        name: &str,
+        doc: &str,
+        read: impl Fn(&mut Fields<'_>) -> Option<J> + Send + Sync + 'static,
+    ) -> Self {
+        assert!(
+            name_flaw(name).is_none() && !["of", "note"].contains(&name),
+            "an expectation cannot be called {name:?}"
+        );
+        let own = name.to_owned();
+        let settings = object(read).map(move |judge| Descriptor::new(&own, judge));
+        self.expectations.insert(name.to_owned(), kind(name, doc, settings));
+        self
+    }
+
+    pub(crate) fn add<S: 'static>(
+        self,
+        name: &str,
+        doc: &str,
+        replicas: RangeInclusive<u32>,
+        points: &'static [RarePoint],
+        read: impl Fn(&mut Fields<'_>) -> Option<S> + Send + Sync + 'static,
+        deploy: impl Fn(S, u32) -> Result<Arc<dyn Deployable>, String> + Send + Sync + 'static,
+    ) -> Self {
+        self.add_with_default(name, doc, (*replicas.start(), replicas), points, read, deploy)
+    }
+
+    /// As [`Self::add`], for a kind whose default number of replicas is not the smallest.
+    pub(crate) fn add_with_default<S: 'static>(
+        mut self,
+        name: &str,
+        doc: &str,
+        (default, replicas): (u32, RangeInclusive<u32>),
+        points: &'static [RarePoint],
+        read: impl Fn(&mut Fields<'_>) -> Option<S> + Send + Sync + 'static,
+        deploy: impl Fn(S, u32) -> Result<Arc<dyn Deployable>, String> + Send + Sync + 'static,
+    ) -> Self {
+        let settings = object(move |fields| {
+            let replicas = fields.optional("replicas", "The number of replicas.", count(replicas.clone()), default);
+            let protocol = read(fields);
+            let (protocol, replicas) = (protocol?, replicas?);
+            let refuse = |reason| {
+                fields.refuse("replicas", format!("there cannot be {}: {reason}", counted(replicas, "replica")))
+            };
+            deploy(protocol, replicas).map_err(refuse).ok()
+        });
+        self.kinds.insert(name.to_owned(), kind(name, doc, settings));
+        self.points.insert(name.to_owned(), points);
+        self
+    }
+
+    /// The kinds in the order of their names.
+    pub(crate) fn kinds(&self) -> Arc<[Kind<Arc<dyn Deployable>>]> {
+        self.kinds.values().cloned().collect()
+    }
+
+    /// The added expectations in the order of their names.
+    pub(crate) fn expectations(&self) -> AddedExpectations {
+        self.expectations.values().cloned().collect()
+    }
+
+    /// Returns the name of each kind with the points that it declares, sorted by name. See [`Protocol::rare_points`].
+    pub fn rare_points(&self) -> impl Iterator<Item = (&str, &'static [RarePoint])> {
+        self.points.iter().map(|(name, &points)| (name.as_str(), points))
+    }
+
+    /// Returns the name and description of each kind, sorted by name.
+    pub fn names(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.kinds.values().map(|kind| (kind.name.as_str(), kind.doc.as_str()))
+    }
+}

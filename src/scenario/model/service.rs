@@ -1,0 +1,53 @@
+//! The machines of a service, and the rules by which it is operated.
+
+use std::sync::Arc;
+
+use partita_host::{HostSettings, MachineSize};
+use partita_kernel::Span;
+
+use crate::model::deployable::Deployable;
+use crate::reader::input::Spanned;
+
+/// A service as written: what it is, the machines that it runs on, and its place in the organisation.
+pub(crate) type Deployed = (Arc<dyn Deployable>, Machine, Operated);
+
+/// The machines of a service.
+#[derive(Clone)]
+pub(crate) struct Machine {
+    pub(crate) host: HostSettings,
+    pub(crate) size: MachineSize,
+    /// How long an offset has to last before the clocks are stepped.
+    pub(crate) stepout: Span,
+}
+
+/// How a service is operated: its team, the clients and services that may call it (`None`: all), and whether its number of replicas
+/// follows its load.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Operated {
+    pub(crate) team: Option<String>,
+    pub(crate) callers: Option<Vec<Spanned<String>>>,
+    pub(crate) scale: Option<Spanned<ScaleSpec>>,
+}
+
+/// The settings of an autoscaler.
+#[derive(Clone, Debug)]
+pub(crate) struct ScaleSpec {
+    pub(crate) min: u32,
+    pub(crate) target: Target,
+    pub(crate) every: Span,
+    pub(crate) tolerance: u64,
+    pub(crate) stabilize_down: Span,
+    pub(crate) ready_after: Span,
+    pub(crate) callers_learn_after: Span,
+}
+
+/// The load per replica that an autoscaler aims for.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Target {
+    /// Its cores compute for this share of the time, in parts per billion.
+    Busy(u64),
+    /// The number of concurrent requests.
+    Requests(u64),
+    /// The number of queued messages per replica.
+    Messages(u64),
+}
