@@ -16,6 +16,7 @@ use partita_kernel::{Span, Time};
 use crate::format::layout::Layout;
 use crate::format::trigger::Begins;
 use crate::model::registry::Services;
+use crate::reader::document::Document;
 use crate::reader::input::{Fields, Kind, Shape, Spanned, boolean, count, either, list, name, object, one_of};
 use crate::reader::problem::{Place, Problem, Problems};
 pub(crate) use entry::{FamilyEntry, Harm, Timed, Timing};
@@ -84,7 +85,7 @@ pub(crate) fn faults(services: Services) -> Shape<Vec<Option<WrittenFault>>> {
 
 /// Whether a scenario file can have this fault. Its targets are not checked, since they depend on the rest of the file.
 pub fn is_fault(fault: &serde_json::Value) -> bool {
-    let document = crate::Document::from_value("fault", &serde_json::json!([fault]));
+    let document = Document::from_value("fault", &serde_json::json!([fault]));
     document.is_ok_and(|document| {
         let mut problems = document.problems();
         faults(Services::default()).read(&document, &mut problems).is_some() && problems.is_empty()

@@ -1,8 +1,6 @@
 //! A finished run, as the checks and the explanations read it.
 
-use partita_check::{
-    Figure, Interval, Metrics, Phase, Quantity, Recovery, Windows, load_figures_from, performance_figures,
-};
+use partita_check::{Figure, Interval, Metrics, Phase, Recovery, Windows};
 use partita_fault::{FaultReport, Injector};
 use partita_host::{End, Footprint, MisuseLog, NodeId, Simulation, SpanTrees};
 use partita_kernel::Time;
@@ -10,9 +8,8 @@ use partita_load::{History, Recording};
 
 use crate::model::observations::BatchProgress;
 use crate::model::scenario::{Home, Scenario};
-use crate::observe::evidence::ServiceEvidence;
+use crate::observe::batches;
 use crate::observe::guard_uses::{GuardUse, guard_uses};
-use crate::observe::{batches, elections, endpoints, measures};
 use crate::run::active::{ActiveRun, Draws, RunStage};
 use crate::run::life_cycles::LifeCycles;
 use crate::run::reach::Reach;
@@ -50,7 +47,7 @@ pub(crate) struct FinishedRun<'a> {
     /// The results of the probes for liveness, if the hypothesis asked for them.
     pub(crate) recovery: Option<Recovery>,
     /// The comparisons of the replicas after the load; `None` if the run ended before it could settle.
-    settling: Option<Box<Settling>>,
+    pub(crate) settling: Option<Box<Settling>>,
     pub(crate) windows: Windows,
     pub(crate) metrics: Metrics,
     /// For each operation: whether the faults made an answer impossible.
@@ -109,40 +106,8 @@ impl<'a> FinishedRun<'a> {
         }
     }
 
-    /// Computes the figures, and returns the run with the evidence of each service.
-    ///
-    /// The evidence is no field because it borrows from the run. Figures and checks share it, since it caches the histories of
-    /// the services.
-    pub(crate) fn measure(&mut self) -> (&Self, Vec<ServiceEvidence<'_>>) {
-        let services = ServiceEvidence::of_all(self.scenario, &self.recording, &self.simulation);
-        self.figures = self.all_figures(&services);
-        (self, services)
-    }
-
     pub(crate) const fn history(&self) -> &History {
         &self.recording.history
-    }
-
-    /// The order of the figures is that of the columns of a sweep, so a new source comes last.
-    fn all_figures(&self, services: &[ServiceEvidence<'_>]) -> Vec<Figure> {
-        let Self { scenario, simulation, recording, windows, metrics, .. } = self;
-        let (history, now) = (self.history(), simulation.now());
-        let mut figures =
-            load_figures_from(metrics, history, windows, scenario.clients.len(), &self.unavailable_by_design);
-        figures.extend(measures::figures(&self.load_in(Phase::Always), &self.guards));
-        figures.extend(self.life_cycles.figures(scenario, now));
-        figures.extend(endpoints::figures(scenario, recording, windows));
-        let called = services.iter().filter(|service| service.is_called()).enumerate();
-        for (place, service) in called.filter(|(_, service)| service.has_data()) {
-            figures.extend(service.figures(|replicas, agree| match &self.settling {
-                Some(settling) => settling.converged(place, (replicas, agree), now),
-                None => Quantity::Nothing,
-            }));
-        }
-        figures.extend(batches::figures(&self.batches));
-        figures.extend(performance_figures(metrics, history, windows));
-        figures.extend(elections::figures(scenario, simulation, &self.faults));
-        figures
     }
 }
 

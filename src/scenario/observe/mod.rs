@@ -5,6 +5,7 @@ pub(crate) mod coverage;
 pub(crate) mod elections;
 pub(crate) mod endpoints;
 pub(crate) mod evidence;
+pub(crate) mod figures;
 pub(crate) mod finished;
 pub(crate) mod gauges;
 pub(crate) mod guard_uses;

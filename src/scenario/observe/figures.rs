@@ -1,0 +1,41 @@
+//! The figures of a run, gathered from their computations. Each has a row in `check/figures/catalog.rs`.
+
+use partita_check::{Figure, Phase, Quantity, load_figures_from, performance_figures};
+
+use crate::observe::evidence::ServiceEvidence;
+use crate::observe::finished::FinishedRun;
+use crate::observe::{batches, elections, endpoints, measures};
+
+impl FinishedRun<'_> {
+    /// Computes the figures, and returns the run with the evidence of each service.
+    ///
+    /// The evidence is no field because it borrows from the run. Figures and checks share it, since it caches the histories of
+    /// the services.
+    pub(crate) fn measure(&mut self) -> (&Self, Vec<ServiceEvidence<'_>>) {
+        let services = ServiceEvidence::of_all(self.scenario, &self.recording, &self.simulation);
+        self.figures = self.all_figures(&services);
+        (self, services)
+    }
+
+    /// The order of the figures is that of the columns of a sweep, so a new source comes last.
+    fn all_figures(&self, services: &[ServiceEvidence<'_>]) -> Vec<Figure> {
+        let Self { scenario, simulation, recording, windows, metrics, .. } = self;
+        let (history, now) = (self.history(), simulation.now());
+        let mut figures =
+            load_figures_from(metrics, history, windows, scenario.clients.len(), &self.unavailable_by_design);
+        figures.extend(measures::figures(&self.load_in(Phase::Always), &self.guards));
+        figures.extend(self.life_cycles.figures(scenario, now));
+        figures.extend(endpoints::figures(scenario, recording, windows));
+        let called = services.iter().filter(|service| service.is_called()).enumerate();
+        for (place, service) in called.filter(|(_, service)| service.has_data()) {
+            figures.extend(service.figures(|replicas, agree| match &self.settling {
+                Some(settling) => settling.converged(place, (replicas, agree), now),
+                None => Quantity::Nothing,
+            }));
+        }
+        figures.extend(batches::figures(&self.batches));
+        figures.extend(performance_figures(metrics, history, windows));
+        figures.extend(elections::figures(scenario, simulation, &self.faults));
+        figures
+    }
+}
