@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use partita::check::{Class, Figure, Quantity, Subject, Verdict};
+use partita::check::{Class, Figure, FigureSpec, Quantity, Subject, Verdict};
 use partita::kernel::Span;
 use partita::report::{Audience, opening, outcome};
 use partita::scenario::{Aspect, Control, Covered, Document, Registry, Run, RunOptions, Scenario, scripted};
@@ -294,6 +294,9 @@ fn every_scenario_keeps_its_verdict_and_its_digest() {
             for aspect in Aspect::ALL {
                 let undeclared: Vec<_> = run.covered.of(aspect).difference(coverable.of(aspect)).collect();
                 assert!(undeclared.is_empty(), "{name}: {undeclared:?}");
+            }
+            for figure in &run.figures {
+                assert!(FigureSpec::all().any(|row| row.describes(figure)), "{name}: no row describes {figure:?}");
             }
             all.extend(&run.covered);
             let class = run.verdict.class().map_or("-", |class| class.name());

@@ -24,7 +24,6 @@ mod liveness;
 mod metrics;
 mod model;
 mod models;
-mod performance;
 mod precedence;
 mod roles;
 mod sentence;
@@ -55,9 +54,12 @@ pub use convergence::{Divergence, Replica, diverged};
 pub use durability::lost_writes_describing;
 pub use durability::{FinalState, LostWrite, LostWrites, Resurrected, Resurrection, lost_writes, resurrected};
 pub use expectation::{Evidence, Expectation, JudgedIsolation, Strain};
-pub use figures::{Figure, Quantity, ServedByPhase, Subject, load_figures, served_by_phase, service_figures};
 #[doc(hidden)]
-pub use figures::{figures_of_part, is_plain_number, load_figures_from, service_figures_since};
+pub use figures::{
+    ColumnPlace, CountedBy, FigureSpec, FigureUnit, figures_of_part, load_figures_from, performance_figures,
+    service_figures_since,
+};
+pub use figures::{Figure, Quantity, ServedByPhase, Subject, load_figures, served_by_phase, service_figures};
 pub use growing::{AppendLog, GrowOnlySet};
 pub use linearizable::{
     Budget, Linearizability, Refutation, Sequential, linearizable, linearizable_as_asked, linearizes, linearizes_as,
@@ -69,8 +71,6 @@ pub use model::{Decision, Model, Register, StateEffect};
 pub use models::{
     Counter, Fenced, FencedLock, Holder, KeyValue, MultiRegister, Mutex, QueueModel, Queued, Registers, StoredText,
 };
-#[doc(hidden)]
-pub use performance::{LATENCY_TREND, is_of_performance, is_share_of_reads, performance_figures};
 pub use roles::{Declared, LEADER, RoleLimit, Together};
 pub use series::{Histogram, Slice, Traffic, greatest, histogram, series, traffic};
 pub use staleness::{Freshness, StaleRead, freshness, stale_reads};

@@ -2,7 +2,7 @@
 
 use std::cell::OnceCell;
 
-use partita_check::is_share_of_reads;
+use partita_check::FigureSpec;
 
 use super::quantiles::GroupedLatencies;
 use super::row::{Measure, Row, Unit, figure_columns, figure_name};
@@ -27,16 +27,12 @@ pub struct FigureMean {
     pub deviation: Option<f64>,
 }
 
-/// The quantiles of latency that are estimated from the operations of all runs together, with their shares.
-const POOLED: [(&str, f64); 4] = [("p50", 0.5), ("p90", 0.9), ("p99", 0.99), ("p999", 0.999)];
-
-/// If a column is such a quantile, returns its share and whether unanswered operations count.
+/// If a column is a quantile of latency that is estimated from the operations of all runs together, returns its share and whether unanswered operations count.
 #[doc(hidden)]
 #[must_use]
 pub fn pooled_quantile(column: &str) -> Option<(f64, bool)> {
-    let of_answered = column.strip_prefix("answered_");
-    let name = of_answered.unwrap_or(column).strip_prefix("latency_")?.strip_suffix("_ns")?;
-    POOLED.iter().find(|(known, _)| *known == name).map(|&(_, share)| (share, of_answered.is_none()))
+    let (thousandths, counts_unanswered) = FigureSpec::named(column.strip_suffix("_ns")?)?.pooled?;
+    Some((f64::from(thousandths) / 1e3, counts_unanswered))
 }
 
 /// The estimates of all figures of these runs, in the order of their columns; without those that no run has measured.
@@ -79,9 +75,10 @@ fn counts(row: &Row, column: &str, of_all: Option<&str>) -> Option<(u64, u64)> {
     if of_all == Some("availability") {
         return Some((row.answered, row.invoked));
     }
-    let (subject, _) = column.rsplit_once('.').filter(|_| is_share_of_reads(figure_name(column)))?;
-    let (reads, _) = row.number(&format!("{subject}.judged_reads"))?;
-    Some((libm::round(row.number(column).map_or(0.0, |(share, _)| share * reads)) as u64, reads as u64))
+    let (subject, _) = column.rsplit_once('.')?;
+    let whole = FigureSpec::named(figure_name(column))?.share_of?;
+    let (trials, _) = row.number(&format!("{subject}.{whole}"))?;
+    Some((libm::round(row.number(column).map_or(0.0, |(share, _)| share * trials)) as u64, trials as u64))
 }
 
 impl FigureMean {

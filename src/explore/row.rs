@@ -5,7 +5,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use partita_check::{Check, Figure, Quantity, Subject, Verdict, is_plain_number, may_be_one};
+use partita_check::{Check, Figure, FigureSpec, FigureUnit, Quantity, Subject, Verdict, may_be_one};
 use partita_kernel::Span;
 use partita_scenario::{Covered, Run};
 
@@ -123,7 +123,7 @@ impl From<Quantity> for Measure {
 
 /// The column of a figure: `latency_p99_ns`, `shoppers.during.availability`, `store.stale_reads`.
 fn column(figure: &Figure) -> String {
-    let unit = if figure.is_time() { "_ns" } else { "" };
+    let unit = if FigureSpec::named(figure.name).is_some_and(|row| row.has_time_suffix) { "_ns" } else { "" };
     match &figure.subject {
         Subject::Run => format!("{}{unit}", figure.name),
         Subject::Client(who) | Subject::Service(who) => format!("{who}.{}{unit}", figure.name),
@@ -253,7 +253,8 @@ impl Row {
     /// The number in a column, with its unit. A plain number has the unit of a count.
     pub(super) fn number(&self, column: &str) -> Option<(f64, Unit)> {
         let (number, unit) = self.measure(column).number()?;
-        Some((number, if is_plain_number(figure_name(column)) { Unit::Count } else { unit }))
+        let is_number = FigureSpec::unit_of(figure_name(column)) == Some(FigureUnit::Number);
+        Some((number, if is_number { Unit::Count } else { unit }))
     }
 
     /// Answered over invoked; `None` without an operation.

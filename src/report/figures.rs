@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::check::{Figure, Phase, Quantity, Subject, is_plain_number};
+use crate::check::{Figure, FigureSpec, FigureUnit, Phase, Quantity, Subject};
 use crate::kernel::Span;
 use crate::load::Operation;
 use crate::scenario::Run;
@@ -35,7 +35,9 @@ pub(super) fn label(figure: &Figure) -> String {
 /// The quantity of the figure with this name as prose.
 pub(super) fn words_of(name: &str, quantity: Quantity) -> String {
     match quantity {
-        Quantity::Share(parts) if is_plain_number(name) => ((parts / 1_000_000) as f64 / 1e3).to_string(),
+        Quantity::Share(parts) if FigureSpec::unit_of(name) == Some(FigureUnit::Number) => {
+            ((parts / 1_000_000) as f64 / 1e3).to_string()
+        }
         other => words(other),
     }
 }

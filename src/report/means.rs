@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::{LATENCY_TREND, by_number};
+use crate::check::by_number;
 use crate::explore::{Estimate, FigureMean, figure_name, pooled_quantile};
 
 use super::dimensions::VariedColumns;
@@ -53,7 +53,7 @@ pub(super) fn unsteady(figures: &[FigureMean]) -> Option<String> {
     /// The halves may differ by 4%.
     const STEADY: (f64, f64) = (0.49, 0.51);
     let has_faults = figures.iter().any(|figure| figure.column.contains(".during."));
-    let figure = figures.iter().find(|figure| figure.column == LATENCY_TREND).filter(|_| !has_faults)?;
+    let figure = figures.iter().find(|figure| figure.column == "latency_trend").filter(|_| !has_faults)?;
     let Estimate { value, .. } = figure.mean;
     // Runs without chance need no interval.
     let trend = if figure.deviation.is_some_and(|it| it < 1e-9) {

@@ -1,6 +1,6 @@
 //! The written answer of a scenario, and numbers as they stand in sentences.
 
-use crate::check::{Check, Figure, Phase, Quantity, is_plain_number};
+use crate::check::{Check, Figure, FigureSpec, FigureUnit, Phase, Quantity};
 use crate::host::End;
 use crate::kernel::Span;
 use crate::scenario::{Run, Scenario};
@@ -54,8 +54,13 @@ fn figure(run: &Run, name: &str) -> Option<String> {
         let check = run.checks.iter().find(|check| check.name.split(':').next() == Some(name))?;
         Some(measured(check))
     };
-    let said =
-        |it: &Figure| if is_plain_number(it.name) { words_of(it.name, it.quantity) } else { in_prose(it.quantity) };
+    let said = |it: &Figure| {
+        if FigureSpec::unit_of(it.name) == Some(FigureUnit::Number) {
+            words_of(it.name, it.quantity)
+        } else {
+            in_prose(it.quantity)
+        }
+    };
     figure.map(said).or_else(observed)
 }
 

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::{Check, Figure, Quantity, Subject, counted};
+use crate::check::{Check, Figure, FigureSpec, Quantity, Subject, counted};
 use crate::scenario::{Run, Scenario};
 
 use super::audience::{shell_word, verdict, wrap};
@@ -53,22 +53,6 @@ pub(super) fn with(changes: &[String]) -> String {
     if changes.is_empty() { String::new() } else { format!(" with {}", changes.join(", ")) }
 }
 
-/// The figures that a short comparison has.
-const MAIN: [&str; 12] = [
-    "operations",
-    "availability",
-    "latency_p50",
-    "latency_p99",
-    "stale_reads",
-    "lost_writes",
-    "degraded",
-    "attempts_per_operation",
-    "busy",
-    "waited",
-    "wasted",
-    "replica_time",
-];
-
 /// Like [`side_by_side`]; `changes_b` (`/pointer=JSON`) are those of the second scenario only. Without `details` only the main figures are
 /// in the table.
 pub(crate) fn changed_beside(
@@ -100,7 +84,8 @@ pub(crate) fn changed_beside(
     }
     let differing: Vec<_> = figures.iter().filter(|row| row.differs()).collect();
     let mut table = vec![["".to_owned(), "A".to_owned(), "B".to_owned()]];
-    let shown = differing.iter().filter(|row| details || MAIN.contains(&row.figure.name));
+    let shown =
+        differing.iter().filter(|row| details || FigureSpec::named(row.figure.name).is_some_and(|spec| spec.is_main));
     table.extend(shown.map(|row| row.cells()));
     let hidden = 1 + differing.len() - table.len();
     let checks = checks(runs);

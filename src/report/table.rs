@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::check::is_of_performance;
+use crate::check::{ColumnPlace, FigureSpec};
 use crate::explore::{
     Bucket, Estimate, Latencies, Measure, Row, WithinRun, batch_interval, figure_columns, figure_name, rate,
 };
@@ -46,35 +46,17 @@ pub fn results(runs: Runs<'_>, confidence: f64) -> String {
     table
 }
 
-/// Whether a run leaves a column for the end of the table. Earlier versions had no columns for load that did not occur, and the
-/// columns that they had keep their places.
+/// Whether a run leaves a column for the end of the table.
 fn is_appended(row: &Row, column: &str) -> bool {
-    const ONLY_IF_POSITIVE: [&str; 12] = [
-        "compensations",
-        "failed_by_step",
-        "optional_calls_failed",
-        "recognised",
-        "wasted",
-        "busy",
-        "dead_letters",
-        "answered_too_late",
-        "cache_",
-        "expired_",
-        "refused_",
-        "share_in_",
-    ];
-    let figure = figure_name(column);
-    if is_of_performance(figure) || figure == "time_to_new_leader" {
-        return true;
-    }
-    let Some((subject, name)) = column.rsplit_once('.') else { return false };
-    let is_zero = |name: &str| {
-        matches!(row.measure(&format!("{subject}.{name}")), Measure::Count(0) | Measure::Share(0) | Measure::Nothing)
-    };
-    match name {
-        "total_waiting_time_ns" | "ejections" => true,
-        "most_waiting" | "backlog_gone_after_ns" | "waited_ns" => is_zero("most_waiting"),
-        _ => ONLY_IF_POSITIVE.iter().any(|start| name.starts_with(start)) && is_zero(name),
+    let is_zero =
+        |column: &str| matches!(row.measure(column), Measure::Count(0) | Measure::Share(0) | Measure::Nothing);
+    match FigureSpec::column_place(figure_name(column)) {
+        ColumnPlace::Middle => false,
+        ColumnPlace::End => true,
+        ColumnPlace::EndIfZero => is_zero(column),
+        ColumnPlace::EndIfOtherIsZero(other) => {
+            column.rsplit_once('.').is_some_and(|(subject, _)| is_zero(&format!("{subject}.{other}")))
+        }
     }
 }
 

@@ -1,6 +1,6 @@
 //! Figures, expectations and charts read the same measures, and these agree with what happened.
 
-use partita::check::{Phase, Quantity, Subject};
+use partita::check::{FigureSpec, FigureUnit, Phase, Quantity, Subject};
 use partita::host::{Exchange, Key, NodeId, Reply, Tag};
 use partita::kernel::{Span, Time};
 use partita::scenario::Run;
@@ -75,8 +75,23 @@ fn figures_do_not_depend_on_what_a_run_keeps_and_no_share_exceeds_one() {
         file["hypothesis"] = json!({ "always": [{ "availability": { "at_least": 0 } }] });
         let (scenario, kept) = (read(&file), traced(&file));
         assert_eq!(scenario.measure(scenario.seed).expect("a run").figures, kept.figures);
-        for figure in kept.figures.iter().filter(|figure| !partita::check::is_plain_number(figure.name)) {
+        for figure in
+            kept.figures.iter().filter(|figure| FigureSpec::unit_of(figure.name) != Some(FigureUnit::Number))
+        {
             assert!(!matches!(figure.quantity, Quantity::Share(1_000_000_001..)), "{figure:?}");
+        }
+        true
+    });
+}
+
+#[test]
+fn every_figure_and_every_declared_count_has_a_row_in_the_catalogue() {
+    for_all(|file| {
+        for figure in run(file).figures {
+            assert!(FigureSpec::all().any(|row| row.describes(&figure)), "no row describes {figure:?}");
+        }
+        for count in read(file).services().flat_map(|(_, service)| service.declaration().counts()) {
+            assert!(FigureSpec::named(count).is_some(), "{count} has no row");
         }
         true
     });

@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 use std::collections::BTreeSet;
 use std::fmt;
 
-use partita_check::{BILLION, Class, Quantity, Subject};
+use partita_check::{BILLION, Class, FigureSpec, FigureUnit, Quantity, Subject};
 use partita_kernel::{Gather, Span};
 
 use crate::model::descriptor::{Descriptor, PerEndpoint};
@@ -75,7 +75,7 @@ impl FigureValue {
     fn of(name: &str, quantity: Quantity) -> Option<Self> {
         Some(match quantity {
             Quantity::Count(count) => Self::Count(count),
-            Quantity::Share(ratio) if partita_check::is_plain_number(name) => Self::Ratio(ratio),
+            Quantity::Share(ratio) if FigureSpec::unit_of(name) == Some(FigureUnit::Number) => Self::Ratio(ratio),
             Quantity::Share(share) => Self::Share(share),
             Quantity::Time(span) => Self::Duration(Some(span)),
             Quantity::Never => Self::Duration(None),

@@ -1,14 +1,11 @@
 //! The figures of the data of a service, such as lost writes and stale reads.
 
 use crate::observe::evidence::ServiceEvidence;
-use partita_check::{Figure, Quantity, Replica, diverged_as_asked, service_figures_since};
+use partita_check::{Figure, FigureSpec, Quantity, Replica, diverged_as_asked, service_figures_since};
 use partita_kernel::Time;
 
-/// The figures that count events, so that those of the parts add up. Of the others the largest counts.
-const SUMS: [&str; 3] = ["stale_reads", "lost_writes", "conflicting_reads"];
-
 impl ServiceEvidence<'_> {
-    /// What is measured of this service's data; `converged` says how long the replicas took to agree, if they do.
+    /// Returns the figures of this service's data. `converged` gets the replicas and whether they agree, and returns how long that took.
     pub(crate) fn figures(&self, converged: impl FnOnce(&[Replica], bool) -> Quantity) -> Vec<Figure> {
         if self.parts.is_empty() {
             self.own_figures(converged, Some(Time::ZERO + self.scenario.warm_up))
@@ -48,10 +45,12 @@ impl ServiceEvidence<'_> {
     }
 }
 
+/// Combines the values of one figure in two groups of endpoints.
 fn combined((one, other): (Figure, Figure)) -> Figure {
     let quantity = match (one.quantity, other.quantity) {
         (Quantity::Count(a), Quantity::Count(b)) => {
-            Quantity::Count(if SUMS.contains(&one.name) { a + b } else { a.max(b) })
+            let adds_up = FigureSpec::named(one.name).is_some_and(|row| row.adds_up);
+            Quantity::Count(if adds_up { a + b } else { a.max(b) })
         }
         (Quantity::Time(a), Quantity::Time(b)) => Quantity::Time(a.max(b)),
         (Quantity::Nothing, quantity) | (quantity, _) => quantity,

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use partita_check::{BILLION, Figure, Quantity, Subject};
 use partita_host::{ReplicaLoad, parse_shard_name};
 
-use super::catalog::SHARE_OF_REQUESTS;
+use crate::observe::measures::SHARE_OF_REQUESTS;
 use crate::observe::outcome::Run;
 
 /// A replica is saturated if its cores were busy for this share of the time, in billionths, and more than one waited for them.

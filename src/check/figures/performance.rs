@@ -5,37 +5,11 @@ use std::collections::BTreeMap;
 use partita_kernel::{Span, Time};
 use partita_load::{History, Operation};
 
-use crate::figures::{Figure, Quantity, Subject};
+use super::catalog::LATENCIES_BY_KIND;
+use super::{Figure, Quantity, Subject};
 use crate::metrics::{BILLION, Metrics, share_of};
 use crate::staleness::Freshness;
 use crate::window::{Phase, Windows};
-
-/// The name of the figure that tells whether latency was in a steady state.
-#[doc(hidden)]
-pub const LATENCY_TREND: &str = "latency_trend";
-
-pub(super) const THROUGHPUT: &str = "throughput_per_second";
-
-/// The names of the mean, the median and the 99th percentile for each kind of operation.
-macro_rules! latencies_of {
-    ($($kind:literal),*) => {
-        [$(($kind, [concat!($kind, "_latency_mean"), concat!($kind, "_latency_p50"), concat!($kind, "_latency_p99")])),*]
-    };
-}
-
-const BY_KIND: [(&str, [&str; 3]); 11] = latencies_of!(
-    "read",
-    "write",
-    "compare_and_set",
-    "add",
-    "insert",
-    "append",
-    "transaction",
-    "enqueue",
-    "dequeue",
-    "acquire",
-    "release"
-);
 
 /// Quantiles with their shares in thousandths.
 const ANSWERED: [(&str, usize); 4] = [
@@ -49,30 +23,11 @@ const STALE_BY: [(&str, usize); 3] = [("stale_by_p50", 500), ("stale_by_p90", 90
 /// The shares of the reads that missed at least the given number of versions.
 const BEHIND: [(&str, u64); 3] = [("behind_2_share", 2), ("behind_3_share", 3), ("behind_5_share", 5)];
 
+const THROUGHPUT: &str = "throughput_per_second";
+const LATENCY_TREND: &str = "latency_trend";
 const MEAN: &str = "answered_latency_mean";
 const STALE_SHARE: &str = "stale_share";
 const READS: &str = "judged_reads";
-
-/// Whether a figure of this module is a duration.
-pub(super) fn is_time(name: &str) -> bool {
-    name == MEAN
-        || ANSWERED.iter().chain(&STALE_BY).any(|(known, _)| *known == name)
-        || BY_KIND.iter().any(|(_, names)| names.contains(&name))
-}
-
-/// Whether a figure is one of this module. Their columns stand at the end of a table.
-#[doc(hidden)]
-#[must_use]
-pub fn is_of_performance(name: &str) -> bool {
-    is_time(name) || [THROUGHPUT, LATENCY_TREND, STALE_SHARE, READS].contains(&name) || is_share_of_reads(name)
-}
-
-/// Whether a figure is a share of the `judged_reads` of its service.
-#[doc(hidden)]
-#[must_use]
-pub fn is_share_of_reads(name: &str) -> bool {
-    name == STALE_SHARE || BEHIND.iter().any(|(known, _)| *known == name)
-}
 
 fn mean(latencies: impl Iterator<Item = Span>) -> Option<u64> {
     let (sum, count) =
@@ -90,7 +45,6 @@ fn quantile(ascending: &[Span], thousandths: usize) -> Quantity {
 }
 
 /// Returns the figures of the clients' operations. `metrics` are those of all of them after the warm-up.
-#[doc(hidden)]
 #[must_use]
 pub fn performance_figures(metrics: &Metrics, history: &History, windows: &Windows) -> Vec<Figure> {
     let Some(window) = windows.of(Phase::Always).first() else { return Vec::new() };
@@ -120,7 +74,8 @@ pub fn performance_figures(metrics: &Metrics, history: &History, windows: &Windo
     let mut by_kind = BTreeMap::<&str, Vec<Span>>::new();
     measured().for_each(|operation| by_kind.entry(operation.request.kind()).or_default().push(latency(operation)));
     let are_several = by_kind.len() > 1;
-    for (kind, [of_mean, p50, p99]) in BY_KIND.into_iter().filter(|_| are_several) {
+    for (kind, rows) in LATENCIES_BY_KIND.iter().filter(|_| are_several) {
+        let [of_mean, p50, p99] = rows.each_ref().map(|row| row.name);
         let Some(latencies) = by_kind.get_mut(kind) else { continue };
         latencies.sort_unstable();
         let mean = time(mean(latencies.iter().copied()));
@@ -147,6 +102,7 @@ pub(super) fn staleness(reads: &[Freshness], history: &History, since: Time) -> 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::figures::{ColumnPlace, FigureSpec};
     use crate::staleness::freshness;
     use crate::testing::history;
 
@@ -167,7 +123,7 @@ mod tests {
         assert_eq!(["read_latency_mean", "read_latency_p50", "write_latency_p99"].map(of), [3, 1, 3].map(seconds));
         // The halves have the means 2 and 5.
         assert_eq!(of(LATENCY_TREND), Quantity::Share(5 * BILLION / 7));
-        assert!(figures.iter().all(|figure| is_of_performance(figure.name)));
+        assert!(figures.iter().all(|figure| FigureSpec::column_place(figure.name) == ColumnPlace::End));
     }
 
     #[test]

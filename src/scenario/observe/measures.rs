@@ -1,18 +1,20 @@
-//! The figures of each client and service. None includes the warm-up, and none depends on what a run keeps.
+//! The figures of each client and service, from the host's measures. None includes the warm-up, and none depends on what a run keeps.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use partita_check::{BILLION, Figure, Quantity, Strain, Subject};
+use partita_check::{BILLION, CountedBy, Figure, FigureSpec, Quantity, Strain, Subject};
 use partita_host::{CONNECTIONS, CallCounts, GROUP_LAG, MESSAGES, NodeId, REQUESTS, ReplicaLoad, WAITED, shard_name};
 use partita_kernel::{Arrange, Span, Time};
 use partita_load::Operation;
 
-use super::catalog::{CACHE_HITS, CACHE_MISSES, COUNTS, CountedBy, JUDGED, SHARE_OF_REQUESTS, SHARE_PREFIX};
 use crate::observe::endpoints::CallerFilter;
 use crate::observe::finished::FinishedRun;
 use crate::observe::guard_uses::GuardUse;
-use crate::observe::load::{LoadWindow, Named};
+use crate::observe::load::{CACHE_HITS, CACHE_MISSES, LoadWindow, Named};
+
+/// The figure of a shard that has its part of the requests to its service.
+pub(crate) const SHARE_OF_REQUESTS: &str = "share_of_requests";
 
 type NamedQuantities = Vec<(&'static str, Quantity)>;
 
@@ -24,14 +26,14 @@ pub(crate) fn figures(load: &LoadWindow<'_>, guards: &[GuardUse]) -> Vec<Figure>
     };
     for (place, client) in (0..).zip(&load.run.scenario.clients) {
         let subject = Subject::Client(client.name.clone());
-        counts.extend(of(&subject, counted(load, Named::Client(place), &client.name, &[client.node], guards)));
+        counts.extend(of(&subject, node_counts(load, Named::Client(place), &client.name, &[client.node], guards)));
         if has_load {
             figures.extend(of(&subject, of_client(load, place)));
         }
     }
     for (place, service) in load.run.scenario.services.iter().enumerate() {
         let (subject, replicas) = (Subject::Service(service.name.clone()), load.nodes(Some(Named::Service(place))));
-        counts.extend(of(&subject, counted(load, Named::Service(place), &service.name, &replicas, guards)));
+        counts.extend(of(&subject, node_counts(load, Named::Service(place), &service.name, &replicas, guards)));
         if has_load {
             let loads = load.loads(&replicas);
             figures.extend(of(
@@ -145,8 +147,8 @@ fn of_waits(replicas: &[ReplicaLoad]) -> NamedQuantities {
     vec![(WAITED, Quantity::Time(waited)), ("total_waiting_time", Quantity::Time(total))]
 }
 
-/// What the nodes of a client or service have counted and measured of themselves.
-fn counted(
+/// The counts and the longest durations that the nodes of a client or service have recorded.
+fn node_counts(
     load: &LoadWindow<'_>,
     named: Named,
     name: &str,
@@ -159,9 +161,10 @@ fn counted(
     let end = final_reads.map(|read| read.intended).min().unwrap_or(Time::MAX);
     let (loaded, to_the_end) = (load.window(), [Range { start: Time::ZERO + load.run.scenario.warm_up, end }]);
     let (mut sums, mut longest) = (BTreeMap::<&str, u64>::new(), BTreeMap::<&str, Span>::new());
+    let ends_with_load = |name: &str| FigureSpec::named(name).is_some_and(|row| row.ends_with_load);
     for &node in nodes {
-        let judged = simulation.counts_in(node, &loaded).into_iter().filter(|(name, _)| JUDGED.contains(name));
-        let others = simulation.counts_in(node, &to_the_end).into_iter().filter(|(name, _)| !JUDGED.contains(name));
+        let judged = simulation.counts_in(node, &loaded).into_iter().filter(|(name, _)| ends_with_load(name));
+        let others = simulation.counts_in(node, &to_the_end).into_iter().filter(|(name, _)| !ends_with_load(name));
         for (name, count) in judged.chain(others) {
             let sum = sums.entry(name).or_default();
             *sum = sum.saturating_add(count);
@@ -185,13 +188,14 @@ fn counted(
         CountedBy::EntryGuard => own().any(|guard| guard.calls.is_none()),
         CountedBy::Guard(name) => own().any(|guard| guard.calls.is_some() && guard.did.guard == name),
     };
-    for (name, _) in COUNTS.into_iter().filter(|&(name, by)| can_count(name, by)) {
-        sums.entry(name).or_default();
+    for row in FigureSpec::all().filter(|row| row.counted_by.is_some_and(|by| can_count(row.name, by))) {
+        sums.entry(row.name).or_default();
     }
-    let waits = sums.iter().filter(|(name, _)| name.starts_with(SHARE_PREFIX)).map(|(_, &time)| time);
+    let is_share_of_time = FigureSpec::is_share_of_time;
+    let waits = sums.iter().filter(|(name, _)| is_share_of_time(name)).map(|(_, &time)| time);
     let whole =
         waits.reduce(u64::saturating_add).map_or(0, |waits| total_time(load, (named, nodes), waits, &to_the_end));
-    let counts = sums.into_iter().map(|(name, sum)| match name.starts_with(SHARE_PREFIX) {
+    let counts = sums.into_iter().map(|(name, sum)| match is_share_of_time(name) {
         true => (name, ratio(sum, whole)),
         false => (name, Quantity::Count(sum)),
     });

@@ -1,0 +1,67 @@
+//! Figures: the measurements of every run, whatever its hypothesis.
+//!
+//! A built-in figure is a row of `catalog.rs` and its computation. The figures that follow from a history are computed here; those
+//! that need the host's measures are computed in `scenario/observe/`.
+
+mod catalog;
+mod clients;
+mod data;
+mod performance;
+mod spec;
+
+use partita_kernel::Span;
+
+pub use clients::{ServedByPhase, figures_of_part, load_figures, load_figures_from, served_by_phase};
+pub use data::{service_figures, service_figures_since};
+pub use performance::performance_figures;
+pub use spec::{ColumnPlace, CountedBy, FigureSpec, FigureUnit};
+
+/// A named measurement of a run.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "frozen API")]
+pub struct Figure {
+    /// Its name, such as `availability`, `latency_p99` or `stale_reads`.
+    pub name: &'static str,
+    /// The client or service that was measured, and the phase.
+    pub subject: Subject,
+    /// The measured value.
+    pub quantity: Quantity,
+}
+
+impl Figure {
+    /// Whether it is a time, even where there was none to measure.
+    #[must_use]
+    pub fn is_time(&self) -> bool {
+        FigureSpec::unit_of(self.name) == Some(FigureUnit::Time)
+    }
+}
+
+/// The clients or the service that a figure is about.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
+pub enum Subject {
+    /// All clients, without the warm-up.
+    Run,
+    /// One client, without the warm-up.
+    Client(String),
+    /// One client, while a fault lasted.
+    ClientDuringFaults(String),
+    /// One service: its data in the whole run, its load without the warm-up.
+    Service(String),
+}
+
+/// The value of a figure.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "frozen API")]
+pub enum Quantity {
+    /// A count.
+    Count(u64),
+    /// A share, in parts per billion.
+    Share(u64),
+    /// A duration.
+    Time(Span),
+    /// A wait that never ended.
+    Never,
+    /// There was nothing to measure.
+    Nothing,
+}

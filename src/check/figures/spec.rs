@@ -1,0 +1,160 @@
+//! The properties that a row of the catalogue gives a figure.
+
+use super::{Figure, Quantity, Subject};
+
+/// One row of the catalogue: everything that is known of a built-in figure except its computation.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct FigureSpec {
+    /// The name in JSON and in the expectation `figure`.
+    pub name: &'static str,
+    /// The unit of its values.
+    pub unit: FigureUnit,
+    subjects: Subjects,
+    /// The place of its column in `results.csv`.
+    pub column: ColumnPlace,
+    /// Whether the name of its column ends with `_ns`.
+    pub has_time_suffix: bool,
+    /// Whether a short comparison of two runs shows it.
+    pub is_main: bool,
+    /// For a count that nodes keep: the subjects that have it as zero in a run in which it never happened.
+    pub counted_by: Option<CountedBy>,
+    /// Whether a count ends with the load, as the window of an expectation does. Other counts go on until the final reads begin.
+    pub ends_with_load: bool,
+    /// Whether the value of a service with several groups of stores is the sum over the groups, and not their maximum.
+    pub adds_up: bool,
+    /// For a share: the figure that counts its whole. A sweep estimates the share from the counts of all runs.
+    pub share_of: Option<&'static str>,
+    /// For a quantile of latency that a sweep estimates from the operations of all runs: its rank in thousandths, and whether
+    /// unanswered operations count.
+    pub pooled: Option<(u16, bool)>,
+}
+
+/// The unit of a figure.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "hidden: only Partita's own packages use it")]
+pub enum FigureUnit {
+    /// A [`Quantity::Count`].
+    Count,
+    /// A [`Quantity::Share`] of at most 100%.
+    Share,
+    /// A plain number that may exceed 1. It is stored as a [`Quantity::Share`], in billionths.
+    Number,
+    /// A [`Quantity::Time`], or [`Quantity::Never`].
+    Time,
+}
+
+/// The place of a figure's column in `results.csv`. Columns keep their places between versions, so a new figure is at the `End`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "hidden: only Partita's own packages use it")]
+pub enum ColumnPlace {
+    /// Before the intervals within a run, in the order of the figures.
+    Middle,
+    /// After these intervals.
+    End,
+    /// At the end if the figure is zero or has no value in every run, and otherwise in the middle.
+    EndIfZero,
+    /// The same, but decided by this other figure of the same subject.
+    EndIfOtherIsZero(&'static str),
+}
+
+/// The clients and services that can count an event.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "hidden: only Partita's own packages use it")]
+pub enum CountedBy {
+    /// A service that has this gauge.
+    Gauge(&'static str),
+    /// A service that counts hits or misses.
+    Cache,
+    /// A service with a guard at its entry.
+    EntryGuard,
+    /// A caller with this guard.
+    Guard(&'static str),
+    /// A service that declares the count.
+    Declaration,
+    /// A store that declares the count, in a scenario with fenced calls.
+    Fence,
+}
+
+/// The kinds of [`Subject`] that can have a figure. An endpoint counts as a client, and a shard as a service.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Subjects {
+    AllClients,
+    Client,
+    /// All clients, each client, and each client during faults.
+    Clients,
+    Service,
+    /// Any client or service, since both can make calls through guards.
+    Caller,
+    Any,
+}
+
+pub(super) const fn row(name: &'static str, unit: FigureUnit, subjects: Subjects, column: ColumnPlace) -> FigureSpec {
+    FigureSpec {
+        name,
+        unit,
+        subjects,
+        column,
+        has_time_suffix: matches!(unit, FigureUnit::Time),
+        is_main: false,
+        counted_by: None,
+        ends_with_load: false,
+        adds_up: false,
+        share_of: None,
+        pooled: None,
+    }
+}
+
+impl FigureSpec {
+    pub(super) const fn without_time_suffix(self) -> Self {
+        Self { has_time_suffix: false, ..self }
+    }
+
+    pub(super) const fn main(self) -> Self {
+        Self { is_main: true, ..self }
+    }
+
+    pub(super) const fn by(self, counted_by: CountedBy) -> Self {
+        Self { counted_by: Some(counted_by), ..self }
+    }
+
+    pub(super) const fn ending_with_load(self) -> Self {
+        Self { ends_with_load: true, ..self }
+    }
+
+    pub(super) const fn adding_up(self) -> Self {
+        Self { adds_up: true, ..self }
+    }
+
+    pub(super) const fn out_of(self, whole: &'static str) -> Self {
+        Self { share_of: Some(whole), ..self }
+    }
+
+    pub(super) const fn pooled_over_all(self, thousandths: u16) -> Self {
+        Self { pooled: Some((thousandths, true)), ..self }
+    }
+
+    pub(super) const fn pooled_over_answered(self, thousandths: u16) -> Self {
+        Self { pooled: Some((thousandths, false)), ..self }
+    }
+
+    /// Whether a figure has the name, the unit and one of the subjects of this row.
+    #[must_use]
+    pub fn describes(&self, figure: &Figure) -> bool {
+        let has_unit = match figure.quantity {
+            Quantity::Count(_) => self.unit == FigureUnit::Count,
+            Quantity::Share(_) => matches!(self.unit, FigureUnit::Share | FigureUnit::Number),
+            Quantity::Time(_) | Quantity::Never => self.unit == FigureUnit::Time,
+            Quantity::Nothing => true,
+        };
+        let has_subject = matches!(
+            (self.subjects, &figure.subject),
+            (Subjects::Any, _)
+                | (Subjects::AllClients | Subjects::Clients, Subject::Run)
+                | (Subjects::Client | Subjects::Clients | Subjects::Caller, Subject::Client(_))
+                | (Subjects::Clients, Subject::ClientDuringFaults(_))
+                | (Subjects::Service | Subjects::Caller, Subject::Service(_))
+        );
+        figure.name == self.name && has_unit && has_subject
+    }
+}
