@@ -39,6 +39,7 @@ mod core;
 mod disk;
 mod event;
 mod foreign;
+mod internals;
 mod network;
 mod node;
 mod node_set;
@@ -61,7 +62,7 @@ extern crate self as partita_host;
 pub use builder::{BuildError, Builder, HostSettings, MOST_ZONES, ZoneId};
 pub use calls::call::{CallError, CallId, Exchange, Notice, ReplyTo, RequestId, Trail};
 #[doc(hidden)]
-pub use calls::connections::{CONNECTIONS, ConnectionUse, REFUSED_CONNECTIONS};
+pub use calls::connections::{CONNECTIONS, REFUSED_CONNECTIONS};
 pub use calls::directory::Directory;
 #[doc(hidden)]
 pub use calls::groups::GROUP_LAG;
@@ -72,7 +73,7 @@ pub use calls::read_preference::ReadPreference;
 pub use calls::request::{Key, NotDone, QueuedRequest, Reply, Request, Value};
 pub use calls::shards::ShardMap;
 #[doc(hidden)]
-pub use calls::shards::{RoutingKey, parse_shard_name, shard_name, shard_of_key};
+pub use calls::shards::{parse_shard_name, shard_name, shard_of_key};
 pub use calls::terms::{CausalContext, IdempotencyKey, Terms};
 pub use choice::Delivery;
 pub use clocks::clock::{Clock, Drift, WALL_EPOCH_NANOS, WallTime};
@@ -113,10 +114,10 @@ pub use telemetry::accounts::{GuardAccount, StateTime};
 #[doc(hidden)]
 pub use telemetry::footprint::Footprint;
 #[doc(hidden)]
-pub use telemetry::measures::{CallCounts, EarlyAnswer};
+pub use telemetry::measures::CallCounts;
 pub use telemetry::measures::{MessageEvent, ReplicaLoad};
 #[doc(hidden)]
-pub use telemetry::misuse::{ExtraReply, MisuseLog};
+pub use telemetry::misuse::MisuseLog;
 #[doc(hidden)]
 pub use telemetry::readings::RUN_QUEUE;
 pub use telemetry::readings::{COMPUTED, EXPIRED_AT_WORK, FOR_CORE, MESSAGES, REQUESTS, WAITED, WAITING};

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use partita_kernel::Time;
 
 use crate::core::Core;
+use crate::internals::Internals;
 use crate::{CallId, Context, Node, NodeId, Simulation};
 
 /// The name of a gauge: how many connections to a replica are open, idle ones included.
@@ -39,7 +40,6 @@ struct PoolShare {
 
 /// The use of a replica's connections at an instant at which it refused one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[doc(hidden)]
 #[non_exhaustive]
 pub struct ConnectionUse {
     pub limit: u32,
@@ -211,6 +211,13 @@ impl<N: Node> Context<'_, N> {
     /// Lets a call that this callback has made use a pool of `size` connections; `number` names the pool within this process. The
     /// pool keeps its connections open, which counts against the `max_connections` of the callee's host. It does not make calls wait:
     /// limit them to `size` at once, for example with a bulkhead.
+    pub fn use_pool(&mut self, call: CallId, number: u32, size: u32) {
+        self.internals().use_pool(call, number, size);
+    }
+}
+
+impl Internals<'_> {
+    /// See [`Context::use_pool`].
     pub fn use_pool(&mut self, call: CallId, number: u32, size: u32) {
         self.core.calls.get_mut(call).into_iter().for_each(|open| open.pool = Some(CallPool { number, size }));
     }

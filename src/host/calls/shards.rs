@@ -13,7 +13,6 @@ use partita_kernel::{Gather, stable_hash};
 use crate::{Key, NodeId, Request, Simulation};
 
 /// Returns the key by which a request is routed.
-#[doc(hidden)]
 pub type RoutingKey = Arc<dyn Fn(&Request) -> Option<Key> + Send + Sync>;
 
 /// Returns the shard that holds a key.

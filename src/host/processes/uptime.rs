@@ -29,9 +29,7 @@ impl Core {
 
 impl Simulation {
     /// How long a node's process existed between two instants, paused or not.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn time_up(&self, node: NodeId, from: Time, to: Time) -> Span {
+    pub(crate) fn time_up(&self, node: NodeId, from: Time, to: Time) -> Span {
         self.time_in(node, from, to, |state| state != ProcessCondition::Down)
     }
 

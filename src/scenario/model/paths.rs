@@ -170,9 +170,7 @@ impl Scenario {
     }
 
     /// Whether the file has side calls or endpoints, so that the calls between services alone do not tell where a request goes.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn routes_by_request(&self) -> bool {
+    pub(crate) fn routes_by_request(&self) -> bool {
         self.side_calls() != SideCalls::None || self.endpoint_names().next().is_some()
     }
 }

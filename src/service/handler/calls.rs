@@ -95,10 +95,10 @@ impl HandlerNode {
                     cx.leave_trail(id, job.trail);
                     cx.attach_headers(id, headers);
                     if let Some((_, Some(merge))) = strand.detour.as_deref() {
-                        cx.note_merge(id, merge.clone());
+                        cx.internals().note_merge(id, merge.clone());
                     }
                     if let Some(size) = self.sites[place].as_ref().and_then(CallSite::pool) {
-                        cx.use_pool(id, u32::try_from(place).unwrap_or(u32::MAX), size);
+                        cx.internals().use_pool(id, u32::try_from(place).unwrap_or(u32::MAX), size);
                     }
                     self.asked.insert(id, (place, ticket));
                 }

@@ -56,7 +56,6 @@ impl std::iter::Sum for CallCounts {
 }
 
 /// An answer that promises a notice when the request is done.
-#[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct EarlyAnswer {

@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 
 use partita_kernel::{Span, Time};
 
-pub use self::calls::{CallCounts, EarlyAnswer};
+pub use self::calls::CallCounts;
 pub use self::load::ReplicaLoad;
 pub(crate) use self::periods::{TimeWindow, WHOLE_RUN};
 pub use self::waits::MessageEvent;

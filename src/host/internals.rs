@@ -1,0 +1,21 @@
+//! The facilities of the host that only Partita's own services need.
+//!
+//! A method of [`Context`] is promised to users for good. A method of [`Internals`] is not, so whatever a built-in service newly needs
+//! of the host goes there, in the file of its subject. The built-in stores keep to the documented API.
+
+use crate::core::Core;
+use crate::{Context, Node, NodeId};
+
+/// The private facilities of the host, on behalf of one node.
+pub struct Internals<'a> {
+    pub(crate) core: &'a mut Core,
+    pub(crate) me: NodeId,
+}
+
+impl<N: Node> Context<'_, N> {
+    /// Returns the facilities for built-in services.
+    #[doc(hidden)]
+    pub const fn internals(&mut self) -> Internals<'_> {
+        Internals { core: self.core, me: self.me }
+    }
+}
