@@ -80,8 +80,8 @@ impl Scenario {
         finish: impl FnOnce(ActiveRun<'_>) -> Run,
     ) -> Result<Run, RunError> {
         Ok(match self.draw(options.seed)? {
-            None => finish(self.driver(options, None)?),
-            Some((scenario, description)) => finish(scenario.driver(options, Some(description))?),
+            None => finish(self.start_run(options, None)?),
+            Some((scenario, description)) => finish(scenario.start_run(options, Some(description))?),
         })
     }
 }

@@ -24,7 +24,7 @@ use crate::model::holders::holders;
 use crate::model::registry::{Registry, Services};
 use crate::model::routes::Routes;
 use crate::model::scenario::{ClientSpec, Scenario, ServiceSpec};
-use crate::model::service::Deployed;
+use crate::model::service::WrittenService;
 use crate::model::variation::WrittenVariation;
 use crate::reader::document::Document;
 use crate::reader::input::Spanned;
@@ -208,7 +208,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
 /// Finds roles that no service has. Where no kind declares any, only a run shows which are taken on.
 fn roles(
     named: &[Spanned<String>],
-    services: Option<&[(Spanned<String>, Option<Deployed>)]>,
+    services: Option<&[(Spanned<String>, Option<WrittenService>)]>,
     problems: &mut Problems,
 ) {
     let read = services.map(|services| services.iter().map(|(_, deployed)| deployed.as_ref()).collect());
@@ -222,7 +222,7 @@ fn roles(
 /// Zones by service.
 fn placement<'a>(
     written: &'a [(Spanned<String>, Vec<Spanned<String>>)],
-    services: &[(Spanned<String>, Option<Deployed>)],
+    services: &[(Spanned<String>, Option<WrittenService>)],
     layout: &Layout,
     problems: &mut Problems,
 ) -> Vec<(&'a str, Vec<ZoneId>)> {
@@ -245,7 +245,7 @@ fn home<'p>(placement: &'p [(&str, Vec<ZoneId>)], service: &str) -> Option<&'p [
 }
 
 fn services(
-    written: &[(Spanned<String>, Option<Deployed>)],
+    written: &[(Spanned<String>, Option<WrittenService>)],
     placement: &[(&str, Vec<ZoneId>)],
     layout: &mut Layout,
     problems: &mut Problems,
@@ -278,7 +278,7 @@ fn name_taken(name: &Spanned<String>) -> Problem {
 
 fn clients(
     written: &[(Spanned<String>, Option<WrittenClient>)],
-    services: &[(Spanned<String>, Option<Deployed>)],
+    services: &[(Spanned<String>, Option<WrittenService>)],
     layout: &mut Layout,
     problems: &mut Problems,
 ) -> Vec<ClientSpec> {

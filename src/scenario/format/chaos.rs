@@ -32,7 +32,7 @@ pub use page::chaos_page;
 pub(crate) use settings::{WrittenChaos, chaos};
 
 /// The chaos of a run.
-pub(crate) struct Unleashed {
+pub(crate) struct DrawnChaos {
     /// The nemeses.
     pub(crate) generators: Vec<Generator>,
     /// The points that it switches on, without those of the file.
@@ -40,7 +40,7 @@ pub(crate) struct Unleashed {
     /// For each service the other settings in faults, those of the file first.
     pub(crate) others: Vec<Vec<Arc<dyn Deployable>>>,
     /// Its description.
-    pub(crate) words: String,
+    pub(crate) description: String,
 }
 
 /// The nemesis to which all of these faults belong.
@@ -132,7 +132,7 @@ impl Chaos {
     ///
     /// # Errors
     /// If a nemesis is invalid, because of a bug in a template or a wrong tolerance of a kind.
-    pub(crate) fn unleashed(self, scenario: &Scenario, seed: u64) -> Result<Unleashed, Problems> {
+    pub(crate) fn draw(self, scenario: &Scenario, seed: u64) -> Result<DrawnChaos, Problems> {
         let mut streams = Streams::new(seed);
         let measured = scenario.duration.as_nanos() - scenario.warm_up.as_nanos();
         let part = Span::from_nanos(measured / PARTS);
@@ -198,7 +198,7 @@ impl Chaos {
             generator.is_over_by(Time::ZERO + stop, &layout);
         }
         let others = scenario.services.iter().map(|service| layout.other_settings(&service.name).to_vec()).collect();
-        Ok(Unleashed { generators, points, others, words: format!("{self}: {words}.") })
+        Ok(DrawnChaos { generators, points, others, description: format!("{self}: {words}.") })
     }
 }
 

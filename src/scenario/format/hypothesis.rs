@@ -6,7 +6,7 @@ use partita_kernel::Span;
 use crate::format::expectations::{described, in_role, standard};
 use crate::format::shard_names::shard;
 use crate::model::descriptor::{Descriptor, JudgedBy};
-use crate::model::hypothesis::{Clause, Hypothesis, Narrowing};
+use crate::model::hypothesis::{Clause, ClauseSubject, Hypothesis};
 use crate::model::registry::AddedExpectations;
 use crate::reader::input::{
     Fields, Kind, Shape, Spanned, duration, either, kind, list, name, named, object, untagged,
@@ -43,7 +43,7 @@ enum WrittenExpectation {
 }
 
 /// An expectation, and what it is about.
-type WrittenClause = (WrittenExpectation, Narrowing);
+type WrittenClause = (WrittenExpectation, ClauseSubject);
 
 pub(crate) fn hypothesis(added: AddedExpectations) -> Shape<Hypothesis> {
     let expectations = list(named("expectation", move || expectation(&added)).spanned());

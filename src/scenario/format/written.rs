@@ -27,7 +27,7 @@ use crate::model::expected_verdict::ExpectedVerdict;
 use crate::model::faults::Heal;
 use crate::model::hypothesis::Hypothesis;
 use crate::model::registry::{Registry, Services};
-use crate::model::service::{Deployed, Operated};
+use crate::model::service::{OperatingRules, WrittenService};
 use crate::reader::input::{
     Fields, Shape, Spanned, boolean, count, duration, list, map, name, object, one_of, positive_duration, size, text,
 };
@@ -54,7 +54,7 @@ pub(crate) struct WrittenFile {
     pub(crate) memory_limit: Option<u64>,
     pub(crate) hosts: Option<Hosts>,
     pub(crate) network: NetworkSpec,
-    pub(crate) services: Option<Vec<(Spanned<String>, Option<Deployed>)>>,
+    pub(crate) services: Option<Vec<(Spanned<String>, Option<WrittenService>)>>,
     pub(crate) clients: Option<Vec<(Spanned<String>, Option<WrittenClient>)>>,
     pub(crate) breaks: Breaks,
     pub(crate) hypothesis: Hypothesis,
@@ -98,7 +98,7 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
         );
         // A program may have added a kind of this name.
         let what = if of_services.iter().any(|kind| kind.name == "shards") { what } else { in_shards(fields, what) };
-        Some((what?, host?, Operated { team: team?, callers: callers?, scale: scale? }))
+        Some((what?, host?, OperatingRules { team: team?, callers: callers?, scale: scale? }))
     });
     let schema = fields.maybe("$schema", "The location of the JSON Schema, for editors.", text());
     let version = fields.required("version", "The version of this format.", count(VERSION..=VERSION));

@@ -6,19 +6,19 @@ use partita_host::{Key, Request, Value as Held};
 use partita_kernel::Gather;
 use partita_store::Declaration;
 
-use crate::model::service::Deployed;
+use crate::model::service::WrittenService;
 use crate::model::topology::circles;
 use crate::reader::input::Spanned;
 use crate::reader::problem::{Problem, Problems, quoted};
 
 /// The services of a file.
 pub(crate) struct Flow<'a> {
-    written: &'a [(Spanned<String>, Option<Deployed>)],
-    known: BTreeMap<&'a str, &'a Deployed>,
+    written: &'a [(Spanned<String>, Option<WrittenService>)],
+    known: BTreeMap<&'a str, &'a WrittenService>,
 }
 
 impl<'a> Flow<'a> {
-    pub(crate) fn new(written: &'a [(Spanned<String>, Option<Deployed>)]) -> Self {
+    pub(crate) fn new(written: &'a [(Spanned<String>, Option<WrittenService>)]) -> Self {
         let known = written.iter().filter_map(|(name, deployed)| Some((name.value.as_str(), deployed.as_ref()?)));
         Self { written, known: known.gather() }
     }
@@ -30,7 +30,7 @@ impl<'a> Flow<'a> {
 
     /// The handlers that work on the messages of a queue.
     fn workers(&self, queue: &str) -> impl Iterator<Item = &'a str> {
-        let is_worker = |(_, (what, ..)): &(&&str, &&Deployed)| what.takes_from().as_deref() == Some(queue);
+        let is_worker = |(_, (what, ..)): &(&&str, &&WrittenService)| what.takes_from().as_deref() == Some(queue);
         self.known.iter().filter(is_worker).map(|(name, _)| *name).collect::<Vec<_>>().into_iter()
     }
 

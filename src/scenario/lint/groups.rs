@@ -2,13 +2,13 @@
 
 use partita_store::{Declaration, GroupSource};
 
-use crate::model::service::Deployed;
+use crate::model::service::WrittenService;
 use crate::reader::input::Spanned;
 use crate::reader::problem::{Problem, Problems, quoted};
 
 /// Finds handlers whose `from` does not fit its source, and groups with members that can get no partition.
 pub(crate) fn check_groups(
-    services: &[(Spanned<String>, Option<Deployed>)],
+    services: &[(Spanned<String>, Option<WrittenService>)],
     problems: &mut Problems,
     warnings: &mut Problems,
 ) {

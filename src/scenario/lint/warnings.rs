@@ -12,7 +12,7 @@ use crate::model::client::WrittenClient;
 use crate::model::memory::{ADVICE, Forecast};
 use crate::model::observations::COMPLETION_TIME;
 use crate::model::scenario::Scenario;
-use crate::model::service::Deployed;
+use crate::model::service::WrittenService;
 use crate::reader::input::Spanned;
 use crate::reader::problem::{Problem, Problems, quoted};
 
@@ -44,7 +44,7 @@ pub(crate) fn without_zones<'a>(
 
 /// Callers that prefer their zone in a scenario with only one.
 pub(crate) fn preferring_the_only_zone(
-    services: &[(Spanned<String>, Option<Deployed>)],
+    services: &[(Spanned<String>, Option<WrittenService>)],
     clients: &[(Spanned<String>, Option<WrittenClient>)],
     warnings: &mut Problems,
 ) {
@@ -60,7 +60,7 @@ pub(crate) fn preferring_the_only_zone(
 }
 
 /// Workers whose first heartbeat comes when their message is visible again.
-pub(crate) fn late_heartbeats(services: &[(Spanned<String>, Option<Deployed>)], warnings: &mut Problems) {
+pub(crate) fn late_heartbeats(services: &[(Spanned<String>, Option<WrittenService>)], warnings: &mut Problems) {
     let declarations = || services.iter().filter_map(|(name, it)| Some((name, it.as_ref()?.0.declaration())));
     for (worker, declaration) in declarations() {
         let queue = declarations().find(|(name, _)| declaration.takes_from() == Some(&name.value));
@@ -103,8 +103,8 @@ pub(crate) fn cut_patience(clients: &[(Spanned<String>, Option<WrittenClient>)],
 }
 
 /// Services that chaos leaves alone, because their kinds say that they tolerate nothing.
-pub(crate) fn spared_by_chaos(services: &[(Spanned<String>, Option<Deployed>)], warnings: &mut Problems) {
-    let tolerates_nothing = |deployed: &Deployed| deployed.0.tolerates() == Tolerance::NOTHING;
+pub(crate) fn spared_by_chaos(services: &[(Spanned<String>, Option<WrittenService>)], warnings: &mut Problems) {
+    let tolerates_nothing = |deployed: &WrittenService| deployed.0.tolerates() == Tolerance::NOTHING;
     for (service, _) in services.iter().filter(|(_, deployed)| deployed.as_ref().is_some_and(tolerates_nothing)) {
         let name = quoted(&service.value);
         let says = format!("chaos spares the replicas of {name}: their kind tolerates no fault");

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use crate::reader::input::Spanned;
 
-/// A client as written: names are still names.
+/// A client as written, before the names in it are resolved.
 #[derive(Clone, Debug)]
 pub(crate) struct WrittenClient {
     pub(crate) calls: Spanned<String>,

@@ -22,7 +22,7 @@ pub(crate) struct Descriptor {
     pub(crate) judged_by: JudgedBy,
 }
 
-/// What `of` may name.
+/// The subjects that the field `of` may name.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Scope {
     /// Nothing: it always applies to all clients.

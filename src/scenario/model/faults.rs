@@ -37,7 +37,7 @@ pub(crate) enum Intensity {
     Harsh,
 }
 
-/// What heals when the load has ended.
+/// The faults that heal when the load has ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) enum Heal {
     /// Everything.

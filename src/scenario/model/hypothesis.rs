@@ -17,7 +17,7 @@ pub struct Hypothesis {
     /// The roles that expectations name.
     pub(crate) roles: Vec<Spanned<String>>,
     /// For each of `expectations`: the client or service and the endpoint that it names.
-    pub(crate) subjects: Vec<Narrowing>,
+    pub(crate) subjects: Vec<ClauseSubject>,
     /// The other expectations, each with its place among all.
     pub(crate) others: Vec<(usize, Clause)>,
 }
@@ -34,7 +34,7 @@ pub(crate) struct Clause {
 }
 
 /// The values of `of`, `endpoint` and `shard`.
-pub(crate) type Narrowing = (Option<Spanned<String>>, Option<Spanned<String>>, Option<Spanned<u32>>);
+pub(crate) type ClauseSubject = (Option<Spanned<String>>, Option<Spanned<String>>, Option<Spanned<u32>>);
 
 impl Clause {
     /// Returns what follows the name of the expectation in the name of its check, such as `:users/checkout`.

@@ -24,7 +24,7 @@ use crate::model::object_scopes::ObjectScopes;
 use crate::model::points::Switch;
 use crate::model::registry::Services;
 use crate::model::routes::Routes;
-use crate::model::service::{Machine, Operated};
+use crate::model::service::{Machine, OperatingRules};
 use crate::model::variation::Varied;
 use crate::reader::problem::Problems;
 
@@ -103,7 +103,7 @@ pub(crate) struct ServiceSpec {
     pub(crate) name: String,
     pub(crate) what: Arc<dyn Deployable>,
     pub(crate) machine: Machine,
-    pub(crate) operated: Operated,
+    pub(crate) operated: OperatingRules,
     pub(crate) placement: Vec<ZoneId>,
     /// Other settings of the same kind, which faults bring.
     pub(crate) others: Vec<Arc<dyn Deployable>>,
@@ -160,7 +160,7 @@ impl Scenario {
         self.cancelled
     }
 
-    /// Whether its runs are given up.
+    /// Whether its runs have been cancelled.
     #[doc(hidden)]
     pub fn is_cancelled(&self) -> bool {
         self.cancelled.is_some_and(|flag| flag.load(Ordering::Relaxed))
@@ -212,7 +212,7 @@ impl Scenario {
         &self.plotted
     }
 
-    /// What a check of its runs may spend.
+    /// The budget of each check of its runs.
     pub(crate) fn budget(&self) -> Budget {
         Budget { cancelled: self.cancelled, ..Budget::default() }
     }
@@ -222,8 +222,8 @@ impl Scenario {
         self.clients.iter().map(|client| client.written.timeout).max().unwrap_or_default()
     }
 
-    /// When operations that are still open are waited for no longer: the longest of them has had twice its time.
-    pub(crate) fn patience(&self) -> Time {
+    /// The time until which a run waits for open operations: twice the longest timeout after the end of the load.
+    pub(crate) fn drain_deadline(&self) -> Time {
         Time::ZERO + self.duration + self.longest_timeout().times(2)
     }
 

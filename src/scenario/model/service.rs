@@ -8,8 +8,8 @@ use partita_kernel::Span;
 use crate::model::deployable::Deployable;
 use crate::reader::input::Spanned;
 
-/// A service as written: what it is, the machines that it runs on, and its place in the organisation.
-pub(crate) type Deployed = (Arc<dyn Deployable>, Machine, Operated);
+/// A service as written: its kind with its settings, its machines, and the rules by which it is operated.
+pub(crate) type WrittenService = (Arc<dyn Deployable>, Machine, OperatingRules);
 
 /// The machines of a service.
 #[derive(Clone)]
@@ -23,7 +23,7 @@ pub(crate) struct Machine {
 /// How a service is operated: its team, the clients and services that may call it (`None`: all), and whether its number of replicas
 /// follows its load.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Operated {
+pub(crate) struct OperatingRules {
     pub(crate) team: Option<String>,
     pub(crate) callers: Option<Vec<Spanned<String>>>,
     pub(crate) scale: Option<Spanned<ScaleSpec>>,

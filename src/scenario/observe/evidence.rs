@@ -236,7 +236,7 @@ pub(crate) fn roles(simulation: &Simulation, service: &str) -> Vec<Declared> {
     declared.collect()
 }
 
-/// What was seen of the service's replicas that its invariants forbid: the invariant, and when, where and what.
+/// The violations of a service's invariants, each with the name of the invariant and a description.
 fn violations(simulation: &Simulation, service: &str) -> Vec<(&'static str, String)> {
     let replicas: Vec<_> = simulation.replicas(service).collect();
     let of_service = simulation.violations().iter().filter(|violation| replicas.contains(&violation.node));

@@ -38,7 +38,7 @@ pub(crate) const fn is_operation(request: &Request) -> bool {
     !request.is_of_worker()
 }
 
-/// The measures of a finished run, read through a window.
+/// The host's measures of a finished run, restricted to some intervals.
 #[derive(Clone, Copy)]
 pub(crate) struct LoadWindow<'a> {
     pub(crate) run: &'a FinishedRun<'a>,
@@ -54,7 +54,7 @@ impl FinishedRun<'_> {
 }
 
 impl<'a> LoadWindow<'a> {
-    /// What an expectation of load asks for: of one client or service, or of all clients or services. `None` if that has no such load.
+    /// Measures what an expectation of load limits, for the named client or service, or else for all. `None` if there was no such load.
     pub(crate) fn strain(&self, expectation: &Expectation, named: Option<Named>) -> Option<Strain> {
         let place = |node: NodeId, at: Time| (self.run.simulation.name(node).to_owned(), at);
         Some(match (expectation, named) {
@@ -135,7 +135,7 @@ impl<'a> LoadWindow<'a> {
         parts.filter(|part| !part.is_empty()).collect()
     }
 
-    /// The services whose own work is meant.
+    /// The indices of the named service, or of all services if nothing is named; none for a client.
     fn services(&self, named: Option<Named>) -> Range<usize> {
         match named {
             None => 0..self.run.scenario.services.len(),
@@ -153,7 +153,7 @@ impl<'a> LoadWindow<'a> {
         }
     }
 
-    /// The replicas of the services whose own work is meant.
+    /// The replicas of the named service or shard, or of all services if nothing is named.
     pub(crate) fn nodes(&self, named: Option<Named>) -> Vec<NodeId> {
         self.services(named).flat_map(|service| self.replicas_meant(service, named)).collect()
     }
@@ -212,7 +212,7 @@ impl<'a> LoadWindow<'a> {
         ))
     }
 
-    /// The largest lag among the services that are meant, with the name of that service. `None` if no message has tested it.
+    /// The largest lag of the named service, or else of all services, with the name of that service. `None` if no message has tested it.
     pub(crate) fn largest_lag_among(&self, named: Option<Named>) -> Option<(u64, &'a str)> {
         let whole_run = LoadWindow { intervals: &[Interval { start: Time::ZERO, end: Time::MAX }], ..*self };
         let tested =

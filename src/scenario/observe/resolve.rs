@@ -15,34 +15,34 @@ use crate::observe::finished::FinishedRun;
 use crate::observe::outcome::Run;
 use crate::run::active::Draws;
 
-/// The file with defaults, seed, ids and the targets of the faults filled in. After the faults of the file the plan
-/// has those that the nemeses `made`; a nemesis that made none stays, so that it is still found wanting.
+/// Returns the file with the defaults, the seed, and the ids and targets of the faults filled in. Generated faults replace their
+/// nemesis. A nemesis that generated none stays, so that a replay is inconclusive too.
 pub(crate) fn resolved(run: &FinishedRun<'_>, names: &[String]) -> Value {
     let FinishedRun { scenario, seed, .. } = *run;
-    let Draws { generated: made, description: chaos, points } = &run.draws;
+    let Draws { generated: counts, description: chaos, points } = &run.draws;
     let plan = run.injector.resolved();
     let mut resolved = scenario.resolved_for(seed);
-    // A path from where the author's file lies; the resolved one lies elsewhere.
+    // This path is relative to the original file, and the resolved one is stored elsewhere.
     resolved.as_object_mut().and_then(|resolved| resolved.shift_remove("$schema"));
     resolved["seed"] = json!(seed);
     let name = |node: NodeId| names.get(node.0 as usize).cloned().unwrap_or_default();
     let mut generated = plan.faults.iter().skip(scenario.plan.faults.len());
-    for (number, (generator, made)) in made.iter().enumerate() {
-        let entries: Vec<_> = generated.by_ref().take(*made).map(|fault| generator.entry(fault)).collect();
-        if *made > 0 && number < scenario.nemeses.len() {
+    for (number, (generator, count)) in counts.iter().enumerate() {
+        let entries: Vec<_> = generated.by_ref().take(*count).map(|fault| generator.entry(fault)).collect();
+        if *count > 0 && number < scenario.nemeses.len() {
             resolved["nemesis"].as_object_mut().and_then(|nemeses| nemeses.shift_remove(&generator.nemesis.name));
         }
         resolved["faults"].as_array_mut().into_iter().for_each(|faults| faults.extend(entries.iter().cloned()));
     }
-    // What was added under way stands behind all others.
+    // The messages that an exploration delayed come last in the plan.
     let late: Vec<_> = generated.filter_map(|fault| message_entry(fault, &name)).collect();
     resolved["faults"].as_array_mut().into_iter().for_each(|faults| faults.extend(late.iter().cloned()));
     for point in points {
         resolved["maybe"][point.name.as_str()] = point.entry();
     }
-    // A preset that made nothing stays, so that it is found wanting; a swarm may draw nothing.
-    let has_made = made.iter().skip(scenario.nemeses.len()).any(|(_, made)| *made > 0);
-    for generator in [has_made.then_some("chaos"), Some("swarm")].into_iter().flatten() {
+    // A preset without faults stays, so that a replay is inconclusive too. A swarm is allowed to draw none.
+    let has_faults = counts.iter().skip(scenario.nemeses.len()).any(|(_, count)| *count > 0);
+    for generator in [has_faults.then_some("chaos"), Some("swarm")].into_iter().flatten() {
         resolved.as_object_mut().and_then(|resolved| resolved.shift_remove(generator));
     }
     if let (Some(chaos), None) = (chaos, resolved.get("chaos")) {
@@ -75,7 +75,7 @@ pub(crate) fn resolved(run: &FinishedRun<'_>, names: &[String]) -> Value {
     resolved
 }
 
-/// What a file says of a fault that holds one message back.
+/// The entry of `faults` for a fault that delays one message.
 fn message_entry(fault: &Fault, name: &impl Fn(NodeId) -> String) -> Option<Value> {
     let Effect::Links(LinkEffect::Message(what)) = &fault.what else { return None };
     let MessageDeed::Delay(span) = what.deed else { return None };

@@ -1,7 +1,7 @@
 //! A run that stops at choice points, where it can be cloned and continued differently.
 //!
-//! Every way that it can be sent is one that a scenario file can say: a message is held back by a fault of the family
-//! `message`, a fault has another `at`. So whatever a run has become, its resolved scenario replays it from the start.
+//! A scenario file can express every deviation: a delayed message is a fault of the family `message`, and a moved fault has
+//! another `at`. So the resolved scenario of any such run replays it from the start.
 
 use std::collections::VecDeque;
 
@@ -45,14 +45,14 @@ const AFTER: Span = Span::from_nanos(1);
 /// A run in progress that stops at choices. A clone continues as the original would.
 #[derive(Clone)]
 pub struct RunInProgress<'a> {
-    driver: ActiveRun<'a>,
-    /// How much later than a delivery may happen what it could come after.
+    active: ActiveRun<'a>,
+    /// The longest time by which a delivery may be delayed to follow another event.
     within: Span,
-    /// The faults that were put off.
+    /// The postponed faults that have not started.
     put_off: Vec<usize>,
-    /// What could happen otherwise before the next event.
+    /// The remaining choices before the next event.
     choices: VecDeque<Choice>,
-    /// The choices before the next event have been gathered.
+    /// Whether the choices before the next event have been gathered.
     is_gathered: bool,
     /// The last instant at which faults could have started.
     instant: Option<Time>,
@@ -74,10 +74,10 @@ impl Scenario {
     /// # Errors
     /// As [`Self::run`].
     pub fn begin(&self, seed: u64, within: Span) -> Result<RunInProgress<'_>, RunError> {
-        let mut driver = self.driver(RunOptions { seed, keep_trace: false }, None)?;
-        driver.simulation.keep_messages();
+        let mut active = self.start_run(RunOptions { seed, keep_trace: false }, None)?;
+        active.simulation.keep_messages();
         Ok(RunInProgress {
-            driver,
+            active,
             within,
             put_off: Vec::new(),
             choices: VecDeque::new(),
@@ -95,8 +95,8 @@ impl RunInProgress<'_> {
     /// # Errors
     /// If the fault with this id cannot start at another time.
     pub fn put_off(&mut self, id: &str) -> Result<(), String> {
-        let number = self.driver.injector.movable(id)?;
-        self.driver.injector.put_off(&mut self.driver.simulation, number);
+        let number = self.active.injector.movable(id)?;
+        self.active.injector.put_off(&mut self.active.simulation, number);
         self.put_off.push(number);
         Ok(())
     }
@@ -110,7 +110,7 @@ impl RunInProgress<'_> {
     /// Runs to the next choice; returns `None` if there is none left or the run was cancelled. There are no choices after the
     /// load has ended, since all faults are over then.
     pub fn advance(&mut self) -> Option<Choice> {
-        while self.ended.is_none() && matches!(self.driver.stage, RunStage::Load) && !self.driver.is_cancelled() {
+        while self.ended.is_none() && matches!(self.active.stage, RunStage::Load) && !self.active.is_cancelled() {
             if !self.is_gathered {
                 self.gather();
             }
@@ -124,7 +124,7 @@ impl RunInProgress<'_> {
 
     /// Takes the alternative at the current choice.
     pub fn deviate(&mut self, choice: &Choice) {
-        let ActiveRun { simulation, injector, .. } = &mut self.driver;
+        let ActiveRun { simulation, injector, .. } = &mut self.active;
         match choice {
             Choice::Delivery { delivery, by } => {
                 injector.hold_back(simulation, delivery, *by);
@@ -136,7 +136,7 @@ impl RunInProgress<'_> {
                 injector.start_at(simulation, *number, *at, *whom);
                 self.put_off.retain(|other| other != number);
                 self.choices.retain(|other| !matches!(other, Choice::Start { number: other, .. } if other == number));
-                // The start is next now; what else could be is asked for after it.
+                // The fault's start is now the next event, so the deliveries are gathered again after it.
                 self.choices.retain(|other| matches!(other, Choice::Start { .. }));
                 self.is_gathered = !self.choices.is_empty();
             }
@@ -146,32 +146,32 @@ impl RunInProgress<'_> {
     /// Runs to the end.
     #[must_use]
     pub fn finish(mut self) -> Run {
-        let ended_early = self.ended.unwrap_or_else(|| self.driver.drive(|_| ()));
-        conclude(self.driver, ended_early, Detail::Full)
+        let ended_early = self.ended.unwrap_or_else(|| self.active.drive(|_| ()));
+        conclude(self.active, ended_early, Detail::Full)
     }
 
     /// The name of a node.
     #[must_use]
     pub fn name(&self, node: NodeId) -> &str {
-        self.driver.simulation.name(node)
+        self.active.simulation.name(node)
     }
 
     fn step(&mut self) {
         self.is_gathered = false;
-        let step = if self.driver.is_idle() { self.driver.next_step() } else { self.driver.simulation.run_one() };
-        self.ended = self.driver.follow(step);
+        let step = if self.active.is_idle() { self.active.next_step() } else { self.active.simulation.run_one() };
+        self.ended = self.active.follow(step);
     }
 
-    /// Finds what could happen otherwise before the next event.
+    /// Gathers the choices before the next event.
     fn gather(&mut self) {
         self.is_gathered = true;
-        let Some(next) = self.driver.simulation.next_event() else { return };
-        if self.instant.is_none_or(|instant| instant < next) && self.driver.may_start(next) {
-            let ActiveRun { simulation, injector, .. } = &mut self.driver;
+        let Some(next) = self.active.simulation.next_event() else { return };
+        if self.instant.is_none_or(|instant| instant < next) && self.active.may_start(next) {
+            let ActiveRun { simulation, injector, .. } = &mut self.active;
             self.instant = Some(next);
             let active = if self.put_off.is_empty() { Vec::new() } else { simulation.active_at(next) };
             for &number in &self.put_off {
-                // Its own time is the run as it stands.
+                // Starting it at its own time would be no deviation.
                 if injector.start_of(number) == Some(next) {
                     continue;
                 }
@@ -180,23 +180,22 @@ impl RunInProgress<'_> {
                 self.choices.extend(injector.targets_among(number, &active, simulation).into_iter().map(start));
             }
         }
-        let Some(delivery) = self.driver.simulation.next_delivery() else { return };
-        let is_tied = self.driver.simulation.is_tied(&delivery);
+        let Some(delivery) = self.active.simulation.next_delivery() else { return };
+        let is_tied = self.active.simulation.is_tied(&delivery);
         let by = if is_tied { Some(AFTER) } else { self.look_ahead(&delivery) };
         self.choices.extend(by.map(|by| Choice::Delivery { delivery, by }));
     }
 
-    /// How much later a message has to arrive to come after what happens at its receiver without it, if anything does soon
-    /// enough.
+    /// Returns the delay that puts a message after the next event at its receiver; `None` if there is none within the limit.
     fn look_ahead(&self, delivery: &Delivery) -> Option<Span> {
         if self.within.is_zero() {
             return None;
         }
         let (mut other, until) = (self.clone(), delivery.at + self.within);
-        other.driver.injector.hold_back(&mut other.driver.simulation, delivery, self.within + AFTER);
+        other.active.injector.hold_back(&mut other.active.simulation, delivery, self.within + AFTER);
         while other.ended.is_none() {
-            let next = other.driver.simulation.next_event().filter(|&next| next <= until)?;
-            if other.driver.simulation.active_at(next).contains(&delivery.to) {
+            let next = other.active.simulation.next_event().filter(|&next| next <= until)?;
+            if other.active.simulation.active_at(next).contains(&delivery.to) {
                 return Some(next.since(delivery.at) + AFTER);
             }
             other.step();

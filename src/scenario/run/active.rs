@@ -8,7 +8,7 @@ use partita_host::{End, NodeId, Simulation, Step, class};
 use partita_kernel::{Span, Streams, Time};
 use partita_load::Load;
 
-use crate::format::chaos::Unleashed;
+use crate::format::chaos::DrawnChaos;
 use crate::format::nemesis;
 use crate::model::faults::{Generator, Heal};
 use crate::model::memory::Forecast;
@@ -28,32 +28,32 @@ use crate::run::settling::Settling;
 const END_OF_LOAD: u64 = 0;
 const END_OF_RUN: u64 = 1;
 const END_OF_RECOVERY: u64 = 2;
-const END_OF_PATIENCE: u64 = 3;
+const END_OF_DRAIN: u64 = 3;
 
 impl Scenario {
-    /// The scenario with the values that a seed draws, and these in words; `None` if it draws none.
+    /// Returns the scenario with the values that a seed draws, and their description; `None` if it draws none.
     pub(crate) fn draw(&self, seed: u64) -> Result<Option<(Self, String)>, RunError> {
         let drawn = self.varied.as_ref().map(|varied| varied.draw(seed)).transpose().map_err(RunError::Drawn)?;
-        Ok(drawn.map(|(scenario, words)| {
-            (Self { cancelled: self.cancelled, is_changed: self.is_changed, ..scenario }, words)
+        Ok(drawn.map(|(scenario, description)| {
+            (Self { cancelled: self.cancelled, is_changed: self.is_changed, ..scenario }, description)
         }))
     }
 
-    /// A run of the scenario as it stands, at its start; `drawn` says which of its values the seed has drawn.
-    pub(crate) fn driver(&self, options: RunOptions, drawn: Option<String>) -> Result<ActiveRun<'_>, RunError> {
-        let chaos = self.chaos.map(|chaos| chaos.unleashed(self, options.seed)).transpose();
+    /// Starts a run of the scenario as it stands. `drawn` describes the values that the seed has drawn for it.
+    pub(crate) fn start_run(&self, options: RunOptions, drawn: Option<String>) -> Result<ActiveRun<'_>, RunError> {
+        let chaos = self.chaos.map(|chaos| chaos.draw(self, options.seed)).transpose();
         let chaos = chaos.map_err(|problems| RunError::Drawn(problems.to_string()))?;
         let mut simulation = self.simulation(options, chaos.as_ref()).map_err(RunError::Build)?;
         simulation.keep_spans(true);
         simulation.keep_misuse(true);
-        let mut driver = ActiveRun::new(self, simulation, options.seed, chaos)?;
-        driver.draws.description =
-            [driver.draws.description, drawn].into_iter().flatten().reduce(|chaos, drawn| format!("{chaos} {drawn}"));
-        Ok(driver)
+        let mut active = ActiveRun::new(self, simulation, options.seed, chaos)?;
+        active.draws.description =
+            [active.draws.description, drawn].into_iter().flatten().reduce(|chaos, drawn| format!("{chaos} {drawn}"));
+        Ok(active)
     }
 }
 
-/// A run under way. A clone goes on as the original would.
+/// A run in progress. A clone continues as the original would.
 #[derive(Clone)]
 pub(crate) struct ActiveRun<'a> {
     pub(crate) scenario: &'a Scenario,
@@ -64,9 +64,9 @@ pub(crate) struct ActiveRun<'a> {
     pub(crate) load: Load,
     pub(crate) reach: Reach,
     pub(crate) stage: RunStage,
-    /// When everything heals at the latest, although operations are open: their clients may be held, or their clocks crawl.
-    patience: Time,
-    /// What clients showed after everything had healed, if they were asked.
+    /// The time at which the faults heal even if operations are still open, as those of a paused client may be.
+    drain_deadline: Time,
+    /// The results of the probes for liveness, once they have ended.
     pub(crate) recovery: Option<Recovery>,
     /// Compares the replicas while clients probe for liveness; the run then settles with it.
     comparison: Option<Box<Settling>>,
@@ -88,20 +88,20 @@ pub(crate) struct Draws {
     pub(crate) points: Vec<Switch>,
 }
 
-/// How far a run is.
+/// The stages of a run, in their order.
 #[derive(Clone)]
 pub(crate) enum RunStage {
-    /// Clients do what they are told.
+    /// The clients generate the load of the scenario.
     Load,
     /// Everything has healed, and clients probe for liveness.
     Recovery(Box<Probing>),
-    /// All is over, and what is under way comes to rest.
+    /// The load has ended, and the work in flight finishes.
     Settling(Box<Settling>),
 }
 
 impl RunStage {
-    /// The clients that something is for: those of the load, if it is meant for them, or those that act now. A client that
-    /// was held may resume the load after the probes have begun.
+    /// Returns the load that an event belongs to: the scenario's if `is_meant` accepts it, and otherwise the probes or the final
+    /// reads. A client that was paused may resume the scenario's load after the probes have begun.
     fn load<'s>(&'s mut self, load: &'s mut Load, is_meant: impl FnOnce(&Load) -> bool) -> &'s mut Load {
         let others = match self {
             Self::Recovery(probing) => Some(&mut probing.load),
@@ -117,7 +117,7 @@ impl<'a> ActiveRun<'a> {
         scenario: &'a Scenario,
         mut simulation: Simulation,
         seed: u64,
-        chaos: Option<Unleashed>,
+        chaos: Option<DrawnChaos>,
     ) -> Result<Self, RunError> {
         let settings = scenario.clients.iter().map(|client| client_settings(scenario, client)).collect();
         let mut load = Load::new(settings, seed).map_err(RunError::Load)?;
@@ -137,9 +137,9 @@ impl<'a> ActiveRun<'a> {
         }
         let (mut plan, mut generated) = (scenario.plan.clone(), Vec::new());
         let mut streams = Streams::new(seed);
-        let (description, points, unleashed) =
-            chaos.map_or_else(Default::default, |chaos| (Some(chaos.words), chaos.points, chaos.generators));
-        let generators: Vec<_> = scenario.nemeses.iter().cloned().chain(unleashed).collect();
+        let (description, points, of_chaos) =
+            chaos.map_or_else(Default::default, |chaos| (Some(chaos.description), chaos.points, chaos.generators));
+        let generators: Vec<_> = scenario.nemeses.iter().cloned().chain(of_chaos).collect();
         let drawn = nemesis::drawn(&generators, &mut streams).map_err(RunError::Plan)?;
         for (generator, faults) in generators.into_iter().zip(drawn) {
             generated.push((generator, faults.len()));
@@ -149,7 +149,7 @@ impl<'a> ActiveRun<'a> {
         // Without any memory, the run ends before its first event.
         simulation.limit_memory(if excess.is_some() { 0 } else { scenario.most_memory() });
         // A run whose faults do not heal goes on until it has settled, twice if every key is read again.
-        let horizon = scenario.patience() + scenario.settle.times(2);
+        let horizon = scenario.drain_deadline() + scenario.settle.times(2);
         let mut injector = Injector::new(plan, seed, &simulation).map_err(RunError::Plan)?.up_to(horizon);
         let end = Time::ZERO + scenario.duration;
         let window_ends = [Time::ZERO + scenario.warm_up, end, end + Span::from_nanos(1)];
@@ -171,7 +171,7 @@ impl<'a> ActiveRun<'a> {
             load,
             reach,
             stage: RunStage::Load,
-            patience: scenario.patience(),
+            drain_deadline: scenario.drain_deadline(),
             recovery: None,
             comparison: None,
             frozen: Vec::new(),
@@ -192,15 +192,15 @@ impl<'a> ActiveRun<'a> {
         }
     }
 
-    /// Lets faults and clients act on what has happened. When the run is over: why it ended early, if it did.
+    /// Lets faults and clients react to a step. Returns `Some` when the run is over, with the reason if it ended early.
     pub(crate) fn follow(&mut self, step: Step) -> Option<Option<End>> {
         match step {
-            // It is not reported where the run does not stop after each event, so nothing may follow from it.
+            // Only a run that stops after each event reports this step, so reacting to it would make such a run differ.
             Step::Ran if matches!(self.stage, RunStage::Load) => return None,
             Step::Ran => {}
             Step::Turned { .. } => self.reach.look(&self.simulation),
             Step::Token { class: class::CHECK, token: END_OF_RUN } => {
-                if !self.read_again() {
+                if !self.begin_final_reads() {
                     return Some(None);
                 }
             }
@@ -235,13 +235,13 @@ impl<'a> ActiveRun<'a> {
         match &self.stage {
             RunStage::Load if self.is_drained() => self.begin_recovery(),
             RunStage::Recovery(probing) if now >= probing.deadline || probing.is_over() => self.settle(),
-            RunStage::Settling(_) if is_read => self.read_on(),
+            RunStage::Settling(_) if is_read => self.continue_final_reads(),
             _ => {}
         }
         None
     }
 
-    /// Whether the run is given up.
+    /// Whether the run was cancelled.
     pub(crate) fn is_cancelled(&self) -> bool {
         self.scenario.is_cancelled()
     }
@@ -251,18 +251,19 @@ impl<'a> ActiveRun<'a> {
         at < Time::ZERO + self.scenario.duration
     }
 
-    /// Whether nothing is to happen any more before clients have been waited for long enough.
+    /// Whether the load has ended and no event is due before the drain deadline.
     pub(crate) fn is_idle(&mut self) -> bool {
-        !self.may_start(self.simulation.now()) && self.simulation.next_event().is_none_or(|next| next > self.patience)
+        !self.may_start(self.simulation.now())
+            && self.simulation.next_event().is_none_or(|next| next > self.drain_deadline)
     }
 
-    /// Whether the last operation has ended, or was waited for long enough.
+    /// Whether the last operation has ended, or the drain deadline has passed.
     fn is_drained(&self) -> bool {
         let now = self.simulation.now();
-        !self.may_start(now) && (self.load.open() == 0 || now >= self.patience)
+        !self.may_start(now) && (self.load.open() == 0 || now >= self.drain_deadline)
     }
 
-    /// Runs until there is something to tell, and while the run settles looks at the replicas on the way.
+    /// Runs the simulation to its next step. After the load, it also stops to compare the replicas.
     pub(crate) fn next_step(&mut self) -> Step {
         match (&mut self.stage, &mut self.comparison) {
             (RunStage::Settling(settling), _) | (RunStage::Recovery(_), Some(settling)) => {
@@ -277,12 +278,12 @@ impl<'a> ActiveRun<'a> {
         }
     }
 
-    /// Runs on while operations are open, and no longer than clients are waited for. Only a run that comes so far has a
-    /// token more.
+    /// Runs on after the load, at most until the drain deadline. The token for that deadline is scheduled only when it is needed,
+    /// because it is part of the digest.
     fn drain(&mut self) -> Step {
-        match self.simulation.run_until(self.patience) {
+        match self.simulation.run_until(self.drain_deadline) {
             None | Some(Step::Ended(End::Quiet)) => {
-                self.simulation.schedule_token(self.patience, class::CHECK, END_OF_PATIENCE);
+                self.simulation.schedule_token(self.drain_deadline, class::CHECK, END_OF_DRAIN);
                 self.simulation.run()
             }
             Some(step) => step,
@@ -311,7 +312,7 @@ impl<'a> ActiveRun<'a> {
         }
     }
 
-    /// Lets the load know which clients have crashed, and which have started again.
+    /// Tells the load which clients have crashed or restarted.
     fn follow_clients(&mut self) {
         for (client, is_up) in self.simulation.client_turns() {
             self.load.turn(&mut self.simulation, client, is_up);
@@ -325,32 +326,32 @@ impl<'a> ActiveRun<'a> {
         if let RunStage::Recovery(probing) = std::mem::replace(&mut self.stage, settling) {
             self.recovery = Some(probing.finish(self.scenario, &self.simulation, &self.reach));
         }
-        self.rest();
+        self.schedule_end();
     }
 
-    fn rest(&mut self) {
+    fn schedule_end(&mut self) {
         let end = self.simulation.now() + self.scenario.settle;
         self.simulation.schedule_token(end, class::CHECK, END_OF_RUN);
     }
 
-    /// Begins the final reads, if there are any to come.
-    fn read_again(&mut self) -> bool {
+    /// Begins the final reads unless they have been made, and returns whether there are any.
+    fn begin_final_reads(&mut self) -> bool {
         let Self { scenario, seed, simulation, load, stage: RunStage::Settling(settling), .. } = self else {
             return false;
         };
         if !scenario.final_reads || settling.load().is_some() {
             return false;
         }
-        // Counts end here.
+        // The figures do not count what final reads cause.
         simulation.split_period();
         settling.begin_reads(scenario, *seed, load, simulation)
     }
 
-    /// Goes on with the final reads of the next store, or settles again.
-    fn read_on(&mut self) {
+    /// Begins the final reads of the next store; after the last store, the run settles again.
+    fn continue_final_reads(&mut self) {
         let Self { scenario, seed, simulation, load, stage: RunStage::Settling(settling), .. } = self else { return };
         if !settling.read_next_store(scenario, *seed, load, simulation) {
-            self.rest();
+            self.schedule_end();
         }
     }
 }

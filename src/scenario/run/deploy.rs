@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use partita_host::{BuildError, Builder, NodeSet, Simulation};
 
-use crate::format::chaos::Unleashed;
+use crate::format::chaos::DrawnChaos;
 use crate::model::deployable::Watched;
 use crate::model::scenario::{Scenario, ServiceSpec};
 
@@ -24,7 +24,7 @@ impl Scenario {
     pub(crate) fn simulation(
         &self,
         options: RunOptions,
-        chaos: Option<&Unleashed>,
+        chaos: Option<&DrawnChaos>,
     ) -> Result<Simulation, BuildError> {
         let mut builder = Builder::new(options.seed);
         for _ in 1..self.zones.len() {

@@ -5,7 +5,7 @@ use partita_host::Simulation;
 
 use crate::model::scenario::Scenario;
 
-/// What the live replicas of a service hold, as they say themselves; `None` if they do not show their objects.
+/// Returns the objects that each live replica of a service reports; `None` if the replicas do not show their objects.
 pub(crate) fn live_replicas(scenario: &Scenario, service: usize, simulation: &Simulation) -> Option<Vec<Replica>> {
     let service = &scenario.services[scenario.holder(service)];
     let nodes: Vec<_> = simulation.replicas(&service.name).collect();

@@ -19,14 +19,14 @@ impl Scenario {
     ) -> Result<(), RunError> {
         let drawn = self.draw(seed)?;
         let scenario = drawn.as_ref().map_or(self, |(scenario, _)| scenario);
-        let mut driver = scenario.driver(RunOptions { seed, keep_trace: false }, None)?;
+        let mut active = scenario.start_run(RunOptions { seed, keep_trace: false }, None)?;
         let mut is_over = false;
         for &instant in instants {
-            while !is_over && driver.simulation.next_event().is_some_and(|next| next <= instant) {
-                let step = if driver.is_idle() { driver.next_step() } else { driver.simulation.run_one() };
-                is_over = driver.follow(step).is_some();
+            while !is_over && active.simulation.next_event().is_some_and(|next| next <= instant) {
+                let step = if active.is_idle() { active.next_step() } else { active.simulation.run_one() };
+                is_over = active.follow(step).is_some();
             }
-            look(instant, &driver.simulation, &driver.load.guards(instant));
+            look(instant, &active.simulation, &active.load.guards(instant));
         }
         Ok(())
     }

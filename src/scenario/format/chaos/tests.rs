@@ -35,9 +35,9 @@ const OF_OTHERS: [&str; 16] = [
     "restored",
 ];
 
-fn unleashed(scenario: &Scenario, seed: u64) -> Vec<Generator> {
-    let unleashed = scenario.chaos.expect("chaos").unleashed(scenario, seed);
-    unleashed.unwrap_or_else(|problems| panic!("{problems}")).generators
+fn draw(scenario: &Scenario, seed: u64) -> Vec<Generator> {
+    let drawn = scenario.chaos.expect("chaos").draw(scenario, seed);
+    drawn.unwrap_or_else(|problems| panic!("{problems}")).generators
 }
 
 fn names(generators: &[Generator]) -> Vec<&str> {
@@ -48,7 +48,7 @@ fn names(generators: &[Generator]) -> Vec<&str> {
 fn every_family_has_a_nemesis_in_a_preset() {
     for level in ["calm", "realistic", "harsh"] {
         let scenario = scenario(json!({ "majority_register": { "replicas": 5 } }), json!({ "chaos": level }));
-        let generators = unleashed(&scenario, 1);
+        let generators = draw(&scenario, 1);
         let tolerance = scenario.services[0].what.tolerates();
         let others = |name: &&str| !OF_OTHERS.contains(name);
         let expected: Vec<_> = templates()
@@ -93,7 +93,7 @@ fn a_swarm_has_each_family_in_half_of_its_seeds() {
     let scenario = scenario(json!({ "majority_register": { "replicas": 5 } }), json!({ "swarm": "harsh" }));
     let mut counts = std::collections::BTreeMap::<String, u32>::new();
     for seed in 0..400 {
-        for generator in unleashed(&scenario, seed) {
+        for generator in draw(&scenario, seed) {
             *counts.entry(generator.nemesis.name.clone()).or_default() += 1;
         }
     }
@@ -230,7 +230,7 @@ fn services_in_front_have_surges() {
         let clients =
             json!({ "c": { "calls": "api", "arrivals": { "poisson": "10/s" }, "operations": { "read": 1 } } });
         let scenario = scenario(json!({}), json!({ "chaos": "calm", "services": services, "clients": clients }));
-        unleashed(&scenario, 1).iter().any(|generator| generator.nemesis.name.ends_with("-surge"))
+        draw(&scenario, 1).iter().any(|generator| generator.nemesis.name.ends_with("-surge"))
     };
     assert!(surges(json!({ "api": { "handler": { "steps": [{ "call": "store" }] } }, "store": { "single": {} } })));
     assert!(!surges(json!({ "api": { "single": {} } })));
@@ -240,6 +240,6 @@ fn services_in_front_have_surges() {
 fn features_are_switched_off() {
     let api = json!({ "handler": { "steps": [{ "all": [[], [{ "if": { "switch": "advice", "then": [{ "work": "1ms" }] } }]] }] } });
     let scenario = scenario(api, json!({ "chaos": "calm" }));
-    let generators = unleashed(&scenario, 1);
+    let generators = draw(&scenario, 1);
     assert!(generators.iter().any(|generator| generator.nemesis.name.ends_with("-switch")));
 }
