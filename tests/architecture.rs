@@ -2,9 +2,11 @@
 //! world.
 
 mod circles;
+mod folders;
+mod hidden;
 mod source;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
@@ -184,20 +186,6 @@ fn modules_use_lower_layers_only() {
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
 }
 
-#[test]
-fn each_type_has_a_name_of_its_own() {
-    let sources = sources();
-    let mut places: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-    for source in sources {
-        for name in source::types(&source.code) {
-            places.entry(name).or_default().push(source.place.join("::"));
-        }
-    }
-    assert!(places.contains_key("Simulation"), "these types are not the library's");
-    places.retain(|_, places| places.len() > 1);
-    assert!(places.is_empty(), "these names have several meanings; make the new one more specific: {places:#?}");
-}
-
 /// The modules whose files use each other in one direction only.
 const IN_ONE_DIRECTION: [&str; 7] = ["cli", "explore", "fault", "import", "property", "report", "scenario"];
 
@@ -258,30 +246,6 @@ fn forbidden_dependencies_are_found() {
     check("report", "use clap::Parser;", &["report uses the crate clap::Parser"]);
     check("kernel", "/// See [`crate::host`]\n// std::fs::read\nfn f() { \"std::env::var\"; }", &[]);
     check("kernel", "#[cfg(test)]\nmod tests { use crate::host::Node; }", &[]);
-}
-
-/// The names of the functions and exports that are public for the other packages only.
-fn hidden_names(code: &str) -> Vec<String> {
-    let items = code.split("#[doc(hidden)]").skip(1).filter_map(|rest| rest.split_inclusive([';', '(']).next());
-    let names = |item: &str| match item.split_once("fn ") {
-        Some((_, name)) => name.split(['(', '<']).take(1).map(str::to_owned).collect::<Vec<_>>(),
-        None => source::imports(item).into_iter().map(|import| import.name).collect(),
-    };
-    items.flat_map(names).collect()
-}
-
-#[test]
-fn stores_and_callers_use_only_what_a_user_can() {
-    let sources = sources();
-    let of = |modules: &'static [&str]| sources.iter().filter(|source| modules.contains(&&*source.place[0]));
-    // Nodes have no access to the agenda and the trace, whose methods have common names.
-    let offered = of(&["host", "kernel"]).filter(|source| source.place[0] == "host" || source.place.len() == 1);
-    let hidden: BTreeSet<_> = offered.flat_map(|source| hidden_names(&source.code)).collect();
-    assert!(hidden.contains("Arrange") && hidden.contains("of_dropped"), "{hidden:?}");
-    for source in of(&["store", "service", "call"]) {
-        let used = source::paths(&source.code).into_iter().flatten().find(|name| hidden.contains(name));
-        assert_eq!(used, None, "{} uses a hidden item", source.file.display());
-    }
 }
 
 /// The types whose `Message` leaves its size to the default.

@@ -173,10 +173,56 @@ pub fn definitions(code: &str) -> BTreeSet<String> {
     items.map(|pair| pair[1].to_owned()).collect()
 }
 
-/// The names of the structs, enums and traits that the code defines, with repetitions.
+/// The names of the structs, enums and traits that the code defines.
 pub fn types(code: &str) -> Vec<&str> {
     let is_type = |pair: &&[&str]| matches!(pair[0], "enum" | "struct" | "trait") && is_word(pair[1]);
     tokens(code).windows(2).filter(is_type).map(|pair| pair[1]).collect()
+}
+
+/// The item that the code begins with, including its attributes.
+pub fn first_item(code: &str) -> &str {
+    &code[..item_end(code)]
+}
+
+/// The keyword of an item, such as `fn`, and the word after it. A variant of an enum has no keyword.
+pub fn head(item: &str) -> (&str, &str) {
+    const KEYWORDS: [&str; 10] = ["const", "enum", "fn", "impl", "mod", "static", "struct", "trait", "type", "use"];
+    let mut rest = item.trim_start();
+    while let Some((_, after)) = rest.strip_prefix("#[").and_then(|attribute| attribute.split_once(']')) {
+        rest = after.trim_start();
+    }
+    let tokens = tokens(rest);
+    let words = tokens.strip_prefix(&["pub"]).unwrap_or(&tokens);
+    match *words {
+        ["const", "fn", name, ..] => ("fn", name),
+        [keyword, name, ..] if KEYWORDS.contains(&keyword) => (keyword, name),
+        _ => ("", words.first().copied().unwrap_or_default()),
+    }
+}
+
+/// The `impl` blocks at the top level of the code that implement no trait, each with the name of its type.
+pub fn impl_blocks(code: &str) -> Vec<(&str, &str)> {
+    let inherent = |(at, _)| {
+        let (block, mut depth) = (first_item(&code[at..]), 0);
+        let is_outside_generics = |token: &&str| {
+            depth += i32::from(*token == "<") - i32::from(*token == ">");
+            depth == 0 && is_word(token)
+        };
+        let head = tokens(block).into_iter().take_while(|token| !matches!(*token, "{" | "where"));
+        if let [_, owner] = head.filter(is_outside_generics).collect::<Vec<_>>()[..] {
+            Some((owner, block))
+        } else {
+            None
+        }
+    };
+    code.match_indices("\nimpl").filter_map(inherent).collect()
+}
+
+/// The names of the functions that the code defines as `pub`.
+pub fn public_functions(code: &str) -> Vec<&str> {
+    let mut tokens = tokens(code);
+    tokens.retain(|token| *token != "const");
+    tokens.windows(3).filter(|three| three[..2] == ["pub", "fn"]).map(|three| three[2]).collect()
 }
 
 /// Whether an import begins here: `impl Trait + use<'a>` captures, and imports nothing.
@@ -262,6 +308,14 @@ mod tests {
         check("fn f() -> impl A + use<N> { use a::b; }", &["fn", "f", "impl", "A", "use", "N", "a::b"]);
         check("a::b::<c::d>(e) != f", &["a::b", "c::d", "e", "f"]);
         check("println!(\"\")", &["println::!"]);
+    }
+
+    #[test]
+    fn methods_belong_to_their_types() {
+        let code = "\nimpl<'a, N: Node> A<'a, N> { fn b(f: fn()) {} pub const fn c() {} }\nimpl T for A { fn d() {} }\nfn e() {}";
+        let found: Vec<_> =
+            impl_blocks(code).into_iter().map(|(owner, block)| (owner, public_functions(block))).collect();
+        assert_eq!(found, [("A", vec!["c"])]);
     }
 
     #[test]
