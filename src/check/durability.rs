@@ -5,10 +5,10 @@ mod additions;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::convergence::{Replica, held};
+use super::finding::{Link, Text, text};
 use super::growing::{elements, holds};
 use super::precedence::{objects, precedes};
-use super::sentence::{clause, list};
-use super::verdict::Edge;
+use super::sentence::clause;
 use super::writes::{Kinds, Writers, Written, is_acknowledged_write, siblings, written};
 use partita_host::{Key, Value};
 use partita_kernel::{Arrange, Gather, Time};
@@ -52,7 +52,7 @@ impl FinalState {
     }
 
     /// Describes what the holders of an object hold.
-    fn holdings(&self, key: Key) -> String {
+    fn holdings(&self, key: Key) -> Text {
         let (nodes, values): (Vec<_>, Vec<_>) = self.holders(key).map(|(node, value)| (node.clone(), value)).unzip();
         holdings(&nodes, &values, key)
     }
@@ -70,11 +70,29 @@ pub struct LostWrite {
     pub evidence: String,
 }
 
-impl LostWrite {
-    /// The way from the write to what shows that it is gone.
-    pub(super) fn edge(&self, history: &History) -> Edge {
+/// A write that is lost or resurrected, with typed evidence.
+pub struct WriteAnomaly {
+    /// The write, as an index into the history.
+    pub write: usize,
+    /// The read that shows the anomaly; `None` if the final state alone does.
+    pub(super) read: Option<usize>,
+    pub(super) evidence: Text,
+}
+
+/// The lost or the resurrected writes of a history.
+#[derive(Default)]
+pub struct WriteAnomalies {
+    /// The anomalies, sorted by their writes.
+    pub found: Vec<WriteAnomaly>,
+    /// The number of writes that could have shown an anomaly.
+    pub(super) examined: usize,
+}
+
+impl WriteAnomaly {
+    /// Links a lost write to the evidence that it is gone.
+    pub(super) fn link(&self, history: &History) -> Link {
         let key = history.operations[self.write].request.key();
-        Edge { from: self.write, to: self.shown_by, kind: "lost", key, words: self.evidence.clone() }
+        Link { from: self.write, to: self.read, kind: "lost", key, words: self.evidence.clone() }
     }
 }
 
@@ -100,14 +118,21 @@ pub struct LostWrites {
 /// taken for two kinds of object nothing is known. A counter has lost additions if it shows less than was acknowledged.
 #[must_use]
 pub fn lost_writes(history: &History, end: &FinalState) -> LostWrites {
-    lost_writes_describing(history, end, &|_| true)
+    let WriteAnomalies { found, examined } = lost_writes_describing(history, end, &|_| true);
+    let printed =
+        |it: WriteAnomaly| LostWrite { write: it.write, shown_by: it.read, evidence: it.evidence.to_string() };
+    LostWrites { lost: found.into_iter().map(printed).collect(), examined }
 }
 
 /// As [`lost_writes`], with evidence only for the selected writes. The sentences cost more than the check.
 #[doc(hidden)]
 #[must_use]
-pub fn lost_writes_describing(history: &History, end: &FinalState, selected: &dyn Fn(usize) -> bool) -> LostWrites {
-    let mut answer = LostWrites::default();
+pub fn lost_writes_describing(
+    history: &History,
+    end: &FinalState,
+    selected: &dyn Fn(usize) -> bool,
+) -> WriteAnomalies {
+    let mut answer = WriteAnomalies::default();
     for (key, object) in known_objects(history) {
         answer.by_sum(&object, (end, key), selected);
         let is_acknowledged = |&&index: &&usize| is_acknowledged_write(&history.operations[index]);
@@ -118,7 +143,7 @@ pub fn lost_writes_describing(history: &History, end: &FinalState, selected: &dy
             answer.by_final_state(&object, acknowledged, (end, key), selected);
         }
     }
-    answer.lost.arrange_by_key(|lost| lost.write);
+    answer.found.arrange_by_key(|lost| lost.write);
     answer
 }
 
@@ -150,7 +175,14 @@ pub struct Resurrected {
 /// write. A replica that is merely behind resurrects nothing. Without a live replica there is no evidence.
 #[must_use]
 pub fn resurrected(history: &History, end: &FinalState) -> Resurrected {
-    let mut answer = Resurrected::default();
+    let WriteAnomalies { found, examined } = resurrected_typed(history, end);
+    let printed =
+        |it: WriteAnomaly| Resurrection { write: it.write, seen_by: it.read, evidence: it.evidence.to_string() };
+    Resurrected { found: found.into_iter().map(printed).collect(), examined }
+}
+
+pub(super) fn resurrected_typed(history: &History, end: &FinalState) -> WriteAnomalies {
+    let mut answer = WriteAnomalies::default();
     for (key, object) in known_objects(history) {
         let values = end.values(key);
         if values.is_empty() {
@@ -160,7 +192,7 @@ pub fn resurrected(history: &History, end: &FinalState) -> Resurrected {
         let (seen, held) = (object.first_seen(), HeldValues::new(&object, &values));
         for &write in &object.operations {
             let operation = &history.operations[write];
-            let told = |says: &str| format!("{}{says}{}.", clause(history, write), end.holdings(key));
+            let told = |says: Text| text!("{}{}{}.", clause(history, write), says, end.holdings(key));
             if let Outcome::Fail(_) = operation.outcome {
                 let attempted = Operation { outcome: Outcome::Info(String::new()), ..operation.clone() };
                 let is_there = |value: &Value| match written(&attempted) {
@@ -173,14 +205,14 @@ pub fn resurrected(history: &History, end: &FinalState) -> Resurrected {
                 let there: Vec<bool> = values.iter().filter_map(|&value| is_there(value)).collect();
                 answer.examined += usize::from(!there.is_empty());
                 if there.contains(&true) {
-                    answer.found.push(Resurrection { write, seen_by: None, evidence: told(", but at the end ") });
+                    answer.found.push(WriteAnomaly { write, read: None, evidence: told(text!(", but at the end ")) });
                 }
             } else if let Some(&read) = seen.get(&write) {
                 answer.examined += 1;
                 if held.are_older(write) {
                     let read_told = clause(history, read);
-                    let says = format!(", which was seen: {read_told}; but at the end ");
-                    answer.found.push(Resurrection { write, seen_by: Some(read), evidence: told(&says) });
+                    let says = text!(", which was seen: {}; but at the end ", read_told);
+                    answer.found.push(WriteAnomaly { write, read: Some(read), evidence: told(says) });
                 }
             }
         }
@@ -275,14 +307,14 @@ impl ObjectWrites<'_> {
     }
 
     /// Why `value` counts as older than `write`, to end a sentence.
-    fn origin(&self, value: &Value, write: usize) -> String {
+    fn origin(&self, value: &Value, write: usize) -> Text {
         if self.element(write).is_some() {
             return ".".into();
         }
         let newest = siblings(value).iter().max_by_key(|value| self.written_at(value)).unwrap_or(value);
         match self.writers.of(newest).last() {
-            Some(&writer) => format!(", and {newest} is older: {}.", clause(self.history, writer)),
-            None => format!(", and {newest} is the initial value."),
+            Some(&writer) => text!(", and {} is older: {}.", newest, clause(self.history, writer)),
+            None => text!(", and {} is the initial value.", newest),
         }
     }
 }
@@ -318,15 +350,15 @@ impl<'o> HeldValues<'o> {
     }
 }
 
-impl LostWrites {
+impl WriteAnomalies {
     fn add(
         &mut self,
-        (write, shown_by): (usize, Option<usize>),
+        (write, read): (usize, Option<usize>),
         selected: &dyn Fn(usize) -> bool,
-        evidence: &dyn Fn() -> String,
+        evidence: &dyn Fn() -> Text,
     ) {
-        let evidence = if selected(write) { evidence() } else { String::new() };
-        self.lost.push(LostWrite { write, shown_by, evidence });
+        let evidence = if selected(write) { evidence() } else { Text::default() };
+        self.found.push(WriteAnomaly { write, read, evidence });
     }
 
     fn by_final_state(
@@ -345,7 +377,7 @@ impl LostWrites {
             if held.are_older(write) {
                 self.add((write, None), selected, &|| {
                     let (holdings, origin) = (end.holdings(key), object.origin(newest, write));
-                    format!("{}, but at the end {holdings}{origin}", clause(object.history, write))
+                    text!("{}, but at the end {}{}", clause(object.history, write), holdings, origin)
                 });
             }
         }
@@ -371,7 +403,7 @@ impl LostWrites {
             if let Some((read, value)) = shown.and_then(|&(read, _)| Some((read, object.seen(read)?))) {
                 self.add((write, Some(read)), selected, &|| {
                     let (history, origin) = (object.history, object.origin(value, write));
-                    format!("{}, but in the last read {}{origin}", clause(history, write), clause(history, read))
+                    text!("{}, but in the last read {}{}", clause(history, write), clause(history, read), origin)
                 });
             }
         }
@@ -379,16 +411,21 @@ impl LostWrites {
 }
 
 /// Who holds what: `store-0 and store-1 hold 4 for k1`, `store-0 holds 4, store-1 holds nil for k1`.
-fn holdings(nodes: &[String], values: &[&Value], key: Key) -> String {
+fn holdings(nodes: &[String], values: &[&Value], key: Key) -> Text {
     let mut holders: BTreeMap<&Value, Vec<&String>> = BTreeMap::new();
     for (node, value) in nodes.iter().zip(values) {
         holders.entry(value).or_default().push(node);
     }
     let part = |(value, nodes): (&&Value, &Vec<&String>)| {
         let verb = if nodes.len() == 1 { "holds" } else { "hold" };
-        format!("{} {verb} {}", list(nodes, 5), value.in_brief())
+        text!(
+            "{} {} {}",
+            Text::list(nodes.iter().map(|&node| Text::node(node)), 5),
+            verb,
+            Text::data(value.in_brief())
+        )
     };
-    format!("{} for {key}", holders.iter().map(part).collect::<Vec<_>>().join(", "))
+    text!("{} for {}", Text::join(holders.iter().map(part), ", "), key)
 }
 
 #[cfg(test)]
@@ -506,7 +543,8 @@ mod tests {
         let lost = lost_writes(&history, &end_with(&[Value::List(vec![1])])).lost.remove(0);
         let expected = "s-1 appends 2 (2s, acknowledged at 3s), but at the end store-0 holds [1] for k0.";
         assert_eq!(lost.evidence, expected);
-        let edge = lost.edge(&history);
+        let end = end_with(&[Value::List(vec![1])]);
+        let edge = lost_writes_describing(&history, &end, &|_| true).found[0].link(&history);
         assert_eq!((edge.from, edge.to, edge.kind, edge.key), (1, None, "lost", Some(Key(0))));
     }
 

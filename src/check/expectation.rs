@@ -3,8 +3,8 @@
 mod availability;
 mod consistency;
 mod contracts;
-mod finding;
 mod isolation;
+mod limits;
 mod load;
 mod state;
 mod unseen;
@@ -14,20 +14,18 @@ use super::any_model::AnyModel;
 use super::consistency::Consistency;
 use super::contracts::QueueLimits;
 use super::convergence::Replica;
-use super::linearizable::{Budget, linearizable_as_asked};
+use super::finding::{Finding, Text, text};
+use super::linearizable::{Budget, linearizable_as_asked_typed};
 use super::liveness::Recovery;
-use super::metrics::percent;
+use super::metrics::Reached;
 use super::roles::{Declared, LEADER, RoleLimit};
-use super::sentence::count;
 use super::transactions::{IsolationReport, Level, TransactionError};
 use super::vacuity::{busiest_session, could_see_a_foreign_write};
 use super::verdict::{Check, Class, Verdict};
 use super::window::{Phase, Windows};
-use finding::Finding;
 use partita_host::{Request, Value};
 use partita_kernel::Span;
 use partita_load::History;
-use versions::limit;
 
 pub use load::Strain;
 
@@ -250,50 +248,7 @@ impl Expectation {
     /// What is asked for, in a few words.
     #[must_use]
     pub fn expected(&self) -> String {
-        match self {
-            Self::Availability { at_least } => format!("at least {}", percent(*at_least)),
-            Self::Latency { quantile, at_most } => format!("{} within {at_most}", percent(*quantile)),
-            Self::Linearizable => "linearizable".into(),
-            Self::LostWrites { at_most: 0 } => "no lost write".into(),
-            Self::LostWrites { at_most } => format!("at most {at_most} lost"),
-            Self::StaleReads { at_most: 0 } => "no stale read".into(),
-            Self::StaleReads { at_most } => format!("at most {at_most} stale"),
-            Self::VersionsBehind { at_most } => format!("at most {} behind", count(limit(*at_most), "version")),
-            Self::Age { at_most, against: None } => format!("no answer older than {at_most}"),
-            Self::Age { at_most, against: Some(store) } => {
-                format!("no answer older than {at_most} by {store}")
-            }
-            Self::Resurrected { at_most: 0 } => "nothing resurrected".into(),
-            Self::Resurrected { at_most } => format!("at most {at_most} resurrected"),
-            Self::ConflictingReads { at_most: 0 } => "no conflicting read".into(),
-            Self::ConflictingReads { at_most } => format!("at most {at_most} conflicting"),
-            Self::TVisibility { after, at_least } => format!("{} fresh after {after}", percent(*at_least)),
-            Self::Convergence => "all replicas equal".into(),
-            Self::Invariants => "true after every event".into(),
-            Self::Liveness { within } => format!("every client served within {within}"),
-            Self::Consistent(consistency) => consistency.to_string(),
-            Self::Queue(limits) => limits.to_string(),
-            Self::CounterBounds { at_least, at_most } => contracts::bounds(*at_least, *at_most),
-            Self::MutualExclusion => "one holder at a time".into(),
-            Self::UniqueIds => "no id twice".into(),
-            Self::OneLeaderPerEpoch => "at most one leader per epoch".into(),
-            Self::InRole(limit) => limit.to_string(),
-            Self::Isolation { at_least } => at_least.to_string(),
-            Self::Doubled { at_most: 0 } => "nothing doubled".into(),
-            Self::Doubled { at_most } => format!("at most {at_most} doubled"),
-            Self::Degraded { at_most } => format!("at most {} degraded", percent(*at_most)),
-            Self::Attempts { at_most } => format!("at most {} attempts", load::times(*at_most)),
-            Self::Busy { at_most } => format!("at most {} busy", percent(*at_most)),
-            Self::Wasted { at_most } => format!("at most {} of the answers wasted", percent(*at_most)),
-            Self::Hits { at_least } => format!("at least {} of the reads from memory", percent(*at_least)),
-            Self::Waiting { at_most: 0 } => "nothing waits".into(),
-            Self::Waiting { at_most } => format!("at most {at_most} waiting"),
-            Self::Waited { at_most } => format!("no wait longer than {at_most}"),
-            Self::Notified { within, at_least } => {
-                let within = within.map_or(String::new(), |within| format!(" within {within}"));
-                format!("at least {} notified{within}", percent(*at_least))
-            }
-        }
+        self.expected_text().to_string()
     }
 
     /// The role that it speaks of, if it speaks of one: services that never take it on have nothing to do with it.
@@ -343,15 +298,18 @@ impl Expectation {
     /// hypothesis starts from never held.
     #[must_use]
     pub fn judge(&self, phase: Phase, evidence: &Evidence<'_>) -> Check {
-        let mut edges = Vec::new();
-        let finding = match *self {
+        Check::from(&Finding::of(self, phase, evidence))
+    }
+
+    fn run_checker(&self, phase: Phase, evidence: &Evidence<'_>) -> Finding {
+        match *self {
             Self::Availability { at_least } => evidence.availability(phase, at_least),
             Self::Latency { quantile, at_most } => evidence.latency(phase, quantile, at_most),
             Self::Linearizable => evidence.linearizable(match evidence.model {
-                Some(model) => model.linearizable(evidence.history, evidence.budget),
-                None => linearizable_as_asked(evidence.history, evidence.budget),
+                Some(model) => model.linearizable_typed(evidence.history, evidence.budget),
+                None => linearizable_as_asked_typed(evidence.history, evidence.budget),
             }),
-            Self::LostWrites { at_most } => evidence.lost_writes(phase, at_most, &mut edges),
+            Self::LostWrites { at_most } => evidence.lost_writes(phase, at_most),
             Self::StaleReads { at_most } => evidence.stale_reads(phase, at_most),
             Self::VersionsBehind { at_most } => evidence.versions_behind(phase, at_most),
             Self::Age { at_most, .. } => evidence.age(phase, at_most),
@@ -362,9 +320,9 @@ impl Expectation {
             Self::Invariants => evidence.invariants(),
             Self::Liveness { within } => evidence.liveness(within),
             Self::Consistent(consistency) => match evidence.criterion(consistency) {
-                Some(criterion) => evidence.isolation(criterion, &mut edges),
+                Some(criterion) => evidence.isolation(criterion),
                 None => {
-                    let answer = consistency.judge(&Value::Nil, evidence.history, evidence.budget);
+                    let answer = consistency.judge_typed(&Value::Nil, evidence.history, evidence.budget);
                     evidence.consistent(consistency, answer)
                 }
             },
@@ -374,7 +332,7 @@ impl Expectation {
             Self::UniqueIds => evidence.unique_ids(phase),
             Self::OneLeaderPerEpoch => evidence.one_leader_per_epoch(phase),
             Self::InRole(ref limit) => evidence.in_role(phase, limit),
-            Self::Isolation { at_least } => evidence.isolation(at_least.into(), &mut edges),
+            Self::Isolation { at_least } => evidence.isolation(at_least.into()),
             Self::Doubled { at_most } => evidence.doubled(at_most),
             Self::Degraded { at_most } => evidence.degraded(phase, at_most),
             Self::Attempts { .. }
@@ -386,42 +344,39 @@ impl Expectation {
             | Self::Notified { .. } => {
                 Finding::inconclusive("nothing", "Only the run of a scenario shows the load of its services.")
             }
-        };
-        let (verdict, explanation) = in_phase(phase, finding.verdict, finding.explanation);
-        Check {
-            name: self.name().into(),
-            service: None,
-            phase,
-            verdict,
-            observed: finding.observed,
-            expected: self.expected(),
-            explanation,
-            anomaly: finding.anomaly,
-            prefix: finding.prefix,
-            operations: finding.operations,
-            edges,
         }
     }
 }
 
-/// A verdict in a phase. Before the first fault, callers that are badly served refute nothing: the hypothesis begins with a steady state.
-fn in_phase(phase: Phase, verdict: Verdict, explanation: String) -> (Verdict, String) {
-    match (phase, verdict) {
-        (Phase::Before, Verdict::Refuted(Class::Availability | Class::Latency)) => {
-            (Verdict::Inconclusive, format!("The steady state never held. {explanation}"))
-        }
-        (_, verdict) => (verdict, explanation),
-    }
-}
-
-impl Check {
-    /// Makes a refutation of availability or latency before the first fault inconclusive.
-    #[doc(hidden)]
+impl Finding {
+    /// Judges an expectation, as [`Expectation::judge`] does.
     #[must_use]
-    pub fn unless_before_steady_state(self) -> Self {
-        let (verdict, explanation) = in_phase(self.phase, self.verdict, self.explanation);
-        Self { verdict, explanation, ..self }
+    pub fn of(expectation: &Expectation, phase: Phase, evidence: &Evidence<'_>) -> Self {
+        expectation.run_checker(phase, evidence).of_expectation(expectation, phase)
     }
+
+    /// Gives the result of a checker the name and the limit of its expectation.
+    #[must_use]
+    pub fn of_expectation(self, expectation: &Expectation, phase: Phase) -> Self {
+        Self { limit: expectation.limit(), ..self }.of_check(expectation.name(), phase, expectation.expected_text())
+    }
+}
+
+/// Returns the finding on a share of operations, which is inconclusive if there were too few of them.
+fn share_finding(reached: Reached, class: Class, observed: Text, explanation: Text) -> Finding {
+    match reached {
+        Reached::Yes => Finding::holds(observed, explanation),
+        Reached::No => Finding::refuted(class, observed, explanation),
+        Reached::TooFew(least) => Finding::inconclusive(
+            observed,
+            text!("Too few operations: at least {} are needed. {}", least, explanation),
+        ),
+    }
+}
+
+/// Returns the verdict on a number of safety violations.
+const fn count_verdict(violations: usize, at_most: u64) -> Verdict {
+    if violations as u64 > at_most { Verdict::Refuted(Class::Safety) } else { Verdict::Holds }
 }
 
 impl Evidence<'_> {
@@ -435,26 +390,16 @@ impl Evidence<'_> {
         phase == Phase::Always || self.windows.contains(phase, self.history.operations[index].intended)
     }
 
-    /// A consistency check's finding; "holds" only if something could have been seen.
-    fn unless_vacuous(
-        &self,
-        verdict: Verdict,
-        observed: String,
-        explanation: String,
-        operations: Vec<usize>,
-    ) -> Finding {
-        if verdict == Verdict::Holds && !could_see_a_foreign_write(self.history) {
-            let says = "No read could have seen another session's write.";
-            let (most, all) = busiest_session(self.history);
-            let by_one = format!(
-                "{says} One session did {most} of {all} operations; raise the arrival rate to use more sessions."
-            );
-            return Finding::inconclusive(
-                observed,
-                if most < all && most * 4 > all * 3 { by_one } else { says.to_owned() },
-            );
+    /// Makes a finding on consistency inconclusive if it holds only because no read could have refuted it.
+    fn unless_vacuous(&self, finding: Finding) -> Finding {
+        if finding.verdict != Verdict::Holds || could_see_a_foreign_write(self.history) {
+            return finding;
         }
-        Finding::new(verdict, observed, explanation, operations)
+        let (most, all) = busiest_session(self.history);
+        let advice = (most < all && most * 4 > all * 3).then(|| {
+            text!("One session did {} of {} operations; raise the arrival rate to use more sessions.", most, all)
+        });
+        finding.untested(text!("No read could have seen another session's write.").then(advice))
     }
 }
 

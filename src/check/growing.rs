@@ -3,6 +3,7 @@
 use super::linearizable::grown;
 use super::model::{Decision, Model, StateEffect};
 use super::writes::InferredKind;
+use crate::model::TypedDecision;
 use partita_host::{Request, Value};
 use partita_load::{History, Outcome};
 
@@ -46,6 +47,10 @@ impl Model for AppendLog {
     }
 
     fn decide(&self, history: &History, operations: &[usize]) -> Decision {
+        self.decide_typed(history, operations).printed()
+    }
+
+    fn decide_typed(&self, history: &History, operations: &[usize]) -> TypedDecision {
         grown::decide(history, InferredKind::Log, operations)
     }
 
@@ -87,6 +92,10 @@ impl Model for GrowOnlySet {
     }
 
     fn decide(&self, history: &History, operations: &[usize]) -> Decision {
+        self.decide_typed(history, operations).printed()
+    }
+
+    fn decide_typed(&self, history: &History, operations: &[usize]) -> TypedDecision {
         grown::decide(history, InferredKind::Set, operations)
     }
 

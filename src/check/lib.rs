@@ -18,6 +18,8 @@ mod convergence;
 mod durability;
 mod expectation;
 mod figures;
+#[doc(hidden)]
+pub mod finding;
 mod growing;
 mod linearizable;
 mod liveness;

@@ -16,8 +16,9 @@ mod zones;
 use std::fmt::Display;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use super::finding::Text;
 use super::growing::{AppendLog, GrowOnlySet};
-use super::model::{Decision, Model, Register};
+use super::model::{Model, Register, TypedDecision};
 use super::models::{Counter, FencedLock, QueueModel};
 use super::precedence::{objects, objects_by};
 use super::writes::{InferredKind, Kinds};
@@ -25,9 +26,9 @@ use object::Object;
 use partita_host::{Key, Request};
 use partita_load::{History, Outcome};
 use search::{SearchResult, search};
-use zones::ZoneConflict;
 
 pub use given::{linearizes, linearizes_as};
+pub(super) use sequential::sequential_typed;
 pub use sequential::{Sequential, sequential};
 
 /// What a check may spend, counted alike on every machine.
@@ -124,6 +125,16 @@ pub fn linearizable<M: Model>(model: &M, history: &History, budget: Budget) -> L
 where
     M::State: Display,
 {
+    linearizable_typed(model, history, budget).0
+}
+
+/// An answer, and the explanation of its refutation as typed text.
+pub(super) type TypedLinearizability = (Linearizability, Text);
+
+pub(super) fn linearizable_typed<M: Model>(model: &M, history: &History, budget: Budget) -> TypedLinearizability
+where
+    M::State: Display,
+{
     judge(model, history, budget, budget)
 }
 
@@ -132,10 +143,10 @@ pub(super) fn is_linearizable<M: Model>(model: &M, history: &History, budget: Bu
 where
     M::State: Display,
 {
-    judge(model, history, budget, Budget { steps: 0, entries: 0, ..budget })
+    judge(model, history, budget, Budget { steps: 0, entries: 0, ..budget }).0
 }
 
-fn judge<M: Model>(model: &M, history: &History, budget: Budget, explaining: Budget) -> Linearizability
+fn judge<M: Model>(model: &M, history: &History, budget: Budget, explaining: Budget) -> TypedLinearizability
 where
     M::State: Display,
 {
@@ -151,6 +162,10 @@ where
 /// Else as [`linearizable`].
 #[must_use]
 pub fn linearizable_as_asked(history: &History, budget: Budget) -> Linearizability {
+    linearizable_as_asked_typed(history, budget).0
+}
+
+pub(super) fn linearizable_as_asked_typed(history: &History, budget: Budget) -> TypedLinearizability {
     let mut judge = ObjectJudge::new(history, budget, budget, |request| request.key().is_some());
     let kinds = Kinds::of(history);
     for (key, operations) in objects(history) {
@@ -180,7 +195,7 @@ struct ObjectJudge<'h> {
     budget: Budget,
     /// For explanations.
     explaining: Budget,
-    refutation: Option<Box<Refutation>>,
+    refutation: Option<(Refutation, Text)>,
     also: Vec<Key>,
     unknown: Option<String>,
 }
@@ -220,15 +235,15 @@ impl<'h> ObjectJudge<'h> {
         if self.find_foreign(operations, |request| model.supports(request)) {
             return;
         }
-        let decision = model.decide(self.history, operations);
-        if decision == Decision::Linearizable {
+        let decision = model.decide_typed(self.history, operations);
+        if decision == TypedDecision::Linearizable {
             return;
         }
         let mut object = Object::new(model, self.history, operations);
-        let is_decided = decision != Decision::Search;
+        let is_decided = decision != TypedDecision::Search;
         let before = self.budget;
         let pattern = match decision {
-            Decision::Refuted { anomaly, core, sentence } => Some(ZoneConflict { anomaly, core, sentence }),
+            TypedDecision::Refuted(contradiction) => Some(contradiction),
             _ => match zones::impossible(&object, &object.entries) {
                 None => match has_order(&mut object, &mut self.budget) {
                     Some(true) => return,
@@ -251,17 +266,19 @@ impl<'h> ObjectJudge<'h> {
                 entries: worth(before.entries - self.budget.entries, LEAST_ENTRIES, self.explaining.entries),
                 ..self.explaining
             };
-            self.refutation = Some(Box::new(witness::explain(&mut object, key, (pattern, is_decided), &mut budget)));
+            self.refutation = Some(witness::explain(&mut object, key, (pattern, is_decided), &mut budget));
         } else {
             self.also.push(key);
         }
     }
 
-    fn answer(self) -> Linearizability {
+    fn answer(self) -> TypedLinearizability {
         match (self.refutation, self.unknown) {
-            (Some(refutation), _) => Linearizability::Refuted { refutation, also: self.also },
-            (None, Some(why)) => Linearizability::Unknown { why },
-            (None, None) => Linearizability::Linearizable,
+            (Some((refutation, sentence)), _) => {
+                (Linearizability::Refuted { refutation: Box::new(refutation), also: self.also }, sentence)
+            }
+            (None, Some(why)) => (Linearizability::Unknown { why }, Text::default()),
+            (None, None) => (Linearizability::Linearizable, Text::default()),
         }
     }
 }

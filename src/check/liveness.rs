@@ -6,7 +6,7 @@ use partita_host::Request;
 use partita_kernel::{Gather, Span, Time};
 use partita_load::{History, Operation};
 
-use super::sentence::{count, list};
+use super::finding::{Text, text};
 
 /// What clients were asked after everything had healed, and what nodes still waited for in the end.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -28,8 +28,8 @@ pub(super) enum Liveness {
     Vacuous,
     /// Every client made progress; `slowest` is the time from the heal to the end of the slowest operation.
     Live { probes: usize, slowest: Span },
-    /// Some operations did not end in time; the story of it.
-    Stuck { observed: String, story: String },
+    /// Some of the operations did not end in time.
+    Stuck { stuck: usize, probes: usize, story: Text },
 }
 
 /// How many objects and nodes a story names.
@@ -61,35 +61,28 @@ impl Recovery {
         let clients: BTreeSet<u32> = stuck.iter().map(|operation| operation.client).gather();
         let sentences = clients.into_iter().map(|index| {
             let on: Vec<_> = stuck.iter().filter(|operation| operation.client == index).map(what).collect();
-            format!("{} on {}", client(index), list(&on, NAMED))
+            text!("{} on {}", client(index), Text::list(&on, NAMED))
         });
         let sentences: Vec<_> = sentences.collect();
         let pending: Vec<_> = self
             .pending
             .iter()
-            .map(|(node, reasons)| format!("{node} waits for {}", list(reasons, REASONS)))
+            .map(|(node, reasons)| {
+                text!("{} waits for {}", Text::node(node), Text::list(reasons.iter().map(Text::prose), REASONS))
+            })
             .collect();
         let pending = match pending.as_slice() {
-            [] => "No node reports what it waits for.".to_owned(),
-            nodes => format!("{}.", nodes.join("; ")),
+            [] => text!("No node reports what it waits for."),
+            nodes => text!("{}.", Text::join(nodes, "; ")),
         };
         let outcomes = stuck.iter().filter_map(|operation| operation.outcome.kind_of_reason());
-        let outcomes: Vec<_> =
-            outcomes.map(|reason| format!("\"{reason}\"")).gather::<BTreeSet<_>>().into_iter().collect();
-        let ends = if outcomes.is_empty() {
-            String::new()
-        } else {
-            format!(" They ended with {}.", list(&outcomes, REASONS))
-        };
+        let outcomes: BTreeSet<_> = outcomes.map(|reason| format!("\"{reason}\"")).gather();
+        let ends = (!outcomes.is_empty())
+            .then(|| text!("They ended with {}.", Text::list(outcomes.iter().map(Text::prose), REASONS)));
         let since = if has_faults { "All faults had healed" } else { "The load had ended" };
-        Liveness::Stuck {
-            observed: format!("{} of {} not completed", stuck.len(), count(asked.len(), "operation")),
-            story: format!(
-                "{since} at {}; {within} later, these were not completed: {}.{ends} {pending}",
-                self.healed,
-                list(&sentences, NAMED)
-            ),
-        }
+        let sentences = Text::list(&sentences, NAMED);
+        let story = text!("{} at {}; {} later, these were not completed: {}.", since, self.healed, within, sentences);
+        Liveness::Stuck { stuck: stuck.len(), probes: asked.len(), story: story.then(ends).then(pending) }
     }
 }
 

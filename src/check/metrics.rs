@@ -171,16 +171,6 @@ pub(super) fn reaches(target: u64, allowed: u64, number: u64, bad: u64) -> Reach
     }
 }
 
-/// Parts per billion as a percentage, rounded down to four decimals: `99.9%`.
-pub(super) fn percent(ratio: u64) -> String {
-    let (whole, part) = (ratio / 10_000_000, ratio % 10_000_000 / 1_000);
-    let digits = format!("{part:04}");
-    match digits.trim_end_matches('0') {
-        "" => format!("{whole}%"),
-        decimals => format!("{whole}.{decimals}%"),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
@@ -212,16 +202,6 @@ mod tests {
         check(0, 1, 1, 1, Yes);
         check(333_333_333, 1, 3, 2, Yes);
         check(333_333_334, 1, 3, 2, No);
-    }
-
-    #[test]
-    fn percentages_never_flatter() {
-        let check = |ratio, expected: &str| assert_eq!(percent(ratio), expected);
-        check(BILLION, "100%");
-        check(999_999_999, "99.9999%");
-        check(999_000_000, "99.9%");
-        check(0, "0%");
-        check(50_000_000, "5%");
     }
 
     fn with(latencies: &[u64], unanswered: u64) -> Metrics {

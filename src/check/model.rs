@@ -3,6 +3,7 @@
 use std::fmt;
 
 use super::writes::siblings;
+use crate::finding::Text;
 use partita_host::{Key, Request, Value};
 use partita_load::{History, Outcome};
 
@@ -47,6 +48,18 @@ pub trait Model {
         Decision::Search
     }
 
+    /// [`Model::decide`] with a typed sentence, which the built-in models provide.
+    #[doc(hidden)]
+    fn decide_typed(&self, history: &History, operations: &[usize]) -> TypedDecision {
+        match self.decide(history, operations) {
+            Decision::Linearizable => TypedDecision::Linearizable,
+            Decision::Refuted { anomaly, core, sentence } => {
+                TypedDecision::Refuted(Contradiction { anomaly, core, sentence: Text::prose(sentence) })
+            }
+            Decision::Search => TypedDecision::Search,
+        }
+    }
+
     /// For operations that [`Model::decide`] finds linearizable: a linearization and the state after it, if that takes no
     /// search either. It shows how far a history that is refuted went well.
     fn linearization(&self, _history: &History, _operations: &[usize]) -> Option<(Vec<usize>, Self::State)> {
@@ -77,6 +90,45 @@ pub enum Decision {
     },
     /// That is to be searched for.
     Search,
+}
+
+/// A [`Decision`] whose sentence is still typed.
+#[derive(PartialEq, Eq)]
+pub enum TypedDecision {
+    Linearizable,
+    Refuted(Contradiction),
+    Search,
+}
+
+/// Operations that contradict each other.
+#[derive(PartialEq, Eq)]
+pub struct Contradiction {
+    /// The kind of violation.
+    pub(crate) anomaly: &'static str,
+    /// The operations, as sorted indices into the history.
+    pub(crate) core: Vec<usize>,
+    pub(crate) sentence: Text,
+}
+
+impl Contradiction {
+    pub(crate) fn new(anomaly: &'static str, core: impl IntoIterator<Item = usize>, sentence: Text) -> Self {
+        let mut core: Vec<usize> = core.into_iter().collect();
+        core.sort_unstable();
+        core.dedup();
+        Self { anomaly, core, sentence }
+    }
+}
+
+impl TypedDecision {
+    pub(crate) fn printed(self) -> Decision {
+        match self {
+            Self::Linearizable => Decision::Linearizable,
+            Self::Refuted(Contradiction { anomaly, core, sentence }) => {
+                Decision::Refuted { anomaly, core, sentence: sentence.to_string() }
+            }
+            Self::Search => Decision::Search,
+        }
+    }
 }
 
 /// What an operation does to the state of its object, in every state alike.

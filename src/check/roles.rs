@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use super::sentence::list;
+use super::finding::{Text, text};
 use partita_kernel::Time;
 
 /// A replica that took on a role, as it said itself.
@@ -85,21 +85,37 @@ impl InRole<'_> {
     }
 
     /// Who was in it, and from when on.
-    pub(super) fn story(&self, limit: &RoleLimit) -> String {
+    pub(super) fn story(&self, limit: &RoleLimit) -> Text {
         let RoleLimit { role, at_most, per } = limit;
         let epoch = self.replicas.last().map_or(0, |last| last.epoch);
         let took = |declared: &&Declared| match per {
-            Together::Epoch => format!("{} at {}", declared.node, declared.at),
-            Together::Instant => format!("{} since {} (epoch {})", declared.node, declared.at, declared.epoch),
+            Together::Epoch => text!("{} at {}", Text::node(&declared.node), declared.at),
+            Together::Instant => {
+                text!("{} since {} (epoch {})", Text::node(&declared.node), declared.at, declared.epoch)
+            }
         };
-        let took: Vec<String> = self.replicas.iter().map(took).collect();
-        let (number, took) = (self.replicas.len(), list(&took, NAMED));
+        let took: Vec<Text> = self.replicas.iter().map(took).collect();
+        let (number, took) = (self.replicas.len(), Text::list(&took, NAMED));
         match per {
             Together::Epoch => {
-                format!("In epoch {epoch}, {number} replicas took on the role {role} (limit: {at_most}): {took}.")
+                text!(
+                    "In epoch {}, {} replicas took on the role {} (limit: {}): {}.",
+                    epoch,
+                    number,
+                    role,
+                    at_most,
+                    took
+                )
             }
             Together::Instant => {
-                format!("At {}, {number} replicas were in the role {role} (limit: {at_most}): {took}.", self.at())
+                text!(
+                    "At {}, {} replicas were in the role {} (limit: {}): {}.",
+                    self.at(),
+                    number,
+                    role,
+                    at_most,
+                    took
+                )
             }
         }
     }

@@ -159,7 +159,7 @@ impl Prefix {
             0 => format!("The valid prefix is empty, and the object holds {left}. {cannot}"),
             _ => format!("Valid prefix: {order}. {cannot}"),
         };
-        let named = stuck.iter().take(NAMED).map(|(operation, _)| clause(history, *operation));
+        let named = stuck.iter().take(NAMED).map(|(operation, _)| clause(history, *operation).to_string());
         let more = stuck.len().saturating_sub(NAMED);
         let more = (more > 0).then(|| format!("and {more} more"));
         std::iter::once(well).chain(named).chain(more).collect()
@@ -214,27 +214,6 @@ pub struct Edge {
 }
 
 impl Check {
-    /// The same, where it speaks of operations of another history: `places` says where they stand in this one. Those that it does
-    /// not have are left out.
-    #[doc(hidden)]
-    pub fn moved_to(&mut self, places: &[Option<usize>]) {
-        let moved = |operations: &mut Vec<usize>| {
-            *operations = operations.iter().filter_map(|&operation| places[operation]).collect();
-        };
-        moved(&mut self.operations);
-        if let Some(prefix) = &mut self.prefix {
-            moved(&mut prefix.linearized);
-            let stuck = std::mem::take(&mut prefix.stuck).into_iter();
-            prefix.stuck = stuck.filter_map(|(operation, why)| Some((places[operation]?, why))).collect();
-        }
-        let edges = std::mem::take(&mut self.edges).into_iter();
-        let moved = |edge: Edge| {
-            let to = if let Some(to) = edge.to { Some(places[to]?) } else { None };
-            Some(Edge { from: places[edge.from]?, to, ..edge })
-        };
-        self.edges = edges.filter_map(moved).collect();
-    }
-
     /// The verdict on all of them. Where nothing was expected nothing was put to the test: inconclusive.
     #[must_use]
     pub fn verdict_of(checks: &[Self]) -> Verdict {

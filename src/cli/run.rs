@@ -288,7 +288,7 @@ fn write_results(
     write("history.jsonl", history_lines_of(scenario, run))?;
     write("history.edn", history_edn_of(scenario, run))?;
     let objects = folder.join(leftovers::OBJECTS);
-    for (service, stores, history) in run.recording.judged_histories() {
+    for (service, stores, history) in &run.details().judged_histories {
         std::fs::create_dir_all(&objects).map_err(|error| CommandError::io("make the folder", &objects, &error))?;
         files::write(&objects.join(format!("{service}@{stores}.jsonl")), history_lines(history).as_bytes())?;
         files::write(&objects.join(format!("{service}@{stores}.edn")), history_edn(history).as_bytes())?;

@@ -182,7 +182,7 @@ fn chosen(history: &History, request: Option<&str>, settled: Time) -> Result<usi
 /// queue.
 fn calls_for(run: &Run, place: usize) -> BTreeSet<u64> {
     let (history, mut calls) = (run.history(), BTreeSet::new());
-    let Some(trees) = run.recording.spans() else { return calls };
+    let Some(trees) = run.details().spans.as_ref() else { return calls };
     let operation = &history.operations[place];
     let mut open = Vec::from_iter(trees.roots_of(&history.clients[operation.client as usize])(operation.number));
     while let Some(span) = open.pop() {

@@ -1,9 +1,12 @@
 //! The recorded results of a load.
 
+use std::any::Any;
 use std::collections::BTreeMap;
+use std::fmt;
+use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
-use partita_host::{CallId, EndpointId, NodeId, ReplicaLoad, SpanTrees};
+use partita_host::{CallId, EndpointId, NodeId};
 use partita_kernel::{Arrange, Time, permute};
 
 use super::plan::Planned;
@@ -26,30 +29,26 @@ pub struct Recording {
     unstarted: Vec<(u32, ScriptedOperation)>,
     /// The endpoints of the operations that have one, by client and number.
     endpoints: BTreeMap<(u32, u64), EndpointId>,
-    details: RunDetails,
-    /// The load that the replicas had.
-    replica_loads: Vec<ReplicaLoad>,
+    attachment: Attachment,
 }
 
-/// What only some runs keep. Recordings of the same run are equal with and without it.
-#[derive(Clone, Debug, Default)]
-struct RunDetails {
-    spans: Option<Arc<SpanTrees>>,
-    /// By the name of a refuted check.
-    largest_causes: BTreeMap<String, String>,
-    latency_note: Option<String>,
-    mistakes: Vec<String>,
-    /// The histories of the data checks, each with its service and its stores, where the clients' history is not enough.
-    judged: Vec<(String, String, History)>,
-}
+/// Results of higher layers, for which their frozen types have no field. Recordings are equal whatever is attached to them.
+#[derive(Clone, Default)]
+struct Attachment(Option<Arc<dyn Any + Send + Sync + RefUnwindSafe>>);
 
-impl PartialEq for RunDetails {
+impl PartialEq for Attachment {
     fn eq(&self, _: &Self) -> bool {
         true
     }
 }
 
-impl Eq for RunDetails {}
+impl Eq for Attachment {}
+
+impl fmt::Debug for Attachment {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("..")
+    }
+}
 
 /// A recording with fewer operations says too little about their rate.
 const SAMPLE: usize = 32;
@@ -142,70 +141,18 @@ impl Recording {
         self.unstarted.extend(unstarted);
     }
 
-    /// Adds the trees of the requests, if the run keeps them, and the largest cause of each refuted check by the name of that check.
+    /// Attaches a value in place of any earlier one.
     #[doc(hidden)]
-    pub fn set_details(&mut self, spans: Option<SpanTrees>, largest_causes: BTreeMap<String, String>) {
-        (self.details.spans, self.details.largest_causes) = (spans.map(Arc::new), largest_causes);
+    pub fn attach(&mut self, value: impl Any + Send + Sync + RefUnwindSafe) {
+        self.attachment = Attachment(Some(Arc::new(value)));
     }
 
-    /// Keeps the histories of the data checks.
-    #[doc(hidden)]
-    pub fn set_judged_histories(&mut self, histories: Vec<(String, String, History)>) {
-        self.details.judged = histories;
-    }
-
-    /// The histories that the data checks of an application judge, each with the names of its service and its stores.
-    #[doc(hidden)]
-    pub fn judged_histories(&self) -> &[(String, String, History)] {
-        &self.details.judged
-    }
-
-    /// Marks the note of the run that says where its slowest requests spent their time.
-    #[doc(hidden)]
-    pub fn set_latency_note(&mut self, note: Option<String>) {
-        self.details.latency_note = note;
-    }
-
-    /// Returns that note, which short reports leave out.
-    #[doc(hidden)]
-    pub fn latency_note(&self) -> Option<&str> {
-        self.details.latency_note.as_deref()
-    }
-
-    /// Sets the notes on mistakes in the code of a kind, which property tests print.
-    #[doc(hidden)]
-    pub fn set_mistakes(&mut self, notes: Vec<String>) {
-        self.details.mistakes = notes;
-    }
-
-    /// Returns those notes.
-    #[doc(hidden)]
-    pub fn mistakes(&self) -> &[String] {
-        &self.details.mistakes
-    }
-
-    /// The trees of the requests, in a run that keeps its trace.
-    #[doc(hidden)]
-    pub fn spans(&self) -> Option<&SpanTrees> {
-        self.details.spans.as_deref()
-    }
-
-    /// The kind of cause that most requests of a refuted check have, without names of nodes and numbers.
-    #[doc(hidden)]
-    pub fn largest_cause(&self, check: &str) -> Option<&str> {
-        self.details.largest_causes.get(check).map(String::as_str)
-    }
-
-    /// Adds the load that the replicas had.
-    #[doc(hidden)]
-    pub fn set_replica_loads(&mut self, loads: Vec<ReplicaLoad>) {
-        self.replica_loads = loads;
-    }
-
+    /// Returns the attached value, if it has this type.
     #[doc(hidden)]
     #[must_use]
-    pub fn replica_loads(&self) -> &[ReplicaLoad] {
-        &self.replica_loads
+    pub fn attachment<T: Any>(&self) -> Option<&T> {
+        let value: &dyn Any = self.attachment.0.as_deref()?;
+        value.downcast_ref()
     }
 
     /// How many operations were meant to start and never did, because no session was free in time. They are not in

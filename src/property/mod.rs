@@ -211,7 +211,7 @@ impl Property {
         for case in cases {
             let run = tester.run(&case?)?;
             if !has_warned {
-                let mistakes = run.recording.mistakes();
+                let mistakes = &run.details().mistakes;
                 mistakes.iter().for_each(|mistake| warn(&format!("{}, seed {}: {mistake}", tester.name, run.seed)));
                 has_warned = !mistakes.is_empty();
             }

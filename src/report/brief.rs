@@ -12,9 +12,11 @@ use crate::load::{Operation, Outcome};
 use crate::scenario::{Run, Scenario, duration, escaped};
 
 use super::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict, wrap};
+use super::fallback;
 use super::figures::{quantity, words_of};
-use super::prose::{answered, brief, shortened};
-use super::screen::{LINES, Part, at_full_stops, columns, fitted, height};
+use super::findings::{Printer, brief};
+use super::prose::answered;
+use super::screen::{LINES, Part, columns, fitted, height};
 use super::visible::Paint;
 
 /// The largest numbers of clients, faults, operations and notes that are shown.
@@ -72,16 +74,16 @@ pub(crate) fn labelled_outcome(scenario: &Scenario, run: &Run, audience: &Audien
     wrap(&mut answer, &answered(scenario, run), "  ", width);
     let (mut parts, has_started) = (Vec::new(), !was_not_started(run));
     if has_started {
-        parts.extend([Part::whole(answer), served(run, width), broke(run, width)]);
+        parts.extend([Part::whole(answer), served(run, width), fault_lines(run, width)]);
         parts.extend(scenario.only_measures().then(|| measured(run, width)));
     }
     // What is refuted matters more than what was not put to the test.
     let decides = |check: &&&Check| check.verdict == run.verdict;
     let first = failed.iter().find(decides).or_else(|| failed.first()).copied();
-    parts.extend(first.map(|check| explained(run, check, (width, paint))));
+    parts.extend(first.map(|check| check_lines(run, check, (width, paint))));
     parts.push(others(run, &failed, first, (width, paint)));
     parts.extend(bottleneck(run, width));
-    parts.extend(has_started.then(|| noted(run, width)));
+    parts.extend(has_started.then(|| note_lines(run, width)));
     parts.push(end(scenario, run, audience, label));
     // One line is for the prompt between the two.
     paint.finish(&fitted(parts, (LINES.saturating_sub(before + 1).max(LEAST), width)))
@@ -197,8 +199,8 @@ fn fails_only_at_start(run: &Run) -> bool {
     run.faults.is_empty() && first.is_some_and(is_early)
 }
 
-/// What broke: a line for each fault.
-fn broke(run: &Run, width: usize) -> Part {
+/// Returns a line for each fault.
+fn fault_lines(run: &Run, width: usize) -> Part {
     let told = |fault: &FaultReport| {
         let when = match (fault.start, fault.end) {
             (None, _) => "never".to_owned(),
@@ -259,16 +261,18 @@ fn sides(partition: &Value) -> Option<Vec<Vec<&str>>> {
     (there["from"] == back["to"] && there["to"] == back["from"] && !other.is_empty()).then(|| vec![one, other])
 }
 
-/// An expectation that does not hold, why, and the operations that show it.
-fn explained(run: &Run, check: &Check, (width, paint): (usize, Paint)) -> Part {
+/// Describes an expectation that does not hold, with its explanation and the operations of its witness.
+fn check_lines(run: &Run, check: &Check, (width, paint): (usize, Paint)) -> Part {
     let mark = match check.verdict {
         Verdict::Refuted(_) => paint.red("refuted"),
         _ => paint.yellow("inconclusive"),
     };
     let when = if check.phase == Phase::Always { String::new() } else { format!(" {}", check.phase) };
-    let (name, observed, expected) = (&check.name, shortened(&check.observed), &check.expected);
+    let explained = run.details().finding(check);
+    let (finding, printer) = (&explained.finding, Printer::short(&explained.finding).without_times(run.history()));
+    let (name, observed, expected) = (&check.name, printer.observed(), printer.expected());
     // "Not linearizable; expected linearizable" would say it twice.
-    let is_said = matches!(check.verdict, Verdict::Refuted(_)) && observed.contains(expected.as_str());
+    let is_said = finding.is_refuted() && (finding.states_expected || fallback::repeats_expected(finding));
     let expected = if is_said { String::new() } else { format!("; expected {expected}") };
     let begins = format!("  {mark}{when}  ");
     let mut head = line(&begins, &format!("{name}: {observed}{expected}"), width);
@@ -277,11 +281,12 @@ fn explained(run: &Run, check: &Check, (width, paint): (usize, Paint)) -> Part {
         // What is expected of safety goes without saying.
         head = line(&begins, &format!("{name}: {observed}"), width);
     }
-    // Of what was not answered in time, the first paragraph is the cause.
-    let is_caused = matches!(check.verdict, Verdict::Refuted(Class::Availability | Class::Latency));
-    let cause = check.explanation.lines().next().filter(|_| is_caused);
-    let sentences =
-        at_full_stops(&shortened(&check.without_times(cause.unwrap_or(&check.explanation), run.history())));
+    // If requests were unanswered or late, their cause replaces what the checker saw.
+    let sentences = printer.sentences(&match (explained.account(), check.verdict.class()) {
+        (Some(account), _) => account.clone(),
+        (None, Some(Class::Availability | Class::Latency)) => fallback::first_paragraph(explained.explanation()),
+        (None, _) => explained.explanation(),
+    });
     let form = |told: usize, shown: usize| {
         let mut text = head.clone();
         wrap(&mut text, &sentences[..told].concat(), "    ", width);
@@ -310,7 +315,7 @@ fn others(run: &Run, failed: &[&Check], first: Option<&Check>, (width, paint): (
     names.extend((others.len() > SHOWN).then_some(rest.as_str()));
     let mut forms = Vec::new();
     if others.len() <= SHOWN {
-        let each: Vec<_> = others.iter().map(|check| explained(run, check, (width, paint)).forms).collect();
+        let each: Vec<_> = others.iter().map(|check| check_lines(run, check, (width, paint)).forms).collect();
         forms.push(each.iter().filter_map(|forms| forms.first().cloned()).collect());
         forms.push(each.iter().filter_map(|forms| forms.last().cloned()).collect());
     }
@@ -354,12 +359,12 @@ fn operations(run: &Run, places: &[usize], width: usize) -> String {
             Outcome::Ok(_) => "ok".to_owned(),
             Outcome::No(value) if operation.is_degraded() => format!("degraded: {value}"),
             Outcome::No(value) => format!("no: found {value}"),
-            Outcome::Fail(reason) => format!("failed: {reason}"),
-            Outcome::Info(reason) => format!("unknown: {reason}"),
+            Outcome::Fail(reason) => format!("failed: {}", fallback::shortened(reason)),
+            Outcome::Info(reason) => format!("unknown: {}", fallback::shortened(reason)),
         };
         let (from, to) = (millis(operation.invoked), millis(operation.completed));
         let (id, request) = (history.id(operation), &operation.request);
-        let line = format!("    {from:>digits$} .. {to:>digits$} ms  {id:<13} {request} -> {}", shortened(&outcome));
+        let line = format!("    {from:>digits$} .. {to:>digits$} ms  {id:<13} {request} -> {outcome}");
         if columns(&line) <= width {
             return line + "\n";
         }
@@ -368,8 +373,9 @@ fn operations(run: &Run, places: &[usize], width: usize) -> String {
     shown.iter().map(told).collect()
 }
 
-fn noted(run: &Run, width: usize) -> Part {
-    let notes: Vec<_> = run.notes.iter().filter(|note| Some(note.as_str()) != run.recording.latency_note()).collect();
+fn note_lines(run: &Run, width: usize) -> Part {
+    let notes: Vec<_> =
+        run.notes.iter().filter(|note| Some(note.as_str()) != run.details().latency_note.as_deref()).collect();
     let shown = |most: usize| {
         let mut text = String::new();
         notes.iter().take(most).for_each(|note| wrap(&mut text, &format!("note: {note}"), "  ", width));
@@ -382,7 +388,8 @@ fn noted(run: &Run, width: usize) -> Part {
 /// The verdict, and the next commands.
 fn end(scenario: &Scenario, run: &Run, audience: &Audience<'_>, label: &str) -> Part {
     // The check of a fault without an effect is not among the expectations that the user wrote.
-    let (idle, written): (Vec<_>, Vec<_>) = run.checks.iter().partition(|check| check.name.starts_with("touched:"));
+    let (idle, written): (Vec<_>, Vec<_>) =
+        run.checks.iter().partition(|check| run.details().finding(check).finding.check == "touched");
     let idle =
         if idle.is_empty() { String::new() } else { format!(" {} had no effect.", counted(idle.len(), "fault")) };
     let holds = match (written.iter().filter(|check| check.verdict == Verdict::Holds).count(), written.len()) {
@@ -408,13 +415,12 @@ fn end(scenario: &Scenario, run: &Run, audience: &Audience<'_>, label: &str) -> 
         return Part::whole(text);
     }
     text.push_str(&look_line(audience, seed, label));
-    let changed = turned(scenario).or_else(|| change(run).filter(|_| !scenario.has_parameters())).map_or(
-        String::new(),
-        |change| {
+    let changed = suggested_control_change(scenario)
+        .or_else(|| change(run).filter(|_| !scenario.has_parameters()))
+        .map_or(String::new(), |change| {
             let compared = typed(audience, "compare", seed);
             format!("change:   {compared} --set-b {}\n", shell_word(&change))
-        },
-    );
+        });
     let mut forms = vec![format!("{text}{changed}"), text];
     if let Verdict::Refuted(_) = run.verdict {
         let shrink = format!("{}{}", forms[0], shrink_line(audience, seed, label));
@@ -433,8 +439,8 @@ fn dead_letters(run: &Run) -> String {
     }
 }
 
-/// The first control that one short value turns, at its other end.
-fn turned(scenario: &Scenario) -> Option<String> {
+/// Returns the change that moves a control to its far end, for the first control that one short value sets.
+fn suggested_control_change(scenario: &Scenario) -> Option<String> {
     const SHORT: usize = 20;
     let single = scenario.controls.iter().filter(|control| control.at.len() == 1);
     let mut changes = single.flat_map(|control| control.changes(control.far_end()));

@@ -1,11 +1,12 @@
 //! The written answer of a scenario, and numbers as they stand in sentences.
 
-use crate::check::{Check, Figure, FigureSpec, FigureUnit, Phase, Quantity};
+use crate::check::{Figure, FigureSpec, FigureUnit, Phase, Quantity};
 use crate::host::End;
 use crate::kernel::Span;
 use crate::scenario::{Run, Scenario};
 
 use super::figures::{label, words, words_of};
+use super::findings::Printer;
 
 /// The answer to the question of a scenario, in which figures stand in braces: `{stale_reads of store}`. They are those of this run.
 /// It is empty for a run that the answer does not describe.
@@ -52,7 +53,7 @@ fn figure(run: &Run, name: &str) -> Option<String> {
     let figure = run.figures.iter().find(|figure| label(figure) == wanted);
     let observed = || {
         let check = run.checks.iter().find(|check| check.name.split(':').next() == Some(name))?;
-        Some(measured(check))
+        Some(Printer::short(&run.details().finding(check).finding).measured())
     };
     let said = |it: &Figure| {
         if FigureSpec::unit_of(it.name) == Some(FigureUnit::Number) {
@@ -62,13 +63,6 @@ fn figure(run: &Run, name: &str) -> Option<String> {
         }
     };
     figure.map(said).or_else(observed)
-}
-
-/// Returns the value that a check measured. In `99% within 302ms` that is the time: the share is part of the question.
-pub(super) fn measured(check: &Check) -> String {
-    let is_about_time = matches!(check.name.split(':').next(), Some("latency" | "liveness"));
-    let time = check.observed.split_once(" within ").filter(|_| is_about_time).map(|(_, time)| time);
-    shortened(time.unwrap_or_else(|| check.observed_quantity()))
 }
 
 /// A quantity in a sentence: three digits are enough.
@@ -86,47 +80,5 @@ pub(super) fn in_prose(quantity: Quantity) -> String {
             Span::from_nanos((nanoseconds + unit / 2) / unit * unit).to_string()
         }
         other => words(other),
-    }
-}
-
-/// A time in a text for people: three digits behind the point at most.
-pub(super) fn brief(at: impl std::fmt::Display) -> String {
-    shortened(&at.to_string())
-}
-
-/// The same text with times that are short enough to read: `11.033148311s` becomes `11.033s`.
-pub(super) fn shortened(text: &str) -> String {
-    let mut short = String::with_capacity(text.len());
-    let mut digits = None;
-    for c in text.chars().chain(['\0']) {
-        let before = digits;
-        digits = match (digits, c) {
-            (None, '.') if short.ends_with(|before: char| before.is_ascii_digit()) => Some(0),
-            (Some(count), '0'..='9') => Some(count + 1),
-            _ => None,
-        };
-        // Zeros that are left of a longer number say nothing.
-        if digits.is_none() && before.is_some_and(|count| count > 3) {
-            short.truncate(short.trim_end_matches('0').trim_end_matches('.').len());
-        }
-        if digits.is_none_or(|count| count <= 3) {
-            short.push(c);
-        }
-    }
-    short.pop();
-    short
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn times_are_short() {
-        let check = |text: &str, expected: &str| assert_eq!(shortened(text), expected);
-        check("at 11.033148311s, 5s and 1.5ms", "at 11.033s, 5s and 1.5ms");
-        check("no answer in 2.000000173s or 1.500", "no answer in 2s or 1.500");
-        check("k1.25 of 0.2066% (1 of 484).", "k1.25 of 0.206% (1 of 484).");
-        check("v1.2.34567", "v1.2.34567");
     }
 }

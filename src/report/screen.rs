@@ -22,20 +22,6 @@ impl Part {
     }
 }
 
-/// Splits a paragraph at the places where it may be cut off: after a full stop that a capital, a digit or a quote follows.
-pub(super) fn at_full_stops(text: &str) -> Vec<String> {
-    let mut pieces: Vec<String> = Vec::new();
-    for piece in text.split_inclusive(". ") {
-        match pieces.last_mut() {
-            Some(last) if !piece.starts_with(|c: char| c.is_uppercase() || c.is_ascii_digit() || c == '"') => {
-                last.push_str(piece);
-            }
-            _ => pieces.push(piece.to_owned()),
-        }
-    }
-    pieces
-}
-
 /// The parts below each other within a number of lines of a width, if their shortest forms are that short.
 pub(super) fn fitted(mut parts: Vec<Part>, (lines, width): (usize, usize)) -> String {
     let mut order: Vec<usize> = (0..parts.len()).rev().collect();

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 
 use serde_json::Value;
 
+use super::findings::full_explanation;
 use crate::check::counted;
 use crate::explore::Shrunk;
 use crate::fault::FaultReport;
@@ -109,9 +110,9 @@ fn shown(steps: &[StoryLine]) -> Vec<usize> {
 /// What the check says that decided the verdict.
 fn decided(text: &mut String, run: &Run) {
     if let Some(check) = run.checks.iter().find(|check| check.verdict == run.verdict) {
-        let _ = writeln!(text, "\n{}: {}", check.name, check.explanation.replace('\n', " "));
+        let _ = writeln!(text, "\n{}: {}", check.name, full_explanation(&run.details().finding(check)));
     }
-    for mistake in run.recording.mistakes() {
+    for mistake in &run.details().mistakes {
         let _ = writeln!(text, "\nnote: {mistake}");
     }
 }

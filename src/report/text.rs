@@ -11,6 +11,7 @@ use crate::scenario::{Run, Scenario};
 use super::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict, wrap};
 use super::brief::{opening, outcome, was_not_started};
 use super::figures::{early, quantity, words};
+use super::findings::{Printer, full_explanation};
 use super::history::is_custom_result;
 use super::visible::Paint;
 
@@ -231,13 +232,12 @@ fn judged(text: &mut String, run: &Run, audience: &Audience<'_>, paint: Paint) {
             Verdict::Refuted(_) => paint.red("refuted     "),
             _ => paint.yellow("inconclusive"),
         };
-        let _ = writeln!(
-            text,
-            "{mark}  {:<6}  {}: {}; expected {}",
-            check.phase, check.name, check.observed, check.expected
-        );
+        let explained = run.details().finding(check);
+        let printer = Printer::full(&explained.finding);
+        let (observed, expected) = (printer.observed(), printer.expected());
+        let _ = writeln!(text, "{mark}  {:<6}  {}: {observed}; expected {expected}", check.phase, check.name);
         if check.verdict != Verdict::Holds {
-            wrap(text, &check.explanation, "              ", audience.width);
+            wrap(text, &full_explanation(&explained), "              ", audience.width);
             evidence(text, run, check);
             prefix(text, run, check, audience.width);
         }

@@ -17,7 +17,11 @@ mod run;
 pub use reader::input;
 
 #[doc(hidden)]
-pub use explain::turning_points::{Turn, TurnEvent};
+pub use explain::{
+    cause::finding::CauseSignature,
+    findings::ExplainedFinding,
+    turning_points::{Turn, TurnEvent},
+};
 pub use format::chaos::chaos_page;
 pub use format::distribution::distribution;
 #[doc(hidden)]

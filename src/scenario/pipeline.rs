@@ -1,12 +1,14 @@
 //! The stages of a run in their order: drive the simulation, observe, judge, explain, and build the public [`Run`].
 
 pub(crate) mod choices;
+pub(crate) mod details;
 
 use partita_check::{Check, Phase};
 use partita_host::End;
 use partita_kernel::Time;
 
 use crate::explain::cause::Explainer;
+use crate::explain::findings::explain;
 use crate::explain::mistakes::{mistakes, spared_by_chaos};
 use crate::explain::notes::notes;
 use crate::judge::hypothesis::judge;
@@ -17,6 +19,7 @@ use crate::observe::finished::FinishedRun;
 use crate::observe::gauges::gauges;
 use crate::observe::outcome::Run;
 use crate::observe::resolve::resolved;
+use crate::pipeline::details::RunDetails;
 use crate::run::active::ActiveRun;
 use crate::run::deploy::RunOptions;
 use crate::run::error::RunError;
@@ -91,7 +94,10 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail) -> 
     let mut finished = FinishedRun::new(active, ended_early);
     let (run, services) = finished.measure();
     let explainer = Explainer::new(run);
-    let checks = judge(run, &services, explainer.as_ref());
+    let explained =
+        judge(run, &services).into_iter().map(|judged| explain(run, &services, explainer.as_ref(), judged));
+    let findings: Vec<_> = explained.map(|finding| (finding.check(), finding)).collect();
+    let checks: Vec<_> = findings.iter().map(|(check, _)| check.clone()).collect();
 
     let mut mistakes = mistakes(run);
     let (mut all_notes, mut latency_note, mut judged_histories) = Default::default();
@@ -101,17 +107,19 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail) -> 
         judged_histories = ServiceEvidence::exported(&services, &checks);
     }
     mistakes.extend(spared_by_chaos(run.scenario));
-    let largest_causes = explainer.map(Explainer::into_largest_causes).unwrap_or_default();
     let load = run.load_in(Phase::Always);
     let replica_loads = load.loads(&load.nodes(None));
     drop(services);
 
     let spans = finished.spans.take().filter(|_| has_trace(&finished));
-    finished.recording.set_details(spans, largest_causes);
-    finished.recording.set_latency_note(latency_note);
-    finished.recording.set_mistakes(mistakes);
-    finished.recording.set_judged_histories(judged_histories);
-    finished.recording.set_replica_loads(replica_loads);
+    finished.recording.attach(RunDetails {
+        findings,
+        spans,
+        latency_note,
+        mistakes,
+        judged_histories,
+        replica_loads,
+    });
     public_run(finished, checks, all_notes, detail)
 }
 

@@ -15,7 +15,7 @@ use super::{each_with, for_all, healthy, read, remove, run, traced};
 fn every_call_is_in_the_tree_of_its_request_or_is_background_work() {
     for_all(|file| {
         let run = traced(file);
-        let (trees, history) = (run.recording.spans().expect("spans"), run.history());
+        let (trees, history) = (run.details().spans.as_ref().expect("spans"), run.history());
         let spans = trees.all();
         let calls: Vec<_> = (0..spans.len()).filter(|&index| spans[index].kind == SpanKind::Call).collect();
         let numbers: BTreeSet<_> = calls.iter().map(|&index| spans[index].call()).collect();
@@ -204,11 +204,12 @@ fn a_shrunk_scenario_fails_for_the_same_largest_cause() {
         file["hypothesis"] = json!({ "always": [{ "availability": { "at_least": "100%" } }] });
         let (scenario, run) = (read(&file), run(&file));
         // Shrinking costs dozens of runs, so half of the cases do.
-        let Some(cause) = run.recording.largest_cause("availability").filter(|_| run.seed % 2 == 0) else {
+        let signature = |run: &partita::scenario::Run| run.details().finding(&run.checks[0]).signature();
+        let Some(cause) = signature(&run).filter(|_| run.seed % 2 == 0) else {
             return false;
         };
         let small = shrink(&scenario, scenario.seed, &Registry::standard(), 8).expect("it fails").scenario;
-        assert_eq!(super::run(&small).recording.largest_cause("availability"), Some(cause));
+        assert_eq!(signature(&super::run(&small)), Some(cause));
         true
     });
 }

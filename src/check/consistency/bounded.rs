@@ -3,8 +3,9 @@
 use std::collections::VecDeque;
 use std::fmt;
 
-use super::Consistent;
-use crate::linearizable::{Budget, Linearizability, is_linearizable, linearizable};
+use super::TypedConsistent;
+use crate::finding::text;
+use crate::linearizable::{Budget, Linearizability, is_linearizable, linearizable_typed};
 use crate::model::{Model, Register, StateEffect};
 use partita_host::{Request, Value};
 use partita_kernel::{Span, Time};
@@ -108,24 +109,26 @@ pub fn least_delay<M: Model>(model: &M, history: &History, budget: Budget) -> Re
 }
 
 /// Whether the least delay is at most this.
-pub(super) fn within(register: &Register, history: &History, at_most: Span, budget: Budget) -> Consistent {
+pub(super) fn within(register: &Register, history: &History, at_most: Span, budget: Budget) -> TypedConsistent {
     let least = match least_delay(register, history, budget) {
         Ok(Some(least)) if least <= at_most => {
-            return Consistent::Yes(Some(format!("the smallest delay that explains every read is {least}")));
+            return TypedConsistent::Yes(Some(text!("the smallest delay that explains every read is {}", least)));
         }
         Ok(least) => least,
-        Err(why) => return Consistent::Unknown { why },
+        Err(why) => return TypedConsistent::Unknown { why },
     };
     let late = match least {
-        Some(least) => format!("It takes a delay of {least} to explain every read."),
-        None => "No delay explains every read.".to_owned(),
+        Some(least) => text!("It takes a delay of {} to explain every read", least),
+        None => "No delay explains every read".into(),
     };
-    match Consistent::from(linearizable(register, &begun_earlier(history, at_most), budget)) {
-        Consistent::No { anomaly, explanation, operations } => {
+    match TypedConsistent::from(linearizable_typed(register, &begun_earlier(history, at_most), budget)) {
+        TypedConsistent::No { anomaly, explanation, operations } => {
             // The times in the explanation are those of reads that began earlier.
-            let earlier = if at_most.is_zero() { "" } else { " With reads moved back by the allowed delay:" };
-            let explanation = format!("{late}{earlier} {explanation}");
-            Consistent::No { anomaly, explanation, operations }
+            let explanation = match at_most.is_zero() {
+                true => text!("{}. {}", late, explanation),
+                false => text!("{}. With reads moved back by the allowed delay: {}", late, explanation),
+            };
+            TypedConsistent::No { anomaly, explanation, operations }
         }
         answer => answer,
     }

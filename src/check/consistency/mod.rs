@@ -13,9 +13,11 @@ mod visibility;
 use std::fmt;
 
 use super::anomaly::NO_ORDER;
-use super::linearizable::{Budget, Linearizability, Sequential, linearizable, sequential};
+use super::finding::{Text, text};
+use super::linearizable::{
+    Budget, Linearizability, Sequential, TypedLinearizability, linearizable_typed, sequential_typed,
+};
 use super::model::Register;
-use super::sentence::list;
 use partita_host::Value;
 use partita_kernel::Span;
 use partita_load::History;
@@ -73,6 +75,14 @@ pub enum Consistent {
     },
 }
 
+/// A [`Consistent`] whose sentences are still typed.
+#[derive(Debug)]
+pub(super) enum TypedConsistent {
+    Yes(Option<Text>),
+    No { anomaly: Option<String>, explanation: Text, operations: Vec<usize> },
+    Unknown { why: String },
+}
+
 impl Consistency {
     /// The name in scenario files.
     #[must_use]
@@ -92,22 +102,26 @@ impl Consistency {
     /// Judges a history whose objects are registers that hold `initial` at first.
     #[must_use]
     pub fn judge(self, initial: &Value, history: &History, budget: Budget) -> Consistent {
+        self.judge_typed(initial, history, budget).printed()
+    }
+
+    pub(super) fn judge_typed(self, initial: &Value, history: &History, budget: Budget) -> TypedConsistent {
         let register = Register { initial: initial.clone() };
         let weak = |visible, ordered| {
             visibility::judge(initial, history, visible, ordered, budget).unwrap_or_else(|why| why)
         };
         match self {
-            Self::Linearizable => linearizable(&register, history, budget).into(),
+            Self::Linearizable => linearizable_typed(&register, history, budget).into(),
             Self::Sequential => match self.without_causality(initial, history, budget) {
                 Some(refuted) => refuted,
-                None => sequential(&register, history, budget).into(),
+                None => sequential_typed(&register, history, budget).into(),
             },
             Self::Causal => match weak(Guarantees::ALL, Guarantees::ALL) {
-                refuted @ Consistent::No { .. } => {
+                refuted @ TypedConsistent::No { .. } => {
                     // The fewest of the guarantees that are broken together tell more than all four.
                     let mut sets = Guarantees::sets().take_while(|_| !budget.is_cancelled());
                     let broken = sets.find_map(|set| match weak(set, set) {
-                        broken @ Consistent::No { .. } => Some((set, broken)),
+                        broken @ TypedConsistent::No { .. } => Some((set, broken)),
                         _ => None,
                     });
                     let (set, broken) = broken.unwrap_or((Guarantees::ALL, refuted));
@@ -122,16 +136,16 @@ impl Consistency {
             Self::ReadCommitted => weak(Guarantees::NONE, Guarantees::NONE),
             Self::Session(guarantees) => weak(guarantees, guarantees),
             Self::KAtomic(versions) => {
-                linearizable(&KAtomic { initial: initial.clone(), versions }, history, budget).into()
+                linearizable_typed(&KAtomic { initial: initial.clone(), versions }, history, budget).into()
             }
             Self::DeltaAtomic(at_most) => bounded::within(&register, history, at_most, budget),
         }
     }
 
     /// What is not causal is not sequential either, and easier to explain.
-    fn without_causality(self, initial: &Value, history: &History, budget: Budget) -> Option<Consistent> {
-        let answer = Self::Causal.judge(initial, history, budget);
-        matches!(answer, Consistent::No { .. }).then_some(answer)
+    fn without_causality(self, initial: &Value, history: &History, budget: Budget) -> Option<TypedConsistent> {
+        let answer = Self::Causal.judge_typed(initial, history, budget);
+        matches!(answer, TypedConsistent::No { .. }).then_some(answer)
     }
 }
 
@@ -150,13 +164,23 @@ impl fmt::Display for Consistency {
     }
 }
 
-impl Consistent {
-    /// The same, and which guarantees are broken.
+impl TypedConsistent {
+    fn printed(self) -> Consistent {
+        match self {
+            Self::Yes(said) => Consistent::Yes(said.map(|said| said.to_string())),
+            Self::No { anomaly, explanation, operations } => {
+                Consistent::No { anomaly, explanation: explanation.to_string(), operations }
+            }
+            Self::Unknown { why } => Consistent::Unknown { why },
+        }
+    }
+
+    /// Names the guarantees that a refutation breaks.
     fn of_guarantees(self, broken: Guarantees) -> Self {
         match self {
             Self::No { anomaly, explanation, operations } => Self::No {
                 anomaly: anomaly.or_else(|| Some(broken.to_string())),
-                explanation: format!("This breaks {broken}. {explanation}"),
+                explanation: text!("This breaks {}. {}", broken.to_string(), explanation),
                 operations,
             },
             other => other,
@@ -164,16 +188,13 @@ impl Consistent {
     }
 }
 
-impl From<Linearizability> for Consistent {
-    fn from(answer: Linearizability) -> Self {
+impl From<TypedLinearizability> for TypedConsistent {
+    fn from((answer, sentence): TypedLinearizability) -> Self {
         match answer {
             Linearizability::Linearizable => Self::Yes(None),
             Linearizability::Refuted { refutation, also } => {
-                let others = match also.as_slice() {
-                    [] => String::new(),
-                    also => format!(" The same holds for {}.", list(also, NAMED)),
-                };
-                let explanation = format!("On {}: {}{others}", refutation.key, refutation.explanation);
+                let others = (!also.is_empty()).then(|| text!("The same holds for {}.", Text::list(&also, NAMED)));
+                let explanation = text!("On {}: {}", refutation.key, sentence).then(others);
                 Self::No { anomaly: Some(refutation.anomaly.to_owned()), explanation, operations: refutation.core }
             }
             Linearizability::Unknown { why } => Self::Unknown { why },
@@ -181,15 +202,35 @@ impl From<Linearizability> for Consistent {
     }
 }
 
-impl From<Sequential> for Consistent {
-    fn from(answer: Sequential) -> Self {
+impl From<(Sequential, Text)> for TypedConsistent {
+    fn from((answer, explanation): (Sequential, Text)) -> Self {
         match answer {
             Sequential::Consistent(_) => Self::Yes(None),
-            Sequential::Refuted { core, explanation } => {
+            Sequential::Refuted { core, .. } => {
                 Self::No { anomaly: Some(NO_ORDER.to_owned()), explanation, operations: core }
             }
             Sequential::Unknown { why } => Self::Unknown { why },
         }
+    }
+}
+
+impl From<Linearizability> for Consistent {
+    fn from(answer: Linearizability) -> Self {
+        let sentence = match &answer {
+            Linearizability::Refuted { refutation, .. } => Text::prose(&refutation.explanation),
+            _ => Text::default(),
+        };
+        TypedConsistent::from((answer, sentence)).printed()
+    }
+}
+
+impl From<Sequential> for Consistent {
+    fn from(answer: Sequential) -> Self {
+        let sentence = match &answer {
+            Sequential::Refuted { explanation, .. } => Text::prose(explanation),
+            _ => Text::default(),
+        };
+        TypedConsistent::from((answer, sentence)).printed()
     }
 }
 

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use super::Consistent;
+use super::TypedConsistent;
 use crate::anomaly::{ABORTED_READ, CONTRADICTORY_ANSWER, GARBAGE_READ};
+use crate::finding::text;
 use crate::model::{StateEffect, register_effect};
 use crate::sentence::clause;
 use partita_host::{Key, Value};
@@ -42,7 +43,7 @@ struct OperationEffect<'h> {
 
 /// The operations that took effect, in the order of invocation, so that each comes after those before it in its session.
 /// An operation of unknown outcome is among them if something was read from it.
-pub(super) fn nodes(history: &History, initial: &Value) -> Result<Vec<Vertex>, Consistent> {
+pub(super) fn nodes(history: &History, initial: &Value) -> Result<Vec<Vertex>, TypedConsistent> {
     let deeds = deeds(history)?;
     let mut writers: BTreeMap<(Key, &Value), Vec<usize>> = BTreeMap::new();
     for (index, deed) in deeds.iter().enumerate() {
@@ -85,7 +86,7 @@ pub(super) fn nodes(history: &History, initial: &Value) -> Result<Vec<Vertex>, C
 }
 
 /// What each operation did, if it may have happened.
-fn deeds(history: &History) -> Result<Vec<OperationEffect<'_>>, Consistent> {
+fn deeds(history: &History) -> Result<Vec<OperationEffect<'_>>, TypedConsistent> {
     let mut deeds = Vec::new();
     for (operation, what) in history.operations.iter().enumerate() {
         let answer = match &what.outcome {
@@ -99,13 +100,13 @@ fn deeds(history: &History) -> Result<Vec<OperationEffect<'_>>, Consistent> {
             StateEffect::Observe(found) => (Some(found), None),
             StateEffect::Nothing => continue,
             StateEffect::Never => {
-                let explanation = format!("{}: the answer contradicts itself.", clause(history, operation));
+                let explanation = text!("{}: the answer contradicts itself.", clause(history, operation));
                 let anomaly = Some(CONTRADICTORY_ANSWER.to_owned());
-                return Err(Consistent::No { anomaly, explanation, operations: vec![operation] });
+                return Err(TypedConsistent::No { anomaly, explanation, operations: vec![operation] });
             }
             StateEffect::Other => {
                 let why = format!("{} ({}) is not an operation of a register", history.id(what), what.request);
-                return Err(Consistent::Unknown { why });
+                return Err(TypedConsistent::Unknown { why });
             }
         };
         let Some(key) = what.request.key() else { continue };
@@ -121,7 +122,7 @@ fn source(
     read: &Value,
     initial: &Value,
     writers: &[usize],
-) -> Result<Option<usize>, Consistent> {
+) -> Result<Option<usize>, TypedConsistent> {
     let key = deed.key;
     match (writers, read == initial) {
         ([], true) => Ok(None),
@@ -138,17 +139,17 @@ fn source(
             let (anomaly, why) = match failed {
                 Some(failed) => (
                     ABORTED_READ,
-                    format!("the write of {read} certainly did not happen: {}", clause(history, failed)),
+                    text!("the write of {} certainly did not happen: {}", read, clause(history, failed)),
                 ),
-                None => (GARBAGE_READ, format!("{read} was never written")),
+                None => (GARBAGE_READ, text!("{} was never written", read)),
             };
-            let explanation = format!("{}, but {why}.", clause(history, deed.operation));
+            let explanation = text!("{}, but {}.", clause(history, deed.operation), why);
             let operations = failed.into_iter().chain([deed.operation]).collect();
-            Err(Consistent::No { anomaly: Some(anomaly.to_owned()), explanation, operations })
+            Err(TypedConsistent::No { anomaly: Some(anomaly.to_owned()), explanation, operations })
         }
         _ => {
             let why = format!("{read} was written more than once to {key}, so the read does not identify its write");
-            Err(Consistent::Unknown { why })
+            Err(TypedConsistent::Unknown { why })
         }
     }
 }

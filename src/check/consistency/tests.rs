@@ -3,6 +3,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use proptest::prelude::*;
 
 use super::*;
+use crate::linearizable::sequential;
 use crate::testing::{
     brute_force, brute_force_in_sessions, cases, draws, history, of_plain_operations, perform, value,
 };
@@ -235,7 +236,7 @@ fn deeds() -> impl Strategy<Value = Vec<Deed>> {
 fn literal(history: &History, visible: Guarantees, ordered: Guarantees) -> bool {
     let nodes = match reads_from::nodes(history, &Value::Nil) {
         Ok(nodes) => nodes,
-        Err(Consistent::No { .. }) => return false,
+        Err(TypedConsistent::No { .. }) => return false,
         Err(answer) => panic!("{answer:?}"),
     };
     use reads_from::ReadSource;
@@ -366,7 +367,7 @@ proptest! {
         let pairs = [(set(visible), set(ordered)), (set(visible), set(visible)), (Guarantees::ALL, Guarantees::ALL)];
         for (visible, ordered) in pairs {
             let answer = visibility::judge(&Value::Nil, &history, visible, ordered, Budget::default());
-            let answer = answer.unwrap_or_else(|answer| answer);
+            let answer = answer.unwrap_or_else(|answer| answer).printed();
             let expected = literal(&history, visible, ordered);
             prop_assert_eq!(matches!(answer, Consistent::Yes(_)), expected, "{:?} {:?}", visible, answer);
         }

@@ -1,6 +1,6 @@
 //! Session guarantees and the consistency models that they combine into.
 //!
-//! After Terry et al. 1994, "Session Guarantees for Weakly Consistent Replicated Data". A read sees the write that it
+//! After Terry et al. 1994, "Session Guarantees for Weakly TypedConsistent Replicated Data". A read sees the write that it
 //! read from. Each guarantee makes it see more: its session's own writes, what its session saw before, the writes that
 //! came in their session before one that is seen, or what their session had seen before. The order of writes has to
 //! agree with all that: of the writes to its object that a read sees, the one that it read from comes last. All four
@@ -10,10 +10,11 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use super::Consistent;
+use super::TypedConsistent;
 use super::graph::Graph;
 use super::reads_from::{ReadSource, Vertex, nodes};
 use crate::anomaly::FUTURE_READ;
+use crate::finding::{Text, text};
 use crate::linearizable::Budget;
 use crate::sentence::{clause, list};
 use partita_host::{Key, Value};
@@ -97,7 +98,7 @@ pub(super) fn judge(
     visible: Guarantees,
     ordered: Guarantees,
     budget: Budget,
-) -> Result<Consistent, Consistent> {
+) -> Result<TypedConsistent, TypedConsistent> {
     let nodes = nodes(history, initial)?;
     let view = VisibilityRule { history, nodes: &nodes, visible };
     let order = view.causal_order(budget)?;
@@ -105,7 +106,7 @@ pub(super) fn judge(
     let graph = view.write_order(ordered, &forced);
     let sorted = graph.order();
     if sorted.len() == 3 * nodes.len() {
-        return Ok(Consistent::Yes(None));
+        return Ok(TypedConsistent::Yes(None));
     }
     let unsorted = unsorted(forced.keys().copied(), &sorted, 3 * nodes.len());
     let cycle = graph.cycle(unsorted.into_iter(), TRIES, budget).expect("without forced edges there is no cycle");
@@ -142,12 +143,12 @@ struct SeenWrites {
 }
 
 impl VisibilityRule<'_> {
-    fn clause(&self, node: usize) -> String {
+    fn clause(&self, node: usize) -> Text {
         clause(self.history, self.nodes[node].operation)
     }
 
     /// The nodes in an order of sessions and sources; if there is none, something was read from its own future.
-    fn causal_order(&self, budget: Budget) -> Result<Vec<usize>, Consistent> {
+    fn causal_order(&self, budget: Budget) -> Result<Vec<usize>, TypedConsistent> {
         let mut graph = Graph::new(self.nodes.len());
         let mut reads = Vec::new();
         for (to, node) in self.nodes.iter().enumerate() {
@@ -165,9 +166,10 @@ impl VisibilityRule<'_> {
         let mut cycle = graph.cycle(unsorted.into_iter(), TRIES, budget).expect("a session alone has no cycle");
         let operations = self.operations(cycle.iter().copied());
         cycle.push(cycle[0]);
-        let told: Vec<String> = cycle.iter().map(|&node| self.clause(node)).collect();
-        let explanation = format!("A read returned a value from its own future; in order: {}.", told.join("; "));
-        Err(Consistent::No { anomaly: Some(FUTURE_READ.to_owned()), explanation, operations })
+        let told: Vec<Text> = cycle.iter().map(|&node| self.clause(node)).collect();
+        let explanation =
+            text!("A read returned a value from its own future; in order: {}.", Text::join(&told, "; "));
+        Err(TypedConsistent::No { anomaly: Some(FUTURE_READ.to_owned()), explanation, operations })
     }
 
     fn operations(&self, nodes: impl Iterator<Item = usize>) -> Vec<usize> {
@@ -179,7 +181,7 @@ impl VisibilityRule<'_> {
 
     /// The pairs of writes of one object that some read forces into an order, since it sees the first and reads the
     /// second. With `only_last`, of a session's writes only the last that the read sees: the others come before it.
-    fn forced(&self, order: &[usize], only_last: bool, budget: Budget) -> Result<Forced, Consistent> {
+    fn forced(&self, order: &[usize], only_last: bool, budget: Budget) -> Result<Forced, TypedConsistent> {
         let mut writes: Vec<usize> = (0..self.nodes.len()).filter(|&node| self.nodes[node].writes).collect();
         writes.arrange_by_key(|&node| (self.nodes[node].key, self.nodes[node].session, node));
         let mut forced = Forced::new();
@@ -212,7 +214,7 @@ impl VisibilityRule<'_> {
             steps = steps.saturating_sub(self.nodes.len() as u64);
             let entries = budget.entries.saturating_sub(forced.len() as u64);
             if (Budget { steps, entries, ..budget }).is_spent() {
-                return Err(Consistent::Unknown { why: "the budget was spent".to_owned() });
+                return Err(TypedConsistent::Unknown { why: "the budget was spent".to_owned() });
             }
         }
         Ok(forced)
@@ -284,15 +286,15 @@ impl VisibilityRule<'_> {
     }
 
     /// A read of the initial value that has to see a write.
-    fn overlooked(&self, reader: usize, write: usize) -> Consistent {
+    fn overlooked(&self, reader: usize, write: usize) -> TypedConsistent {
         let way = self.way(reader, write);
-        let explanation = format!("{}, but must see {}{}.", self.clause(reader), self.clause(write), self.told(&way));
+        let explanation = text!("{}, but must see {}{}.", self.clause(reader), self.clause(write), self.told(&way));
         let operations = self.operations([reader, write].into_iter().chain(way));
-        Consistent::No { anomaly: None, explanation, operations }
+        TypedConsistent::No { anomaly: None, explanation, operations }
     }
 
     /// Writes that each have to come before the next, and the last before the first.
-    fn explain(&self, cycle: &[usize], forced: &Forced) -> Consistent {
+    fn explain(&self, cycle: &[usize], forced: &Forced) -> TypedConsistent {
         let count = self.nodes.len();
         let first = cycle.iter().position(|&node| node < count).expect("sessions alone have no cycle");
         let around: Vec<usize> = cycle[first..].iter().chain(&cycle[..=first]).copied().collect();
@@ -309,19 +311,19 @@ impl VisibilityRule<'_> {
                     let told = self.told(&way);
                     shown.push(reader);
                     shown.extend(way);
-                    format!("{} and must see the first write{told}", self.clause(reader))
+                    text!("{} and must see the first write{}", self.clause(reader), told)
                 }
                 (Some(chain), _) if chain >= 2 * count => {
                     shown.push(chain - 2 * count);
-                    format!("the second write's session had read the first: {}", self.clause(chain - 2 * count))
+                    text!("the second write's session had read the first: {}", self.clause(chain - 2 * count))
                 }
-                (Some(_), _) => "one session wrote both".to_owned(),
-                (None, None) => "the second read the first".to_owned(),
+                (Some(_), _) => "one session wrote both".into(),
+                (None, None) => "the second read the first".into(),
             };
-            sentences.push(format!("{} must precede {}, since {why}", self.clause(before), self.clause(after)));
+            sentences.push(text!("{} must precede {}, since {}", self.clause(before), self.clause(after), why));
         }
-        let explanation = format!("No order of the writes explains the reads: {}.", sentences.join("; and "));
-        Consistent::No { anomaly: None, explanation, operations: self.operations(shown.into_iter()) }
+        let explanation = text!("No order of the writes explains the reads: {}.", Text::join(&sentences, "; and "));
+        TypedConsistent::No { anomaly: None, explanation, operations: self.operations(shown.into_iter()) }
     }
 
     /// By way of which operations a read has to see a write.
@@ -364,12 +366,12 @@ impl VisibilityRule<'_> {
         between
     }
 
-    fn told(&self, way: &[usize]) -> String {
+    fn told(&self, way: &[usize]) -> Text {
         match way {
-            [] => " from its own session".to_owned(),
+            [] => " from its own session".into(),
             way => {
-                let told: Vec<String> = way.iter().map(|&node| self.clause(node)).collect();
-                format!(" through {}", list(&told, TOLD))
+                let told: Vec<Text> = way.iter().map(|&node| self.clause(node)).collect();
+                text!(" through {}", Text::list(&told, TOLD))
             }
         }
     }

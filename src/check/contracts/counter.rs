@@ -1,6 +1,7 @@
 //! The contract of a counter that replicas add up in any order: a sum lies between what was certainly added before it was
 //! asked for, and what may have been added until it was answered (as Jepsen's checker of counters).
 
+use crate::finding::{Text, text};
 use crate::precedence::objects;
 use crate::sentence::clause;
 use partita_host::{Request, Value};
@@ -44,11 +45,20 @@ impl OutOfBounds {
     /// What is wrong, in a sentence.
     #[must_use]
     pub fn story(&self, history: &History) -> String {
+        self.sentence(history).to_string()
+    }
+
+    pub(crate) fn sentence(&self, history: &History) -> Text {
         let (least, greatest) = self.possible;
         let told = clause(history, self.operation);
         match self.is_possible() {
-            true => format!("{told}, which is outside the allowed range."),
-            false => format!("{told}, but the additions put the sum between {least} and {greatest}."),
+            true => text!("{}, which is outside the allowed range.", told),
+            false => text!(
+                "{}, but the additions put the sum between {} and {}.",
+                told,
+                Text::data(least),
+                Text::data(greatest)
+            ),
         }
     }
 }

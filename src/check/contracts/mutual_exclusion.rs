@@ -9,6 +9,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::finding::{Text, text};
 use crate::precedence::{objects, precedes};
 use crate::sentence::clause;
 use partita_host::{Request, Value};
@@ -131,13 +132,17 @@ impl MutualExclusion {
     /// What is worst, in a sentence, with its kind and its operations.
     #[must_use]
     pub fn worst(&self, history: &History) -> Option<(&'static str, String, [usize; 2])> {
+        self.worst_typed(history).map(|(anomaly, story, operations)| (anomaly, story.to_string(), operations))
+    }
+
+    pub(crate) fn worst_typed(&self, history: &History) -> Option<(&'static str, Text, [usize; 2])> {
         let told = |operation: usize| clause(history, operation);
         if let Some(&(late, early)) = self.together.first() {
-            let story = format!("Two holders at once: {}, and before its release, {}.", told(early), told(late));
+            let story = text!("Two holders at once: {}, and before its release, {}.", told(early), told(late));
             return Some(("two holders", story, [early, late]));
         }
         let &(late, early) = self.tokens.first()?;
-        let story = format!("The fencing token did not increase: {}; {}.", told(early), told(late));
+        let story = text!("The fencing token did not increase: {}; {}.", told(early), told(late));
         Some(("token that does not grow", story, [early, late]))
     }
 }

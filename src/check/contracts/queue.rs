@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use crate::convergence::Replica;
+use crate::finding::{Text, text};
 use crate::precedence::{objects, precedes, series};
-use crate::sentence::{clause, count, list};
+use crate::sentence::{clause, list};
 use partita_host::{Key, Request, Value};
 use partita_kernel::{Arrange, Gather, Time};
 use partita_load::{History, Outcome};
@@ -119,10 +120,18 @@ impl QueueReport {
     /// How many anomalies of each kind there are, in words: `2 lost, 1 redelivered`.
     #[must_use]
     pub fn observed(&self, counts: impl Fn(usize) -> bool) -> String {
+        self.summary(counts).0.to_string()
+    }
+
+    /// Returns the numbers of anomalies in words, and the first of these numbers.
+    pub(crate) fn summary(&self, counts: impl Fn(usize) -> bool) -> (Text, Option<usize>) {
         let number = |anomaly: QueueAnomaly| (self.of(anomaly, &counts).count(), anomaly.name());
-        let found = QueueAnomaly::ALL.map(number).into_iter().filter(|(number, _)| *number > 0);
-        let found: Vec<_> = found.map(|(number, name)| format!("{number} {name}")).collect();
-        if found.is_empty() { "no anomaly".to_owned() } else { list(&found, found.len()) }
+        let found: Vec<_> = QueueAnomaly::ALL.map(number).into_iter().filter(|(number, _)| *number > 0).collect();
+        let words = found.iter().map(|(number, name)| text!("{} {}", number, name));
+        match found.first() {
+            Some(&(first, _)) => (Text::list(words, found.len()), Some(first)),
+            None => ("no anomaly".into(), None),
+        }
     }
 
     /// The first anomaly of which there are more than allowed, with a sentence and the operations that show it.
@@ -133,13 +142,23 @@ impl QueueReport {
         limits: QueueLimits,
         counts: impl Fn(usize) -> bool,
     ) -> Option<(QueueAnomaly, String, &[usize])> {
+        self.broken_typed(history, limits, counts).map(|(kind, sentence, first)| (kind, sentence.to_string(), first))
+    }
+
+    pub(crate) fn broken_typed(
+        &self,
+        history: &History,
+        limits: QueueLimits,
+        counts: impl Fn(usize) -> bool,
+    ) -> Option<(QueueAnomaly, Text, &[usize])> {
         let kind = QueueAnomaly::ALL
             .into_iter()
             .find(|&anomaly| self.of(anomaly, &counts).count() as u64 > limits.of(anomaly))?;
         let found = self.of(kind, &counts).count();
         let first = self.of(kind, &counts).next()?;
-        let told: Vec<String> = first.iter().map(|&operation| clause(history, operation)).collect();
-        let sentence = format!("{} {}; the first: {}.", count(found, "element"), kind.name(), told.join("; "));
+        let told: Vec<Text> = first.iter().map(|&operation| clause(history, operation)).collect();
+        let sentence =
+            text!("{} {}; the first: {}.", Text::count(found, "element"), kind.name(), Text::join(&told, "; "));
         Some((kind, sentence, first))
     }
 }

@@ -190,7 +190,7 @@ impl SetReport {
     /// What is worst in a sentence, with its name and its operations. Stale elements count only where `is_strict`.
     #[must_use]
     pub fn worst(&self, history: &History, is_strict: bool) -> Option<(&'static str, String, Vec<usize>)> {
-        let told = |operation: usize| clause(history, operation);
+        let told = |operation: usize| clause(history, operation).to_string();
         let shown_by = |element: &SetElement| {
             let reads = element.last_present.into_iter().chain(element.last_absent);
             let mut operations: Vec<usize> = reads.chain([element.inserted]).collect();

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::finding::{Text, text};
 use crate::sentence::clause;
 use partita_host::{Request, Value};
 use partita_load::{History, Outcome};
@@ -23,8 +24,12 @@ impl UniqueIds {
     /// The first repetition in a sentence.
     #[must_use]
     pub fn story(&self, history: &History) -> Option<String> {
+        self.sentence(history).map(|sentence| sentence.to_string())
+    }
+
+    pub(crate) fn sentence(&self, history: &History) -> Option<Text> {
         let &(again, first) = self.repeated.first()?;
-        Some(format!("{} got an id that was already issued: {}.", clause(history, again), clause(history, first)))
+        Some(text!("{} got an id that was already issued: {}.", clause(history, again), clause(history, first)))
     }
 }
 

@@ -1,6 +1,7 @@
 //! Lost additions: a counter shows less than was acknowledged.
 
-use super::{FinalState, LostWrites, ObjectWrites};
+use super::{FinalState, ObjectWrites, WriteAnomalies};
+use crate::finding::text;
 use crate::sentence::clause;
 use crate::writes::siblings;
 use partita_host::{Key, Request, Value};
@@ -16,7 +17,7 @@ fn number(value: &Value) -> Option<i64> {
     }
 }
 
-impl LostWrites {
+impl WriteAnomalies {
     /// Judges a counter to which all additions have one sign: with both, too little may be a subtraction too many. Which additions are
     /// missing is not known; the last ones stand for them, as few as explain the difference.
     pub(super) fn by_sum(
@@ -70,10 +71,10 @@ impl LostWrites {
             missing -= size(delta(write));
             self.add((write, shown_by), selected, &|| {
                 let found = match shown_by {
-                    Some(read) => format!("in the last read {}", clause(object.history, read)),
-                    None => format!("at the end {}", end.holdings(key)),
+                    Some(read) => text!("in the last read {}", clause(object.history, read)),
+                    None => text!("at the end {}", end.holdings(key)),
                 };
-                format!("{}, which brings the total to {}, but {found}.", clause(object.history, write), size(sum))
+                text!("{}, which brings the total to {}, but {}.", clause(object.history, write), size(sum), found)
             });
         }
     }

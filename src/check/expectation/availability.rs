@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use super::{AVAILABILITY_ALLOWANCE, Evidence, Finding, NAMED};
-use crate::metrics::{Metrics, percent, reaches};
-use crate::sentence::{by_number, clause, count, list};
+use super::{AVAILABILITY_ALLOWANCE, Evidence, Finding, NAMED, share_finding};
+use crate::finding::{Measure, Text, text};
+use crate::metrics::{Metrics, reaches};
+use crate::sentence::{by_number, clause};
 use crate::verdict::Class;
 use crate::window::Phase;
 use partita_kernel::{Arrange, Span};
@@ -19,29 +20,23 @@ impl Evidence<'_> {
             return finding;
         }
         let (answered, invoked) = (metrics.answered(), metrics.invoked);
-        let ratio = percent(metrics.availability().unwrap_or_default());
+        let share = Measure::Share(metrics.availability().unwrap_or_default());
         let reached = reaches(at_least, AVAILABILITY_ALLOWANCE, invoked, invoked - answered);
         let is_unanswered = |&index: &usize| !self.history.operations[index].outcome.is_answered();
         let bad: Vec<usize> = self.operations_in(phase).filter(is_unanswered).take(NAMED).collect();
-        let others = match bad.first() {
-            Some(&first) => {
-                let why = self.reasons(self.operations_in(phase).filter(is_unanswered));
-                let label = if answered == 0 { "The reasons" } else { "The others" };
-                format!(" {label}: {why}. The first was {}.", clause(self.history, first))
-            }
-            None => String::new(),
-        };
-        let story = format!(
-            "Of {} due {}, {answered} {} answered.{others}",
-            count(invoked, "operation"),
-            phase.words(),
-            by_number(answered, "was", "were")
-        );
-        Finding::of_share(reached, Class::Availability, format!("{ratio} ({answered} of {invoked})"), bad, story)
+        let others = bad.first().map(|&first| {
+            let why = self.reasons(self.operations_in(phase).filter(is_unanswered));
+            let label = if answered == 0 { "The reasons" } else { "The others" };
+            text!("{}: {}. The first was {}.", label, why, clause(self.history, first))
+        });
+        let (due, were) = (Text::count(invoked, "operation"), by_number(answered, "was", "were"));
+        let story = text!("Of {} due {}, {} {} answered.", due, phase.words(), answered, were).then(others);
+        let observed = text!("{} ({} of {})", share, answered, invoked);
+        share_finding(reached, Class::Availability, observed, story).measuring(share).with_operations(bad)
     }
 
-    /// Why operations were not answered, the most frequent reasons first: `680 times "the service is overloaded"`.
-    fn reasons(&self, operations: impl Iterator<Item = usize>) -> String {
+    /// Lists the reasons of unanswered operations, the most frequent first: `680 times "the service is overloaded"`.
+    fn reasons(&self, operations: impl Iterator<Item = usize>) -> Text {
         const SHOWN: usize = 3;
         let mut counts: BTreeMap<String, u64> = BTreeMap::new();
         for kind in operations.filter_map(|index| self.history.operations[index].outcome.kind_of_reason()) {
@@ -52,11 +47,11 @@ impl Evidence<'_> {
         let told: Vec<_> = reasons
             .iter()
             .map(|(count, why)| match count.0 {
-                1 => format!("once \"{why}\""),
-                count => format!("{count} times \"{why}\""),
+                1 => text!("once \"{}\"", Text::prose(why)),
+                count => text!("{} times \"{}\"", count, Text::prose(why)),
             })
             .collect();
-        list(&told, SHOWN)
+        Text::list(&told, SHOWN)
     }
 
     pub(super) fn latency(&self, phase: Phase, quantile: u64, at_most: Span) -> Finding {
@@ -65,9 +60,9 @@ impl Evidence<'_> {
             return finding;
         }
         let (slow, invoked) = (metrics.slower_than(at_most), metrics.invoked);
-        let latency = match metrics.latency(quantile) {
-            None | Some(Span::MAX) => "never".into(),
-            Some(latency) => format!("{} within {latency}", percent(quantile)),
+        let (latency, observed) = match metrics.latency(quantile) {
+            None | Some(Span::MAX) => (Measure::Never, "never".into()),
+            Some(latency) => (Measure::Duration(latency), text!("{} within {}", Text::share(quantile), latency)),
         };
         let reached = reaches(quantile, QUANTILE_ALLOWANCE, invoked, slow);
         let lasted = |index: usize| {
@@ -78,25 +73,25 @@ impl Evidence<'_> {
         let mut bad: Vec<usize> = self.operations_in(phase).filter(|&index| lasted(index) > at_most).collect();
         bad.arrange_by_key(|&index| (std::cmp::Reverse(lasted(index)), index));
         bad.truncate(NAMED);
-        let slowest = match bad.first() {
-            Some(&slowest) => format!("; the slowest: {}", clause(self.history, slowest)),
-            None => String::new(),
-        };
-        let story = format!(
-            "Of {} due {}, {slow} took longer than {at_most} or {} never answered{slowest}.",
-            count(invoked, "operation"),
+        let slowest = bad.first().map(|&slowest| text!("; the slowest: {}", clause(self.history, slowest)));
+        let story = text!(
+            "Of {} due {}, {} took longer than {} or {} never answered{}.",
+            Text::count(invoked, "operation"),
             phase.words(),
-            by_number(slow, "was", "were")
+            slow,
+            at_most,
+            by_number(slow, "was", "were"),
+            slowest
         );
-        Finding::of_share(reached, Class::Latency, latency, bad, story)
+        share_finding(reached, Class::Latency, observed, story).measuring(latency).with_operations(bad)
     }
 
-    /// Why the phase's metrics say nothing, if they do not.
+    /// Returns an inconclusive finding if the phase has no operations.
     fn nothing_to_measure(&self, phase: Phase, metrics: &Metrics) -> Option<Finding> {
         let why = if self.windows.of(phase).is_empty() {
-            format!("The window \"{phase}\" is empty: the run has no time {}.", phase.words())
+            text!("The window \"{}\" is empty: the run has no time {}.", phase.name(), phase.words())
         } else if metrics.invoked == 0 {
-            format!("The window \"{phase}\" is empty: no operation was due {}.", phase.words())
+            text!("The window \"{}\" is empty: no operation was due {}.", phase.name(), phase.words())
         } else {
             return None;
         };

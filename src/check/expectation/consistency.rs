@@ -1,84 +1,92 @@
 //! Verdicts from the checkers of linearizability and of weaker models, cross-checked with the service's own order.
 
-use super::{Evidence, Finding, NAMED};
-use crate::consistency::{Consistency, Consistent};
-use crate::linearizable::{Linearizability, Refutation, linearizes};
-use crate::sentence::{by_number, count, list};
-use crate::verdict::{Class, Prefix, Verdict};
 use partita_host::Key;
 
-impl Evidence<'_> {
-    /// A refutation that the service's own order of events belies.
-    pub(super) fn our_own_bug(&self, what: &str, explanation: &str) -> Finding {
-        let says = format!(
-            "This is a bug in Partita, not in the service: its checker says that {what}, but the order in which the \
-             service applied the operations explains every answer. Please report it, with the scenario and the \
-             seed. The checker says: {explanation}"
-        );
-        Finding::inconclusive("the checker is wrong", says)
-    }
+use super::{Evidence, NAMED};
+use crate::consistency::{Consistency, TypedConsistent};
+use crate::finding::{Finding, Text, Witness, text};
+use crate::linearizable::{Linearizability, Refutation, TypedLinearizability, linearizes};
+use crate::sentence::by_number;
+use crate::verdict::{Class, Prefix};
 
-    /// What the checker's answer means. The service's own order of events can only acquit: where it explains nothing, what
-    /// clients saw still may have an order.
-    pub(super) fn linearizable(&self, answer: Linearizability) -> Finding {
+/// Returns the finding on a refutation that the service's own order of operations disproves.
+pub(super) fn checker_bug(claim: Text, explanation: Text) -> Finding {
+    let says = text!(
+        "This is a bug in Partita, not in the service: its checker says that {}, but the order in which the \
+         service applied the operations explains every answer. Please report it, with the scenario and the \
+         seed. The checker says: {}",
+        claim,
+        explanation
+    );
+    Finding::inconclusive("the checker is wrong", says)
+}
+
+/// Returns the finding on a checker that gave no answer.
+pub(super) fn undecided(reason: String) -> Finding {
+    Finding::inconclusive("unknown", text!("Undecided: {}.", reason))
+}
+
+impl Evidence<'_> {
+    /// Turns the checker's answer into a finding. The service's own order of operations can only acquit: if it explains nothing,
+    /// the history may still have another order.
+    pub(super) fn linearizable(&self, (answer, sentence): TypedLinearizability) -> Finding {
         match answer {
             Linearizability::Refuted { refutation, also } => {
-                let refuted = || std::iter::once(refutation.key).chain(also.iter().copied());
-                let is_belied = |key: &Key| match self.model {
+                let Refutation { key, anomaly, core, linearized, state_after, stuck, .. } = *refutation;
+                let is_disproved = |key: &Key| match self.model {
                     Some(model) => model.linearizes(self.history, *key, self.applied),
                     None => linearizes(self.history, Some(*key), self.applied),
                 };
-                if let Some(key) = refuted().find(is_belied) {
-                    return self.our_own_bug(&format!("{key} is not linearizable"), &refutation.explanation);
+                let claim = |key: Key| text!("{} is not linearizable", key);
+                if let Some(key) = std::iter::once(key).chain(also.iter().copied()).find(is_disproved) {
+                    return checker_bug(claim(key), sentence);
                 }
-                let others = match also.as_slice() {
-                    [] => String::new(),
-                    also => format!(" Also not linearizable: {}.", list(also, NAMED)),
+                let others =
+                    (!also.is_empty()).then(|| text!("Also not linearizable: {}.", Text::list(&also, NAMED)));
+                let explanation = text!("On {}: {}", key, sentence).then(others);
+                let witness = Witness {
+                    anomaly: Some(anomaly.to_owned()),
+                    operations: core,
+                    prefix: Some(Prefix { linearized, state_after, stuck }),
+                    ..Witness::default()
                 };
-                let observed = format!("{} is not linearizable", refutation.key);
-                let explanation = format!("On {}: {}{others}", refutation.key, refutation.explanation);
-                let Refutation { anomaly, core, linearized, state_after, stuck, .. } = *refutation;
-                let prefix = Some(Prefix { linearized, state_after, stuck });
-                let finding = Finding::refuted(Class::Safety, observed, explanation, core);
-                Finding { prefix, ..finding.named(anomaly) }
+                Finding { witness, states_expected: true, ..Finding::refuted(Class::Safety, claim(key), explanation) }
             }
-            Linearizability::Unknown { why } => Finding::inconclusive("unknown", format!("Undecided: {why}.")),
+            Linearizability::Unknown { why } => undecided(why),
             Linearizability::Linearizable => {
                 let answered = self.history.operations.iter().filter(|o| o.outcome.is_answered()).count();
-                let story = format!(
+                let story = text!(
                     "{} {}.",
-                    count(answered, "answered operation"),
+                    Text::count(answered, "answered operation"),
                     by_number(answered, "has an order that explains it", "have an order that explains them")
                 );
-                if let Some(model) = self.model {
-                    return match model.could_see_another(self.history) {
-                        true => Finding::holds("linearizable", story),
-                        false => Finding::inconclusive(
-                            "linearizable",
-                            "No operation could have seen the effect of another session.",
-                        ),
-                    };
+                let finding = Finding::holds("linearizable", story);
+                match self.model {
+                    Some(model) if model.could_see_another(self.history) => finding,
+                    Some(_) => finding.untested("No operation could have seen the effect of another session."),
+                    None => self.unless_vacuous(finding),
                 }
-                self.unless_vacuous(Verdict::Holds, "linearizable".into(), story, Vec::new())
             }
         }
     }
 
-    pub(super) fn consistent(&self, consistency: Consistency, answer: Consistent) -> Finding {
+    pub(super) fn consistent(&self, consistency: Consistency, answer: TypedConsistent) -> Finding {
+        let model = consistency.to_string();
         match answer {
-            Consistent::Yes(said) => {
-                let story = said.unwrap_or_else(|| format!("The history is {consistency}."));
-                self.unless_vacuous(Verdict::Holds, consistency.to_string(), story, Vec::new())
+            TypedConsistent::Yes(said) => {
+                let story = said.unwrap_or_else(|| text!("The history is {}.", model));
+                self.unless_vacuous(Finding::holds(model, story))
             }
-            // A linearization of all objects is an order as every weaker model has it.
-            Consistent::No { explanation, .. } if linearizes(self.history, None, self.applied) => {
-                self.our_own_bug(&format!("the history is not {consistency}"), &explanation)
+            // A linearization of all objects satisfies every weaker model.
+            TypedConsistent::No { explanation, .. } if linearizes(self.history, None, self.applied) => {
+                checker_bug(text!("the history is not {}", model), explanation)
             }
-            Consistent::No { anomaly, explanation, operations } => {
-                let observed = format!("not {consistency}");
-                Finding { anomaly, ..Finding::refuted(Class::Safety, observed, explanation, operations) }
-            }
-            Consistent::Unknown { why } => Finding::inconclusive("unknown", format!("Undecided: {why}.")),
+            TypedConsistent::No { anomaly, explanation, operations } => Finding {
+                witness: Witness { anomaly, operations, ..Witness::default() },
+                states_expected: true,
+                ..Finding::refuted(Class::Safety, text!("not {}", model), explanation)
+            },
+            TypedConsistent::Unknown { why } => undecided(why),
         }
     }
 }

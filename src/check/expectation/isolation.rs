@@ -3,60 +3,55 @@
 use std::cell::OnceCell;
 
 use super::super::consistency::Consistency;
-use super::super::sentence::count;
+use super::super::finding::{Text, text};
 use super::super::transactions::{self, Answer, Criterion, IsolationReport, Level, TransactionHistory, serializes};
 use super::super::vacuity::transactions_met;
-use super::super::verdict::{Class, Edge};
+use super::super::verdict::Class;
+use super::consistency::{checker_bug, undecided};
 use super::{Evidence, Finding, NAMED};
 use partita_host::Request;
 
 impl Evidence<'_> {
-    pub(super) fn isolation(&self, criterion: Criterion, edges: &mut Vec<Edge>) -> Finding {
+    pub(super) fn isolation(&self, criterion: Criterion) -> Finding {
         let judged = || Ok(transactions::check(&TransactionHistory::from_history(self.history)?, self.budget));
         let own = OnceCell::new();
         let isolation = match self.isolation.unwrap_or(&own).get_or_init(judged) {
             Ok(isolation) => isolation,
-            Err(error) => return Finding::inconclusive("unknown", format!("Undecided: {error}.")),
+            Err(error) => return undecided(error.to_string()),
         };
-        self.isolated(criterion, isolation, edges)
+        self.isolated(criterion, isolation)
     }
 
-    /// What the checker's answer means.
-    pub(super) fn isolated(
-        &self,
-        criterion: Criterion,
-        isolation: &IsolationReport,
-        edges: &mut Vec<Edge>,
-    ) -> Finding {
-        // Of two that are as short, the graver.
+    /// Turns the checker's answer into a finding.
+    pub(super) fn isolated(&self, criterion: Criterion, isolation: &IsolationReport) -> Finding {
+        // Among equally short stories, the first is that of the gravest anomaly.
         let plainest = isolation.reasons_against(criterion).min_by_key(|anomaly| anomaly.story.len());
-        edges.extend(plainest.into_iter().flat_map(|anomaly| &anomaly.edges).cloned());
-        let strongest = isolation.strongest_in_words();
-        match (isolation.answer_to(criterion), plainest) {
-            // A serialization is an execution as every level has it.
-            (Answer::Refuted, Some(anomaly)) if serializes(self.history, self.applied) => {
-                edges.clear();
-                self.our_own_bug(&format!("the history is not {criterion}"), &anomaly.story.join(" "))
+        let (links, story) = plainest.map(|anomaly| anomaly.typed(self.history)).unwrap_or_default();
+        let (level, strongest) = (criterion.to_string(), isolation.strongest_in_words());
+        let finding = match (isolation.answer_to(criterion), plainest) {
+            // A serialization satisfies every level.
+            (Answer::Refuted, Some(_)) if serializes(self.history, self.applied) => {
+                return checker_bug(text!("the history is not {}", level), story);
             }
             (Answer::Refuted, Some(anomaly)) => {
-                let explanation = format!("{} Not {criterion}; {strongest}.", anomaly.story.join(" "));
-                let operations = anomaly.transactions.iter().copied().take(NAMED).collect();
-                let kind = anomaly.kind.to_string();
-                Finding::refuted(Class::Safety, anomaly.to_string(), explanation, operations).named(kind)
+                let explanation = story.then(text!("Not {}; {}.", level, strongest));
+                Finding::refuted(Class::Safety, anomaly.to_string(), explanation)
+                    .with_operations(anomaly.transactions.iter().copied().take(NAMED))
+                    .with_anomaly(anomaly.kind.to_string())
             }
             (Answer::Holds, _) => {
-                let committed = count(self.committed(), "committed transaction");
-                let story = format!("{committed}; {strongest}.");
-                self.unless_isolated_anyway(Finding::holds(criterion.to_string(), story))
+                let committed = Text::count(self.committed(), "committed transaction");
+                self.unless_isolated_anyway(Finding::holds(level, text!("{}; {}.", committed, strongest)))
             }
             _ => {
                 let why = "the budget was spent before an execution was found that explains the history";
-                Finding::inconclusive("unknown", format!("Undecided: {why}. So far, {strongest}."))
+                Finding::inconclusive("unknown", text!("Undecided: {}. So far, {}.", why, strongest))
             }
-        }
+        };
+        finding.with_links(links)
     }
 
-    /// What a model of registers asks of transactions, if there are some and it is defined for them.
+    /// Returns the criterion that stands for a model of registers, if the history has transactions and the model is defined for them.
     pub(super) fn criterion(&self, consistency: Consistency) -> Option<Criterion> {
         let criterion = match consistency {
             Consistency::Causal => Criterion::Causal,
@@ -76,7 +71,7 @@ impl Evidence<'_> {
         self.history.operations.iter().filter(|o| matches!(o.outcome, partita_load::Outcome::Ok(_))).count()
     }
 
-    /// A finding that holds only if the transactions could have been seen in each other's way.
+    /// Makes a finding inconclusive if no two transactions could have interfered.
     fn unless_isolated_anyway(&self, finding: Finding) -> Finding {
         let has_several = self.history.operations.iter().any(|operation| {
             let is_committed = matches!(operation.outcome, partita_load::Outcome::Ok(_));
@@ -89,6 +84,6 @@ impl Evidence<'_> {
         } else {
             return finding;
         };
-        Finding::inconclusive(finding.observed, why)
+        finding.untested(why)
     }
 }

@@ -1,11 +1,11 @@
 //! Verdicts on degraded answers and on the load of services.
 
-use super::super::metrics::{BILLION, percent, share_of};
-use super::super::sentence::{by_number, clause, count};
-use super::super::verdict::{Check, Class, Verdict};
+use super::super::finding::{Finding, Measure, Text, text};
+use super::super::metrics::{BILLION, share_of};
+use super::super::sentence::{by_number, clause};
+use super::super::verdict::{Class, Verdict};
 use super::super::window::Phase;
-use super::finding::Finding;
-use super::{Evidence, Expectation, NAMED, in_phase};
+use super::{Evidence, Expectation, NAMED, count_verdict};
 use std::collections::BTreeSet;
 
 use partita_host::{Key, Request, Value};
@@ -72,29 +72,29 @@ impl Evidence<'_> {
         let is_degraded = |&index: &usize| matches!(operation(index).outcome, Outcome::No(_));
         let degraded: Vec<usize> = reads.iter().copied().filter(is_degraded).collect();
         if reads.is_empty() {
-            let why = format!("No read that was due {} was answered.", phase.words());
+            let why = text!("No read that was due {} was answered.", phase.words());
             return Finding::inconclusive("nothing", why);
         }
         let (part, whole) = (degraded.len() as u64, reads.len() as u64);
-        let first =
-            degraded.first().map_or(String::new(), |&first| format!("; the first: {}", clause(self.history, first)));
-        let story = format!(
-            "Of {} to reads due {}, {part} {} degraded{first}.",
-            count(whole, "answer"),
+        let first = degraded.first().map(|&first| text!("; the first: {}", clause(self.history, first)));
+        let story = text!(
+            "Of {} to reads due {}, {} {} degraded{}.",
+            Text::count(whole, "answer"),
             phase.words(),
-            by_number(part, "was", "were")
+            part,
+            by_number(part, "was", "were"),
+            first
         );
-        let observed = format!("{} ({part} of {whole})", percent(share_of(part, whole)));
-        match is_above(part, whole, at_most) {
+        let share = Measure::Share(share_of(part, whole));
+        let observed = text!("{} ({} of {})", share, part, whole);
+        let finding = match is_above(part, whole, at_most) {
             false => Finding::holds(observed, story),
-            true => {
-                Finding::refuted(Class::Availability, observed, story, degraded.into_iter().take(NAMED).collect())
-            }
-        }
+            true => Finding::refuted(Class::Availability, observed, story)
+                .with_operations(degraded.into_iter().take(NAMED)),
+        };
+        finding.measuring(share)
     }
-}
 
-impl Evidence<'_> {
     /// Elements that some replica has more than once in a log, although each was appended by one operation.
     pub(super) fn doubled(&self, at_most: u64) -> Finding {
         let mut doubled: BTreeSet<(Key, i64)> = BTreeSet::new();
@@ -107,19 +107,17 @@ impl Evidence<'_> {
         }
         let is_doubled = |&index: &usize| matches!(self.history.operations[index].request, Request::Append { key, element } if doubled.contains(&(key, element)));
         let operations: Vec<usize> = (0..self.history.operations.len()).filter(is_doubled).take(NAMED).collect();
-        let observed = format!("{} doubled", doubled.len());
+        let observed = text!("{} doubled", doubled.len());
         let story = match (operations.first(), doubled.first()) {
-            (Some(&first), _) => format!("The first duplicate: {}.", clause(self.history, first)),
-            (None, Some((key, element))) => format!("Element {element} appears more than once in {key}."),
+            (Some(&first), _) => text!("The first duplicate: {}.", clause(self.history, first)),
+            (None, Some((key, element))) => text!("Element {} appears more than once in {}.", element, key),
             (None, None) if elements == 0 => {
                 return Finding::inconclusive("nothing", "No replica shows a log with elements.");
             }
-            (None, None) => "Every element appears once.".to_owned(),
+            (None, None) => "Every element appears once.".into(),
         };
-        match doubled.len() as u64 > at_most {
-            true => Finding::refuted(Class::Safety, observed, story, operations),
-            false => Finding::holds(observed, story),
-        }
+        let finding = Finding::new(count_verdict(doubled.len(), at_most), observed, story).counting(doubled.len());
+        if finding.is_refuted() { finding.with_operations(operations) } else { finding }
     }
 }
 
@@ -128,28 +126,26 @@ const fn is_above(part: u64, whole: u64, at_most: u64) -> bool {
     part as u128 * BILLION as u128 > whole as u128 * at_most as u128
 }
 
-/// A number in parts per billion with two decimals at most: `1.25`.
-pub(super) fn times(ppb: u64) -> String {
-    let hundredths = ppb.div_ceil(BILLION / 100);
-    let text = format!("{}.{:02}", hundredths / 100, hundredths % 100);
-    text.trim_end_matches('0').trim_end_matches('.').to_owned()
-}
-
 impl Strain {
-    /// Whether it is within the limits of an expectation, what was observed, and a sentence. `None` if there was nothing to measure.
-    fn against(&self, expectation: &Expectation) -> Option<(bool, String, String)> {
+    /// Compares the load with the limit of an expectation; `None` if there was nothing to measure.
+    fn against(&self, expectation: &Expectation) -> Option<Finding> {
         let share = |part: u64, whole: u64, at_most: u64| {
             (whole > 0).then(|| (!is_above(part, whole, at_most), share_of(part, whole)))
         };
-        Some(match (self, expectation) {
+        let mut remark = None;
+        let (holds, measured, story) = match (self, expectation) {
             (Self::Attempts { sent, operations }, Expectation::Attempts { at_most }) => {
                 let (holds, each) = share(*sent, *operations, *at_most)?;
-                let (requests, were) = (count(*sent, "request"), by_number(*sent, "was", "were"));
-                (holds, times(each), format!("{requests} {were} sent for {}.", count(*operations, "operation")))
+                let (requests, were) = (Text::count(*sent, "request"), by_number(*sent, "was", "were"));
+                (
+                    holds,
+                    Measure::Ratio(each.into()),
+                    text!("{} {} sent for {}.", requests, were, Text::count(*operations, "operation")),
+                )
             }
             (Self::Busy { computed, cores }, Expectation::Busy { at_most }) => {
                 let (holds, share) = share(computed.as_nanos(), cores.as_nanos(), *at_most)?;
-                (holds, percent(share), format!("The cores were busy for {computed} of {cores} in total."))
+                (holds, Measure::Share(share), text!("The cores were busy for {} of {} in total.", computed, cores))
             }
             (Self::Wasted { too_late, twice, unanswered, answers }, Expectation::Wasted { at_most }) => {
                 let (wasted, served) = (too_late + twice + unanswered, answers + unanswered);
@@ -160,39 +156,51 @@ impl Strain {
                     (unanswered, "were abandoned while in progress"),
                 ];
                 let causes = causes.into_iter().filter(|(count, _)| **count > 0);
-                let causes: Vec<_> = causes.map(|(count, cause)| format!("{count} {cause}")).collect();
-                let causes = if causes.is_empty() { "none was wasted".to_owned() } else { causes.join(", ") };
-                (holds, percent(share), format!("Of {}, {causes}.", count(served, "request")))
+                let causes: Vec<_> = causes.map(|(count, cause)| text!("{} {}", count, cause)).collect();
+                let causes = if causes.is_empty() { "none was wasted".into() } else { Text::join(causes, ", ") };
+                (holds, Measure::Share(share), text!("Of {}, {}.", Text::count(served, "request"), causes))
             }
             (Self::Hits { hits, reads }, Expectation::Hits { at_least }) => {
                 let ratio = share_of(*hits, Some(*reads).filter(|&reads| reads > 0)?);
-                let (reads, were) = (count(*reads, "read"), by_number(*hits, "was", "were"));
-                (ratio >= *at_least, percent(ratio), format!("Of {reads}, {hits} {were} answered from memory."))
+                let (reads, were) = (Text::count(*reads, "read"), by_number(*hits, "was", "were"));
+                (
+                    ratio >= *at_least,
+                    Measure::Share(ratio),
+                    text!("Of {}, {} {} answered from memory.", reads, hits, were),
+                )
             }
             (Self::Waiting(most, at), Expectation::Waiting { at_most }) => {
-                let place = at.as_ref().map_or(String::new(), |(node, at)| format!(", first at {node} at {at}"));
-                let story = format!("The largest number waiting at one replica was {most}{place}.");
-                (most <= at_most, most.to_string(), story)
+                let place = at.as_ref().map(|(node, at)| text!(", first at {} at {}", Text::node(node), at));
+                let story = text!("The largest number waiting at one replica was {}{}.", most, place);
+                (most <= at_most, Measure::Count(*most), story)
             }
             (Self::Waited(longest, at), Expectation::Waited { at_most }) => {
                 let story = match at {
-                    Some((node, at)) => format!("The longest wait was {longest}, at {node} since {at}."),
-                    None => "Nothing waited.".to_owned(),
+                    Some((node, at)) => {
+                        text!("The longest wait was {}, at {} since {}.", longest, Text::node(node), at)
+                    }
+                    None => "Nothing waited.".into(),
                 };
-                (longest <= at_most, longest.to_string(), story)
+                (longest <= at_most, Measure::Duration(*longest), story)
             }
             (Self::Notified { captured, in_time, never }, Expectation::Notified { at_least, .. }) => {
                 let share = share_of(*in_time, Some(*captured).filter(|&captured| captured > 0)?);
                 let late = captured - in_time - never;
-                let story = format!(
-                    "Of {}, {in_time} {} notified in time, {late} late, {never} never.",
-                    count(*captured, "captured request"),
-                    by_number(*in_time, "was", "were")
+                let story = text!(
+                    "Of {}, {} {} notified in time, {} late, {} never.",
+                    Text::count(*captured, "captured request"),
+                    in_time,
+                    by_number(*in_time, "was", "were"),
+                    late,
+                    never
                 );
-                (share >= *at_least, format!("{} ({never} never)", percent(share)), story)
+                remark = Some(text!(" ({} never)", never));
+                (share >= *at_least, Measure::Share(share), story)
             }
             _ => return None,
-        })
+        };
+        let verdict = if holds { Verdict::Holds } else { Verdict::Refuted(Class::Availability) };
+        Some(Finding::new(verdict, text!("{}{}", measured, remark), story).measuring(measured))
     }
 }
 
@@ -211,34 +219,17 @@ impl Expectation {
                 | Self::Notified { .. }
         )
     }
+}
 
-    /// Judges an expectation of load by what was measured.
-    #[doc(hidden)]
-    pub fn judge_strain(&self, phase: Phase, strain: Option<&Strain>) -> Check {
-        let (verdict, observed, explanation) = match strain.and_then(|strain| strain.against(self)) {
-            Some((true, observed, story)) => (Verdict::Holds, observed, story),
-            Some((false, observed, story)) => {
-                let (verdict, story) = in_phase(phase, Verdict::Refuted(Class::Availability), story);
-                (verdict, observed, story)
-            }
-            None => {
-                let why = format!("There was no load to measure {}.", phase.words());
-                (Verdict::Inconclusive, "nothing".to_owned(), why)
-            }
-        };
-        Check {
-            name: self.name().into(),
-            service: None,
-            phase,
-            verdict,
-            observed,
-            expected: self.expected(),
-            explanation,
-            anomaly: None,
-            prefix: None,
-            operations: Vec::new(),
-            edges: Vec::new(),
-        }
+impl Finding {
+    /// Judges an expectation of load by the measurements of a run.
+    #[must_use]
+    pub fn of_strain(expectation: &Expectation, phase: Phase, strain: Option<&Strain>) -> Self {
+        let no_load = || Self::inconclusive("nothing", text!("There was no load to measure {}.", phase.words()));
+        strain
+            .and_then(|strain| strain.against(expectation))
+            .unwrap_or_else(no_load)
+            .of_expectation(expectation, phase)
     }
 }
 
@@ -266,7 +257,7 @@ mod tests {
     #[test]
     fn strain_is_compared_with_a_limit() {
         let check = |expectation: Expectation, strain: Strain, expected: (Verdict, &str)| {
-            let check = expectation.judge_strain(Phase::Always, Some(&strain));
+            let check = crate::Check::from(&Finding::of_strain(&expectation, Phase::Always, Some(&strain)));
             assert_eq!((check.verdict, &*check.observed), expected, "{}", check.explanation);
         };
         let refuted = Verdict::Refuted(Class::Availability);
@@ -289,7 +280,7 @@ mod tests {
         check(Waited { at_most: seconds(1) }, Strain::Waited(seconds(1), None), (Verdict::Holds, "1s"));
         check(Waited { at_most: seconds(1) }, Strain::Waited(seconds(2), None), (refuted, "2s"));
         for strain in [None, Some(busy(1)), Some(Strain::Attempts { sent: 0, operations: 0 })] {
-            let check = Attempts { at_most: 0 }.judge_strain(Phase::Always, strain.as_ref());
+            let check = Finding::of_strain(&Attempts { at_most: 0 }, Phase::Always, strain.as_ref());
             assert_eq!(check.verdict, Verdict::Inconclusive);
         }
     }

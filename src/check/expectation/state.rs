@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use super::{Evidence, Finding, NAMED};
+use super::{Evidence, Finding, NAMED, count_verdict};
 use crate::convergence::{Divergence, diverged_as_asked};
 use crate::durability::{FinalState, lost_writes_describing};
+use crate::finding::{Measure, Text, text};
 use crate::liveness::Liveness;
-use crate::sentence::{by_number, count, list};
-use crate::verdict::{Class, Edge, Verdict};
+use crate::sentence::by_number;
+use crate::verdict::{Class, Verdict};
 use crate::window::Phase;
 use crate::writes::can_be_lost;
 use partita_kernel::{Gather, Span};
@@ -21,57 +22,65 @@ impl Evidence<'_> {
         match violations {
             [] => Finding::holds("no violation", "The invariants held after every event."),
             [(invariant, first), ..] => {
-                let observed = format!("{}, the first of {invariant}", count(violations.len(), "violation"));
-                Finding::refuted(Class::Safety, observed, first.clone(), Vec::new()).named(*invariant)
+                let observed = text!("{}, the first of {}", Text::count(violations.len(), "violation"), invariant);
+                Finding::refuted(Class::Safety, observed, Text::prose(first))
+                    .counting(violations.len())
+                    .with_anomaly(*invariant)
             }
         }
     }
 
-    pub(super) fn lost_writes(&self, phase: Phase, at_most: u64, edges: &mut Vec<Edge>) -> Finding {
+    pub(super) fn lost_writes(&self, phase: Phase, at_most: u64) -> Finding {
         let end = FinalState::new(self.replicas);
         let mut answer = lost_writes_describing(self.history, &end, &|_| false);
-        let counted = answer.lost.iter().map(|lost| lost.write).filter(|&write| self.counts(phase, write));
+        let counted = answer.found.iter().map(|lost| lost.write).filter(|&write| self.counts(phase, write));
         if let Some(last_named) = counted.take(NAMED).last() {
             let is_named = |write| write <= last_named && self.counts(phase, write);
             answer = lost_writes_describing(self.history, &end, &is_named);
         }
-        answer.lost.retain(|lost| self.counts(phase, lost.write));
-        let observed = count(answer.lost.len(), "lost write");
-        let verdict = Finding::of_number(answer.lost.len(), at_most);
+        answer.found.retain(|lost| self.counts(phase, lost.write));
+        let observed = Text::count(answer.found.len(), "lost write");
+        let verdict = count_verdict(answer.found.len(), at_most);
         let is_write = |&index: &usize| can_be_lost(&self.history.operations[index]);
         let writes = (0..self.history.operations.len()).filter(is_write).filter(|&index| self.counts(phase, index));
         let writes = writes.count();
         if verdict == Verdict::Holds && writes == 0 {
-            return Finding::inconclusive(observed, "No write was acknowledged, so none could be lost.");
+            return Finding::inconclusive(observed, "No write was acknowledged, so none could be lost.")
+                .counting(answer.found.len());
         }
         if verdict == Verdict::Holds && answer.examined == 0 {
             let why = "No replica was alive at the end, and no read began after a write was acknowledged.";
-            return Finding::inconclusive(observed, why);
+            return Finding::inconclusive(observed, why).counting(answer.found.len());
         }
-        edges.extend(answer.lost.iter().take(NAMED).map(|lost| lost.edge(self.history)));
-        let explanation = match answer.lost.first() {
+        let explanation = match answer.found.first() {
             None => {
-                format!("Each of {} was still there or had been overwritten.", count(writes, "acknowledged write"))
+                text!(
+                    "Each of {} was still there or had been overwritten.",
+                    Text::count(writes, "acknowledged write")
+                )
             }
             Some(lost) => {
-                format!("Of {}, the first lost one: {}", count(writes, "acknowledged write"), lost.evidence)
+                text!("Of {}, the first lost one: {}", Text::count(writes, "acknowledged write"), lost.evidence)
             }
         };
-        let named = answer.lost.iter().flat_map(|lost| [Some(lost.write), lost.shown_by]).flatten();
-        Finding::new(verdict, observed, explanation, named.take(NAMED).collect())
+        let named = answer.found.iter().flat_map(|lost| [Some(lost.write), lost.read]).flatten();
+        Finding::new(verdict, observed, explanation)
+            .counting(answer.found.len())
+            .with_operations(named.take(NAMED))
+            .with_links(answer.found.iter().take(NAMED).map(|lost| lost.link(self.history)))
     }
 
     pub(super) fn convergence(&self) -> Finding {
         let diverged = diverged_as_asked(self.history, self.replicas);
         if let Some(Divergence { key, held }) = diverged.first() {
             let says = |(node, version, value): &(String, u64, partita_host::Value)| {
-                format!("{node} holds {value} (version {version})")
+                text!("{} holds {} (version {})", Text::node(node), value, version)
             };
-            let held: Vec<String> = held.iter().map(says).collect();
+            let held: Vec<Text> = held.iter().map(says).collect();
             let observed =
-                format!("{} {}", count(diverged.len(), "object"), by_number(diverged.len(), "differs", "differ"));
-            let explanation = format!("At the end the replicas differ on {key}: {}.", list(&held, NAMED));
-            return Finding::refuted(Class::Safety, observed, explanation, Vec::new());
+                text!("{} {}", Text::count(diverged.len(), "object"), by_number(diverged.len(), "differs", "differ"));
+            let explanation = text!("At the end the replicas differ on {}: {}.", key, Text::list(&held, NAMED));
+            return Finding::refuted(Class::Safety, observed, explanation).counting(diverged.len());
         }
         let keys: BTreeSet<_> = self.replicas.iter().flat_map(|it| &it.entries).map(|entry| entry.0).gather();
         let has_copies = |key| self.replicas.iter().filter(|it| !it.elsewhere.contains(key)).nth(1).is_some();
@@ -82,12 +91,12 @@ impl Evidence<'_> {
                 "No object has two live replicas: nothing could differ.",
             );
         }
-        let replicas = count(self.replicas.len(), "live replica");
+        let replicas = Text::count(self.replicas.len(), "live replica");
         if self.replicas.len() < 2 || objects == 0 {
-            let why = format!("{replicas} and {}: nothing could differ.", count(objects, "object"));
+            let why = text!("{} and {}: nothing could differ.", replicas, Text::count(objects, "object"));
             return Finding::inconclusive("nothing to compare", why);
         }
-        Finding::holds("all equal", format!("{replicas} agree on {}.", count(objects, "object")))
+        Finding::holds("all equal", text!("{} agree on {}.", replicas, Text::count(objects, "object")))
     }
 
     pub(super) fn liveness(&self, within: Span) -> Finding {
@@ -102,13 +111,18 @@ impl Evidence<'_> {
             }
             Liveness::Live { probes, slowest } => {
                 let after = if has_faults { "everything had healed" } else { "the load" };
-                let explanation = format!(
-                    "After {after}, each client completed an operation on each of its objects: {} in {slowest}.",
-                    count(probes, "operation")
+                let explanation = text!(
+                    "After {}, each client completed an operation on each of its objects: {} in {}.",
+                    after,
+                    Text::count(probes, "operation"),
+                    slowest
                 );
-                Finding::holds(format!("all within {slowest}"), explanation)
+                Finding::holds(text!("all within {}", slowest), explanation).measuring(Measure::Duration(slowest))
             }
-            Liveness::Stuck { observed, story } => Finding::refuted(Class::Liveness, observed, story, Vec::new()),
+            Liveness::Stuck { stuck, probes, story } => {
+                let observed = text!("{} of {} not completed", stuck, Text::count(probes, "operation"));
+                Finding::refuted(Class::Liveness, observed, story).counting(stuck)
+            }
         }
     }
 }

@@ -1,7 +1,7 @@
 use super::*;
 use crate::testing::{history, value};
 use crate::transactions::{self, TransactionHistory};
-use crate::{Consistent, Interval, Linearizability, QueueModel, Refutation, Together};
+use crate::{Interval, Linearizability, QueueModel, Refutation, Together};
 use partita_host::Key;
 use partita_kernel::Time;
 use partita_load::{Operation, Outcome};
@@ -217,7 +217,7 @@ fn a_refutation_that_the_service_belies_is_our_own_bug() {
         let own = AnyModel::new(QueueModel);
         let models = [None, Some(&own).filter(|_| text.contains(" e1 "))];
         for (applied, model) in [valid, invalid, &[]].into_iter().flat_map(|it| models.map(|model| (it, model))) {
-            let finding = Evidence { model, ..with(applied) }.linearizable(broken());
+            let finding = Check::from(&Evidence { model, ..with(applied) }.linearizable((broken(), Text::default())));
             // An order that explains nothing is no proof, and neither is a missing one.
             let (verdict, observed) = match applied == valid {
                 true => (Verdict::Inconclusive, "the checker is wrong"),
@@ -241,7 +241,11 @@ fn a_refutation_that_the_service_belies_is_our_own_bug() {
 fn refutations_of_other_models_are_held_against_the_order_too() {
     let (history, windows) = (history("1 w1 ok 0 9\n2 w2 ok 0 9\n3 r ok1 10 11"), windows());
     let write = |number| Request::Write { key: Key(0), value: value(number) };
-    let wrong = || Consistent::No { anomaly: None, explanation: "I do not like it.".into(), operations: vec![0] };
+    let wrong = || crate::consistency::TypedConsistent::No {
+        anomaly: None,
+        explanation: "I do not like it.".into(),
+        operations: vec![0],
+    };
     // Write skew, which this history has nothing of.
     let skew = transactions_of(&[(&[0], (1, 1)), (&[0], (0, 2))]);
     let skew =
@@ -250,11 +254,8 @@ fn refutations_of_other_models_are_held_against_the_order_too() {
     assert_eq!(skew.answer(level), transactions::Answer::Refuted);
     for (applied, is_ours) in [([write(2), write(1)], true), ([write(1), write(2)], false)] {
         let evidence = Evidence { applied: &applied, ..evidence(&history, &windows, &[]) };
-        let findings = [
-            evidence.consistent(Consistency::Causal, wrong()),
-            evidence.isolated(level.into(), &skew, &mut Vec::new()),
-        ];
-        for finding in findings {
+        let findings = [evidence.consistent(Consistency::Causal, wrong()), evidence.isolated(level.into(), &skew)];
+        for finding in findings.iter().map(Check::from) {
             let expected = if is_ours { Verdict::Inconclusive } else { Verdict::Refuted(Class::Safety) };
             assert_eq!(finding.verdict, expected, "{}", finding.explanation);
             assert_eq!(finding.explanation.starts_with("This is a bug in Partita"), is_ours);

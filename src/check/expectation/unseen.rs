@@ -2,40 +2,48 @@
 //! state is inferred from the reads of clients.
 
 use super::{Evidence, Expectation};
-use crate::durability::{FinalState, lost_writes};
-use crate::sentence::{by_number, count};
-use crate::verdict::{Check, Verdict};
+use crate::durability::{FinalState, lost_writes_describing};
+use crate::finding::{Finding, Text, text};
+use crate::sentence::by_number;
+use crate::verdict::Verdict;
 use crate::window::Phase;
 use crate::writes::can_be_lost;
 
-impl Expectation {
-    /// Judges the expectation of such a service. `evidence` has no replicas. What speaks of the final state holds only where
-    /// reads show all of it. `advice` says how it could be shown, if it is asked.
-    #[doc(hidden)]
-    pub fn judge_unseen(&self, phase: Phase, evidence: &Evidence<'_>, advice: &dyn Fn() -> Option<String>) -> Check {
-        let check = self.judge(phase, evidence);
-        let missing = match self {
-            Self::LostWrites { .. } => evidence.unread_writes(),
-            Self::Resurrected { .. } | Self::Convergence => Some("nothing shows their final state".to_owned()),
+impl Finding {
+    /// Judges an expectation of such a service, whose `evidence` has no replicas. An expectation of the final state holds only if
+    /// reads show all of that state. `advice` replaces the usual advice on how to show it.
+    #[must_use]
+    pub fn of_hidden_objects(
+        expectation: &Expectation,
+        phase: Phase,
+        evidence: &Evidence<'_>,
+        advice: Option<Text>,
+    ) -> Self {
+        let finding = Self::of(expectation, phase, evidence);
+        let missing = match expectation {
+            Expectation::LostWrites { .. } => evidence.unread_writes(),
+            Expectation::Resurrected { .. } | Expectation::Convergence => {
+                Some("nothing shows their final state".into())
+            }
             _ => None,
         };
-        let Some(missing) = missing.filter(|_| !matches!(check.verdict, Verdict::Refuted(_))) else { return check };
-        let usual = match self {
-            Self::LostWrites { .. } => "Implement `Node::observe`, or set \"final_reads\".",
-            _ => "Implement `Node::observe`.",
-        };
-        let advice = advice().unwrap_or_else(|| usual.to_owned());
-        let explanation = format!("The replicas do not show their objects, and {missing}. {advice}");
-        Check { verdict: Verdict::Inconclusive, observed: "unknown".to_owned(), explanation, ..check }
+        let Some(missing) = missing.filter(|_| !finding.is_refuted()) else { return finding };
+        let advice = advice.unwrap_or_else(|| match expectation {
+            Expectation::LostWrites { .. } => text!("Implement `Node::observe`, or set \"final_reads\"."),
+            _ => text!("Implement `Node::observe`."),
+        });
+        let explanation = text!("The replicas do not show their objects, and {}. {}", missing, advice);
+        Self { verdict: Verdict::Inconclusive, observed: "unknown".into(), measured: None, explanation, ..finding }
     }
 }
 
 impl Evidence<'_> {
-    /// How many acknowledged writes no later read tells of, in words; `None` if there is none.
-    fn unread_writes(&self) -> Option<String> {
+    /// Says how many acknowledged writes were not read later; `None` if all were.
+    fn unread_writes(&self) -> Option<Text> {
         let all = self.history.operations.iter().filter(|operation| can_be_lost(operation)).count();
-        let unread = all - lost_writes(self.history, &FinalState::default()).examined;
+        let unread = all - lost_writes_describing(self.history, &FinalState::default(), &|_| false).examined;
         let were = by_number(unread, "was", "were");
-        (unread > 0).then(|| format!("{unread} of {} {were} not read later", count(all, "acknowledged write")))
+        (unread > 0)
+            .then(|| text!("{} of {} {} not read later", unread, Text::count(all, "acknowledged write"), were))
     }
 }

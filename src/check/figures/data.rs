@@ -33,7 +33,7 @@ pub fn service_figures_since(
     let stale = reads.iter().filter_map(|read| read.stale);
     let worst = stale.clone().map(|stale| stale.by).max();
     let behind = reads.iter().map(|read| read.versions_behind).max();
-    let lost = lost_writes_describing(history, &FinalState::new(replicas), &|_| false).lost.len();
+    let lost = lost_writes_describing(history, &FinalState::new(replicas), &|_| false).found.len();
     let visible = visible_after(&reads, VISIBLE);
     let figure = |name, quantity| Figure { name, subject: Subject::Service(service.into()), quantity };
     let mut figures = vec![

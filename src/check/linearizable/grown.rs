@@ -7,10 +7,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::zones::ZoneConflict;
 use crate::anomaly::{ABORTED_READ, CONTRADICTORY_ANSWER, DUPLICATE_ELEMENT, FUTURE_READ, GARBAGE_READ, NO_ORDER};
+use crate::finding::{Text, text};
 use crate::growing::{difference, elements};
-use crate::model::Decision;
+use crate::model::Contradiction;
+use crate::model::TypedDecision;
 use crate::precedence::precedes;
 use crate::sentence::clause;
 use crate::writes::{InferredKind, Written, written};
@@ -19,11 +20,11 @@ use partita_kernel::{Arrange, Time};
 use partita_load::{History, Outcome};
 
 /// Decides about the operations of one log or set.
-pub(crate) fn decide(history: &History, kind: InferredKind, operations: &[usize]) -> Decision {
-    let Some(grown) = Grown::new(history, kind, operations) else { return Decision::Search };
+pub(crate) fn decide(history: &History, kind: InferredKind, operations: &[usize]) -> TypedDecision {
+    let Some(grown) = Grown::new(history, kind, operations) else { return TypedDecision::Search };
     match grown.contradiction() {
-        None => Decision::Linearizable,
-        Some(ZoneConflict { anomaly, core, sentence }) => Decision::Refuted { anomaly, core, sentence },
+        None => TypedDecision::Linearizable,
+        Some(contradiction) => TypedDecision::Refuted(contradiction),
     }
 }
 
@@ -71,7 +72,7 @@ impl<'h> Grown<'h> {
     }
 
     /// Why it has no linearization, if it has none.
-    fn contradiction(&self) -> Option<ZoneConflict> {
+    fn contradiction(&self) -> Option<Contradiction> {
         let in_itself = self.suspects().find_map(|&(read, found)| self.in_itself(read, found));
         in_itself.or_else(|| self.fork()).or_else(|| self.out_of_order())
     }
@@ -95,7 +96,7 @@ impl<'h> Grown<'h> {
         })
     }
 
-    fn clause(&self, operation: usize) -> String {
+    fn clause(&self, operation: usize) -> Text {
         clause(self.history, operation)
     }
 
@@ -109,14 +110,14 @@ impl<'h> Grown<'h> {
     }
 
     /// What a read found that no read can find.
-    fn in_itself(&self, read: usize, found: &Value) -> Option<ZoneConflict> {
+    fn in_itself(&self, read: usize, found: &Value) -> Option<Contradiction> {
         let (says, put_in) = (self.clause(read), self.put_in());
         let Some(found) = elements(found) else {
             let why = match found {
                 Value::Siblings(_) => "these are siblings, but a linearizable object has one value",
                 _ => "that is not a list of elements",
             };
-            return Some(pattern(CONTRADICTORY_ANSWER, [read], format!("{says}: {why}.")));
+            return Some(Contradiction::new(CONTRADICTORY_ANSWER, [read], text!("{}: {}.", says, why)));
         };
         let mut sorted = found.to_vec();
         sorted.sort_unstable();
@@ -124,32 +125,32 @@ impl<'h> Grown<'h> {
             let Some(&writer) = self.writers.get(&element) else {
                 let (anomaly, why) = match self.failed_writer(element) {
                     Some(failed) => {
-                        (ABORTED_READ, format!("{element} certainly was not {put_in}: {}", self.clause(failed)))
+                        (ABORTED_READ, text!("{} certainly was not {}: {}", element, put_in, self.clause(failed)))
                     }
-                    None => (GARBAGE_READ, format!("{element} was never {put_in}")),
+                    None => (GARBAGE_READ, text!("{} was never {}", element, put_in)),
                 };
-                return Some(pattern(anomaly, [read], format!("{says}, but {why}.")));
+                return Some(Contradiction::new(anomaly, [read], text!("{}, but {}.", says, why)));
             };
             if place > 0 && sorted[place - 1] == element {
                 let once = self.clause(writer);
-                return Some(pattern(
+                return Some(Contradiction::new(
                     DUPLICATE_ELEMENT,
                     [writer, read],
-                    format!("{says}, but {element} was {put_in} only once: {once}."),
+                    text!("{}, but {} was {} only once: {}.", says, element, put_in, once),
                 ));
             }
             if self.precedes(read, writer) {
                 let later = self.clause(writer);
-                let sentence = format!("{says}, but {element} was {put_in} later: {later}.");
-                return Some(pattern(FUTURE_READ, [read, writer], sentence));
+                let sentence = text!("{}, but {} was {} later: {}.", says, element, put_in, later);
+                return Some(Contradiction::new(FUTURE_READ, [read, writer], sentence));
             }
         }
         let is_disordered = self.kind == InferredKind::Set && sorted != found;
         is_disordered.then(|| {
-            pattern(
+            Contradiction::new(
                 CONTRADICTORY_ANSWER,
                 [read],
-                format!("{says}: the elements of a set must be in ascending order."),
+                text!("{}: the elements of a set must be in ascending order.", says),
             )
         })
     }
@@ -164,7 +165,7 @@ impl<'h> Grown<'h> {
     }
 
     /// Two reads of which the longer does not continue the shorter.
-    fn fork(&self) -> Option<ZoneConflict> {
+    fn fork(&self) -> Option<Contradiction> {
         let is_fork = |shorter: &[i64], longer: &[i64]| match self.kind {
             InferredKind::Set => !difference(shorter, longer).0.is_empty(),
             _ => !longer.starts_with(shorter),
@@ -177,8 +178,8 @@ impl<'h> Grown<'h> {
                     _ => "neither is a prefix of the other",
                 };
                 let (one, other) = (one.min(other), one.max(other));
-                let sentence = format!("{} and {}: {why}.", self.clause(one), self.clause(other));
-                return Some(pattern(NO_ORDER, [one, other], sentence));
+                let sentence = text!("{} and {}: {}.", self.clause(one), self.clause(other), why);
+                return Some(Contradiction::new(NO_ORDER, [one, other], sentence));
             }
         }
         None
@@ -230,7 +231,7 @@ impl<'h> Grown<'h> {
     }
 
     /// An operation that precedes another one whose place is before its own.
-    fn out_of_order(&self) -> Option<ZoneConflict> {
+    fn out_of_order(&self) -> Option<Contradiction> {
         let places = self.places();
         let time = |&index: &usize| self.history.operations[index].completed;
         let mut by_completion: Vec<usize> = places.keys().copied().collect();
@@ -258,37 +259,31 @@ impl<'h> Grown<'h> {
     }
 
     /// `earlier` precedes `later`, and yet must come after it.
-    fn inversion(&self, earlier: usize, later: usize) -> ZoneConflict {
+    fn inversion(&self, earlier: usize, later: usize) -> Contradiction {
         let element = |index: usize| match written(&self.history.operations[index]) {
             Some(Written::Element(element)) => Some(element),
             _ => None,
         };
         let (one, other, put_in) = (self.clause(earlier), self.clause(later), self.put_in());
         match (element(earlier), element(later)) {
-            (Some(missing), None) => pattern(
+            (Some(missing), None) => Contradiction::new(
                 NO_ORDER,
                 [earlier, later],
-                format!("{other}, but {missing} was {put_in} and acknowledged before it began: {one}."),
+                text!("{}, but {} was {} and acknowledged before it began: {}.", other, missing, put_in, one),
             ),
             (Some(first), Some(second)) => {
                 let shows = |&&(_, found): &&(usize, &Value)| elements(found).is_some_and(|e| e.contains(&second));
                 let read = self.reads.iter().find(shows).map(|&(read, _)| read);
-                let says = read.map_or_else(String::new, |read| format!("{}, but ", self.clause(read)));
-                let why = format!("{first} was acknowledged before {second} was {put_in}: {one}; {other}");
-                pattern(NO_ORDER, read.into_iter().chain([earlier, later]), format!("{says}{why}."))
+                let says = read.map(|read| text!("{}, but ", self.clause(read)));
+                let why = text!("{} was acknowledged before {} was {}: {}; {}", first, second, put_in, one, other);
+                Contradiction::new(NO_ORDER, read.into_iter().chain([earlier, later]), text!("{}{}.", says, why))
             }
             _ => {
-                let sentence = format!("{other}, but more elements had been seen before it began: {one}.");
-                pattern(NO_ORDER, [earlier, later], sentence)
+                let sentence = text!("{}, but more elements had been seen before it began: {}.", other, one);
+                Contradiction::new(NO_ORDER, [earlier, later], sentence)
             }
         }
     }
-}
-
-fn pattern(anomaly: &'static str, core: impl IntoIterator<Item = usize>, sentence: String) -> ZoneConflict {
-    let mut core: Vec<usize> = core.into_iter().collect();
-    core.sort_unstable();
-    ZoneConflict { anomaly, core, sentence }
 }
 
 #[cfg(test)]

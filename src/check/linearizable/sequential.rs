@@ -14,9 +14,10 @@ use std::fmt::Display;
 use super::Budget;
 use super::object::{Action, INITIAL, Object, ObjectEntry, Price};
 use super::search::Facts;
+use crate::finding::{Text, text};
 use crate::model::Model;
 use crate::precedence::objects_by;
-use crate::sentence::{clause, count, list};
+use crate::sentence::clause;
 use partita_host::Request;
 use partita_kernel::{Arrange, Gather};
 use partita_load::{History, Operation, Outcome};
@@ -53,12 +54,20 @@ pub fn sequential<M: Model>(model: &M, history: &History, budget: Budget) -> Seq
 where
     M::State: Display,
 {
+    sequential_typed(model, history, budget).0
+}
+
+/// As [`sequential`], and returns the explanation of a refutation as typed text too.
+pub(crate) fn sequential_typed<M: Model>(model: &M, history: &History, budget: Budget) -> (Sequential, Text)
+where
+    M::State: Display,
+{
     let is_foreign = |request: &Request| !model.supports(request) || model.object(request).is_none();
     let happened = |operation: &&Operation| !matches!(operation.outcome, Outcome::Fail(_));
     let mut operations = history.operations.iter().filter(happened);
     if let Some(operation) = operations.find(|operation| is_foreign(&operation.request)) {
         let why = format!("{} ({}) is not an operation of the model", history.id(operation), operation.request);
-        return Sequential::Unknown { why };
+        return (Sequential::Unknown { why }, Text::default());
     }
     let operations: Vec<Vec<usize>> = objects_by(history, |request| model.object(request)).into_values().collect();
     let mut objects: Vec<Object<'_, M>> =
@@ -72,9 +81,9 @@ where
         (operation.invoked, operation.number, node.entry.operation)
     });
     match search(&mut objects, &nodes, &mut { budget }) {
-        Some(Some(order)) => Sequential::Consistent(order),
+        Some(Some(order)) => (Sequential::Consistent(order), Text::default()),
         Some(None) => refuted(&mut objects, nodes, budget),
-        None => Sequential::Unknown { why: "the budget was spent".to_owned() },
+        None => (Sequential::Unknown { why: "the budget was spent".to_owned() }, Text::default()),
     }
 }
 
@@ -304,7 +313,11 @@ impl<'s, 'h, M: Model> SequentialSearch<'s, 'h, M> {
 }
 
 /// Takes operations out as long as the rest has no order, as for linearizability.
-fn refuted<M: Model>(objects: &mut [Object<'_, M>], mut core: Vec<KeyedEntry>, mut budget: Budget) -> Sequential
+fn refuted<M: Model>(
+    objects: &mut [Object<'_, M>],
+    mut core: Vec<KeyedEntry>,
+    mut budget: Budget,
+) -> (Sequential, Text)
 where
     M::State: Display,
 {
@@ -324,16 +337,16 @@ where
     let mut operations: Vec<usize> = core.iter().map(|node| node.entry.operation).collect();
     operations.sort_unstable();
     let history = objects[core[0].object].history;
-    let told: Vec<String> = operations.iter().map(|&operation| clause(history, operation)).collect();
+    let told: Vec<Text> = operations.iter().map(|&operation| clause(history, operation)).collect();
     let explanation = match told.as_slice() {
-        [only] => format!("{only}: nothing explains this answer."),
-        _ => format!(
+        [only] => text!("{}: nothing explains this answer.", only),
+        _ => text!(
             "No order that respects session order explains {}: {}.",
-            count(told.len(), "operation"),
-            list(&told, TOLD)
+            Text::count(told.len(), "operation"),
+            Text::list(&told, TOLD)
         ),
     };
-    Sequential::Refuted { core: operations, explanation }
+    (Sequential::Refuted { core: operations, explanation: explanation.to_string() }, explanation)
 }
 
 /// `nodes` without those from `start` on, at most `size`, and without what requires a state that a removed one leads

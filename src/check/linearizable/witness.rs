@@ -10,11 +10,13 @@ use std::fmt::Display;
 
 use super::object::{Action, INITIAL, Object, ObjectEntry};
 use super::search::{SearchResult, search};
-use super::zones::{ZoneConflict, pattern};
+use super::zones::pattern;
 use super::{Budget, Refutation};
 use crate::anomaly::NO_ORDER;
-use crate::model::{Decision, Model};
-use crate::sentence::{clause, count, list};
+use crate::finding::{Text, text};
+use crate::model::Contradiction;
+use crate::model::{Model, TypedDecision};
+use crate::sentence::clause;
 use partita_host::Key;
 use partita_kernel::{Arrange, Gather, Time};
 use partita_load::{History, Operation, Outcome};
@@ -22,14 +24,14 @@ use partita_load::{History, Operation, Outcome};
 /// How many operations of a core a sentence tells.
 const TOLD: usize = 8;
 
-/// Explains why the object is not linearizable. `known` is a contradiction that was found already, and whether the model
+/// Explains why the object is not linearizable, and returns the explanation as typed text too. `known` is a contradiction that was found already, and whether the model
 /// itself decides about the object.
 pub(super) fn explain<M: Model>(
     object: &mut Object<'_, M>,
     key: Key,
-    (known, is_decided): (Option<ZoneConflict>, bool),
+    (known, is_decided): (Option<Contradiction>, bool),
     budget: &mut Budget,
-) -> Refutation
+) -> (Refutation, Text)
 where
     M::State: Display,
 {
@@ -39,19 +41,20 @@ where
         Some(known) if is_decided => Some(known),
         known => pattern(object, &prefix.refuted).or(known),
     };
-    let ZoneConflict { anomaly, core, sentence } =
+    let Contradiction { anomaly, core, sentence } =
         found.unwrap_or_else(|| smallest_core(object, &prefix.refuted, budget));
     let name = || object.model.anomaly(&of(object.history, &core));
     let anomaly = if anomaly == NO_ORDER { name().unwrap_or(anomaly) } else { anomaly };
-    Refutation {
+    let refutation = Refutation {
         key,
         anomaly,
         linearized: prefix.order,
         state_after: object.states.get(prefix.state).to_string(),
         stuck,
         core,
-        explanation: sentence,
-    }
+        explanation: sentence.to_string(),
+    };
+    (refutation, sentence)
 }
 
 /// The longest prefix that has a linearization, and the shortest that has none: they differ by one deadline.
@@ -145,10 +148,10 @@ fn all(history: &History) -> Vec<usize> {
 /// Whether the history as it is just after `end` has a linearization, if the model decides about it.
 fn decided<M: Model>(object: &Object<'_, M>, end: Time) -> Option<bool> {
     let history = known_by(object, end);
-    match object.model.decide(&history, &all(&history)) {
-        Decision::Linearizable => Some(true),
-        Decision::Refuted { .. } => Some(false),
-        Decision::Search => None,
+    match object.model.decide_typed(&history, &all(&history)) {
+        TypedDecision::Linearizable => Some(true),
+        TypedDecision::Refuted(_) => Some(false),
+        TypedDecision::Search => None,
     }
 }
 
@@ -208,7 +211,7 @@ impl PrefixBounds {
 /// Takes operations out of `entries`, which have no linearization, as long as the rest is closed and has none:
 /// halves first, then ever smaller pieces (Zeller and Hildebrandt 2002, "Simplifying and Isolating
 /// Failure-Inducing Input").
-fn smallest_core<M: Model>(object: &mut Object<'_, M>, entries: &[ObjectEntry], budget: &mut Budget) -> ZoneConflict
+fn smallest_core<M: Model>(object: &mut Object<'_, M>, entries: &[ObjectEntry], budget: &mut Budget) -> Contradiction
 where
     M::State: Display,
 {
@@ -229,17 +232,25 @@ where
     }
     let mut operations: Vec<usize> = core.iter().map(|entry| entry.operation).collect();
     operations.sort_unstable();
-    let told: Vec<String> = operations.iter().map(|&operation| clause(object.history, operation)).collect();
+    let told: Vec<Text> = operations.iter().map(|&operation| clause(object.history, operation)).collect();
     let sentence = match told.as_slice() {
-        [only] => format!("{only}: nothing explains this answer."),
+        [only] => text!("{}: nothing explains this answer.", only),
         // The answer that does not fit is usually among the last ones.
         _ if told.len() > TOLD => {
-            let last = list(&told[told.len() - TOLD..], TOLD);
-            format!("No order of {} explains them all, and the last are: {last}.", count(told.len(), "operation"))
+            let last = Text::list(&told[told.len() - TOLD..], TOLD);
+            text!(
+                "No order of {} explains them all, and the last are: {}.",
+                Text::count(told.len(), "operation"),
+                last
+            )
         }
-        _ => format!("No order of {} explains them all: {}.", count(told.len(), "operation"), list(&told, TOLD)),
+        _ => text!(
+            "No order of {} explains them all: {}.",
+            Text::count(told.len(), "operation"),
+            Text::list(&told, TOLD)
+        ),
     };
-    ZoneConflict { anomaly: NO_ORDER, core: operations, sentence }
+    Contradiction { anomaly: NO_ORDER, core: operations, sentence }
 }
 
 /// `entries` without those from `start` on, at most `size`, and without what requires a state that a removed one

@@ -11,21 +11,14 @@ use std::fmt::Display;
 
 use super::object::{Action, INITIAL, Object, ObjectEntry};
 use crate::anomaly::{ABORTED_READ, CONTRADICTORY_ANSWER, FUTURE_READ, GARBAGE_READ, NO_ORDER};
+use crate::finding::{Text, text};
+use crate::model::Contradiction;
 use crate::model::{Model, StateEffect};
 use crate::precedence::{precedes, predecessors};
 use crate::sentence::clause;
 use partita_host::Value;
 use partita_kernel::Time;
 use partita_load::Outcome;
-
-/// Operations that contradict each other, and how.
-pub(super) struct ZoneConflict {
-    /// What kind of contradiction it is.
-    pub(super) anomaly: &'static str,
-    /// Indices into the history, sorted.
-    pub(super) core: Vec<usize>,
-    pub(super) sentence: String,
-}
 
 /// The operations that wrote or saw one value.
 #[derive(Clone, Copy)]
@@ -83,7 +76,7 @@ pub(super) fn decide<M: Model>(object: &Object<'_, M>, entries: &[ObjectEntry]) 
 }
 
 /// The first contradiction among `entries` (in the order of invocation) of a register.
-pub(super) fn pattern<M: Model>(object: &Object<'_, M>, entries: &[ObjectEntry]) -> Option<ZoneConflict>
+pub(super) fn pattern<M: Model>(object: &Object<'_, M>, entries: &[ObjectEntry]) -> Option<Contradiction>
 where
     M::State: Display,
 {
@@ -94,7 +87,7 @@ where
 }
 
 /// An answer that no order of `entries` explains, whatever the other answers are.
-pub(super) fn impossible<M: Model>(object: &Object<'_, M>, entries: &[ObjectEntry]) -> Option<ZoneConflict>
+pub(super) fn impossible<M: Model>(object: &Object<'_, M>, entries: &[ObjectEntry]) -> Option<Contradiction>
 where
     M::State: Display,
 {
@@ -149,7 +142,7 @@ where
         self.object.states.get(state)
     }
 
-    fn clause(&self, operation: usize) -> String {
+    fn clause(&self, operation: usize) -> Text {
         clause(self.object.history, operation)
     }
 
@@ -159,7 +152,7 @@ where
     }
 
     /// An answer that contradicts itself.
-    fn contradiction(&self) -> Option<ZoneConflict> {
+    fn contradiction(&self) -> Option<Contradiction> {
         let entry = self.entries.iter().find(|entry| entry.action == Action::Never)?;
         let why = match self.object.history.operations[entry.operation].outcome {
             Outcome::Ok(Value::Siblings(_)) | Outcome::No(Value::Siblings(_)) => {
@@ -167,12 +160,12 @@ where
             }
             _ => "it found the expected value and changed nothing",
         };
-        let sentence = format!("{}: {why}.", self.clause(entry.operation));
-        Some(ZoneConflict { anomaly: CONTRADICTORY_ANSWER, core: vec![entry.operation], sentence })
+        let sentence = text!("{}: {}.", self.clause(entry.operation), why);
+        Some(Contradiction { anomaly: CONTRADICTORY_ANSWER, core: vec![entry.operation], sentence })
     }
 
     /// A value seen that was never written, or only later.
-    fn unwritten(&self) -> Option<ZoneConflict> {
+    fn unwritten(&self) -> Option<Contradiction> {
         let producers = Producers::of(self.object);
         let observers = self.entries.iter().filter(|entry| !entry.is_open());
         for (entry, state) in observers.filter_map(|entry| Some((entry, entry.action.required()?))) {
@@ -180,18 +173,18 @@ where
             if state == INITIAL || !written.iter().all(|&writer| self.precedes(observer, writer)) {
                 continue;
             }
-            let value = self.value(state);
+            let value = Text::data(self.value(state));
             let (anomaly, why) = match (written.first(), self.failed_writer(state)) {
                 (Some(&writer), _) => {
-                    (FUTURE_READ, format!("{value} was first written later: {}", self.clause(writer)))
+                    (FUTURE_READ, text!("{} was first written later: {}", value, self.clause(writer)))
                 }
                 (None, Some(writer)) => {
-                    (ABORTED_READ, format!("the write of {value} certainly did not happen: {}", self.clause(writer)))
+                    (ABORTED_READ, text!("the write of {} certainly did not happen: {}", value, self.clause(writer)))
                 }
-                (None, None) => (GARBAGE_READ, format!("{value} was never written")),
+                (None, None) => (GARBAGE_READ, text!("{} was never written", value)),
             };
-            let sentence = format!("{}, but {why}.", self.clause(observer));
-            return Some(pattern_of(anomaly, written.iter().copied().chain([observer]), sentence));
+            let sentence = text!("{}, but {}.", self.clause(observer), why);
+            return Some(Contradiction::new(anomaly, written.iter().copied().chain([observer]), sentence));
         }
         None
     }
@@ -245,7 +238,7 @@ where
 
     /// Two values that the register would have had to hold at once: as a stale read or a new-old inversion if
     /// one of the two with some third value can be told so.
-    fn overlap(&self) -> Option<ZoneConflict> {
+    fn overlap(&self) -> Option<Contradiction> {
         let clusters = self.clusters();
         let (one, other) = first_overlap(&clusters)?;
         let partners = |cluster: Cluster| {
@@ -267,16 +260,16 @@ where
         new.writer.is_some_and(|writer| self.is_older(old, writer) && self.precedes(writer, old.last.1))
     }
 
-    fn stale(&self, old: &Cluster, new: &Cluster) -> Option<ZoneConflict> {
+    fn stale(&self, old: &Cluster, new: &Cluster) -> Option<Contradiction> {
         let (writer, reader) = (new.writer?, old.last.1);
-        let sentence = format!(
+        let sentence = text!(
             "{}, but {} was written and acknowledged before it began: {}; {}.",
             self.clause(reader),
-            self.value(new.state),
+            Text::data(self.value(new.state)),
             self.clause(writer),
             self.age(old)
         );
-        Some(pattern_of(NO_ORDER, old.origin().chain([writer, reader]), sentence))
+        Some(Contradiction::new(NO_ORDER, old.origin().chain([writer, reader]), sentence))
     }
 
     /// `new` is seen, and then `old` again.
@@ -285,16 +278,16 @@ where
         new.writer.is_some_and(|writer| self.is_older(old, writer)) && new.first.is_some_and(seen_before)
     }
 
-    fn inversion(&self, old: &Cluster, new: &Cluster) -> Option<ZoneConflict> {
+    fn inversion(&self, old: &Cluster, new: &Cluster) -> Option<Contradiction> {
         let (writer, early, late) = (new.writer?, new.first?.1, old.last.1);
-        let sentence = format!(
+        let sentence = text!(
             "{}, but {} had been seen before it began: {}; {}.",
             self.clause(late),
-            self.value(new.state),
+            Text::data(self.value(new.state)),
             self.clause(early),
             self.age(old)
         );
-        Some(pattern_of(NO_ORDER, old.origin().chain([writer, early, late]), sentence))
+        Some(Contradiction::new(NO_ORDER, old.origin().chain([writer, early, late]), sentence))
     }
 
     /// Whether the register held `old` before `writer` began.
@@ -302,30 +295,30 @@ where
         old.first.is_none_or(|(_, first)| self.precedes(first, writer))
     }
 
-    fn age(&self, old: &Cluster) -> String {
-        let value = self.value(old.state);
+    fn age(&self, old: &Cluster) -> Text {
+        let value = Text::data(self.value(old.state));
         match old.first {
-            None => format!("{value} is the initial value"),
-            Some((_, first)) => format!("{value} is older: {}", self.clause(first)),
+            None => text!("{} is the initial value", value),
+            Some((_, first)) => text!("{} is older: {}", value, self.clause(first)),
         }
     }
 
-    fn back_and_forth(&self, one: &Cluster, other: &Cluster) -> ZoneConflict {
+    fn back_and_forth(&self, one: &Cluster, other: &Cluster) -> Contradiction {
         let first = |cluster: &Cluster| match cluster.first {
-            None => format!("it began with {}", self.value(cluster.state)),
+            None => text!("it began with {}", Text::data(self.value(cluster.state))),
             Some((_, operation)) => self.clause(operation),
         };
-        let sentence = format!(
+        let sentence = text!(
             "{} after {}, and {} after {}: the register would have to hold both {} and {}, as each was written only once.",
             self.clause(other.last.1),
             first(one),
             self.clause(one.last.1),
             first(other),
-            self.value(one.state),
-            self.value(other.state)
+            Text::data(self.value(one.state)),
+            Text::data(self.value(other.state))
         );
         let core = one.origin().chain(other.origin()).chain([one.last.1, other.last.1]);
-        pattern_of(NO_ORDER, core, sentence)
+        Contradiction::new(NO_ORDER, core, sentence)
     }
 }
 
@@ -342,11 +335,4 @@ fn first_overlap(clusters: &[Cluster]) -> Option<(Cluster, Cluster)> {
         }
     }
     None
-}
-
-fn pattern_of(anomaly: &'static str, core: impl Iterator<Item = usize>, sentence: String) -> ZoneConflict {
-    let mut core: Vec<usize> = core.collect();
-    core.sort_unstable();
-    core.dedup();
-    ZoneConflict { anomaly, core, sentence }
 }

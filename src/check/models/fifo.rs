@@ -24,9 +24,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::anomaly::{DUPLICATE_ELEMENT, FUTURE_READ, GARBAGE_READ, NO_ORDER};
-use crate::model::Decision;
+use crate::finding::{Text, text};
+use crate::model::Contradiction;
+use crate::model::TypedDecision;
 use crate::precedence::{precedes, series};
-use crate::sentence::{clause, count, list};
+use crate::sentence::clause;
 use partita_host::{Request, Value};
 use partita_kernel::Arrange;
 use partita_load::{History, Outcome};
@@ -58,40 +60,38 @@ struct Fifo<'h> {
 }
 
 /// Decides about the operations of one queue.
-pub(super) fn decide(history: &History, operations: &[usize]) -> Decision {
+pub(super) fn decide(history: &History, operations: &[usize]) -> TypedDecision {
     let moments = Moments::new(history, operations);
     let are_guessed = moments.are_guessed;
     match judge(history, operations, moments) {
         // What is refuted whichever goes on first takes no order of theirs.
-        Decision::Refuted { .. } if are_guessed => match judge(history, operations, Moments::default()) {
-            refuted @ Decision::Refuted { .. } => refuted,
-            _ => Decision::Search,
+        TypedDecision::Refuted(_) if are_guessed => match judge(history, operations, Moments::default()) {
+            refuted @ TypedDecision::Refuted(_) => refuted,
+            _ => TypedDecision::Search,
         },
         decision => decision,
     }
 }
 
-fn judge(history: &History, operations: &[usize], moments: Moments) -> Decision {
+fn judge(history: &History, operations: &[usize], moments: Moments) -> TypedDecision {
     match Fifo::new(history, operations, moments) {
         Err(decision) => decision,
         Ok(fifo) => {
             let found = fifo.out_of_order().or_else(|| fifo.out_of_series());
             let found = found.or_else(|| fifo.left_behind()).or_else(|| fifo.never_empty());
-            let otherwise = if fifo.has_mixed_series() { Decision::Search } else { Decision::Linearizable };
+            let otherwise = if fifo.has_mixed_series() { TypedDecision::Search } else { TypedDecision::Linearizable };
             found.unwrap_or(otherwise)
         }
     }
 }
 
-fn refuted(anomaly: &'static str, mut core: Vec<usize>, sentence: String) -> Decision {
-    core.sort_unstable();
-    core.dedup();
-    Decision::Refuted { anomaly, core, sentence }
+fn refuted(anomaly: &'static str, core: Vec<usize>, sentence: Text) -> TypedDecision {
+    TypedDecision::Refuted(Contradiction::new(anomaly, core, sentence))
 }
 
 impl<'h> Fifo<'h> {
     /// Gathers the elements. An element that is taken without having been put in, or twice, decides already.
-    fn new(history: &'h History, operations: &[usize], moments: Moments) -> Result<Self, Decision> {
+    fn new(history: &'h History, operations: &[usize], moments: Moments) -> Result<Self, TypedDecision> {
         let (left, empty, unknown) = (Vec::new(), Vec::new(), Vec::new());
         let mut fifo = Self { history, moments, elements: BTreeMap::new(), left, empty, unknown, series: Vec::new() };
         let mut takings: Vec<(i64, usize)> = Vec::new();
@@ -101,13 +101,13 @@ impl<'h> Fifo<'h> {
                 (_, Outcome::Fail(_)) | (Request::Enqueue { .. }, Outcome::No(_)) => {}
                 (Request::Enqueue { element, .. }, _) => {
                     if fifo.elements.insert(*element, Element { put: index, taken: None }).is_some() {
-                        return Err(Decision::Search);
+                        return Err(TypedDecision::Search);
                     }
                 }
                 (_, Outcome::Info(_)) => fifo.unknown.push(index),
                 (_, Outcome::Ok(Value::Int(element))) => takings.push((*element, index)),
                 (_, Outcome::Ok(Value::Nil) | Outcome::No(_)) => fifo.empty.push(index),
-                _ => return Err(Decision::Search),
+                _ => return Err(TypedDecision::Search),
             }
         }
         for (element, taking) in takings {
@@ -116,12 +116,12 @@ impl<'h> Fifo<'h> {
                 return Err(refuted(
                     GARBAGE_READ,
                     vec![taking],
-                    format!("{told}, but {element} was never enqueued."),
+                    text!("{}, but {} was never enqueued.", told, element),
                 ));
             };
             if precedes(&history.operations[taking], &history.operations[*put]) {
                 let later = clause(history, *put);
-                let sentence = format!("{told}, but {element} was enqueued only later: {later}.");
+                let sentence = text!("{}, but {} was enqueued only later: {}.", told, element, later);
                 return Err(refuted(FUTURE_READ, vec![*put, taking], sentence));
             }
             if let Some(first) = taken.replace(taking) {
@@ -129,7 +129,7 @@ impl<'h> Fifo<'h> {
                 return Err(refuted(
                     DUPLICATE_ELEMENT,
                     vec![first, taking],
-                    format!("{element} was dequeued twice: {first_told}; {told}."),
+                    text!("{} was dequeued twice: {}; {}.", element, first_told, told),
                 ));
             }
         }
@@ -152,7 +152,7 @@ impl<'h> Fifo<'h> {
         Ok(fifo)
     }
 
-    fn clause(&self, operation: usize) -> String {
+    fn clause(&self, operation: usize) -> Text {
         clause(self.history, operation)
     }
 
@@ -180,7 +180,7 @@ impl<'h> Fifo<'h> {
     }
 
     /// An element that was taken before another one that was put in before it.
-    fn out_of_order(&self) -> Option<Decision> {
+    fn out_of_order(&self) -> Option<TypedDecision> {
         let stays = self.stays();
         let mut by_invocation: Vec<(i64, Element)> =
             self.elements.iter().map(|(&name, &element)| (name, element)).collect();
@@ -194,11 +194,13 @@ impl<'h> Fifo<'h> {
             let (Some(taken), Some((_, until, early))) = (late.taken, last_to_leave) else { continue };
             if self.deadline(taken) < *until {
                 let after = early.taken.map(|taken| self.clause(taken)).unwrap_or_default();
-                let sentence = format!(
-                    "{}, but another element was enqueued before {name} and dequeued later: {}; {}; {after}.",
+                let sentence = text!(
+                    "{}, but another element was enqueued before {} and dequeued later: {}; {}; {}.",
                     self.clause(taken),
+                    name,
                     self.clause(early.put),
-                    self.clause(late.put)
+                    self.clause(late.put),
+                    after
                 );
                 let core = [taken, late.put, early.put].into_iter().chain(early.taken);
                 return Some(refuted(NO_ORDER, core.collect(), sentence));
@@ -208,14 +210,14 @@ impl<'h> Fifo<'h> {
     }
 
     /// An element that comes after another one in a series that was put in after it.
-    fn out_of_series(&self) -> Option<Decision> {
+    fn out_of_series(&self) -> Option<TypedDecision> {
         for series in &self.series {
             let mut last: Option<(usize, usize)> = None;
             for &(taking, put) in series {
                 let Some(put) = put else { continue };
                 if let Some((other, other_put)) = last.filter(|&(_, other)| self.deadline(put) < self.invoked(other))
                 {
-                    let sentence = format!(
+                    let sentence = text!(
                         "{}, followed by an element that was enqueued earlier: {}; {}; {}.",
                         self.clause(other),
                         self.clause(put),
@@ -259,7 +261,7 @@ impl<'h> Fifo<'h> {
     }
 
     /// An element that was taken although more was put in before it than can have been taken by then.
-    fn left_behind(&self) -> Option<Decision> {
+    fn left_behind(&self) -> Option<TypedDecision> {
         let taken =
             |(&name, element): (&i64, &Element)| Some((self.invoked(element.put), name, *element, element.taken?));
         let mut first: Vec<_> = self.elements.iter().filter_map(taken).collect();
@@ -282,21 +284,27 @@ impl<'h> Fifo<'h> {
             // As many takings have begun as there are elements before this one, or one of those would have been too many.
             let (left, takings) = (&self.left[..=before], &self.unknown[..before]);
             let (told, late) = (self.clause(taken), self.clause(element.put));
-            let puts: Vec<String> = left.iter().map(|&put| self.clause(put)).collect();
+            let puts: Vec<Text> = left.iter().map(|&put| self.clause(put)).collect();
             let sentence = match before {
-                0 => format!(
-                    "{told}, but another element was enqueued before {name} and never dequeued: {}; {late}.",
-                    puts[0]
+                0 => text!(
+                    "{}, but another element was enqueued before {} and never dequeued: {}; {}.",
+                    told,
+                    name,
+                    puts[0],
+                    late
                 ),
                 _ => {
-                    let unknown: Vec<String> = takings.iter().map(|&taking| self.clause(taking)).collect();
-                    format!(
-                        "{told}, but {} with no known dequeue were enqueued before {name}, and no more than {} \
-                         could have dequeued one by then: {}; {late}; {}.",
-                        count(left.len(), "element"),
-                        count(takings.len(), "operation"),
-                        list(&puts, TOLD),
-                        list(&unknown, TOLD)
+                    let unknown: Vec<Text> = takings.iter().map(|&taking| self.clause(taking)).collect();
+                    text!(
+                        "{}, but {} with no known dequeue were enqueued before {}, and no more than {} \
+                         could have dequeued one by then: {}; {}; {}.",
+                        told,
+                        Text::count(left.len(), "element"),
+                        name,
+                        Text::count(takings.len(), "operation"),
+                        Text::list(&puts, TOLD),
+                        late,
+                        Text::list(&unknown, TOLD)
                     )
                 }
             };
@@ -330,7 +338,7 @@ impl<'h> Fifo<'h> {
     }
 
     /// A taking that found nothing, although at every instant of it some element must have been in the queue.
-    fn never_empty(&self) -> Option<Decision> {
+    fn never_empty(&self) -> Option<TypedDecision> {
         let stays = self.stays();
         let instants = self.empty_at(&stays);
         let before_empty = self.before_empty();
@@ -368,9 +376,9 @@ impl<'h> Fifo<'h> {
             }
             at = until;
         }
-        let told: Vec<String> = core[1..].iter().map(|&operation| self.clause(operation)).collect();
+        let told: Vec<Text> = core[1..].iter().map(|&operation| self.clause(operation)).collect();
         let sentence =
-            format!("{}, but the queue was never empty meanwhile: {}.", self.clause(empty), list(&told, TOLD));
+            text!("{}, but the queue was never empty meanwhile: {}.", self.clause(empty), Text::list(&told, TOLD));
         Some(refuted(NO_ORDER, core, sentence))
     }
 }

@@ -8,6 +8,8 @@ use std::fmt;
 use std::sync::Arc;
 
 use crate::anomaly::{ABORTED_READ, GARBAGE_READ};
+use crate::finding::text;
+use crate::model::{Contradiction, TypedDecision};
 use crate::model::{Decision, Model, StateEffect};
 use crate::precedence::objects;
 use crate::sentence::clause;
@@ -126,6 +128,10 @@ impl Model for KeyValue {
 
     /// Only a read that nothing explains is found without a search.
     fn decide(&self, history: &History, operations: &[usize]) -> Decision {
+        self.decide_typed(history, operations).printed()
+    }
+
+    fn decide_typed(&self, history: &History, operations: &[usize]) -> TypedDecision {
         let strange = operations.iter().find_map(|&index| {
             let operation = &history.operations[index];
             match (&operation.request, &operation.outcome) {
@@ -143,9 +149,9 @@ impl Model for KeyValue {
                 _ => None,
             }
         });
-        strange.map_or(Decision::Search, |(read, anomaly, why)| {
-            let sentence = format!("{}, but {why}.", clause(history, read));
-            Decision::Refuted { anomaly, core: vec![read], sentence }
+        strange.map_or(TypedDecision::Search, |(read, anomaly, why)| {
+            let sentence = text!("{}, but {}.", clause(history, read), why);
+            TypedDecision::Refuted(Contradiction::new(anomaly, [read], sentence))
         })
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 use std::fmt;
 
+use crate::model::TypedDecision;
 use crate::model::{Decision, Model, StateEffect};
 use partita_host::{Request, Value};
 use partita_load::{History, Outcome};
@@ -64,6 +65,10 @@ impl Model for QueueModel {
     }
 
     fn decide(&self, history: &History, operations: &[usize]) -> Decision {
+        self.decide_typed(history, operations).printed()
+    }
+
+    fn decide_typed(&self, history: &History, operations: &[usize]) -> TypedDecision {
         super::fifo::decide(history, operations)
     }
 }

@@ -4,8 +4,10 @@ use super::super::verdict::Edge;
 use super::anomaly::Anomaly;
 use super::cycles::{Cycle, CycleStep};
 use super::graph::{DependencyKind, EdgeEvidence, EdgeKind};
-use super::history::TransactionHistory;
+use super::history::{Transaction, TransactionHistory};
 use super::level::Order;
+use crate::finding::{Link, Text, text};
+use partita_load::History;
 
 pub(super) fn explain(history: &TransactionHistory, cycle: Cycle) -> Anomaly {
     let edges: Vec<_> = cycle.steps.iter().map(|step| edge(history, step)).collect();
@@ -32,12 +34,38 @@ fn sentence(history: &TransactionHistory, step: &CycleStep) -> String {
     let (one, two) = (&history.transactions()[step.from], &history.transactions()[step.to]);
     match (step.link, step.fact) {
         (EdgeKind::Depends { dependency, by, .. }, Some(fact)) => dependence(a, b, dependency, by, &fact),
-        (EdgeKind::Precedes(Order::Realtime), _) => {
-            format!("{a} ended at {}, before {b} began at {}.", one.completed, two.invoked)
-        }
+        (EdgeKind::Precedes(Order::Realtime), _) => real_time_order(one, two).to_string(),
         (EdgeKind::Precedes(_) | EdgeKind::Depends { .. }, _) => {
             format!("{a} comes before {b} in session {}.", one.session)
         }
+    }
+}
+
+fn real_time_order(first: &Transaction, second: &Transaction) -> Text {
+    text!("{} ended at {}, before {} began at {}.", first.name, first.completed, second.name, second.invoked)
+}
+
+impl Anomaly {
+    /// Returns the edges and the story as typed text. Only the sentences of `realtime` edges have times.
+    pub(crate) fn typed(&self, history: &History) -> (Vec<Link>, Text) {
+        let has_times = |edge: &Edge| edge.kind == "realtime";
+        let timed =
+            self.edges.iter().any(has_times).then(|| TransactionHistory::from_history(history).ok()).flatten();
+        let with_times = |edge: &Edge| {
+            let transactions = timed.as_ref().filter(|_| has_times(edge))?.transactions();
+            Some(real_time_order(transactions.get(edge.from)?, transactions.get(edge.to?)?))
+        };
+        let link = |edge: &Edge| Link {
+            words: with_times(edge).unwrap_or_else(|| Text::data(&edge.words)),
+            ..Link::from(edge)
+        };
+        let links: Vec<_> = self.edges.iter().map(link).collect();
+        // The story of a cycle has one sentence for each edge, and a short report needs all of them.
+        let story = match links.len() == self.story.len() {
+            true => Text::join(links.iter().map(|link| &link.words), " "),
+            false => Text::join(self.story.iter().map(Text::data), " "),
+        };
+        (links, story)
     }
 }
 

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use partita_check::{Class, Verdict};
 use partita_kernel::stable_hash;
-use partita_scenario::{Document, Run, RunError, RunOptions, Scenario};
+use partita_scenario::{CauseSignature, Document, Run, RunError, RunOptions, Scenario};
 
 use super::super::row::Failure;
 use super::edit::{faults, is_of_message, size, with, with_scripts};
@@ -32,7 +32,7 @@ pub(super) struct Shrinker<'a> {
     cancelled: Option<&'static AtomicBool>,
     target: Failure,
     /// The largest cause of the original failure, if it has an account of causes.
-    cause: Option<String>,
+    cause: Option<CauseSignature>,
     /// Whether the original fails only with its faults, so that a smaller scenario must not fail without them.
     needs_faults: bool,
     pub(super) runs: u64,
@@ -51,9 +51,9 @@ pub(super) struct Shrinker<'a> {
     refused: BTreeSet<u64>,
 }
 
-/// The largest cause of the check that decides the verdict of a run.
-fn largest_cause(run: &Run) -> Option<&str> {
-    run.recording.largest_cause(&Failure::deciding(run.verdict, &run.checks)?.name)
+/// Returns the signature of the largest cause of the check that decides the verdict.
+fn largest_cause(run: &Run) -> Option<CauseSignature> {
+    run.details().finding(Failure::deciding(run.verdict, &run.checks)?).signature()
 }
 
 impl<'a> Shrinker<'a> {
@@ -70,7 +70,7 @@ impl<'a> Shrinker<'a> {
             settings,
             cancelled,
             target,
-            cause: largest_cause(&run).map(str::to_owned),
+            cause: largest_cause(&run),
             needs_faults: false,
             runs: 0,
             last,
@@ -259,7 +259,7 @@ impl<'a> Shrinker<'a> {
 
     /// Whether a run fails as the original does, and for the same largest cause.
     pub(super) fn is_alike(&self, run: &Run) -> bool {
-        self.has_target(run) && largest_cause(run) == self.cause.as_deref()
+        self.has_target(run) && largest_cause(run) == self.cause
     }
 
     /// Whether a run fails by the same check, on the same service, with the same class and kind of anomaly. Where no other

@@ -13,9 +13,11 @@ use crate::kernel::{Arrange, Gather, Span, Time, stable_hash_str};
 use crate::load::{Operation, Outcome};
 use crate::scenario::{Home, Run, Scenario};
 
+use super::super::fallback::shortened;
 use super::super::figures::{label, words_of};
+use super::super::findings::Printer;
 use super::super::json::{digest, integer, ratio, with};
-use super::super::prose::{answered, asked, measured, shortened};
+use super::super::prose::{answered, asked};
 use super::super::side_by_side::Side;
 use super::super::trace::{Leg, TraceFile};
 use super::differences::differences;
@@ -73,7 +75,7 @@ fn run(side: &Side<'_>) -> Value {
         "duration": integer(scenario.duration.as_nanos()),
         "end": integer(run.simulated.as_nanos()),
         "events_total": integer(run.events),
-        "checks": run.checks.iter().map(|check| self::check(check, &shown)).collect::<Vec<_>>(),
+        "checks": run.checks.iter().map(|check| self::check(run, check, &shown)).collect::<Vec<_>>(),
         "notes": run.notes,
         "chaos": run.chaos,
         "reached": run.reached.iter().map(|&(name, count)| json!([name, integer(count)])).collect::<Vec<_>>(),
@@ -123,7 +125,7 @@ fn shown(run: &Run, evidence: &BTreeSet<usize>) -> Vec<usize> {
 
 /// A check; its operations are places among those that are shown, the most telling first. An edge is `[from, to, kind,
 /// key, words]`; `to` is null for what the replicas hold at the end.
-fn check(check: &Check, shown: &[usize]) -> Value {
+fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
     let place = |operation: usize| shown.binary_search(&operation).ok();
     let operations = own(check).filter_map(place);
     let edge = |edge: &Edge| {
@@ -135,7 +137,7 @@ fn check(check: &Check, shown: &[usize]) -> Value {
         "phase": check.phase.name(),
         "verdict": verdict(check.verdict),
         "observed": shortened(&check.observed),
-        "measured": measured(check),
+        "measured": Printer::short(&run.details().finding(check).finding).measured(),
         "expected": check.expected,
         "explanation": shortened(&check.explanation),
         "operations": operations.collect::<Vec<_>>(),

@@ -10,8 +10,10 @@ use crate::kernel::{Arrange, Span, Time};
 use crate::scenario::{Run, Scenario, Turn, TurnEvent};
 
 use super::super::brief::targets;
+use super::super::fallback::shortened;
+use super::super::findings::brief;
 use super::super::json::integer;
-use super::super::prose::{answered, brief, shortened};
+use super::super::prose::answered;
 use super::levels::ReplicaLevels;
 use super::replicas::replicas;
 use super::turns::{about, duration, sentence};

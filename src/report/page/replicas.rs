@@ -8,7 +8,7 @@ use crate::host::{Key, NodeId, Simulation, View};
 use crate::kernel::{Arrange, Time};
 use crate::scenario::{Run, Scenario};
 
-use super::super::prose::shortened;
+use super::super::fallback::shortened;
 use super::levels::ReplicaLevels;
 
 /// The largest number of replicas that are shown: a longer table would hide the diagram.

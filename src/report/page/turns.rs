@@ -7,7 +7,8 @@ use crate::load::{Operation, Outcome};
 use crate::scenario::{Run, Turn, TurnEvent};
 use crate::service::CircuitState;
 
-use super::super::prose::{in_prose, shortened};
+use super::super::fallback::shortened;
+use super::super::prose::in_prose;
 
 /// What happens at a turning point.
 pub(super) fn sentence(run: &Run, turn: &Turn) -> String {

@@ -106,7 +106,7 @@ fn faults(run: &Run) -> Vec<TracedFault> {
 
 fn operations(run: &Run) -> Vec<TraceOperation> {
     let history = run.history();
-    let trees = run.recording.spans();
+    let trees = run.details().spans.as_ref();
     let finders: Vec<_> = history.clients.iter().map(|client| trees.map(|trees| trees.roots_of(client))).collect();
     let root_of = |operation: &Operation| finders[operation.client as usize].as_ref()?(operation.number);
     let places = history.operations.iter().enumerate();

@@ -1,10 +1,33 @@
 //! Why an insertion is lost where callers read a set and write it back.
 
 use partita_host::{Exchange, MergedInsert, Reply, Request, Value};
+use partita_kernel::Time;
 
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::deliveries::WriteDelivery;
 use crate::observe::hops;
+
+/// An insertion that was stored, and then overwritten with a set that had been read earlier.
+#[derive(Clone, Debug)]
+pub(crate) struct LostUpdate {
+    pub(crate) stored: Time,
+    /// The node that overwrote the insertion.
+    pub(crate) writer: String,
+    /// When that node read the set, and when its write was done.
+    pub(crate) read: Time,
+    pub(crate) overwritten: Time,
+    pub(crate) lease: Option<LostLease>,
+}
+
+/// A lock that went to the next node before its holder had finished writing.
+#[derive(Clone, Debug)]
+pub(crate) struct LostLease {
+    /// The service of the lock.
+    pub(crate) service: String,
+    /// Each of the two nodes, and when it got the lock.
+    pub(crate) holder: (String, Time),
+    pub(crate) successor: (String, Time),
+}
 
 /// Returns the token that a call for a lock has got.
 fn token(acquire: &Exchange) -> Option<i64> {
@@ -15,8 +38,8 @@ fn token(acquire: &Exchange) -> Option<i64> {
 }
 
 impl ServiceEvidence<'_> {
-    /// The sentences on an insertion that was `stored`, and then overwritten with a set that had been read before.
-    pub(crate) fn lost_update(&self, insert: &Request, stored: &WriteDelivery<'_>) -> Option<String> {
+    /// Finds the write that overwrote an insertion after it was `stored`.
+    pub(crate) fn lost_update(&self, insert: &Request, stored: &WriteDelivery<'_>) -> Option<LostUpdate> {
         let (simulation, &Request::Insert { key, element }) = (self.simulation, insert) else { return None };
         let stored_at = stored.call.answered?;
         let arrivals = |write: &Exchange| self.deliveries().of(&write.asked.0).iter().filter(|it| it.to == stored.to);
@@ -29,15 +52,12 @@ impl ServiceEvidence<'_> {
         let (written, read, write, merge) = overwrites.min_by_key(|it| it.0)?;
         let own = simulation.merges().find(|(write, _)| write.asked.0 == stored.call.asked.0);
         let lease = self.lost_lease(merge, written).or_else(|| self.lost_lease(own?.1, stored_at));
-        Some(format!(
-            "It was stored at {stored_at}, and overwritten at {written} by {}, which had read the set at {read}.{}",
-            simulation.name(write.caller),
-            lease.unwrap_or_default()
-        ))
+        let writer = simulation.name(write.caller).to_owned();
+        Some(LostUpdate { stored: stored_at, writer, read, overwritten: written, lease })
     }
 
-    /// The sentence on the lock of an insertion, if it had a later holder when the write was done; with a space before it.
-    fn lost_lease(&self, merge: &MergedInsert, written: partita_kernel::Time) -> Option<String> {
+    /// Finds the next holder of the lock of an insertion, if there was one before the write was done.
+    fn lost_lease(&self, merge: &MergedInsert, written: Time) -> Option<LostLease> {
         let simulation = self.simulation;
         let acquire = simulation.exchange(merge.acquire?)?;
         let mut services = self.scenario.services.iter().map(|service| &service.name);
@@ -48,12 +68,7 @@ impl ServiceEvidence<'_> {
                 && other.answered.is_some_and(|at| Some(at) > acquire.answered && at <= written)
         };
         let next = hops::received(simulation, service).filter(is_later).min_by_key(|other| other.answered)?;
-        Some(format!(
-            " {} got the lock at {}, but before its write was done, \"{service}\" gave the lock to {} at {}.",
-            simulation.name(acquire.caller),
-            acquire.answered?,
-            simulation.name(next.caller),
-            next.answered?
-        ))
+        let grant = |call: &Exchange| Some((simulation.name(call.caller).to_owned(), call.answered?));
+        Some(LostLease { service: service.clone(), holder: grant(acquire)?, successor: grant(next)? })
     }
 }

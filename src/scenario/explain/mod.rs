@@ -2,10 +2,13 @@
 
 pub(crate) mod cause;
 pub(crate) mod clock_order;
+pub(crate) mod compensations;
+pub(crate) mod doubled_writes;
+pub(crate) mod findings;
 pub(crate) mod lost_update;
+pub(crate) mod missing_writes;
 pub(crate) mod mistakes;
 pub(crate) mod notes;
 pub(crate) mod origin;
-pub(crate) mod reasons;
 pub(crate) mod turning_points;
 pub(crate) mod words;

@@ -1,36 +1,60 @@
-//! The service in which a refutation began, where the calls of the run show it.
+//! The causes of a finding on a service, and the service in which its violation began.
 
 use std::collections::BTreeSet;
 
-use partita_check::{Check, Class, Consistency, Expectation, Phase, Verdict, Windows};
+use partita_check::finding::Finding;
+use partita_check::{Class, Consistency, Expectation, Phase, Verdict, Windows};
 use partita_host::{Key, Request, Value};
 use partita_kernel::Gather;
 use partita_load::{Operation, Outcome};
 
+use crate::explain::cause::finding::{Cause, Origin};
+use crate::explain::clock_order::clock_inversions;
+use crate::judge::lead::{LateWrites, LostWrite, ServiceFinding, ServiceTrail};
 use crate::model::scenario::Scenario;
 use crate::observe::evidence::ServiceEvidence;
 
-/// Returns the sentence on where the refutation in `check` began, if that is known.
+/// Returns the causes of a refutation that a service's own history and deliveries show.
+pub(crate) fn own_causes(service: &ServiceEvidence<'_>, finding: &Finding, trail: &ServiceTrail) -> Vec<Cause> {
+    let part = trail.part.map_or(service, |part| &service.parts[part]);
+    let operations = &part.history().operations;
+    let lost = trail.lost.iter().enumerate().filter_map(|(explanation, lost)| {
+        let LostWrite { write, store, replicas } = lost.as_ref()?;
+        Some(Cause::LostWrite { explanation, loss: part.why_lost(&operations[*write], *store, replicas.as_deref())? })
+    });
+    let late = trail.late.iter().filter_map(|LateWrites { writes, store }| {
+        let writes: Vec<_> = writes.iter().map(|&write| &operations[write]).collect();
+        Some(Cause::LateWrites { writes: writes.len(), obstacle: part.why_late(&writes, *store)? })
+    });
+    let is_of_safety = finding.verdict == Verdict::Refuted(Class::Safety);
+    let inversions = is_of_safety.then(|| clock_inversions(part, &trail.operations)).filter(|it| !it.is_empty());
+    lost.chain(late).chain(inversions.map(Cause::ClockOrder)).collect()
+}
+
+/// Finds where a violation of safety began, if the calls of the run show it.
 pub(crate) fn origin(
-    scenario: &Scenario,
     services: &[ServiceEvidence<'_>],
     service: &ServiceEvidence<'_>,
-    (phase, expectation, windows): (Phase, &Expectation, &Windows),
-    check: &Check,
-) -> Option<String> {
-    let witnesses = service.operations_of_run(&check.operations);
+    (expectation, windows): (&Expectation, &Windows),
+    finding: &Finding,
+) -> Option<Cause> {
+    if finding.verdict != Verdict::Refuted(Class::Safety) {
+        return None;
+    }
+    let witnesses = service.operations_of_run(&finding.witness.operations);
     if let Expectation::Doubled { .. } = expectation {
-        return service.why_doubled(&witnesses.first()?.request);
+        return service.why_doubled(&witnesses.first()?.request).map(Cause::DoubledWrite);
     }
     if let Some(append) = witnesses.iter().find_map(|read| read_twice(read)) {
-        return service.why_doubled(&append);
+        return service.why_doubled(&append).map(Cause::DoubledWrite);
     }
     // Replicas and roles are those of one service.
     if expectation.is_of_replicas() {
         return None;
     }
+    let (scenario, phase) = (service.scenario, finding.phase);
     let search = OriginSearch { scenario, services, phase, expectation, windows, witnesses };
-    search.behind(service, None, &mut BTreeSet::new())
+    search.behind(service, None, &mut BTreeSet::new()).map(Cause::Origin)
 }
 
 /// The append whose element a read has found twice.
@@ -54,19 +78,18 @@ struct OriginSearch<'s, 'a> {
 /// What the history of a service says about a refutation in front of it.
 enum Conduct {
     Kept,
-    /// With the sentence that blames it.
-    Broke(String),
+    Broke(Origin),
     Unknown,
 }
 
 impl<'s, 'a> OriginSearch<'s, 'a> {
-    /// Follows the refutation from a service that has it; `blame` is the sentence for that service if nothing is behind it.
+    /// Follows the refutation from a service that has it; `blame` is the result if no service is behind that one.
     fn behind(
         &self,
         service: &ServiceEvidence<'_>,
-        blame: Option<String>,
+        blame: Option<Origin>,
         visited: &mut BTreeSet<usize>,
-    ) -> Option<String> {
+    ) -> Option<Origin> {
         if !visited.insert(service.place()) {
             return None;
         }
@@ -88,16 +111,13 @@ impl<'s, 'a> OriginSearch<'s, 'a> {
                 Conduct::Kept => {}
             }
         }
-        let names = callees.iter().map(|callee| service.quoted(callee.place())).collect::<Vec<_>>().join(" and ");
-        let workers = routes.workers(service.place()).iter().map(|&worker| service.quoted(worker));
         let own = self.scenario.only_source(service.place()).into_iter().chain([service.place()]);
-        let place = own.map(|it| service.quoted(it)).chain(workers).collect::<Vec<_>>().join(" or ");
-        // A caller that resends a write may be the cause as well.
-        let blame = || match service.resent(&self.keys()) {
-            Some(resent) => format!("Behind {place}, {names} kept the promise. {resent}"),
-            None => format!("It began in {place}: behind it, {names} kept the promise."),
-        };
-        is_known.then(blame)
+        let suspects = own.chain(routes.workers(service.place()).iter().copied());
+        is_known.then(|| Origin::InFrontOf {
+            suspects: suspects.map(|suspect| service.name_of(suspect)).collect(),
+            innocent: callees.iter().map(|callee| callee.name().to_owned()).collect(),
+            resent: service.most_resent(&self.keys()),
+        })
     }
 
     fn keys(&self) -> BTreeSet<Key> {
@@ -125,21 +145,19 @@ impl<'s, 'a> OriginSearch<'s, 'a> {
             Expectation::Consistent(Consistency::Session(_) | Consistency::Sequential | Consistency::Causal)
         );
         let expectation = if has_sessions { &Expectation::Linearizable } else { self.expectation };
-        let check = service.judge(self.phase, expectation, self.windows, self.scenario.budget());
-        let name = service.quoted(service.place());
-        match check.verdict {
+        let ServiceFinding { finding, trail } = service.judge(self.phase, expectation, self.windows);
+        let store = service.name().to_owned();
+        match finding.verdict {
             // Isolation levels may order sessions, too.
             Verdict::Holds if matches!(expectation, Expectation::Isolation { .. }) => Conduct::Unknown,
             Verdict::Holds => Conduct::Kept,
             // It may have broken the promise elsewhere.
             Verdict::Refuted(_) if !self.is_passed_through(service) => Conduct::Unknown,
-            Verdict::Refuted(Class::Safety) if has_sessions => {
-                Conduct::Broke(format!("It began in {name}, which gave these answers itself."))
+            Verdict::Refuted(Class::Safety) if has_sessions => Conduct::Broke(Origin::SameAnswers { store }),
+            Verdict::Refuted(Class::Safety) if self.concerns_same_objects(service) => {
+                let causes = own_causes(service, &finding, &trail);
+                Conduct::Broke(Origin::Store { store, finding: Box::new(finding), causes })
             }
-            Verdict::Refuted(Class::Safety) if self.concerns_same_objects(service) => Conduct::Broke(format!(
-                "It began in {name}, which broke the promise to its callers: {}",
-                check.explanation
-            )),
             _ => Conduct::Unknown,
         }
     }

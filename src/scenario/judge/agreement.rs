@@ -2,21 +2,20 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_check::{Check, Class, Phase, Windows, counted};
-use partita_host::{EndpointId, Exchange, Headers, Key, Reply, Request, Simulation, Value};
+use partita_check::finding::{Finding, FindingSubject, Text, text};
+use partita_check::{Class, Phase, Windows};
+use partita_host::{EndpointId, Headers, Key, Request, Simulation, Value};
 use partita_kernel::{Gather, stable_hash};
-use partita_load::{Operation, Outcome, Recording};
+use partita_load::{History, Operation, Outcome, Recording};
 use partita_store::{CallSelection, RoutedRequest};
 
+use crate::judge::lead::{Disagreement, Judged, Lead};
 use crate::model::descriptor::StoreComparison;
 use crate::model::hypothesis::Clause;
-use crate::model::observations::Assessment;
 use crate::model::paths::FollowedSettings;
 use crate::model::scenario::Scenario;
 use crate::observe::evidence::element_of;
 use crate::observe::evidence::stores::captured_at;
-use crate::observe::hops;
-use crate::reader::problem::quoted;
 use crate::run::replicas::live_replicas;
 
 /// The compared stores at the end of a run.
@@ -31,20 +30,10 @@ pub(crate) struct FinalStates<'a> {
 
 struct FinalStore {
     place: usize,
-    /// The name in quotes.
-    name: String,
+    name: Text,
     /// The newest value of each object among the live replicas; `None` if none shows its objects.
     values: Option<BTreeMap<Key, Value>>,
     has_dead_shard: bool,
-}
-
-/// An operation that is in some stores only, or in none although it was acknowledged.
-struct Disagreement<'r> {
-    index: usize,
-    /// Its own request and the writes that were generated for it.
-    requests: Vec<&'r Request>,
-    is_in: Vec<bool>,
-    is_unfinished: bool,
 }
 
 impl FinalStore {
@@ -62,7 +51,7 @@ impl FinalStore {
                 values.extend(entries.into_iter().map(|(key, _, value)| (key, value)));
                 values
             });
-        Self { place, name: quoted(&scenario.services[place].name), values, has_dead_shard }
+        Self { place, name: Text::service(&scenario.services[place].name), values, has_dead_shard }
     }
 
     fn value(&self, key: Key) -> &Value {
@@ -105,35 +94,35 @@ impl<'a> FinalStates<'a> {
         Self { scenario, simulation, is_by_operation: comparison.is_by_operation, stores, unfinished }
     }
 
-    pub(crate) fn check(&self, clause: &Clause, recording: &Recording, windows: &Windows) -> Check {
-        let assessment = match self.stores.iter().find(|store| store.values.is_none()) {
-            Some(store) => Assessment::inconclusive(
+    pub(crate) fn judge(&self, clause: &Clause, recording: &Recording, windows: &Windows) -> Judged {
+        let Judged { finding, lead } = match self.stores.iter().find(|store| store.values.is_none()) {
+            Some(store) => Finding::inconclusive(
                 "unknown",
-                format!(
+                text!(
                     "No live replica of {}{} shows its objects at the end.",
                     if store.has_dead_shard { "a shard of " } else { "" },
                     store.name
                 ),
-            ),
+            )
+            .into(),
             None if self.is_by_operation => self.agree(clause, recording, windows),
-            None => self.same_values(),
+            None => self.same_values().into(),
         };
-        let all = self.names(|_| true, "and");
+        let all = self.names(|_| true, " and ");
         let expected = match self.is_by_operation {
-            true => format!("each operation in all or none of {all}"),
-            false => format!("the same values in {all}"),
+            true => text!("each operation in all or none of {}", all),
+            false => text!("the same values in {}", all),
         };
-        let mut check = assessment.into_check(&clause.what.name, clause.phase, expected);
-        check.name += &clause.suffix();
-        check
+        let subject = FindingSubject { name: clause.subject_name(), service: None };
+        Judged { finding: finding.of_check(&clause.what.name, clause.phase, expected).about(subject), lead }
     }
 
-    fn names(&self, is_meant: impl Fn(usize) -> bool, word: &str) -> String {
+    fn names(&self, is_meant: impl Fn(usize) -> bool, separator: &'static str) -> Text {
         let meant = self.stores.iter().enumerate().filter(|(place, _)| is_meant(*place));
-        meant.map(|(_, store)| &*store.name).collect::<Vec<_>>().join(&format!(" {word} "))
+        Text::join(meant.map(|(_, store)| &store.name), separator)
     }
 
-    fn same_values(&self) -> Assessment {
+    fn same_values(&self) -> Finding {
         let values = self.stores.iter().flat_map(|store| store.values.iter().flatten());
         let keys: BTreeSet<Key> = values.filter(|(_, value)| **value != Value::Nil).map(|(key, _)| *key).gather();
         let differs = |&key: &Key| self.stores.iter().any(|store| store.value(key) != self.stores[0].value(key));
@@ -142,23 +131,24 @@ impl<'a> FinalStates<'a> {
             keys.iter().copied().filter(differs).partition(|key| waiting.contains(key));
         let Some(&key) = wrong.first().or(late.first()) else {
             return match keys.len() {
-                0 => Assessment::inconclusive("no objects", "None of these stores holds an object at the end."),
+                0 => Finding::inconclusive("no objects", "None of these stores holds an object at the end."),
                 count => {
-                    Assessment::holds("the same values", format!("The stores agree on {}.", counted(count, "object")))
+                    Finding::holds("the same values", text!("The stores agree on {}.", Text::count(count, "object")))
                 }
             };
         };
         let held: Vec<_> =
-            self.stores.iter().map(|it| format!("{} in {}", it.value(key).in_brief(), it.name)).collect();
+            self.stores.iter().map(|it| text!("{} in {}", Text::data(it.value(key).in_brief()), it.name)).collect();
         let hidden = self.stores.iter().find_map(|it| hidden_difference(self.stores[0].value(key), it.value(key)));
-        let says = format!("At the end, {key} is {}.{}", held.join(", and "), hidden.unwrap_or_default());
+        let says = text!("At the end, {} is {}.", key, Text::join(&held, ", and ")).then(hidden);
         match wrong.len() {
             0 => {
-                let observed = format!("{} not yet the same", counted(late.len(), "object"));
-                Assessment::refuted(Class::Liveness, observed, format!("{says} A write to it is still under way."))
+                let observed = text!("{} not yet the same", Text::count(late.len(), "object"));
+                Finding::refuted(Class::Liveness, observed, says.then("A write to it is still under way."))
+                    .counting(late.len())
             }
             count => {
-                Assessment::refuted(Class::Safety, format!("different values of {}", counted(count, "object")), says)
+                Finding::refuted(Class::Safety, text!("different values of {}", Text::count(count, "object")), says)
             }
         }
     }
@@ -170,7 +160,7 @@ impl<'a> FinalStates<'a> {
         writes.any(|visit| self.stores.iter().any(|store| store.place == visit.service))
     }
 
-    fn agree(&self, clause: &Clause, recording: &Recording, windows: &Windows) -> Assessment {
+    fn agree(&self, clause: &Clause, recording: &Recording, windows: &Windows) -> Judged {
         let (history, wanted) =
             (&recording.history, clause.endpoint.as_ref().map(|name| EndpointId::new(&name.value)));
         let mut generated: BTreeMap<u64, Vec<&Request>> = BTreeMap::new();
@@ -181,7 +171,7 @@ impl<'a> FinalStates<'a> {
         }
         let elements: Vec<_> = self.stores.iter().map(FinalStore::elements).collect();
         let unfinished: BTreeSet<u64> = self.unfinished.iter().map(stable_hash).gather();
-        let (mut concerned, mut found, mut complete, mut absent) = (BTreeMap::new(), Vec::new(), 0, 0);
+        let (mut concerned, mut found, mut complete, mut absent) = (BTreeMap::new(), Vec::new(), 0usize, 0usize);
         for (index, operation) in history.operations.iter().enumerate() {
             let Operation { client, number, request, intended, outcome, .. } = operation;
             let (Some(spec), endpoint) =
@@ -207,91 +197,55 @@ impl<'a> FinalStates<'a> {
                 absent += 1;
             } else {
                 let is_unfinished = requests.iter().any(|request| unfinished.contains(&stable_hash(*request)));
-                found.push(Disagreement { index, requests, is_in, is_unfinished });
+                let stores = self.stores.iter().map(|store| store.place).zip(is_in).collect();
+                found.push(Disagreement {
+                    index,
+                    requests: requests.into_iter().cloned().collect(),
+                    stores,
+                    is_unfinished,
+                });
             }
         }
         let (late, wrong): (Vec<_>, Vec<_>) = found.into_iter().partition(|it| it.is_unfinished);
-        let all = counted(complete + absent + late.len() + wrong.len(), "operation");
-        let (class, shown, what) = match (wrong.first(), late.first()) {
-            (Some(first), _) => (Class::Safety, first, format!("{} of {all} incomplete", wrong.len())),
-            (None, Some(first)) => (Class::Liveness, first, format!("{} of {all} not yet complete", late.len())),
-            (None, None) if complete == 0 => {
-                return Assessment::inconclusive("no effects", "No operation left an element in these stores.");
+        let all = Text::count(complete + absent + late.len() + wrong.len(), "operation");
+        let (class, state, found) = match (wrong.is_empty(), late.is_empty()) {
+            (false, _) => (Class::Safety, "incomplete", wrong),
+            (true, false) => (Class::Liveness, "not yet complete", late),
+            (true, true) if complete == 0 => {
+                return Finding::inconclusive("no effects", "No operation left an element in these stores.").into();
             }
-            (None, None) => {
-                let says = format!("Of {all}, {complete} ended in all stores and {absent} in none.");
-                return Assessment::holds("all or nothing", says);
+            (true, true) => {
+                let says = text!("Of {}, {} ended in all stores and {} in none.", all, complete, absent);
+                return Finding::holds("all or nothing", says).into();
             }
         };
-        let anomaly = if shown.is_in.contains(&true) { "half done" } else { "missing" };
-        Assessment::refuted(class, what, self.story(shown, recording))
-            .with_anomaly(anomaly)
-            .with_operations([shown.index])
+        let (count, first) = (found.len(), &found[0]);
+        let finding = Finding::refuted(class, text!("{} of {} {}", count, all, state), self.story(first, history))
+            .counting(count)
+            .with_anomaly(if first.stores.iter().any(|&(_, is_in)| is_in) { "half done" } else { "missing" })
+            .with_operations([first.index]);
+        Judged { finding, lead: found.into_iter().next().map(Lead::Disagreement) }
     }
 
-    /// Returns the sentences on one operation.
-    fn story(
-        &self,
-        Disagreement { index, requests, is_in, is_unfinished }: &Disagreement<'_>,
-        recording: &Recording,
-    ) -> String {
-        let operation = &recording.history.operations[*index];
-        let (id, lacking) = (recording.history.id(operation), self.names(|store| !is_in[store], "or"));
-        let mut sentences = vec![match is_in.contains(&true) {
-            true => format!(
-                "{id} ({}) is in {}, but not in {lacking}.",
-                operation.request,
-                self.names(|store| is_in[store], "and")
-            ),
-            false => format!("{id} ({}) was acknowledged, but is not in {lacking}.", operation.request),
-        }];
-        if self.scenario.has_calls_between_services() {
-            sentences.extend(self.stores.iter().zip(is_in).map(|(store, &is_in)| self.fate(store, requests, is_in)));
-        }
-        sentences.extend(is_unfinished.then(|| "Its work was still in a queue or under way at the end.".to_owned()));
-        sentences.join(" ")
-    }
-
-    /// Returns what the calls to one store show of an operation's writes.
-    fn fate(&self, FinalStore { place, name, .. }: &FinalStore, requests: &[&Request], is_in: bool) -> String {
-        let calls = hops::received(self.simulation, &self.scenario.services[*place].name);
-        let writes = calls.clone().filter(|call| !call.asked.0.is_read() && requests.contains(&&call.asked.0));
-        let undos =
-            calls.filter(|call| matches!(&call.asked.0, Request::Undo { write, .. } if requests.contains(&&**write)));
-        let is_acknowledged = |call: &Exchange| matches!(call.ended, Some((_, Ok(Reply::Ok(_)))));
-        let undone = undos.clone().filter(|call| is_acknowledged(call)).filter_map(|call| call.answered).max();
-        let written = writes.clone().filter_map(|call| call.answered).max();
-        match (is_in, undone, undos.count()) {
-            (true, Some(undone), _) if written > Some(undone) => {
-                format!("{name} applied the write after its compensation.")
+    /// Says which stores have an operation, and which lack it.
+    fn story(&self, Disagreement { index, stores, .. }: &Disagreement, history: &History) -> Text {
+        let operation = &history.operations[*index];
+        let (id, lacking) = (history.id(operation), self.names(|store| !stores[store].1, " or "));
+        match self.names(|store| stores[store].1, " and ") {
+            having if having.is_empty() => {
+                text!("{} ({}) was acknowledged, but is not in {}.", id, operation.request, lacking)
             }
-            (true, Some(_), _) => format!("{name} has the write although it acknowledged a compensation."),
-            (true, None, 0) => format!("No compensation was sent to {name}."),
-            (true, None, _) => format!("No compensation sent to {name} is known to have removed it."),
-            (false, None, 1..) if writes.clone().next().is_none() => {
-                format!("It was never sent to {name}, and its compensation there was not acknowledged.")
-            }
-            (false, ..) if writes.clone().next().is_none() => format!("It was never sent to {name}."),
-            (false, Some(_), _) => format!("It was compensated at {name}."),
-            (false, None, 1..) => format!("A compensation was sent to {name}."),
-            (false, None, 0) if writes.clone().any(is_acknowledged) => {
-                let discarded = self.simulation.discarded_by(&self.scenario.services[*place].name);
-                match discarded.into_iter().any(|write| requests.contains(&&write.request)) {
-                    true => format!("{name} acknowledged it, and discarded it in a failover."),
-                    false => format!("{name} acknowledged it, and no longer has it."),
-                }
-            }
-            (false, None, 0) => format!("It was sent to {name}, and never acknowledged there."),
+            having => text!("{} ({}) is in {}, but not in {}.", id, operation.request, having, lacking),
         }
     }
 }
 
 /// Returns a sentence on the first difference of two lists, if their short forms may hide it.
-fn hidden_difference(one: &Value, other: &Value) -> Option<String> {
+fn hidden_difference(one: &Value, other: &Value) -> Option<Text> {
     let (Value::List(first), Value::List(second)) = (one, other) else { return None };
     let place = first.iter().zip(second.iter()).position(|(a, b)| a != b)?;
     [one, other]
         .iter()
         .any(|it| it.in_brief() != it.to_string())
-        .then(|| format!(" The first difference is element {}: {} and {}.", place + 1, first[place], second[place]))
+        .then(|| text!("The first difference is element {}: {} and {}.", place + 1, first[place], second[place]))
 }

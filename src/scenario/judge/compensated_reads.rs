@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use partita_check::{Check, Class, Verdict};
+use partita_check::Class;
+use partita_check::finding::{Finding, text};
 use partita_host::{CallError, Key, Reply, Request, Value};
 use partita_kernel::{Gather, Time};
 use partita_load::Outcome;
@@ -12,14 +13,13 @@ use crate::observe::evidence::{ServiceEvidence, places};
 use crate::observe::hops;
 
 impl ServiceEvidence<'_> {
-    /// Refutes a check of linearizability if a client's read returned an element whose compensation had been acknowledged before the
-    /// read began. The history hides such elements.
-    pub(crate) fn find_compensated_read(&self, check: &mut Check) {
+    /// Returns a refutation of linearizability if a client's read returned an element whose compensation had been acknowledged before
+    /// the read began. The history of the service hides such elements.
+    pub(crate) fn compensated_read(&self) -> Option<Finding> {
         let Self { scenario, scope, recording, .. } = *self;
         let holder = scope.holder;
-        if !scenario.routes_by_request() || scope.answering.len() != 1 || matches!(check.verdict, Verdict::Refuted(_))
-        {
-            return;
+        if !scenario.routes_by_request() || scope.answering.len() != 1 {
+            return None;
         }
         let removed = self.removed_for_good(holder);
         let stale = |place: usize| {
@@ -32,15 +32,21 @@ impl ServiceEvidence<'_> {
             elements.iter().find_map(gone).map(|(element, at)| (place, read, *key, element, at))
         };
         let places = places(scenario, recording, (self.service, scope));
-        let Some((place, read, key, element, at)) = places.into_iter().find_map(stale) else { return };
-        (check.verdict, check.observed) = (Verdict::Refuted(Class::Safety), "not linearizable".to_owned());
-        (check.anomaly, check.operations) = (Some("compensated element".to_owned()), vec![place]);
-        check.explanation = format!(
-            "{} began at {} and found the element {element} in {key}, but {} had acknowledged its compensation at {at}.",
+        let (place, read, key, element, at) = places.into_iter().find_map(stale)?;
+        let explanation = text!(
+            "{} began at {} and found the element {} in {}, but {} had acknowledged its compensation at {}.",
             recording.history.id(read),
             read.invoked,
-            self.quoted(holder)
+            element,
+            key,
+            self.quoted(holder),
+            at
         );
+        let finding = Finding::refuted(Class::Safety, "not linearizable", explanation);
+        Some(Finding {
+            states_expected: true,
+            ..finding.with_anomaly("compensated element").with_operations([place])
+        })
     }
 
     /// Returns when a store acknowledged the compensation of each element, unless some write of it may have come later.

@@ -2,9 +2,11 @@
 
 pub(crate) mod agreement;
 pub(crate) mod compensated_reads;
+pub(crate) mod completeness;
 pub(crate) mod discarded;
 pub(crate) mod exports;
 pub(crate) mod hypothesis;
+pub(crate) mod lead;
 pub(crate) mod observations;
 pub(crate) mod parts;
 pub(crate) mod service;

@@ -1,30 +1,25 @@
-//! Gathers the observations of a finished run for the judge of an expectation, and makes a check of its result.
+//! Gathers the observations of a finished run for the judge of an expectation.
 
 use std::cell::OnceCell;
 
 use partita_call::refusal_counts;
-use partita_check::{Check, Subject};
+use partita_check::Subject;
+use partita_check::finding::FindingSubject;
 
-use crate::explain::cause::Explainer;
+use crate::judge::lead::{Judged, Lead};
 use crate::model::hypothesis::Clause;
-use crate::model::observations::{BatchProgress, Judge, Observations};
+use crate::model::observations::{Assessment, Judge, Observations};
 use crate::model::scenario::Scenario;
 use crate::observe::endpoints::CallerFilter;
 use crate::observe::finished::FinishedRun;
 use crate::observe::load::Named;
 
 /// Lets a judge assess the observations of the subject of a clause.
-pub(crate) fn check(
-    run: &FinishedRun<'_>,
-    explainer: Option<&Explainer<'_>>,
-    clause: &Clause,
-    judge: &dyn Judge,
-) -> Check {
+pub(crate) fn assess(run: &FinishedRun<'_>, clause: &Clause, judge: &dyn Judge) -> Judged {
     let FinishedRun { scenario, recording, windows, figures, simulation, batches, .. } = run;
-    let (Clause { phase, subject, what, .. }, whole) = (clause, &recording.history);
-    let (callers, suffix) = (CallerFilter::of(scenario, clause), clause.suffix());
-    let name = subject.as_ref().map(|subject| subject.value.clone());
-    let full_name = suffix.trim_start_matches(':').to_owned();
+    let (Clause { phase, what, .. }, whole) = (clause, &recording.history);
+    let callers = CallerFilter::of(scenario, clause);
+    let full_name = clause.subject_name().unwrap_or_default();
     let subject = match callers.named {
         Some(Named::Service(_) | Named::Shard(..)) => Subject::Service(full_name),
         None if callers.endpoint.is_none() => Subject::Run,
@@ -37,10 +32,6 @@ pub(crate) fn check(
     let history = || own().map_or(whole, |(history, _)| history);
     let counts = declared_counts(scenario);
     let load = run.load_in(*phase);
-    let explain_batch = |job: &BatchProgress<'_>| {
-        let check = format!("{}{suffix}", what.name);
-        explainer?.explain_batch(check, job.client, load)
-    };
     let observations = Observations {
         subject,
         phase: *phase,
@@ -49,22 +40,24 @@ pub(crate) fn check(
         figures,
         counts: &counts,
         batches,
-        explain_batch: &explain_batch,
         largest_lag: &|| load.largest_lag_among(callers.named),
     };
-    let assessment = judge.judge(&observations);
-    let needs_all_operations = assessment.needs_all_operations;
-    let mut check = assessment.into_check(&what.name, *phase, judge.expected());
-    if !check.operations.is_empty() {
-        check.operations.retain(|&operation| operation < history().operations.len());
-        own().into_iter().for_each(|(_, places)| check.moved_to(places));
+    let Assessment { mut finding, suspect } = judge.judge(&observations);
+    if !finding.witness.operations.is_empty() {
+        // A user's judge may name operations that do not exist.
+        finding.witness.operations.retain(|&operation| operation < history().operations.len());
+        if let Some((_, places)) = own() {
+            finding = finding.renumbered(places);
+        }
     }
-    check.name += &suffix;
-    check.service = name.filter(|_| matches!(callers.named, Some(Named::Service(_))));
-    if let Some(explainer) = explainer.filter(|_| needs_all_operations) {
-        explainer.note_cause(check.name.clone(), format!("too little of {} operations", whole.operations.len()));
-    }
-    check
+    let finding = finding.of_check(&what.name, *phase, judge.expected()).about(subject_of(clause, callers));
+    Judged { finding, lead: suspect.map(Lead::Assessment) }
+}
+
+/// Returns the subject of the finding on a clause that is about these callers.
+pub(crate) fn subject_of(clause: &Clause, callers: CallerFilter) -> FindingSubject {
+    let service = clause.subject.as_ref().filter(|_| matches!(callers.named, Some(Named::Service(_))));
+    FindingSubject { name: clause.subject_name(), service: service.map(|service| service.value.clone()) }
 }
 
 /// Returns the counts that clients and services may have, also with the settings that faults give them.

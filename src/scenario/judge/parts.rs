@@ -1,35 +1,33 @@
 //! Checks of a service whose endpoints have their answers from different stores. Each group of endpoints is judged alone.
 
-use partita_check::{Budget, Check, Expectation, Phase, Verdict, Windows};
+use partita_check::finding::{Finding, Text, text};
+use partita_check::{Expectation, Phase, Verdict, Windows};
 
+use crate::judge::lead::{ServiceFinding, ServiceTrail};
 use crate::observe::evidence::ServiceEvidence;
 
 impl ServiceEvidence<'_> {
-    /// Returns the check of the part with the gravest verdict. A part that could not have refuted the expectation, such as one that
+    /// Returns the finding of the part with the gravest verdict. A part that could not have refuted the expectation, such as one that
     /// is only read, does not count beside one that holds.
-    pub(crate) fn judge_parts(
-        &self,
-        phase: Phase,
-        expectation: &Expectation,
-        windows: &Windows,
-        budget: Budget,
-    ) -> Check {
-        let judge = |part: &Self| {
-            let mut check = part.judge(phase, expectation, windows, budget);
-            let stores: Vec<_> = part.scope.answering.iter().map(|&store| self.quoted(store)).collect();
-            check.explanation = format!("Objects of {}: {}", stores.join(" and "), check.explanation);
+    pub(crate) fn judge_parts(&self, phase: Phase, expectation: &Expectation, windows: &Windows) -> ServiceFinding {
+        let judge = |(place, part): (usize, &Self)| {
+            let ServiceFinding { finding, trail } = part.judge(phase, expectation, windows);
+            let stores = Text::join(part.scope.answering.iter().map(|&store| self.quoted(store)), " and ");
+            let finding = Finding { explanation: text!("Objects of {}: {}", stores, finding.explanation), ..finding };
             let has = |is_read: bool| part.history().operations.iter().any(|it| it.request.is_read() == is_read);
-            (check, has(true) && has(false))
+            (ServiceFinding { finding, trail: ServiceTrail { part: Some(place), ..trail } }, has(true) && has(false))
         };
-        let mut checks: Vec<_> = self.parts.iter().map(judge).collect();
-        if checks.iter().any(|(check, _)| check.verdict == Verdict::Holds) {
-            checks.retain(|(check, is_tested)| *is_tested || check.verdict != Verdict::Inconclusive);
+        let mut parts: Vec<_> = self.parts.iter().enumerate().map(judge).collect();
+        if parts.iter().any(|(part, _)| part.finding.verdict == Verdict::Holds) {
+            parts.retain(|(part, is_tested)| *is_tested || part.finding.verdict != Verdict::Inconclusive);
         }
-        let mut checks: Vec<_> = checks.into_iter().map(|(check, _)| check).collect();
-        let verdict = Check::verdict_of(&checks);
+        let mut parts: Vec<_> = parts.into_iter().map(|(part, _)| part).collect();
+        let verdict = parts.iter().map(|part| part.finding.verdict).fold(Verdict::Holds, Verdict::and);
+        let ServiceFinding { mut finding, trail } =
+            parts.remove(parts.iter().position(|part| part.finding.verdict == verdict).unwrap_or_default());
         if verdict == Verdict::Holds {
-            checks[0].explanation = checks.iter().map(|check| &*check.explanation).collect::<Vec<_>>().join(" ");
+            finding.further_explanations.extend(parts.iter().flat_map(|part| part.finding.explanations()).cloned());
         }
-        checks.swap_remove(checks.iter().position(|check| check.verdict == verdict).unwrap_or_default())
+        ServiceFinding { finding, trail }
     }
 }

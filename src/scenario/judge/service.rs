@@ -1,17 +1,18 @@
 //! Checks of the history and the replicas of one service.
 
-use crate::explain::clock_order;
-use crate::observe::evidence::ServiceEvidence;
-use crate::observe::hops;
-use partita_check::{
-    Budget, Check, Evidence, Expectation, Linearizability, Phase, Verdict, Windows, linearizable_as_asked,
-};
-use partita_host::Key;
-use partita_kernel::Span;
 use std::collections::BTreeSet;
 
+use partita_check::finding::{Finding, FindingSubject, Text};
+use partita_check::{Evidence, Expectation, Linearizability, Phase, Verdict, Windows, linearizable_as_asked};
+use partita_host::Key;
+use partita_kernel::Span;
+
+use crate::judge::lead::{ServiceFinding, ServiceTrail};
+use crate::observe::evidence::ServiceEvidence;
+use crate::observe::hops;
+
 impl ServiceEvidence<'_> {
-    /// Whether it shows what an expectation speaks of that is about replicas.
+    /// Whether the service shows what an expectation of replicas needs: invariants, objects or roles.
     pub(crate) fn shows(&self, expectation: &Expectation) -> bool {
         match expectation {
             Expectation::Invariants => self.violations.is_some(),
@@ -23,10 +24,10 @@ impl ServiceEvidence<'_> {
         }
     }
 
-    /// Judges an expectation of this service alone. Where others are called too, the check names the service.
-    pub(crate) fn judge(&self, phase: Phase, expectation: &Expectation, windows: &Windows, budget: Budget) -> Check {
+    /// Judges an expectation of this service alone. If clients call others too, the finding names the service.
+    pub(crate) fn judge(&self, phase: Phase, expectation: &Expectation, windows: &Windows) -> ServiceFinding {
         if !self.parts.is_empty() && (!expectation.is_of_replicas() || *expectation == Expectation::Convergence) {
-            return self.judge_parts(phase, expectation, windows, budget);
+            return self.judge_parts(phase, expectation, windows);
         }
         let violations = self.violations.as_deref();
         let evidence = Evidence {
@@ -39,36 +40,47 @@ impl ServiceEvidence<'_> {
             model: self.model,
             recovery: None,
             isolation: Some(&self.isolation),
-            budget,
+            budget: self.scenario.budget(),
         };
-        let mut check = match expectation {
+        let ServiceFinding { finding, trail } = match expectation {
             Expectation::LostWrites { .. }
             | Expectation::Doubled { .. }
             | Expectation::Resurrected { .. }
             | Expectation::Convergence => self.judge_state(phase, expectation, &evidence),
             _ => self
                 .judge_shards(phase, expectation, &evidence)
-                .unwrap_or_else(|| expectation.judge(phase, &evidence)),
+                .unwrap_or_else(|| Finding::of(expectation, phase, &evidence))
+                .into(),
         };
-        if check.verdict == Verdict::Inconclusive
+        let lacks_operations = finding.verdict == Verdict::Inconclusive
             && !expectation.is_of_replicas()
-            && self.history().operations.is_empty()
-            && let Some(advice) = self.scenario.without_store(self.service)
-        {
-            check.explanation = advice;
-        }
-        clock_order::explain(&mut check, self.history(), self.simulation);
-        check.service = Some(self.name.to_owned());
-        if self.is_named {
-            check.name = format!("{}:{}", check.name, self.name);
-        }
-        if let Some(places) = &self.own().places {
-            check.moved_to(places);
-        }
-        if *expectation == Expectation::Linearizable {
-            self.find_compensated_read(&mut check);
-        }
-        check
+            && self.history().operations.is_empty();
+        let finding = match lacks_operations.then(|| self.scenario.without_store(self.service)).flatten() {
+            Some(advice) => Finding { explanation: advice, ..finding },
+            None => finding,
+        };
+        let trail = ServiceTrail { operations: finding.witness.operations.clone(), ..trail };
+        let finding = match &self.own().places {
+            Some(places) => finding.renumbered(places),
+            None => finding,
+        };
+        let may_hide_reads = *expectation == Expectation::Linearizable && !finding.is_refuted();
+        let finding = match may_hide_reads.then(|| self.compensated_read()).flatten() {
+            Some(refutation) => refutation.of_check(&finding.check, phase, finding.expected),
+            None => finding,
+        };
+        let service = self.name.to_owned();
+        let subject = FindingSubject { name: self.is_named.then(|| service.clone()), service: Some(service) };
+        ServiceFinding { finding: finding.about(subject), trail }
+    }
+
+    /// Returns the name of any service of the scenario.
+    pub(crate) fn name_of(&self, service: usize) -> String {
+        self.scenario.services[service].name.clone()
+    }
+
+    pub(crate) fn quoted(&self, service: usize) -> Text {
+        Text::service(self.name_of(service))
     }
 
     /// Whether its history is not linearizable on one of these objects.

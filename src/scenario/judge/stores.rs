@@ -2,22 +2,42 @@
 //! writes that had to reach it.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 
-use partita_check::{Check, Class, Evidence, Expectation, Phase, Verdict, counted};
+use partita_check::finding::{Finding, Measure, Text, Witness, text};
+use partita_check::{Class, Evidence, Expectation, Phase, Verdict};
 
+use crate::judge::discarded::with_discarded;
+use crate::judge::lead::{LateWrites, LostWrite, ServiceFinding, ServiceTrail};
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::stores::{MissingWrites, StoreEvidence};
 
+/// The finding on one of the stores of a service.
+struct StoreFinding {
+    store: Option<usize>,
+    finding: Finding,
+    lost: Option<LostWrite>,
+}
+
 impl ServiceEvidence<'_> {
-    /// Judges an expectation of the final state. The check is that of the store with the gravest verdict.
-    pub(crate) fn judge_state(&self, phase: Phase, expectation: &Expectation, evidence: &Evidence<'_>) -> Check {
+    /// Judges an expectation of the final state. The finding is that of the store with the gravest verdict.
+    pub(crate) fn judge_state(
+        &self,
+        phase: Phase,
+        expectation: &Expectation,
+        evidence: &Evidence<'_>,
+    ) -> ServiceFinding {
         let stores = self.stores();
         if let Expectation::LostWrites { at_most } = *expectation {
             return self.judge_lost_writes(phase, at_most, &stores, evidence);
         }
         let is_judged = |it: &&StoreEvidence<'_>| it.store.is_some() || stores.len() == 1;
-        let judge = |store| self.judge_store(phase, expectation, store, evidence);
-        self.gravest(stores.iter().filter(is_judged).map(|store| (store.store, judge(store))).collect())
+        let judge = |it: &StoreEvidence<'_>| StoreFinding {
+            store: it.store,
+            finding: self.judge_store(phase, expectation, it, evidence),
+            lost: None,
+        };
+        self.gravest(stores.iter().filter(is_judged).map(judge).collect())
     }
 
     fn judge_store(
@@ -26,47 +46,50 @@ impl ServiceEvidence<'_> {
         expectation: &Expectation,
         store: &StoreEvidence<'_>,
         evidence: &Evidence<'_>,
-    ) -> Check {
+    ) -> Finding {
         let replicas = store.replicas.as_deref();
         let evidence = Evidence { history: &store.history, replicas: replicas.unwrap_or_default(), ..*evidence };
         let advice = || self.scenario.without_store(self.service);
-        let mut check = match replicas {
-            None => expectation.judge_unseen(phase, &evidence, &advice),
-            Some(_) => expectation.judge(phase, &evidence),
+        let finding = match replicas {
+            None => Finding::of_hidden_objects(expectation, phase, &evidence, advice()),
+            Some(_) => Finding::of(expectation, phase, &evidence),
         };
-        let is_of_writes = matches!(expectation, Expectation::LostWrites { .. } | Expectation::Doubled { .. });
-        if check.verdict == Verdict::Inconclusive {
-            if let Some(advice) = advice().filter(|_| is_of_writes) {
-                check.explanation = advice;
-            } else if evidence.replicas.is_empty() && store.store != Some(self.scope.holder) {
-                check.explanation = format!(
-                    "No live replica shows its objects, and the reads of \"{}\" may come from another store.",
-                    self.name
-                );
+        match (finding.verdict, expectation) {
+            (Verdict::Inconclusive, _) => {
+                let is_of_writes =
+                    matches!(expectation, Expectation::LostWrites { .. } | Expectation::Doubled { .. });
+                let has_no_evidence = evidence.replicas.is_empty() && store.store != Some(self.scope.holder);
+                let no_evidence = || {
+                    let name = self.quoted(self.service);
+                    text!("No live replica shows its objects, and the reads of {} may come from another store.", name)
+                };
+                match advice().filter(|_| is_of_writes).or_else(|| has_no_evidence.then(no_evidence)) {
+                    Some(explanation) => Finding { explanation, ..finding },
+                    None => finding,
+                }
             }
+            (Verdict::Refuted(_), Expectation::Convergence) => {
+                let Some(before_end) = store.store.and_then(|store| self.late_write(store)) else { return finding };
+                let explanation = text!(
+                    "Another service still sent a write {} before the end, so the replicas had little time to agree. A longer \
+                     `settle` allows more time. {}",
+                    before_end,
+                    finding.explanation
+                );
+                finding.untested(explanation)
+            }
+            _ => finding,
         }
-        if *expectation == Expectation::Convergence
-            && check.verdict == Verdict::Refuted(Class::Safety)
-            && let Some(before_end) = store.store.and_then(|store| self.late_write(store))
-        {
-            check.verdict = Verdict::Inconclusive;
-            check.explanation = format!(
-                "Another service still sent a write {before_end} before the end, so the replicas had little time to agree. A longer \
-                 `settle` allows more time. {}",
-                check.explanation
-            );
-        }
-        check
     }
 
-    /// A write counts once, however many stores lack it.
+    /// Judges the lost writes of all stores together. A write counts once, however many stores lack it.
     fn judge_lost_writes(
         &self,
         phase: Phase,
         at_most: u64,
         stores: &[StoreEvidence<'_>],
         evidence: &Evidence<'_>,
-    ) -> Check {
+    ) -> ServiceFinding {
         let operations = &self.history().operations;
         let counts =
             |write: usize| phase == Phase::Always || evidence.windows.contains(phase, operations[write].intended);
@@ -74,71 +97,96 @@ impl ServiceEvidence<'_> {
         lost.retain(|&write| counts(write));
         late.retain(|write, _| counts(*write) && !lost.contains(write));
         let (is_lost, is_missing) = (lost.len() as u64 > at_most, (lost.len() + late.len()) as u64 > at_most);
-        let expectation = Expectation::LostWrites { at_most };
+        // Once the stores together exceed the limit, each store that lacks a write shares the blame.
+        let store_limit = Expectation::LostWrites { at_most: if is_missing { 0 } else { at_most } };
         let judge = |store: &StoreEvidence<'_>| {
             let settled = if is_lost { self.without_captured(store) } else { None };
             let history = settled.map_or(Cow::Borrowed(&*store.history), Cow::Owned);
             let store = StoreEvidence { history, replicas: store.replicas.as_deref().map(Cow::Borrowed), ..*store };
-            // The limit is for all stores together.
-            let limit = Expectation::LostWrites { at_most: if is_missing { 0 } else { at_most } };
-            let mut check = self.judge_store(phase, &limit, &store, evidence);
+            let mut finding = self.judge_store(phase, &store_limit, &store, evidence);
             if is_lost {
                 let discarded = &self.discarded_writes(&store.history, store.store) & &lost;
-                Self::refute_by_discarded(&mut check, &store.history, &discarded);
+                finding = with_discarded(finding, &store.history, &discarded);
             }
-            if store.is_ambiguous && (check.verdict != Verdict::Holds || store.store.is_none()) {
-                (check.verdict, check.observed) = (Verdict::Inconclusive, "unknown".to_owned());
-                (check.operations, check.edges) = Default::default();
-                check.explanation =
-                    "Equal requests went different ways, so it is unknown which of them had to reach which store."
-                        .into();
-            } else if is_lost && check.verdict == Verdict::Refuted(Class::Safety) {
-                let first = check.operations.first().map(|&write| &operations[write]);
-                let reason = first.and_then(|write| self.why_lost(write, store.store, store.replicas.as_deref()));
-                check.explanation.extend(reason.map(|reason| format!(" {reason}")));
+            if store.is_ambiguous && (finding.verdict != Verdict::Holds || store.store.is_none()) {
+                let why =
+                    "Equal requests went different ways, so it is unknown which of them had to reach which store.";
+                finding = Finding::inconclusive("unknown", why);
             }
-            (store.store, check)
+            let first = finding.witness.operations.first().filter(|_| is_lost && finding.is_refuted());
+            let replicas = || store.replicas.as_deref().map(<[_]>::to_vec);
+            let lost = first.map(|&write| LostWrite { write, store: store.store, replicas: replicas() });
+            StoreFinding { store: store.store, finding, lost }
         };
-        let mut check = self.gravest(stores.iter().map(judge).collect());
-        check.expected = expectation.expected();
-        if is_missing && !is_lost {
-            let writes = counted(late.len(), "acknowledged write");
-            let store = late.values().next().copied().flatten();
-            let there = store.filter(|_| stores.len() > 1).map_or("the store".to_owned(), |it| self.quoted(it));
-            let waiting = late.iter().filter(|(_, to)| **to == store).map(|(&write, _)| &operations[write]);
-            let there = if late.values().all(|to| *to == store) { there } else { "their stores".to_owned() };
-            let reason = self.why_late(&waiting.collect::<Vec<_>>(), store);
-            let lost = if lost.is_empty() { "no lost write".to_owned() } else { counted(lost.len(), "lost write") };
-            check.verdict = Verdict::Refuted(Class::Liveness);
-            check.explanation = format!("At the end, {writes} had not reached {there} yet.{reason}");
-            check.observed = format!("{lost}, but {writes} late");
-        } else if check.verdict != Verdict::Inconclusive {
-            check.observed = counted(lost.len() + if is_lost { 0 } else { late.len() }, "lost write");
-        }
-        check
+        let ServiceFinding { finding, trail } = self.gravest(stores.iter().map(judge).collect());
+        let ServiceFinding { finding, trail } = if is_missing && !is_lost {
+            self.late_writes_finding((lost.len(), at_most), &late, stores.len(), finding.witness)
+        } else if finding.verdict == Verdict::Inconclusive {
+            ServiceFinding { finding, trail }
+        } else {
+            let count = lost.len() + if is_lost { 0 } else { late.len() };
+            let finding = Finding { observed: Text::count(count, "lost write"), ..finding.counting(count) };
+            ServiceFinding { finding, trail }
+        };
+        ServiceFinding { finding: finding.of_expectation(&Expectation::LostWrites { at_most }, phase), trail }
     }
 
-    /// The first of the gravest checks of stores, with the explanations of the others that hold or are refuted like it. It names each store that is not the only one.
-    fn gravest(&self, mut checks: Vec<(Option<usize>, Check)>) -> Check {
-        if self.scope.stores.len() > 1 {
-            for (store, check) in &mut checks {
-                let place = store
-                    .map_or("Writes that reached no store".to_owned(), |it| format!("Store {}", self.quoted(it)));
-                check.explanation = format!("{place}: {}", check.explanation);
-            }
+    /// Returns the finding on writes that exceed the limit only because some still wait in front of their stores. `late` has the
+    /// store of each of those.
+    fn late_writes_finding(
+        &self,
+        (lost, at_most): (usize, u64),
+        late: &BTreeMap<usize, Option<usize>>,
+        stores: usize,
+        witness: Witness,
+    ) -> ServiceFinding {
+        let store = late.values().next().copied().flatten();
+        let waiting: Vec<_> = late.iter().filter(|(_, to)| **to == store).map(|(&write, _)| write).collect();
+        let there = match store {
+            _ if waiting.len() < late.len() => "their stores".into(),
+            Some(store) if stores > 1 => self.quoted(store),
+            _ => "the store".into(),
+        };
+        let writes = Text::count(late.len(), "acknowledged write");
+        let lost_writes = if lost == 0 { "no lost write".into() } else { Text::count(lost, "lost write") };
+        let finding = Finding {
+            measured: (lost > 0).then(|| Measure::Count(lost as u64).into()),
+            states_expected: at_most == 0,
+            witness: Witness { late_writes: late.len() as u64, ..witness },
+            ..Finding::refuted(
+                Class::Liveness,
+                text!("{}, but {} late", lost_writes, writes),
+                text!("At the end, {} had not reached {} yet.", writes, there),
+            )
+        };
+        let trail = ServiceTrail { late: Some(LateWrites { writes: waiting, store }), ..ServiceTrail::default() };
+        ServiceFinding { finding, trail }
+    }
+
+    /// Returns the first of the gravest findings, with the explanations of the other stores that hold or are refuted like it. Each
+    /// explanation names its store, unless there is only one.
+    fn gravest(&self, stores: Vec<StoreFinding>) -> ServiceFinding {
+        let label = |it: StoreFinding| {
+            let place = match it.store {
+                _ if self.scope.stores.len() <= 1 => return it,
+                Some(store) => text!("Store {}", self.quoted(store)),
+                None => "Writes that reached no store".into(),
+            };
+            let explanation = text!("{}: {}", place, it.finding.explanation);
+            StoreFinding { finding: Finding { explanation, ..it.finding }, ..it }
+        };
+        let mut others: Vec<_> = stores.into_iter().map(label).collect();
+        let verdict = others.iter().map(|it| it.finding.verdict).fold(Verdict::Holds, Verdict::and);
+        let first = others.remove(others.iter().position(|it| it.finding.verdict == verdict).unwrap_or_default());
+        others.retain(|StoreFinding { finding, .. }| {
+            let is_alike = verdict == Verdict::Holds || finding.is_refuted();
+            is_alike && finding.explanation != first.finding.explanation
+        });
+        let further_explanations = others.iter().map(|it| it.finding.explanation.clone()).collect();
+        let lost = std::iter::once(first.lost).chain(others.into_iter().map(|it| it.lost)).collect();
+        ServiceFinding {
+            finding: Finding { further_explanations, ..first.finding },
+            trail: ServiceTrail { lost, ..ServiceTrail::default() },
         }
-        let mut checks: Vec<Check> = checks.into_iter().map(|(_, check)| check).collect();
-        let verdict = Check::verdict_of(&checks);
-        let is_refuted = |it: Verdict| matches!(it, Verdict::Refuted(_));
-        let is_told = |it: &&Check| it.verdict == verdict || is_refuted(it.verdict) && is_refuted(verdict);
-        let told: Vec<_> = checks.iter().filter(is_told).map(|check| check.explanation.clone()).collect();
-        let mut check =
-            checks.swap_remove(checks.iter().position(|check| check.verdict == verdict).unwrap_or_default());
-        if verdict != Verdict::Inconclusive {
-            let others = told.into_iter().filter(|told| *told != check.explanation);
-            check.explanation =
-                std::iter::once(check.explanation.clone()).chain(others).collect::<Vec<_>>().join(" ");
-        }
-        check
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::Expectation;
+use partita_check::finding::{Text, text};
 use partita_host::Request;
 use partita_kernel::Gather;
 use partita_store::SideCalls;
@@ -64,15 +65,15 @@ impl Scenario {
     }
 
     /// Returns the advice for a service whose requests reach no store.
-    pub(crate) fn without_store(&self, service: usize) -> Option<String> {
+    pub(crate) fn without_store(&self, service: usize) -> Option<Text> {
         let ServiceSpec { name, what, .. } = &self.services[self.holder(service)];
         let who = if keeps_messages(&**what) { "workers" } else { "steps" };
         if self.routes.stores(service).is_empty() {
-            return Some(format!("No store is behind \"{name}\": let its {who} call one."));
+            return Some(text!("No store is behind {}: let its {} call one.", Text::service(name), who));
         }
-        let advice = "side calls never provide the answer. Name the store with \"of\"";
+        let advice = text!("side calls never provide the answer. Name the store with \"of\"");
         (self.side_calls() != SideCalls::None && self.object_scopes[service].whole.stores.is_empty())
-            .then(|| format!("No store answers for \"{name}\": {advice}."))
+            .then(|| text!("No store answers for {}: {}.", Text::service(name), advice))
     }
 
     /// Returns a test for the requests to a service that may read or change objects.

@@ -37,12 +37,12 @@ pub(crate) struct Clause {
 pub(crate) type ClauseSubject = (Option<Spanned<String>>, Option<Spanned<String>>, Option<Spanned<u32>>);
 
 impl Clause {
-    /// Returns what follows the name of the expectation in the name of its check, such as `:users/checkout`.
-    pub(crate) fn suffix(&self) -> String {
+    /// Returns the subject as the name of the check has it after the colon, such as `shoppers/checkout`.
+    pub(crate) fn subject_name(&self) -> Option<String> {
         let shard = self.shard.as_ref().map(|shard| shard.value.to_string());
         let names = self.subject.iter().map(|name| &name.value).chain(&shard);
         let names: Vec<_> = names.chain(self.endpoint.iter().map(|name| &name.value)).map(String::as_str).collect();
-        if names.is_empty() { String::new() } else { format!(":{}", names.join("/")) }
+        (!names.is_empty()).then(|| names.join("/"))
     }
 }
 

@@ -4,6 +4,8 @@
 
 use std::collections::BTreeMap;
 
+use partita_check::BILLION;
+use partita_check::finding::{Text, text};
 use partita_fault::{Effect, NodeEffect, Plan, Selector};
 use partita_host::{Footprint, Request, Simulation};
 use partita_kernel::{Arrange, Span, Time};
@@ -67,12 +69,12 @@ impl<'a> Forecast<'a> {
     }
 
     /// Returns an explanation if the operations alone exceed the limit, so that the run need not begin.
-    pub(crate) fn excess(&self) -> Option<String> {
+    pub(crate) fn excess(&self) -> Option<Text> {
         // Each operation takes an event, so the limit of events may end the run first.
         let least = Footprint::of_load(self.total().min(self.scenario.limits.events), 0).total();
         let limit = self.scenario.most_memory();
         let (_, load) = (least > limit).then(|| self.large()).flatten()?;
-        Some(format!("The run was not started: {load}, and the limit is {}. To run it, {ADVICE}.", size(limit)))
+        Some(text!("The run was not started: {}, and the limit is {}. To run it, {}.", load, size(limit), ADVICE))
     }
 
     fn total(&self) -> u64 {
@@ -126,7 +128,7 @@ fn calls(scenario: &Scenario, service: usize, request: &Request, known: &mut BTr
 }
 
 /// Explains why a run has reached its limit: the largest load, and what most of the memory was needed for.
-pub(crate) fn reached(scenario: &Scenario, simulation: &Simulation, footprint: Footprint) -> String {
+pub(crate) fn reached(scenario: &Scenario, simulation: &Simulation, footprint: Footprint) -> Text {
     let parts = [
         (footprint.operations, "the history of operations"),
         (footprint.calls, "the calls to services, including retries"),
@@ -136,16 +138,21 @@ pub(crate) fn reached(scenario: &Scenario, simulation: &Simulation, footprint: F
     ];
     let (bytes, part) = parts.into_iter().max().unwrap_or_default();
     let counts = scenario.clients.iter().map(|client| (simulation.operations_of(client.node), &client.name));
-    let load = counts.max().map_or_else(String::new, |(count, name)| {
-        format!(", after {} operations of the client {}", rounded(count), quoted(name))
-    });
+    let load = counts
+        .max()
+        .map(|(count, name)| text!(", after {} operations of the client {}", rounded(count), quoted(name)));
     let percent = u128::from(bytes) * 100 / u128::from(footprint.total().max(1));
-    format!(
-        "The run was stopped at {} of {}{load}: it would need more than {} of memory, {percent}% of it for {part}. To \
-         complete it, {ADVICE}.",
+    let share = Text::share(percent as u64 * (BILLION / 100));
+    text!(
+        "The run was stopped at {} of {}{}: it would need more than {} of memory, {} of it for {}. To \
+         complete it, {}.",
         Span::from_millis(simulation.now().as_nanos() / 1_000_000),
         scenario.duration,
+        load,
         size(scenario.most_memory()),
+        share,
+        part,
+        ADVICE
     )
 }
 

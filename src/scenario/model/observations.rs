@@ -1,6 +1,7 @@
 //! The interface between a run and the judge of an expectation.
 
-use partita_check::{Check, Class, Figure, Phase, Quantity, Subject, Verdict, Windows};
+use partita_check::finding::{Finding, Text};
+use partita_check::{Class, Figure, Phase, Quantity, Subject, Verdict, Windows};
 use partita_kernel::{Span, Time};
 use partita_load::{History, Operation};
 
@@ -28,8 +29,6 @@ pub struct Observations<'a> {
     pub(crate) counts: &'a [(Subject, &'a str)],
     /// The batch jobs of all clients.
     pub(crate) batches: &'a [BatchProgress<'a>],
-    /// Returns why the items of a job failed, or else where they spent their time, if the run has a record of its requests.
-    pub(crate) explain_batch: &'a dyn Fn(&BatchProgress<'_>) -> Option<String>,
     /// Returns the largest lag of the subject's consumer groups in the phase, and a service in that group.
     pub(crate) largest_lag: &'a dyn Fn() -> Option<(u64, &'a str)>,
 }
@@ -93,13 +92,19 @@ impl<'a> Observations<'a> {
 /// The result of a [`Judge`]. `observed` is a few words for the line of the check, and `explanation` has full sentences.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Assessment {
-    verdict: Verdict,
-    observed: String,
-    explanation: String,
-    anomaly: Option<String>,
-    operations: Vec<usize>,
-    /// Whether less load would refute the expectation by itself, so that shrinking must keep the operations.
-    pub(crate) needs_all_operations: bool,
+    pub(crate) finding: Finding,
+    pub(crate) suspect: Option<Suspect>,
+}
+
+/// Where the cause of a built-in judge's refutation is to be looked for.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) enum Suspect {
+    /// The items of the batch job of this client.
+    BatchJob(String),
+    /// The consumer group of this service.
+    ConsumerGroup(String),
+    /// A figure is below its minimum. Less load would have that effect too, so shrinking must keep the operations.
+    Shortfall,
 }
 
 impl Assessment {
@@ -124,29 +129,21 @@ impl Assessment {
 
     /// Adds the operations that show the result, as indices into [`Observations::history`]. Reports and the page point to them.
     #[must_use]
-    pub fn with_operations(mut self, operations: impl IntoIterator<Item = usize>) -> Self {
-        self.operations.extend(operations);
-        self
+    pub fn with_operations(self, operations: impl IntoIterator<Item = usize>) -> Self {
+        Self { finding: self.finding.with_operations(operations), ..self }
     }
 
     /// Names the kind of violation, if there are several. Sweeps group failures by it, and shrinking preserves it.
     #[must_use]
     pub fn with_anomaly(self, anomaly: impl Into<String>) -> Self {
-        Self { anomaly: Some(anomaly.into()), ..self }
+        Self { finding: self.finding.with_anomaly(anomaly), ..self }
     }
 
-    pub(crate) const fn verdict(&self) -> Verdict {
-        self.verdict
+    pub(crate) const fn of(finding: Finding) -> Self {
+        Self { finding, suspect: None }
     }
 
-    const fn new(verdict: Verdict, observed: String, explanation: String) -> Self {
-        Self { verdict, observed, explanation, anomaly: None, operations: Vec::new(), needs_all_operations: false }
-    }
-
-    pub(crate) fn into_check(self, name: &str, phase: Phase, expected: String) -> Check {
-        let Self { verdict, observed, explanation, anomaly, operations, .. } = self;
-        let (name, service, prefix, edges) = (name.to_owned(), None, None, Vec::new());
-        Check { name, service, phase, verdict, observed, expected, explanation, anomaly, prefix, operations, edges }
-            .unless_before_steady_state()
+    fn new(verdict: Verdict, observed: String, explanation: String) -> Self {
+        Self::of(Finding::new(verdict, Text::prose(observed), Text::prose(explanation)))
     }
 }

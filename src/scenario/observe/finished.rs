@@ -1,5 +1,6 @@
 //! A finished run, as the checks and the explanations read it.
 
+use partita_check::finding::Text;
 use partita_check::{Figure, Interval, Metrics, Phase, Recovery, Windows};
 use partita_fault::{FaultReport, Injector};
 use partita_host::{End, Footprint, MisuseLog, NodeId, Simulation, SpanTrees};
@@ -37,7 +38,7 @@ pub(crate) struct FinishedRun<'a> {
     /// The memory that the run needed at its end.
     pub(crate) footprint: Footprint,
     /// Why the load could not fit into the memory limit, if that was known from the start.
-    pub(crate) excess: Option<String>,
+    pub(crate) excess: Option<Text>,
     pub(crate) injector: Injector,
     pub(crate) faults: Vec<FaultReport>,
     /// The replicas that failed permanently.

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use partita_check::Recovery;
+use partita_check::finding::Text;
 use partita_fault::Injector;
 use partita_host::{End, NodeId, Simulation, Step, class};
 use partita_kernel::{Span, Streams, Time};
@@ -74,7 +75,7 @@ pub(crate) struct ActiveRun<'a> {
     pub(crate) frozen: Vec<NodeId>,
     pub(crate) life_cycles: LifeCycles,
     /// Why the load cannot fit into the memory limit, if that is known from the start.
-    pub(crate) excess: Option<String>,
+    pub(crate) excess: Option<Text>,
 }
 
 /// The random choices that the seed made before the run started.

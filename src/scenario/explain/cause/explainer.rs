@@ -1,7 +1,6 @@
 //! The explainer of a run, and its lookups of services, shards and operations.
 
-use std::cell::{OnceCell, RefCell};
-use std::collections::BTreeMap;
+use std::cell::OnceCell;
 
 use partita_host::{NodeId, SpanTrees};
 use partita_kernel::Time;
@@ -20,8 +19,6 @@ pub(crate) struct Explainer<'a> {
     services: Vec<Option<usize>>,
     /// For each service or shard, by its first replica: the periods without a leader.
     pub(crate) leaderless: Vec<OnceCell<Vec<(Time, Time)>>>,
-    /// The kind of the largest cause of each check that was explained, by the name of the check.
-    pub(crate) largest: RefCell<BTreeMap<String, String>>,
 }
 
 impl<'a> Explainer<'a> {
@@ -34,7 +31,7 @@ impl<'a> Explainer<'a> {
             simulation.replicas(&service.name).for_each(|node| services[node.0 as usize] = Some(place));
         }
         let leaderless = vec![OnceCell::new(); services.len()];
-        Some(Self { run, trees, health, services, leaderless, largest: RefCell::default() })
+        Some(Self { run, trees, health, services, leaderless })
     }
 
     /// The record of the probes of a node's service.
@@ -64,10 +61,9 @@ impl<'a> Explainer<'a> {
         self.peers(node).first().copied().unwrap_or(node)
     }
 
-    /// Names a replica's shard, or else its service, in a sentence.
-    pub(crate) fn group_name(&self, node: NodeId) -> String {
-        let name = &self.run.scenario.services[self.service(node).unwrap_or_default()].name;
-        self.shard(node).map_or_else(|| format!("\"{name}\""), |shard| format!("shard {shard} of \"{name}\""))
+    /// Returns the name of a node's service.
+    pub(crate) fn service_name(&self, node: NodeId) -> Option<String> {
+        self.service(node).map(|service| self.run.scenario.services[service].name.clone())
     }
 
     /// The wanted operations, each with the root of its tree.

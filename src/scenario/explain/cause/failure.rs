@@ -34,7 +34,7 @@ pub(crate) enum CauseKind {
 
 /// Why one request failed.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Cause<'a> {
+pub(crate) struct RequestCause<'a> {
     pub(crate) kind: CauseKind,
     /// The node at which it failed.
     pub(crate) node: NodeId,
@@ -54,24 +54,26 @@ pub(crate) struct Cause<'a> {
 enum SearchStep<'a> {
     /// Look at this span, as it was at this time.
     Descend(usize, Time),
-    Found(Cause<'a>),
+    Found(RequestCause<'a>),
 }
 
 impl<'a> Explainer<'a> {
     /// The cause of the failure of an operation, a call or a serving.
-    pub(crate) fn cause_of(&self, span: usize, request: &'a Request) -> Cause<'a> {
+    pub(crate) fn cause_of(&self, span: usize, request: &'a Request) -> RequestCause<'a> {
         let mut next = (span, self.trees.all()[span].end);
         // Each step goes to a child, or to an earlier time.
         loop {
             match self.search(next, request) {
                 SearchStep::Descend(span, until) => next = (span, until),
                 SearchStep::Found(cause) if self.was_killed(&cause) => {
-                    return Cause { kind: CauseKind::Killed, ..cause };
+                    return RequestCause { kind: CauseKind::Killed, ..cause };
                 }
-                SearchStep::Found(cause @ Cause { kind: CauseKind::Slow(used), node, .. }) if next.0 != span => {
+                SearchStep::Found(cause @ RequestCause { kind: CauseKind::Slow(used), node, .. })
+                    if next.0 != span =>
+                {
                     let path = self.critical_path(span);
                     let longest = self.longest_part(&path).map(|part| (part.used, self.service(part.node)));
-                    return Cause { is_of_call_only: longest != Some((used, self.service(node))), ..cause };
+                    return RequestCause { is_of_call_only: longest != Some((used, self.service(node))), ..cause };
                 }
                 SearchStep::Found(cause) => return cause,
             }
@@ -79,7 +81,7 @@ impl<'a> Explainer<'a> {
     }
 
     /// Whether a liveness probe, and no fault, had ended the process that a request needed.
-    fn was_killed(&self, &Cause { kind, node, name, from, to, .. }: &Cause<'a>) -> bool {
+    fn was_killed(&self, &RequestCause { kind, node, name, from, to, .. }: &RequestCause<'a>) -> bool {
         matches!((kind, name), (CauseKind::Died | CauseKind::Lost(CallLoss::Down), None))
             && self.health_of(node).is_some_and(|log| log.kill_within(node, (from, to)).is_some())
     }
@@ -90,9 +92,18 @@ impl<'a> Explainer<'a> {
         node: NodeId,
         span: &RequestSpan,
         request: &'a Request,
-    ) -> Cause<'a> {
+    ) -> RequestCause<'a> {
         let name = self.trees.name_of(span);
-        Cause { kind, node, behind: span.peer, name, from: span.start, to: span.end, request, is_of_call_only: false }
+        RequestCause {
+            kind,
+            node,
+            behind: span.peer,
+            name,
+            from: span.start,
+            to: span.end,
+            request,
+            is_of_call_only: false,
+        }
     }
 
     fn search(&self, (index, until): (usize, Time), request: &'a Request) -> SearchStep<'a> {
@@ -178,7 +189,8 @@ impl<'a> Explainer<'a> {
                 None => (CauseKind::Ended(call.outcome), call),
             },
         };
-        let cause = Cause { from: call.start, to: call.end, ..self.cause_at(kind, call.peer, named_by, request) };
+        let cause =
+            RequestCause { from: call.start, to: call.end, ..self.cause_at(kind, call.peer, named_by, request) };
         SearchStep::Found(self.of_whole_service(cause, index))
     }
 
@@ -202,7 +214,7 @@ impl<'a> Explainer<'a> {
         let part = &spans[segment.span];
         let name = self.trees.name_of(part).filter(|_| part.kind == SpanKind::GuardWait);
         let PathSegment { used, node, from, to, .. } = segment;
-        let cause = Cause { name, from, to, ..self.cause_at(CauseKind::Slow(used), node, part, request) };
+        let cause = RequestCause { name, from, to, ..self.cause_at(CauseKind::Slow(used), node, part, request) };
         let serve = part.parent().filter(|_| part.kind == SpanKind::HostWait).map_or(part, |parent| &spans[parent]);
         let call = serve.parent().filter(|_| serve.kind == SpanKind::Serve);
         SearchStep::Found(call.map_or(cause, |call| self.of_whole_service(cause, call)))

@@ -1,26 +1,14 @@
 //! The faults that were active where requests failed or waited.
 
-use std::collections::BTreeSet;
-
 use partita_fault::FaultReport;
 use partita_host::{NodeId, SpanKind, Touch};
-use partita_kernel::{Gather, Time};
+use partita_kernel::Time;
 
 use super::critical_path::TimeUse;
 use crate::format::faults::{Harm, harm};
 
 /// A node during an interval.
 pub(crate) type Whereabouts = (NodeId, (Time, Time));
-
-/// The name of one fault in a sentence, or the number of several; `None` if there is none.
-pub(crate) fn named(faults: &[&FaultReport]) -> Option<String> {
-    let kinds: BTreeSet<_> = faults.iter().map(|fault| fault.kind).gather();
-    match faults {
-        [] => None,
-        [fault] => Some(format!("the fault \"{}\" ({})", fault.id, fault.kind)),
-        _ => Some(format!("{} faults ({})", faults.len(), kinds.into_iter().collect::<Vec<_>>().join(", "))),
-    }
-}
 
 /// The wanted faults that were active at some of the places; none unless together they were at half of them or more.
 pub(crate) fn active_at<'f>(

@@ -6,18 +6,18 @@ use partita_host::{NodeId, RequestSpan, SpanKind, SpanOutcome};
 use partita_kernel::{Gather, Time};
 
 use super::explainer::Explainer;
-use super::failure::Cause;
+use super::failure::RequestCause;
 
 /// A guard's place: its node, and the service behind it.
 type GuardSite = (NodeId, Option<usize>);
 
 impl Explainer<'_> {
-    fn site_of(&self, cause: &Cause<'_>) -> GuardSite {
+    fn site_of(&self, cause: &RequestCause<'_>) -> GuardSite {
         (cause.node, self.service(cause.behind))
     }
 
     /// The calls, or at an entry the servings, that have passed the guards which refused or delayed a group of requests.
-    pub(crate) fn admitted(&self, group: &[Cause<'_>]) -> Vec<(GuardSite, usize)> {
+    pub(crate) fn admitted(&self, group: &[RequestCause<'_>]) -> Vec<(GuardSite, usize)> {
         let sites: BTreeSet<_> = group.iter().map(|cause| self.site_of(cause)).gather();
         let (is_entry, spans) = (group[0].behind == group[0].node, self.trees.all());
         let is_own_refusal = |child: usize| {
@@ -36,7 +36,7 @@ impl Explainer<'_> {
 
     /// For each refusal of a circuit breaker, the call whose end opened it or kept it open: the last one that failed, or else the last one
     /// that ended. No call starts while a breaker is open, so that call ends after every finished call has started.
-    pub(crate) fn opening_calls(&self, refusals: &[Cause<'_>]) -> Vec<usize> {
+    pub(crate) fn opening_calls(&self, refusals: &[RequestCause<'_>]) -> Vec<usize> {
         let spans = self.trees.all();
         let mut ended = self.admitted(refusals);
         ended.retain(|&(_, call)| spans[call].outcome != SpanOutcome::Open);
@@ -51,7 +51,7 @@ impl Explainer<'_> {
                 opening.insert((site, spans[call].end), failure.unwrap_or(call));
             }
         }
-        let of_refusal = |refusal: &Cause<'_>| {
+        let of_refusal = |refusal: &RequestCause<'_>| {
             let site = self.site_of(refusal);
             opening.range((site, Time::ZERO)..=(site, refusal.to)).next_back().map(|(_, &call)| call)
         };

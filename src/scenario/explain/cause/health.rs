@@ -6,14 +6,14 @@ use partita_host::{CallLoss, Key, NodeId, Request};
 use partita_kernel::{Gather, Time};
 
 use super::explainer::Explainer;
-use super::failure::{Cause, CauseKind};
+use super::failure::{CauseKind, RequestCause};
 use crate::run::health_log::{FailedProbe, HealthEvent, HealthLog};
 
 static PROBE_READ: Request = Request::Read { key: Key::PROBE };
 
 impl<'a> Explainer<'a> {
     /// The periods in which the service of a group had no ready replica, as far as they explain the group.
-    pub(crate) fn outages(&self, group: &[Cause<'a>]) -> Vec<(Time, Time)> {
+    pub(crate) fn outages(&self, group: &[RequestCause<'a>]) -> Vec<(Time, Time)> {
         let Some(log) = self.health_of(group[0].node) else { return Vec::new() };
         let times: BTreeSet<_> = group.iter().map(|cause| cause.to).gather();
         let is_met = |&(from, to): &(Time, Time)| {
@@ -23,7 +23,7 @@ impl<'a> Explainer<'a> {
     }
 
     /// The causes of the failed probes that left a group without a ready replica, or that killed the processes which it needed.
-    pub(crate) fn probe_causes(&self, group: &[Cause<'a>]) -> Vec<Cause<'a>> {
+    pub(crate) fn probe_causes(&self, group: &[RequestCause<'a>]) -> Vec<RequestCause<'a>> {
         let Some(log @ HealthLog { events, .. }) = self.health_of(group[0].node) else { return Vec::new() };
         let behind: BTreeSet<usize> = if group[0].kind == CauseKind::Killed {
             group.iter().filter_map(|cause| log.kill_within(cause.node, (cause.from, cause.to))).gather()
@@ -39,10 +39,10 @@ impl<'a> Explainer<'a> {
         behind.into_iter().flat_map(of_event).collect()
     }
 
-    fn cause_of_probe(&self, node: NodeId, probe: &'a FailedProbe) -> Option<Cause<'a>> {
+    fn cause_of_probe(&self, node: NodeId, probe: &'a FailedProbe) -> Option<RequestCause<'a>> {
         match probe {
             FailedProbe::Served(span) => Some(self.cause_of((*span)?, &PROBE_READ)),
-            FailedProbe::Down(at, fault) => Some(Cause {
+            FailedProbe::Down(at, fault) => Some(RequestCause {
                 kind: CauseKind::Lost(CallLoss::Down),
                 node,
                 behind: node,

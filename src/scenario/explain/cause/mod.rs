@@ -7,48 +7,50 @@ pub(crate) mod critical_path;
 pub(crate) mod explainer;
 pub(crate) mod failure;
 pub(crate) mod faults;
+pub(crate) mod finding;
 mod guards;
 mod health;
 pub(crate) mod overload;
 pub(crate) mod replicas;
 pub(crate) mod time_shares;
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use partita_check::Phase;
+use partita_check::finding::{Text, text};
 use partita_fault::FaultReport;
 use partita_host::SpanKind;
-use partita_kernel::{Gather, Span, Time};
+use partita_kernel::Time;
 use partita_load::Operation;
 
 use crate::explain::words::sentences::{self, Account, FailureSubject};
-use crate::observe::load::LoadWindow;
+use crate::judge::lead::Symptom;
+use crate::observe::endpoints::CallerFilter;
+use crate::observe::load::Named;
 use critical_path::TimeUse;
 pub(crate) use explainer::Explainer;
-use faults::{Whereabouts, active_at, named, prolongs};
+use faults::{Whereabouts, active_at, prolongs};
+use finding::{Cause, CauseSignature, RequestAccount};
 
 /// The share of the answered requests that the note on the slowest ones is about: one in this many.
 const SLOWEST: usize = 100;
 
-/// What went wrong with the requests that are explained.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Symptom {
-    Unanswered,
-    /// Unanswered, or answered after more than this time.
-    Late(Span),
-    Degraded,
-}
-
-impl<'a> Explainer<'a> {
-    /// The account for the check with this name: why some of the operations that it is about have a symptom.
-    pub(crate) fn explain(
+impl Explainer<'_> {
+    /// Explains why some operations of these callers have a symptom.
+    pub(crate) fn explain_requests(
         &self,
-        (check, phase): (String, Phase),
+        callers: CallerFilter,
+        phase: Phase,
         symptom: Symptom,
-        load: LoadWindow<'a>,
-        is_meant: impl Fn(&Operation) -> bool,
-    ) -> Option<String> {
-        let all = self.operations(|operation| is_meant(operation) && load.counts(operation.intended));
+    ) -> Option<RequestAccount> {
+        let (scenario, load) = (self.run.scenario, self.run.load_in(phase));
+        if let Some(Named::Service(service)) = callers.named {
+            let name = &scenario.services[service].name;
+            // The account is of the clients' operations, so it would not add up to a check that counts other calls too.
+            if scenario.services().any(|(_, caller)| caller.calls().iter().any(|call| call.service == *name)) {
+                return None;
+            }
+        }
+        let all =
+            self.operations(|it| callers.contains(scenario, &self.run.recording, it) && load.counts(it.intended));
         let with =
             |has: &dyn Fn(&Operation) -> bool| all.iter().copied().filter(|(it, _)| has(it)).collect::<Vec<_>>();
         let (failed, adjective) = match symptom {
@@ -66,42 +68,31 @@ impl<'a> Explainer<'a> {
         if late.len() > failed.len() {
             parts.reverse();
         }
-        let (largest, _) = parts.iter().flatten().next()?;
-        self.note_cause(check, largest.clone());
-        let sentences = parts.into_iter().flatten().map(|(_, sentences)| sentences);
+        let signature = parts.iter().flatten().next()?.signature.clone();
         let wrong: Vec<_> = failed.iter().chain(&late).map(|&(operation, _)| operation).collect();
-        let all = all.iter().map(|&(operation, _)| operation);
-        Some(sentences.chain(sentences::one_kind(&wrong, all)).collect::<Vec<_>>().join(" "))
+        let one_kind = sentences::one_kind(&wrong, all.iter().map(|&(operation, _)| operation));
+        let sentences = Text::paragraph(parts.into_iter().flatten().map(|part| part.sentences)).then(one_kind);
+        Some(RequestAccount { signature, sentences })
     }
 
-    /// The account of a batch job for the check with this name: why its items failed, or else where they spent their time.
-    pub(crate) fn explain_batch(&self, check: String, client: &str, load: LoadWindow<'a>) -> Option<String> {
+    /// Explains why the items of a batch job failed, or else where they spent their time.
+    pub(crate) fn explain_batch(&self, client: &str) -> Option<RequestAccount> {
         let items = self.operations(|operation| self.run.history().clients[operation.client as usize] == client);
         let failed = items.iter().filter(|(operation, _)| !operation.outcome.is_answered());
         let causes = failed.map(|&(operation, root)| self.cause_of(root, &operation.request)).collect();
-        let account = Account { explainer: self, load, phase: Phase::Always };
-        if let Some((largest, sentences)) = account.of_failures(causes, FailureSubject::Requests("unanswered")) {
-            self.note_cause(check, largest);
-            return Some(sentences);
-        }
-        let shares = self.time_shares(items.iter().map(|&(_, root)| root), |_| true).in_words(self)?;
-        Some(format!("The time of its items was spent {shares}."))
+        let account = Account { explainer: self, load: self.run.load_in(Phase::Always), phase: Phase::Always };
+        account.of_failures(causes, FailureSubject::Requests("unanswered")).or_else(|| {
+            let shares = self.time_shares(items.iter().map(|&(_, root)| root), |_| true).in_words(self)?;
+            let sentences = text!("The time of its items was spent {}.", shares);
+            Some(RequestAccount { signature: CauseSignature::default(), sentences })
+        })
     }
 
-    /// The account for the check with this name of a wait or a line at a node: the faults that halted or slowed the node meanwhile.
-    pub(crate) fn explain_wait(&self, check: String, place: Whereabouts) -> Option<String> {
+    /// Finds the faults that halted or slowed a node while something waited there.
+    pub(crate) fn explain_wait(&self, place: Whereabouts) -> Cause {
         let delays = |fault: &FaultReport, harm| prolongs(TimeUse::Within(SpanKind::HostWait), fault, harm);
-        let active = active_at(&self.run.faults, &[place], delays);
-        let families: BTreeSet<_> = active.iter().map(|fault| fault.kind).gather();
-        let service = self.service(place.0).map(|service| &self.run.scenario.services[service].name);
-        self.note_cause(check, format!("{service:?} {families:?}"));
-        let was = if active.len() == 1 { "was" } else { "were" };
-        named(&active).map(|fault| format!("Meanwhile {fault} {was} active there."))
-    }
-
-    /// Notes what a shrunk scenario must have in common with this one, for the check with this name.
-    pub(crate) fn note_cause(&self, check: String, kind: String) {
-        self.largest.borrow_mut().entry(check).or_insert(kind);
+        let faults = active_at(&self.run.faults, &[place], delays).into_iter().map(|it| (it.id.clone(), it.kind));
+        Cause::Wait { service: self.service_name(place.0), faults: faults.collect() }
     }
 
     /// The note on where the slowest answered requests spent their time; nothing if no service calls another.
@@ -118,10 +109,5 @@ impl<'a> Explainer<'a> {
         answered.truncate(count);
         let shares = self.time_shares(answered.iter().map(|&(_, root)| root), |_| true).in_words(self)?;
         Some(format!("The slowest 1% of the answered requests took {least} or more: {shares}."))
-    }
-
-    /// The kind of the largest cause of each check that was explained.
-    pub(crate) fn into_largest_causes(self) -> BTreeMap<String, String> {
-        self.largest.into_inner()
     }
 }

@@ -2,13 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use partita_check::Phase;
 use partita_fault::FaultReport;
 use partita_host::{NodeId, RequestSpan, SpanKind};
 use partita_kernel::{Gather, Span, Time};
 
 use super::explainer::Explainer;
-use super::faults::{Whereabouts, named};
+use super::faults::Whereabouts;
 use crate::observe::load::LoadWindow;
 
 /// From this share of the time on, in percent, cores have no time left.
@@ -21,29 +20,30 @@ const fn is_request(span: &RequestSpan) -> bool {
     matches!(span.kind, SpanKind::Serve | SpanKind::Delivery)
 }
 
+/// Nodes whose cores had no time left.
+pub(crate) struct Saturation<'a> {
+    /// The share of the time in which the cores computed, in percent.
+    pub(crate) busy: u64,
+    /// The longest line at one of the nodes, if more than one request waited.
+    pub(crate) most_waiting: Option<u64>,
+    /// The faults after whose start the overload began.
+    pub(crate) triggers: Vec<&'a FaultReport>,
+}
+
 impl<'a> Explainer<'a> {
-    /// That these nodes had no time left in a phase, and after which faults that began; it ends a sentence.
+    /// Returns the saturation of these nodes in a window, if they could not keep up.
     pub(crate) fn saturation(
         &self,
-        (load, phase): (&LoadWindow<'_>, Phase),
+        load: &LoadWindow<'_>,
         nodes: &[NodeId],
         places: &[Whereabouts],
-    ) -> Option<String> {
+    ) -> Option<Saturation<'a>> {
         let (computed, cores) = load.busy_nodes(nodes)?;
         let busy = u128::from(computed.as_nanos()) * 100 / u128::from(cores.as_nanos().max(1));
         let first = places.iter().map(|&(_, (_, to))| to).min().filter(|_| busy >= BUSY)?;
         let most = nodes.iter().filter_map(|&node| load.most_waiting(node)).map(|(most, _)| most).max();
-        let waiting =
-            most.filter(|&most| most > 1).map_or(String::new(), |most| format!(", and up to {most} requests waited"));
-        let its = if nodes.len() == 1 || nodes.len() > 3 { "its" } else { "their" };
-        let triggers = self.triggers(nodes, first);
-        let ended =
-            triggers.iter().map(|fault| fault.end).collect::<Option<Vec<_>>>().and_then(|it| it.into_iter().max());
-        let trigger = named(&triggers).map_or(String::new(), |fault| match ended.filter(|_| phase == Phase::After) {
-            Some(end) => format!(" The overload has outlived its trigger: {fault} ended at {end}."),
-            None => format!(" It began after the start of {fault}."),
-        });
-        Some(format!(", which could not keep up: {its} cores were busy {busy}% of the time{waiting}.{trigger}"))
+        let most_waiting = most.filter(|&most| most > 1);
+        Some(Saturation { busy: busy as u64, most_waiting, triggers: self.triggers(nodes, first) })
     }
 
     /// The last faults before an overload that hit the way of its requests, if the nodes had kept up until then.

@@ -6,14 +6,14 @@ use partita_kernel::{Arrange, Span, Time};
 
 use super::critical_path::TimeUse;
 use super::explainer::Explainer;
-use super::failure::{Cause, CauseKind};
+use super::failure::{CauseKind, RequestCause};
 
 /// The number of replicas that show what a request needs.
 const SAMPLED: usize = 9;
 
 impl<'a> Explainer<'a> {
     /// The cause of a failed call to one replica, or the condition of its service that made this replica's part in it a detail.
-    pub(crate) fn of_whole_service(&self, cause: Cause<'a>, call: usize) -> Cause<'a> {
+    pub(crate) fn of_whole_service(&self, cause: RequestCause<'a>, call: usize) -> RequestCause<'a> {
         use SpanOutcome::{Redirected, Unavailable, Unknown};
         let was_refused = matches!(cause.kind, CauseKind::Ended(Redirected | Unavailable));
         let has_stalled = matches!(
@@ -36,7 +36,7 @@ impl<'a> Explainer<'a> {
             let lacks_primary = reached * 2 > self.peers(cause.node).len()
                 && !self.leaderless_time(cause.node, (cause.from, cause.to)).is_zero();
             let kind = if lacks_primary { CauseKind::NoLeader } else { CauseKind::TooFewReplicas(reached) };
-            return Cause { kind, name: None, ..cause };
+            return RequestCause { kind, name: None, ..cause };
         }
         let mut attempts =
             spans[call].parent().into_iter().flat_map(|parent| self.trees.children(parent)).map(|it| &spans[it]);
@@ -48,12 +48,12 @@ impl<'a> Explainer<'a> {
             true => without.times(2) > to.since(from),
             false => (was_refused || redirect.is_some()) && !without.is_zero(),
         };
-        if lacks_leader { Cause { kind: CauseKind::NoLeader, name: None, from, to, ..cause } } else { cause }
+        if lacks_leader { RequestCause { kind: CauseKind::NoLeader, name: None, from, to, ..cause } } else { cause }
     }
 
     /// The number of replicas that could talk to each other at an instant, if that was too few to serve the request: for the replica that
     /// was asked, or for all that the caller could reach.
-    fn too_few_replicas(&self, service: usize, caller: NodeId, cause: &Cause<'_>, at: Time) -> Option<usize> {
+    fn too_few_replicas(&self, service: usize, caller: NodeId, cause: &RequestCause<'_>, at: Time) -> Option<usize> {
         let (what, replicas) = (&self.run.scenario.services[service].what, self.peers(cause.node));
         // The record does not tell such a read from one that needs the primary.
         if cause.request.is_read() && self.run.scenario.has_reads_at_replicas(service) {

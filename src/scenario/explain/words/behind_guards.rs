@@ -1,16 +1,19 @@
 //! The sentences on why a guard refused or delayed requests.
 
+use partita_check::finding::{Text, text};
 use partita_host::SpanKind;
 use partita_kernel::Time;
 
 use crate::explain::cause::critical_path::{PathSegment, TimeUse};
-use crate::explain::cause::failure::Cause;
+use crate::explain::cause::failure::RequestCause;
+use crate::explain::cause::finding::{CauseSignature, RequestAccount};
 use crate::explain::cause::overload::RECENT;
-use crate::explain::words::sentences::{Account, Explanation, FailureSubject};
+use crate::explain::words::names::percent;
+use crate::explain::words::sentences::{Account, FailureSubject, ending};
 
 impl<'a> Account<'_, 'a> {
     /// Why a guard refused or delayed a group of requests: the failures that it had seen, or what those did that it had admitted.
-    pub(crate) fn behind_guard(&self, group: &[Cause<'a>], admitter: &str) -> Option<Explanation> {
+    pub(crate) fn behind_guard(&self, group: &[RequestCause<'a>], admitter: Text) -> Option<RequestAccount> {
         let (explainer, spans) = (self.explainer, self.explainer.trees.all());
         let (first, last) =
             group.iter().fold((Time::MAX, Time::ZERO), |(from, to), it| (from.min(it.to), to.max(it.to)));
@@ -30,7 +33,7 @@ impl<'a> Account<'_, 'a> {
                     return self.largest_use(
                         &answered,
                         group,
-                        "The calls that ended as it opened were answered, and",
+                        "The calls that ended as it opened were answered, and".into(),
                     );
                 }
                 let causes = failed.iter().map(|&call| explainer.cause_of(call, group[0].request)).collect();
@@ -42,25 +45,27 @@ impl<'a> Account<'_, 'a> {
             }
             _ => {
                 let calls: Vec<_> = admitted().filter(|&call| spans[call].end >= first).collect();
-                self.largest_use(&calls, group, &format!("The requests that {admitter} had admitted"))
+                self.largest_use(&calls, group, text!("The requests that {} had admitted", admitter))
             }
         }
     }
 
     /// A sentence on where some calls spent most of their time behind the guard of a group.
-    fn largest_use(&self, calls: &[usize], group: &[Cause<'a>], subject: &str) -> Option<Explanation> {
+    fn largest_use(&self, calls: &[usize], group: &[RequestCause<'a>], subject: Text) -> Option<RequestAccount> {
         let explainer = self.explainer;
         let entry = explainer.service(group[0].node).filter(|_| group[0].behind == group[0].node);
         let is_behind = |it: &PathSegment| {
             it.used != TimeUse::Within(SpanKind::EntryWait) || entry.is_none() || explainer.service(it.node) != entry
         };
         let shares = explainer.time_shares(calls.iter().copied(), is_behind);
-        let (largest, percent) = shares.0.first().zip(shares.percentages().first().copied())?;
+        let (largest, share) = shares.0.first().zip(shares.percentages().first().copied())?;
         let places: Vec<_> = largest.segments.iter().map(|it| (it.node, (it.from, it.to))).collect();
         let (nodes, used) = (largest.nodes(), largest.used);
         let (place, condition) =
             (explainer.use_in_words(used, &nodes, largest.guard), self.condition(used, &nodes, &places));
-        let kind = self.kind_of_use(used, largest.guard, &nodes, &places);
-        Some((kind, format!("{subject} spent {percent}% of their time {place}{condition}")))
+        Some(RequestAccount {
+            signature: CauseSignature::of(self.slowness(used, largest.guard, &nodes, &places)),
+            sentences: text!("{} spent {} of their time {}{}", subject, percent(share), place, ending(condition)),
+        })
     }
 }

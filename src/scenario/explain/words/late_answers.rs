@@ -1,25 +1,27 @@
 //! The sentences on where late answers spent their time.
 
+use partita_check::finding::text;
 use partita_host::SpanKind;
 use partita_kernel::Span;
 use partita_load::Operation;
 
 use crate::explain::cause::critical_path::{PathSegment, TimeUse};
 use crate::explain::cause::failure::CauseKind;
-use crate::explain::words::sentences::{Account, Explanation, FailureSubject, kind_behind, spaced};
+use crate::explain::cause::finding::{CauseSignature, RequestAccount};
+use crate::explain::words::sentences::{Account, FailureSubject};
 
 impl<'a> Account<'_, 'a> {
     /// Where the late answers spent their time.
-    pub(crate) fn of_late_answers(&self, late: &[(&'a Operation, usize)]) -> Option<Explanation> {
+    pub(crate) fn of_late_answers(&self, late: &[(&'a Operation, usize)]) -> Option<RequestAccount> {
         let explainer = self.explainer;
         let shares = explainer.time_shares(late.iter().map(|&(_, root)| root), |_| true);
         let (words, largest) = (shares.in_words(explainer)?, shares.0.first()?);
         let mean = shares.0.iter().map(|share| share.nanos).sum::<u128>() / late.len() as u128;
         let mean = Span::from_nanos(u64::try_from(mean / 1_000 * 1_000).unwrap_or(u64::MAX));
         let took = if late.len() == 1 {
-            format!("The one late answer took {mean}")
+            text!("The one late answer took {}", mean)
         } else {
-            format!("The {} late answers took {mean} on average", late.len())
+            text!("The {} late answers took {} on average", late.len(), mean)
         };
         let (nodes, used) = (largest.nodes(), largest.used);
         // Segments weigh by their length: the few long ones show the cause.
@@ -39,28 +41,29 @@ impl<'a> Account<'_, 'a> {
                     explainer.cause_at(CauseKind::Slow(used), span.node, span, &late[0].0.request)
                 };
                 let admitter = match largest.guard {
-                    Some(guard) => format!("the {}", guard.replace('_', " ")),
+                    Some(guard) => text!("the {}", guard.replace('_', " ")),
                     None => explainer.who(&nodes),
                 };
-                self.behind_guard(&largest.segments.iter().map(wait).collect::<Vec<_>>(), &admitter)
+                self.behind_guard(&largest.segments.iter().map(wait).collect::<Vec<_>>(), admitter)
             }
             _ => None,
         };
-        let kind = self.kind_of_use(used, largest.guard, &nodes, &places) + &kind_behind(behind.as_ref());
+        let signature =
+            CauseSignature::of(self.slowness(used, largest.guard, &nodes, &places)).caused_by(behind.as_ref());
         let is_explained_behind =
             matches!(used, TimeUse::LostCall | TimeUse::Within(SpanKind::Backoff | SpanKind::GuardWait));
-        let detail = match is_explained_behind || condition == "." {
-            true => spaced(behind),
-            false => format!(
-                " The largest part was spent {}{condition}",
-                explainer.use_in_words(used, &nodes, largest.guard)
-            ),
+        let detail = match condition.filter(|_| !is_explained_behind) {
+            None => behind.map(|behind| behind.sentences),
+            Some(condition) => {
+                let place = explainer.use_in_words(used, &nodes, largest.guard);
+                Some(text!("The largest part was spent {}{}", place, condition))
+            }
         };
-        Some((kind, format!("{took}: {words}.{detail}")))
+        Some(RequestAccount { signature, sentences: text!("{}: {}.", took, words).then(detail) })
     }
 
     /// The account of the calls that were lost, or after which callers backed off or messages came back, on the critical paths of these operations.
-    fn failures_before(&self, operations: &[(&'a Operation, usize)], used: TimeUse) -> Option<Explanation> {
+    fn failures_before(&self, operations: &[(&'a Operation, usize)], used: TimeUse) -> Option<RequestAccount> {
         let (explainer, mut causes) = (self.explainer, Vec::new());
         for &(operation, root) in operations {
             let segments = explainer.critical_path(root).into_iter().filter(|segment| segment.used == used);

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::Phase;
+use partita_check::finding::{Piece, Text, text};
 use partita_fault::FaultReport;
 use partita_host::{CallLoss, NodeId, SpanKind, SpanOutcome};
 use partita_kernel::{Arrange, Gather, Time};
@@ -10,8 +11,11 @@ use partita_load::Operation;
 
 use crate::explain::cause::critical_path::TimeUse;
 use crate::explain::cause::explainer::Explainer;
-use crate::explain::cause::failure::{Cause, CauseKind};
-use crate::explain::cause::faults::{Whereabouts, active_at, named, prolongs, separates};
+use crate::explain::cause::failure::{CauseKind, RequestCause};
+use crate::explain::cause::faults::{Whereabouts, active_at, prolongs, separates};
+use crate::explain::cause::finding::{CauseSignature, Mechanism, RequestAccount};
+use crate::explain::cause::overload::Saturation;
+use crate::explain::words::names::{named, percent};
 use crate::format::faults::Harm;
 use crate::observe::load::LoadWindow;
 
@@ -20,9 +24,6 @@ const GROUPS: usize = 3;
 
 /// A group after the first gets a sentence if it has at least one in this many requests.
 const SMALLEST: usize = 10;
-
-/// The kind of the largest cause, which stays the same when a scenario is shrunk, and the sentences.
-pub(crate) type Explanation = (String, String);
 
 /// The failures that an account is about.
 #[derive(Clone, Copy)]
@@ -43,11 +44,11 @@ pub(crate) struct Account<'e, 'a> {
     pub(crate) phase: Phase,
 }
 
-fn nodes_of(causes: &[Cause<'_>]) -> Vec<NodeId> {
+fn nodes_of(causes: &[RequestCause<'_>]) -> Vec<NodeId> {
     causes.iter().map(|cause| cause.node).gather::<BTreeSet<_>>().into_iter().collect()
 }
 
-fn places_of(causes: &[Cause<'_>]) -> Vec<Whereabouts> {
+fn places_of(causes: &[RequestCause<'_>]) -> Vec<Whereabouts> {
     causes.iter().map(|cause| (cause.node, (cause.from, cause.to))).collect()
 }
 
@@ -56,33 +57,42 @@ const fn which_was(nodes: &[NodeId]) -> &'static str {
     if nodes.len() == 1 || nodes.len() > 3 { "which was" } else { "which were" }
 }
 
-/// A clause with a fault, or nothing.
-fn with_fault(faults: &[&FaultReport], clause: impl FnOnce(String) -> String) -> String {
-    named(faults).map_or(String::new(), clause)
+/// Returns a clause that names the faults, or nothing if there is none.
+fn with_fault(faults: &[&FaultReport], clause: impl FnOnce(Text) -> Text) -> Text {
+    named(faults).map(clause).into()
 }
 
-/// The sentences of an explanation with a space before them, or nothing.
-pub(crate) fn spaced(explanation: Option<Explanation>) -> String {
-    explanation.map_or(String::new(), |(_, sentences)| format!(" {sentences}"))
+/// Returns an optional sentence as a slot that follows a full stop.
+fn following(sentence: Option<Text>) -> Text {
+    sentence.map(|sentence| text!("{}{}", Piece::Break, sentence)).into()
 }
 
-/// The kind of the cause behind another cause, to be appended to the kind of that one.
-pub(crate) fn kind_behind(explanation: Option<&Explanation>) -> String {
-    explanation.map_or(String::new(), |(kind, _)| format!(" behind: {kind}"))
+/// Returns the sentences of an optional account as a slot that follows a full stop.
+pub(crate) fn followed_by(account: Option<RequestAccount>) -> Text {
+    following(account.map(|account| account.sentences))
 }
 
-/// The clause on the periods besides the longest one.
-fn shorter_gaps(count: usize) -> String {
+/// Ends a sentence with its [condition](Account::condition), or else with a full stop.
+pub(crate) fn ending(condition: Option<Text>) -> Text {
+    condition.unwrap_or_else(|| ".".into())
+}
+
+/// Returns the clause on the periods besides the longest one.
+fn shorter_gaps(count: usize) -> Text {
     match count {
-        0 => String::new(),
-        1 => ", and once more for less".to_owned(),
-        _ => format!(", and {count} more times for less"),
+        0 => Text::default(),
+        1 => ", and once more for less".into(),
+        _ => text!(", and {} more times for less", count),
     }
 }
 
 impl<'a> Account<'_, 'a> {
     /// The largest groups of failures with one cause, and the number of the others.
-    pub(crate) fn of_failures(&self, causes: Vec<Cause<'a>>, subject: FailureSubject) -> Option<Explanation> {
+    pub(crate) fn of_failures(
+        &self,
+        causes: Vec<RequestCause<'a>>,
+        subject: FailureSubject,
+    ) -> Option<RequestAccount> {
         let total = causes.len();
         let mut groups = self.groups(&causes, true);
         if groups.first()?.len() * 2 < total {
@@ -98,44 +108,44 @@ impl<'a> Account<'_, 'a> {
             told += group.len();
             let count = group.len();
             let counted = match subject {
-                FailureSubject::Requests(adjective) if total == 1 => format!("The one {adjective} request"),
+                FailureSubject::Requests(adjective) if total == 1 => text!("The one {} request", adjective),
                 FailureSubject::Requests(adjective) if (count, total) == (2, 2) => {
-                    format!("Both {adjective} requests")
+                    text!("Both {} requests", adjective)
                 }
-                FailureSubject::Requests(adjective) if count == total => format!("All {total} {adjective} requests"),
+                FailureSubject::Requests(adjective) if count == total => {
+                    text!("All {} {} requests", total, adjective)
+                }
                 FailureSubject::Requests(adjective) if count == told => {
-                    format!("{count} of {total} {adjective} requests")
+                    text!("{} of {} {} requests", count, total, adjective)
                 }
-                FailureSubject::Requests(_) if count == 1 => "Another request".to_owned(),
-                FailureSubject::Requests(_) => format!("Another {count} requests"),
-                FailureSubject::Refusals(1) => "The last failed call before it".to_owned(),
-                FailureSubject::Refusals(all) if count == all => {
-                    "The last failed calls before these refusals".to_owned()
-                }
+                FailureSubject::Requests(_) if count == 1 => "Another request".into(),
+                FailureSubject::Requests(_) => text!("Another {} requests", count),
+                FailureSubject::Refusals(1) => "The last failed call before it".into(),
+                FailureSubject::Refusals(all) if count == all => "The last failed calls before these refusals".into(),
                 FailureSubject::Refusals(all) if count == 1 => {
-                    format!("The last failed call before 1 of these {all} refusals")
+                    text!("The last failed call before 1 of these {} refusals", all)
                 }
                 FailureSubject::Refusals(all) => {
-                    format!("The last failed calls before {count} of these {all} refusals")
+                    text!("The last failed calls before {} of these {} refusals", count, all)
                 }
-                FailureSubject::Behind(noun, which) if total == 1 => format!("The one {noun} {which}"),
-                FailureSubject::Behind(noun, which) if count == total => format!("The {total} {noun}s {which}"),
-                FailureSubject::Behind(noun, which) => format!("{count} of the {total} {noun}s {which}"),
+                FailureSubject::Behind(noun, which) if total == 1 => text!("The one {} {}", noun, which),
+                FailureSubject::Behind(noun, which) if count == total => text!("The {} {}s {}", total, noun, which),
+                FailureSubject::Behind(noun, which) => text!("{} of the {} {}s {}", count, total, noun, which),
             };
-            sentences.push(format!("{counted} {}", self.predicate(group, subject)));
+            sentences.push(text!("{} {}", counted, self.predicate(group, subject)));
         }
         match total - told {
             _ if !matches!(subject, FailureSubject::Requests(_)) => {}
             0 => {}
-            1 => sentences.push("One request had another cause.".to_owned()),
-            others => sentences.push(format!("The other {others} requests had other causes.")),
+            1 => sentences.push("One request had another cause.".into()),
+            others => sentences.push(text!("The other {} requests had other causes.", others)),
         }
-        Some((self.kind_of(&groups[0], subject), sentences.join(" ")))
+        Some(RequestAccount { signature: self.signature(&groups[0], subject), sentences: Text::paragraph(sentences) })
     }
 
     /// The failures by their cause, and by service if that is wanted, the largest group first.
-    fn groups(&self, causes: &[Cause<'a>], by_service: bool) -> Vec<Vec<Cause<'a>>> {
-        let mut groups = BTreeMap::<_, Vec<Cause<'a>>>::new();
+    fn groups(&self, causes: &[RequestCause<'a>], by_service: bool) -> Vec<Vec<RequestCause<'a>>> {
+        let mut groups = BTreeMap::<_, Vec<RequestCause<'a>>>::new();
         for cause in causes {
             let is_of_service = by_service
                 || matches!(
@@ -163,188 +173,206 @@ impl<'a> Account<'_, 'a> {
         groups
     }
 
-    /// The cause of a group, without what shrinking may change: numbers, nodes and the names of faults.
-    fn kind_of(&self, group: &[Cause<'a>], subject: FailureSubject) -> String {
-        let Cause { kind, name, from, node, .. } = group[0];
-        let is_detailed = matches!(subject, FailureSubject::Requests(_));
-        let behind = || kind_behind(is_detailed.then(|| self.behind_guard(group, "it")).flatten().as_ref());
-        match kind {
-            CauseKind::TooFewReplicas(_) => "too few replicas".to_owned(),
+    /// Returns the signature of a group's cause.
+    fn signature(&self, group: &[RequestCause<'a>], subject: FailureSubject) -> CauseSignature {
+        let RequestCause { kind, name, from, node, .. } = group[0];
+        let mechanism = match kind {
+            CauseKind::TooFewReplicas(_) => Mechanism::TooFewReplicas,
             CauseKind::NoLeader => {
                 let first_gap = self.explainer.leaderless(node).first();
-                if first_gap.is_some_and(|&(_, end)| from < end) { "no leader yet" } else { "no leader" }.to_owned()
+                Mechanism::NoLeader { is_first_election: first_gap.is_some_and(|&(_, end)| from < end) }
             }
             // Whether a crash meets a request on its way or at work is a matter of timing.
-            CauseKind::Died => format!("{:?}", CauseKind::Lost(CallLoss::Down)),
-            CauseKind::Lost(_) | CauseKind::Ended(_) => format!("{kind:?}"),
-            CauseKind::Slow(used @ TimeUse::Within(SpanKind::EntryWait | SpanKind::GuardWait)) => {
-                self.kind_of_use(used, name, &nodes_of(group), &places_of(group)) + &behind()
-            }
-            CauseKind::Slow(used) => self.kind_of_use(used, name, &nodes_of(group), &places_of(group)),
-            CauseKind::NoReadyReplica | CauseKind::Killed => {
-                format!("{kind:?}{}", kind_behind(self.failed_probes(group, subject).as_ref()))
-            }
+            CauseKind::Died => Mechanism::Lost(CallLoss::Down),
+            CauseKind::Lost(loss) => Mechanism::Lost(loss),
+            CauseKind::Ended(outcome) => Mechanism::Ended(outcome),
+            CauseKind::Slow(used) => self.slowness(used, name, &nodes_of(group), &places_of(group)),
+            CauseKind::NoReadyReplica => Mechanism::NoReadyReplica,
+            CauseKind::Killed => Mechanism::Killed,
             CauseKind::RefusedAtEntry | CauseKind::RefusedByGuard => {
-                format!("{kind:?} {}{}", name.unwrap_or_default(), behind())
+                Mechanism::Refused { is_at_entry: kind == CauseKind::RefusedAtEntry, guard: name.map(str::to_owned) }
             }
-        }
+        };
+        let behind = match kind {
+            CauseKind::NoReadyReplica | CauseKind::Killed => self.failed_probes(group, subject),
+            CauseKind::Slow(TimeUse::Within(SpanKind::EntryWait | SpanKind::GuardWait))
+            | CauseKind::RefusedAtEntry
+            | CauseKind::RefusedByGuard => matches!(subject, FailureSubject::Requests(_))
+                .then(|| self.behind_guard(group, "it".into()))
+                .flatten(),
+            _ => None,
+        };
+        CauseSignature::of(mechanism).caused_by(behind.as_ref())
     }
 
-    /// The same for a use of time: at which service, and whether a fault made it longer.
-    pub(crate) fn kind_of_use(
+    /// Returns the mechanism of a long use of time: its service, and whether a fault made it longer.
+    pub(crate) fn slowness(
         &self,
         used: TimeUse,
         guard: Option<&str>,
         nodes: &[NodeId],
         places: &[Whereabouts],
-    ) -> String {
-        let service = nodes.first().and_then(|&node| self.explainer.service(node));
-        let service = service.map_or("", |service| &self.explainer.run.scenario.services[service].name);
-        let fault = if self.prolonging(used, nodes, places).0.is_empty() { "" } else { " with a fault" };
-        format!("{:?} {service} {}{fault}", CauseKind::Slow(used), guard.unwrap_or_default())
+    ) -> Mechanism {
+        Mechanism::Slow {
+            used,
+            service: nodes.first().and_then(|&node| self.explainer.service_name(node)),
+            guard: guard.map(str::to_owned),
+            has_fault: !self.prolonging(used, nodes, places).0.is_empty(),
+        }
     }
 
     /// What happened to a group of failures, from the verb on.
-    fn predicate(&self, group: &[Cause<'a>], subject: FailureSubject) -> String {
+    fn predicate(&self, group: &[RequestCause<'a>], subject: FailureSubject) -> Text {
         let (first, nodes) = (group[0], nodes_of(group));
         let (who, faults) = (self.explainer.who(&nodes), &self.explainer.run.faults);
         let (were, their) = if group.len() == 1 { ("was", "its") } else { ("were", "their") };
         let guard = first.name.unwrap_or("guard").replace('_', " ");
         let is_detailed = matches!(subject, FailureSubject::Requests(_));
-        let behind = || spaced(is_detailed.then(|| self.behind_guard(group, "it")).flatten());
-        let meanwhile = |kind| self.condition(TimeUse::Within(kind), &nodes, &places_of(group));
+        let behind = || followed_by(is_detailed.then(|| self.behind_guard(group, "it".into())).flatten());
+        let meanwhile = |kind| ending(self.condition(TimeUse::Within(kind), &nodes, &places_of(group)));
         match first.kind {
             CauseKind::Lost(loss) => self.loss(loss, group, &nodes),
             CauseKind::Died => {
-                let fault = with_fault(&self.faults_named_by(group), |fault| format!(": {fault}"));
-                format!("{were} being served by {who} at the time of a crash{fault}.")
+                let fault = with_fault(&self.faults_named_by(group), |fault| text!(": {}", fault));
+                text!("{} being served by {} at the time of a crash{}.", were, who, fault)
             }
             CauseKind::TooFewReplicas(reached) => self.too_few_replicas(reached, group),
             CauseKind::NoLeader => self.no_leader(group),
-            CauseKind::NoReadyReplica => self.no_ready_replica(group) + &spaced(self.failed_probes(group, subject)),
+            CauseKind::NoReadyReplica => {
+                text!("{}{}", self.no_ready_replica(group), followed_by(self.failed_probes(group, subject)))
+            }
             CauseKind::Killed => {
-                let probes = spaced(self.failed_probes(group, subject));
-                format!("needed {who} when a failed liveness probe had killed the process.{probes}")
+                let probes = followed_by(self.failed_probes(group, subject));
+                text!("needed {} when a failed liveness probe had killed the process.{}", who, probes)
             }
             CauseKind::RefusedAtEntry => match self.saturation(&nodes, &places_of(group)) {
-                Some(saturation) => format!("{were} rejected by {who}{saturation}"),
+                Some(saturation) => text!("{} rejected by {}{}", were, who, saturation),
                 // `max_concurrent` is a bulkhead too.
                 None if guard == "bulkhead" => {
-                    format!("{were} rejected by {who}, {} full.{}", which_was(&nodes), behind())
+                    text!("{} rejected by {}, {} full.{}", were, who, which_was(&nodes), behind())
                 }
-                None => format!("{were} rejected at the entry of {who}, by its {guard}.{}", behind()),
+                None => text!("{} rejected at the entry of {}, by its {}.{}", were, who, guard, behind()),
             },
-            CauseKind::RefusedByGuard => format!("{were} refused by the {guard} of {who}.{}", behind()),
+            CauseKind::RefusedByGuard => text!("{} refused by the {} of {}.{}", were, guard, who, behind()),
             CauseKind::Slow(used) => {
                 let (place, condition) = (
                     self.explainer.use_in_words(used, &nodes, first.name),
                     self.condition(used, &nodes, &places_of(group)),
                 );
                 let is_line =
-                    matches!(used, TimeUse::Within(SpanKind::EntryWait | SpanKind::GuardWait)) && condition == ".";
-                let behind = if is_line { behind() } else { String::new() };
+                    matches!(used, TimeUse::Within(SpanKind::EntryWait | SpanKind::GuardWait)) && condition.is_none();
+                let behind = if is_line { behind() } else { Text::default() };
                 let time = match (group.iter().any(|cause| cause.is_of_call_only), group.len()) {
-                    (false, _) => format!("The longest part of {their} time"),
-                    (true, 1) => "In the call that timed out, the longest part of the time".to_owned(),
-                    (true, _) => "In the calls that timed out, the longest part of the time".to_owned(),
+                    (false, _) => text!("The longest part of {} time", their),
+                    (true, 1) => "In the call that timed out, the longest part of the time".into(),
+                    (true, _) => "In the calls that timed out, the longest part of the time".into(),
                 };
-                format!("timed out. {time} was spent {place}{condition}{behind}")
+                text!("timed out. {} was spent {}{}{}", time, place, ending(condition), behind)
             }
             CauseKind::Ended(outcome) => match (outcome, first.name) {
                 (SpanOutcome::ConnectionReset, _) => {
                     let active = active_at(faults, &places_of(group), |_, harm| harm == Harm::Breaks);
-                    format!(
-                        "lost the connection to {who}{}.",
-                        with_fault(&active, |fault| format!(" due to {fault}"))
+                    text!(
+                        "lost the connection to {}{}.",
+                        who,
+                        with_fault(&active, |fault| text!(" due to {}", fault))
                     )
                 }
-                (SpanOutcome::Redirected, _) => format!("ran out of attempts after a redirect by {who}."),
-                (SpanOutcome::Unavailable, _) => format!("{were} told by {who} that it cannot serve."),
+                (SpanOutcome::Redirected, _) => text!("ran out of attempts after a redirect by {}.", who),
+                (SpanOutcome::Unavailable, _) => text!("{} told by {} that it cannot serve.", were, who),
                 (SpanOutcome::Overloaded, _) => {
-                    format!("{were} rejected by {who} for lack of room{}", meanwhile(SpanKind::Queued))
+                    text!("{} rejected by {} for lack of room{}", were, who, meanwhile(SpanKind::Queued))
                 }
-                (SpanOutcome::Unsupported, _) => format!("asked {who} for an operation that it does not have."),
+                (SpanOutcome::Unsupported, _) => text!("asked {} for an operation that it does not have.", who),
                 (SpanOutcome::NotUnderstood, _) => {
-                    format!("had a newer version than {who} can understand (`understands`).")
+                    text!("had a newer version than {} can understand (`understands`).", who)
                 }
                 (SpanOutcome::Compensated, _) => {
-                    format!("{were} refused by {who}, because an earlier attempt had been compensated.")
+                    text!("{} refused by {}, because an earlier attempt had been compensated.", were, who)
                 }
                 (SpanOutcome::Fenced, _) => {
-                    format!(
-                        "{were} refused by {who}, which had seen the fencing token of a later holder of the lock."
+                    text!(
+                        "{} refused by {}, which had seen the fencing token of a later holder of the lock.",
+                        were,
+                        who
                     )
                 }
                 (SpanOutcome::LockHeld, _) => {
-                    format!("gave up at {who}, because a lock was still held after `max_wait`.")
+                    text!("gave up at {}, because a lock was still held after `max_wait`.", who)
                 }
-                (SpanOutcome::FailedOnPurpose, _) => format!("reached a `fail` step of {who}."),
-                (SpanOutcome::UnknownEndpoint, _) => format!("had an endpoint for which {who} has no branch."),
+                (SpanOutcome::FailedOnPurpose, _) => text!("reached a `fail` step of {}.", who),
+                (SpanOutcome::UnknownEndpoint, _) => text!("had an endpoint for which {} has no branch.", who),
                 (SpanOutcome::Unknown, Some(words)) => {
-                    format!("got an unknown outcome from {who}: \"{words}\"{}", meanwhile(SpanKind::Serve))
+                    text!(
+                        "got an unknown outcome from {}: \"{}\"{}",
+                        who,
+                        Text::prose(words),
+                        meanwhile(SpanKind::Serve)
+                    )
                 }
-                (SpanOutcome::Degraded, _) => format!("got a degraded answer from {who}."),
-                (SpanOutcome::Crashed, _) => format!("{were} open when the client {who} crashed."),
-                (SpanOutcome::Open, _) => format!("{were} still open when the run ended."),
-                (SpanOutcome::TimedOut, _) => format!("had no time left at {who}."),
-                _ => format!("failed at {who}."),
+                (SpanOutcome::Degraded, _) => text!("got a degraded answer from {}.", who),
+                (SpanOutcome::Crashed, _) => text!("{} open when the client {} crashed.", were, who),
+                (SpanOutcome::Open, _) => text!("{} still open when the run ended.", were),
+                (SpanOutcome::TimedOut, _) => text!("had no time left at {}.", who),
+                _ => text!("failed at {}.", who),
             },
         }
     }
 
-    fn faults_named_by(&self, group: &[Cause<'a>]) -> Vec<&'a FaultReport> {
+    fn faults_named_by(&self, group: &[RequestCause<'a>]) -> Vec<&'a FaultReport> {
         let names: BTreeSet<_> = group.iter().filter_map(|cause| cause.name).gather();
         self.explainer.run.faults.iter().filter(|fault| names.contains(fault.id.as_str())).collect()
     }
 
-    fn loss(&self, loss: CallLoss, group: &[Cause<'a>], nodes: &[NodeId]) -> String {
+    fn loss(&self, loss: CallLoss, group: &[RequestCause<'a>], nodes: &[NodeId]) -> Text {
         let (who, were) = (self.explainer.who(nodes), if group.len() == 1 { "was" } else { "were" });
         let which = which_was(nodes);
         let faults = self.faults_named_by(group);
-        let fault = with_fault(&faults, |fault| format!(": {fault}"));
-        let by = |setting: &str| named(&faults).unwrap_or_else(|| format!("the network's `{setting}`"));
+        let fault = with_fault(&faults, |fault| text!(": {}", fault));
+        let by = |setting: &str| named(&faults).unwrap_or_else(|| text!("the network's `{}`", setting));
         match loss {
-            CallLoss::Down => format!("{were} sent to {who}, {which} down{fault}."),
-            CallLoss::NotReady => format!("{were} sent to {who}, {which} still starting."),
-            CallLoss::Forbidden => format!("{were} refused by {who}, whose `callers` do not include the sender."),
+            CallLoss::Down => text!("{} sent to {}, {} down{}.", were, who, which, fault),
+            CallLoss::NotReady => text!("{} sent to {}, {} still starting.", were, who, which),
+            CallLoss::Forbidden => text!("{} refused by {}, whose `callers` do not include the sender.", were, who),
             CallLoss::NoConnection => {
-                format!(
-                    "{were} refused by {who}, {which} out of connections (`max_connections`).{}",
-                    self.pool_holders(group)
+                text!(
+                    "{} refused by {}, {} out of connections (`max_connections`).{}",
+                    were,
+                    who,
+                    which,
+                    following(self.pool_holders(group))
                 )
             }
-            CallLoss::Broken => format!("could not connect to {who}{fault}."),
-            CallLoss::Cut | CallLoss::StaleName => format!("waited for {who}, out of reach{fault}."),
+            CallLoss::Broken => text!("could not connect to {}{}.", who, fault),
+            CallLoss::Cut | CallLoss::StaleName => text!("waited for {}, out of reach{}.", who, fault),
             CallLoss::QueueFull => {
-                format!("timed out because a full queue dropped a message to or from {who}{fault}.")
+                text!("timed out because a full queue dropped a message to or from {}{}.", who, fault)
             }
-            CallLoss::Lost => format!("timed out because {} lost a message to or from {who}.", by("loss")),
+            CallLoss::Lost => text!("timed out because {} lost a message to or from {}.", by("loss"), who),
             CallLoss::Corrupted => {
-                format!("timed out because {} damaged a message to or from {who}.", by("corruption"))
+                text!("timed out because {} damaged a message to or from {}.", by("corruption"), who)
             }
         }
     }
 
-    /// A sentence on the pools that held connections at the last refusal of a group, with a space before it; nothing if none did.
-    fn pool_holders(&self, group: &[Cause<'a>]) -> String {
+    /// Says which pools held connections at the last refusal of a group; `None` if none did.
+    fn pool_holders(&self, group: &[RequestCause<'a>]) -> Option<Text> {
         let last = group.iter().max_by_key(|cause| cause.to).unwrap_or(&group[0]);
-        let Some(held) = self.explainer.run.simulation.connections_at_refusal(last.node, last.from) else {
-            return String::new();
-        };
-        let (who, limit) = (self.explainer.who(&[last.node]), held.limit);
-        match held.callers {
-            0 => String::new(),
-            callers => format!(
-                " At the last of these refusals, the pools of {callers} {} held {} of the {limit} connections of {who}, {} of them idle.",
-                if callers == 1 { "replica" } else { "replicas" },
+        let held = self.explainer.run.simulation.connections_at_refusal(last.node, last.from)?;
+        (held.callers > 0).then(|| {
+            text!(
+                "At the last of these refusals, the pools of {} held {} of the {} connections of {}, {} of them idle.",
+                Text::count(held.callers, "replica"),
                 held.pooled,
+                held.limit,
+                self.explainer.who(&[last.node]),
                 held.idle,
-            ),
-        }
+            )
+        })
     }
 
     /// A replica of the service or shard of a group, the name of that service or shard, and its replicas.
-    fn service_of(&self, group: &[Cause<'a>]) -> (NodeId, String, &'a [NodeId]) {
+    fn service_of(&self, group: &[RequestCause<'a>]) -> (NodeId, Text, &'a [NodeId]) {
         let node = group[0].node;
         (node, self.explainer.group_name(node), self.explainer.peers(node))
     }
@@ -366,14 +394,14 @@ impl<'a> Account<'_, 'a> {
         faults
     }
 
-    fn too_few_replicas(&self, reached: usize, group: &[Cause<'a>]) -> String {
+    fn too_few_replicas(&self, reached: usize, group: &[RequestCause<'a>]) -> Text {
         let (node, name, replicas) = self.service_of(group);
         let during = group.iter().fold((Time::MAX, Time::ZERO), |(from, to), it| (from.min(it.from), to.max(it.to)));
         let mut faults = self.active_at_any(replicas, &[during], separates);
         if faults.is_empty() {
             faults = self.active_at_any(replicas, &[during], |_, harm| harm == Harm::Loses);
         }
-        let due_to = with_fault(&faults, |fault| format!(", due to {fault}"));
+        let due_to = with_fault(&faults, |fault| text!(", due to {}", fault));
         let is_majority = self.explainer.needs_majority(node, group[0].request);
         let (all, found) =
             (replicas.len(), if is_majority { "no majority" } else { "too few of the needed replicas" });
@@ -381,65 +409,73 @@ impl<'a> Account<'_, 'a> {
         let service =
             self.explainer.service(node).map(|place| self.explainer.run.scenario.services[place].what.declaration());
         let witnesses = match service.map_or(0, |it| (0..all).filter(|&number| it.is_witness(number)).count()) {
-            0 => String::new(),
-            1 => format!(" One of the {all} is a witness, which only votes."),
-            several => format!(" {several} of the {all} are witnesses, which only vote."),
+            0 => None,
+            1 => Some(text!("One of the {} is a witness, which only votes.", all)),
+            several => Some(text!("{} of the {} are witnesses, which only vote.", several, all)),
         };
-        format!(
-            "found {found}: only {reached} of the {all} replicas of {name} {were} up and in reach{due_to}.{witnesses}"
+        text!(
+            "found {}: only {} of the {} replicas of {} {} up and in reach{}.{}",
+            found,
+            reached,
+            all,
+            name,
+            were,
+            due_to,
+            following(witnesses)
         )
     }
 
-    fn no_leader(&self, group: &[Cause<'a>]) -> String {
+    fn no_leader(&self, group: &[RequestCause<'a>]) -> Text {
         let (node, name, replicas) = self.service_of(group);
         let is_met = |&&(start, end): &&(Time, Time)| group.iter().any(|cause| cause.from < end && start <= cause.to);
         let gaps: Vec<_> = self.explainer.leaderless(node).iter().filter(is_met).collect();
         let Some(&&(start, end)) = gaps.iter().max_by_key(|(start, end)| end.since(*start)) else {
-            return "found no leader.".to_owned();
+            return "found no leader.".into();
         };
         let others = shorter_gaps(gaps.len() - 1);
         let leader = self.explainer.leader_until(node, start);
         let deposing = self.active_at_any(leader.as_slice(), &[(start, start)], separates);
-        let due_to = named(&deposing).map(|fault| format!(", due to {fault}")).unwrap_or_else(|| {
+        let due_to = named(&deposing).map(|fault| text!(", due to {}", fault)).unwrap_or_else(|| {
             // The first election needs no fault.
             let is_wanted = |fault: &FaultReport, harm| {
                 leader.is_some() && prolongs(TimeUse::Within(SpanKind::Serve), fault, harm)
             };
             with_fault(&self.active_at_any(replicas, &[(start, start)], is_wanted), |fault| {
-                format!(", during {fault}")
+                text!(", during {}", fault)
             })
         });
-        let since = if start == Time::ZERO { "the start".to_owned() } else { start.to_string() };
-        format!("found no leader: {name} had none for {} from {since}{due_to}{others}.", end.since(start))
+        let since = if start == Time::ZERO { "the start".into() } else { Text::from(start) };
+        text!("found no leader: {} had none for {} from {}{}{}.", name, end.since(start), since, due_to, others)
     }
 
-    fn no_ready_replica(&self, group: &[Cause<'a>]) -> String {
+    fn no_ready_replica(&self, group: &[RequestCause<'a>]) -> Text {
         let ((_, name, _), outages) = (self.service_of(group), self.explainer.outages(group));
         let longest = outages.iter().max_by_key(|(start, end)| end.since(*start));
-        let when = longest.map_or(String::new(), |&(start, end)| {
-            format!(" for {} from {start}{}", end.since(start), shorter_gaps(outages.len() - 1))
+        let when = longest.map_or(Text::default(), |&(start, end)| {
+            text!(" for {} from {}{}", end.since(start), start, shorter_gaps(outages.len() - 1))
         });
-        let is_outside = |cause: &Cause<'a>| !outages.iter().any(|&(start, end)| (start..=end).contains(&cause.to));
+        let is_outside =
+            |cause: &RequestCause<'a>| !outages.iter().any(|&(start, end)| (start..=end).contains(&cause.to));
         let is_late = longest.is_some() && group.iter().filter(|cause| is_outside(cause)).count() * 10 > group.len();
-        let late = if is_late { " Callers see each change only after `callers_learn_after`." } else { "" };
-        format!("found no ready replica: {name} had none{when}.{late}")
+        let late = following(is_late.then(|| "Callers see each change only after `callers_learn_after`.".into()));
+        text!("found no ready replica: {} had none{}.{}", name, when, late)
     }
 
     /// Why the probes failed that are behind a group of clients' requests.
-    fn failed_probes(&self, group: &[Cause<'a>], subject: FailureSubject) -> Option<Explanation> {
+    fn failed_probes(&self, group: &[RequestCause<'a>], subject: FailureSubject) -> Option<RequestAccount> {
         let causes = matches!(subject, FailureSubject::Requests(_)).then(|| self.explainer.probe_causes(group))?;
         self.of_failures(causes, FailureSubject::Behind("probe", "that led to this"))
     }
 
-    /// What made a use of time long, as far as the run shows it; it ends the sentence.
-    pub(crate) fn condition(&self, used: TimeUse, nodes: &[NodeId], places: &[Whereabouts]) -> String {
+    /// Says what made a use of time long, as the end of a sentence; `None` if the run shows no reason.
+    pub(crate) fn condition(&self, used: TimeUse, nodes: &[NodeId], places: &[Whereabouts]) -> Option<Text> {
         let is_line = matches!(used, TimeUse::Within(SpanKind::CoreWait | SpanKind::EntryWait | SpanKind::HostWait));
         if let Some(saturation) = is_line.then(|| self.saturation(nodes, places)).flatten() {
-            return saturation;
+            return Some(saturation);
         }
         let (active, there) = self.prolonging(used, nodes, places);
         let was = if active.len() == 1 { "was" } else { "were" };
-        with_fault(&active, |fault| format!(", while {fault} {was} active {there}")) + "."
+        named(&active).map(|fault| text!(", while {} {} active {}.", fault, was, there))
     }
 
     /// The faults that were active during a use of time and can make it longer, and where they were.
@@ -474,13 +510,25 @@ impl<'a> Account<'_, 'a> {
         }
     }
 
-    fn saturation(&self, nodes: &[NodeId], places: &[Whereabouts]) -> Option<String> {
-        self.explainer.saturation((&self.load, self.phase), nodes, places)
+    /// Says that these nodes could not keep up, as the end of a sentence, and after which faults that began.
+    fn saturation(&self, nodes: &[NodeId], places: &[Whereabouts]) -> Option<Text> {
+        let Saturation { busy, most_waiting, triggers } = self.explainer.saturation(&self.load, nodes, places)?;
+        let its = if nodes.len() == 1 || nodes.len() > 3 { "its" } else { "their" };
+        let waiting = most_waiting.map(|most| text!(", and up to {} requests waited", most));
+        let ended =
+            triggers.iter().map(|fault| fault.end).collect::<Option<Vec<_>>>().and_then(|it| it.into_iter().max());
+        let trigger = named(&triggers).map(|fault| match ended.filter(|_| self.phase == Phase::After) {
+            Some(end) => text!("The overload has outlived its trigger: {} ended at {}.", fault, end),
+            None => text!("It began after the start of {}.", fault),
+        });
+        let cores =
+            text!(", which could not keep up: {} cores were busy {} of the time{}.", its, percent(busy), waiting);
+        Some(cores.then(trigger))
     }
 }
 
 /// A sentence that most of the `wrong` operations are reads, or writes, if their clients ask for the other kind about as often.
-pub(crate) fn one_kind<'a>(wrong: &[&Operation], all: impl Iterator<Item = &'a Operation>) -> Option<String> {
+pub(crate) fn one_kind<'a>(wrong: &[&Operation], all: impl Iterator<Item = &'a Operation>) -> Option<Text> {
     let reads = |operations: &[&Operation]| operations.iter().filter(|it| it.request.is_read()).count();
     let clients: BTreeSet<_> = wrong.iter().map(|operation| operation.client).gather();
     let all: Vec<_> = all.filter(|it| clients.contains(&it.client)).collect();
@@ -489,6 +537,6 @@ pub(crate) fn one_kind<'a>(wrong: &[&Operation], all: impl Iterator<Item = &'a O
     let (kind, part, usual) = kinds.into_iter().max_by_key(|&(_, part, _)| part)?;
     // One or two may be of one kind by chance.
     let is_striking = wrong.len() >= SMALLEST && part * 4 >= wrong.len() * 3 && usual * 5 <= all.len() * 3;
-    let part = if part == wrong.len() { "All".to_owned() } else { format!("{part} of the {}", wrong.len()) };
-    is_striking.then(|| format!("{part} are {kind}."))
+    let part = if part == wrong.len() { "All".into() } else { text!("{} of the {}", part, wrong.len()) };
+    is_striking.then(|| text!("{} are {}.", part, kind))
 }

@@ -1,13 +1,13 @@
 //! The expectation `completion_time`: a batch job has finished all its items in time.
 
-use partita_check::{Class, Subject, Verdict, counted};
+use partita_check::finding::{Finding, Limit, Measure, Text, text};
+use partita_check::{Class, Subject, Verdict};
 use partita_kernel::{Span, Time};
 
 use crate::model::descriptor::{Descriptor, PerEndpoint};
 use crate::model::observations::COMPLETION_TIME;
-use crate::model::observations::{Assessment, BatchProgress, Judge, Observations};
+use crate::model::observations::{Assessment, BatchProgress, Judge, Observations, Suspect};
 use crate::reader::input::{self, Kind, object, positive_duration};
-use crate::reader::problem::quoted;
 
 pub(super) fn kind() -> Kind<Descriptor> {
     let read = object(|fields| {
@@ -45,47 +45,54 @@ impl Judge for CompletionLimit {
             Verdict::Inconclusive => 1,
             _ => 2,
         };
-        let judged = observations.batches.iter().filter(is_meant).map(|job| (self.judge_job(job, observations), job));
-        let worst = judged.max_by_key(|(it, job)| (gravity(it.verdict()), job.last_end.since(job.start)));
-        worst.map(|(assessment, _)| assessment).unwrap_or_else(|| {
-            let says = "There is no batch job to judge. Name a client in \"of\" whose \"arrivals\" are a `batch`.";
-            Assessment::inconclusive("no batch job", says)
-        })
+        let judged = observations.batches.iter().filter(is_meant).map(|job| (self.judge_job(job), job));
+        let Some((finding, job)) =
+            judged.max_by_key(|(it, job)| (gravity(it.verdict), job.last_end.since(job.start)))
+        else {
+            let says =
+                text!("There is no batch job to judge. Name a client in \"of\" whose \"arrivals\" are a `batch`.");
+            return Assessment::of(Finding::inconclusive("no batch job", says));
+        };
+        let suspect = finding.is_refuted().then(|| Suspect::BatchJob(job.client.to_owned()));
+        Assessment { finding: Finding { limit: Some(Limit::at_most(Measure::Duration(self.0))), ..finding }, suspect }
     }
 }
 
 impl CompletionLimit {
-    fn judge_job(&self, job: &BatchProgress<'_>, observations: &Observations<'_>) -> Assessment {
+    fn judge_job(&self, job: &BatchProgress<'_>) -> Finding {
         let &BatchProgress { client, items, start, answered, failed, lost, last_end, stop } = job;
-        let (name, all) = (quoted(client), counted(items, "item"));
-        let with_cause = |says: String| match (observations.explain_batch)(job) {
-            Some(cause) => format!("{says} {cause}"),
-            None => says,
-        };
+        let (name, all) = (Text::service(client), Text::count(items, "item"));
         if failed + lost > 0 {
-            let lost_items =
-                if lost > 0 { format!(" {lost} of them were due while the client was down.") } else { String::new() };
-            let says = format!("The job {name} got no answer for {} of its {all}.{lost_items}", failed + lost);
-            let observed = format!("{} of {all} failed", failed + lost);
-            return Assessment::refuted(Class::Availability, observed, with_cause(says)).with_anomaly("failed items");
+            let lost_items = (lost > 0).then(|| text!("{} of them were due while the client was down.", lost));
+            let says = text!("The job {} got no answer for {} of its {}.", name, failed + lost, all).then(lost_items);
+            return Finding::refuted(Class::Availability, text!("{} of {} failed", failed + lost, all), says)
+                .measuring(Measure::Count(failed + lost))
+                .with_anomaly("failed items");
         }
         let deadline: Time = start + self.0;
-        let (observed, says, is_late) = match job.completion_time() {
+        let (measured, observed, says, is_late) = match job.completion_time() {
             Some(time) => {
-                let says = format!("The job {name} took {time} for its {all}, from {start} to {last_end}.");
-                (time.to_string(), says, time > self.0)
+                let says = text!("The job {} took {} for its {}, from {} to {}.", name, time, all, start, last_end);
+                (Measure::Duration(time), time.into(), says, time > self.0)
             }
             None => {
-                let says = format!("The job {name} had done {answered} of its {all} when the load ended at {stop}.");
-                (format!("{answered} of {all} done"), says, deadline <= stop.max(last_end))
+                let says =
+                    text!("The job {} had done {} of its {} when the load ended at {}.", name, answered, all, stop);
+                (
+                    Measure::Count(answered),
+                    text!("{} of {} done", answered, all),
+                    says,
+                    deadline <= stop.max(last_end),
+                )
             }
         };
-        match (is_late, answered == items) {
-            (true, _) => Assessment::refuted(Class::Latency, observed, with_cause(says)).with_anomaly("late"),
-            (false, true) => Assessment::holds(observed, says),
+        let finding = match (is_late, answered == items) {
+            (true, _) => Finding::refuted(Class::Latency, observed, says).with_anomaly("late"),
+            (false, true) => Finding::holds(observed, says),
             (false, false) => {
-                Assessment::inconclusive(observed, format!("{says} It has time until {deadline}: raise `duration`."))
+                Finding::inconclusive(observed, says.then(text!("It has time until {}: raise `duration`.", deadline)))
             }
-        }
+        };
+        finding.measuring(measured)
     }
 }

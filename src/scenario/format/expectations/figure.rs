@@ -2,15 +2,15 @@
 
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
-use std::fmt;
 
+use partita_check::finding::{Finding, Limit, Measure, Number, Text, text};
 use partita_check::{BILLION, Class, FigureSpec, FigureUnit, Quantity, Subject};
 use partita_kernel::{Gather, Span};
 
 use crate::model::descriptor::{Descriptor, PerEndpoint};
-use crate::model::observations::{Assessment, Judge, Observations};
-use crate::reader::input::{self, Amount, Fields, Kind, amount, object, text};
-use crate::reader::problem::{closest, quoted};
+use crate::model::observations::{Assessment, Judge, Observations, Suspect};
+use crate::reader::input::{self, Amount, Fields, Kind, amount, object};
+use crate::reader::problem::closest;
 
 const NAME: &str = "figure";
 
@@ -28,7 +28,8 @@ pub(super) fn kind() -> Kind<Descriptor> {
 }
 
 fn read(fields: &mut Fields<'_>) -> Option<FigureBounds> {
-    let name = fields.required("name", "Its name in `figures` of the JSON report, such as `dead_letters`.", text());
+    let name =
+        fields.required("name", "Its name in `figures` of the JSON report, such as `dead_letters`.", input::text());
     let at_least = fields.maybe("at_least", "The smallest value allowed.", amount());
     let at_most = fields.maybe("at_most", "The largest value allowed.", amount());
     let (name, at_least, at_most) = (name?, at_least?, at_most?);
@@ -50,6 +51,14 @@ fn compare(one: Amount, other: Amount) -> Option<Ordering> {
     match (one, other) {
         (Amount::Duration(one), Amount::Duration(other)) => Some(one.cmp(&other)),
         _ => Some(one.billionths()?.cmp(&other.billionths()?)),
+    }
+}
+
+const fn measure_of(bound: Amount) -> Measure {
+    match bound {
+        Amount::Number(number) => Measure::Ratio(number),
+        Amount::Percentage(share) => Measure::Share(share),
+        Amount::Duration(span) => Measure::Duration(span),
     }
 }
 
@@ -106,6 +115,16 @@ impl FigureValue {
         }
     }
 
+    const fn measure(self) -> Measure {
+        match self {
+            Self::Count(count) => Measure::Count(count),
+            Self::Ratio(ratio) => Measure::Ratio(ratio as u128),
+            Self::Share(share) => Measure::Share(share),
+            Self::Duration(Some(span)) => Measure::Duration(span),
+            Self::Duration(None) => Measure::Never,
+        }
+    }
+
     /// Returns what it is, and how to write a bound for it.
     const fn unit(self) -> (&'static str, &'static str) {
         match self {
@@ -113,15 +132,6 @@ impl FigureValue {
             Self::Ratio(_) => ("a number", "a number such as 1.5"),
             Self::Share(_) => ("a share", "a percentage such as \"80%\""),
             Self::Duration(_) => ("a duration", "a duration such as \"2s\""),
-        }
-    }
-}
-
-impl fmt::Display for FigureValue {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.amount() {
-            Some(amount) => amount.fmt(f),
-            None => f.write_str("never"),
         }
     }
 }
@@ -135,67 +145,78 @@ impl Judge for FigureBounds {
     }
 
     fn judge(&self, observations: &Observations<'_>) -> Assessment {
-        let name = &self.name;
-        let Some(quantity) = observations.figure(name) else {
-            return Assessment::inconclusive(format!("no figure {name}"), self.why_missing(observations));
-        };
-        let figure = format!("The figure `{name}` of {}", who(&observations.subject));
-        let Some(value) = FigureValue::of(name, quantity) else {
-            let says = format!("{figure} has no value, because there was nothing to measure.");
-            return Assessment::inconclusive(format!("no value of {name}"), says);
-        };
-        let observed = format!("{name} is {value}");
-        let is = match value {
-            FigureValue::Duration(None) => "is infinite, because the wait never ended".to_owned(),
-            _ => format!("is {value}"),
-        };
-        let bounds = [(self.at_least, Ordering::Less, "below"), (self.at_most, Ordering::Greater, "above")];
-        let bounds = bounds.into_iter().filter_map(|(bound, wrong, side)| Some((bound?, wrong, side)));
-        if let Some((bound, ..)) = bounds.clone().find(|&(bound, ..)| value.compare(bound).is_none()) {
-            let (unit, example) = value.unit();
-            let says = format!("{figure} is {unit}, so the bound {bound} does not fit. Write {example}.");
-            return Assessment::inconclusive(observed, says);
-        }
-        match bounds.into_iter().find(|&(bound, wrong, _)| value.compare(bound) == Some(wrong)) {
-            None => Assessment::holds(observed, format!("{figure} {is}.")),
-            Some((bound, wrong, side)) => {
-                let says = format!("{figure} {is}. That is {side} the bound of {bound}.");
-                let mut assessment = Assessment::refuted(Class::Availability, observed, says).with_anomaly(name);
-                assessment.needs_all_operations = wrong == Ordering::Less;
-                assessment
-            }
-        }
+        let finding = self.finding(observations);
+        let is_shortfall = finding.is_refuted() && finding.limit.is_some_and(|limit| !limit.is_upper);
+        Assessment { finding, suspect: is_shortfall.then_some(Suspect::Shortfall) }
     }
 }
 
 impl FigureBounds {
+    fn finding(&self, observations: &Observations<'_>) -> Finding {
+        let name = &self.name;
+        let Some(quantity) = observations.figure(name) else {
+            return Finding::inconclusive(text!("no figure {}", name), self.why_missing(observations));
+        };
+        let figure = text!("The figure `{}` of {}", name, who(&observations.subject));
+        let Some(value) = FigureValue::of(name, quantity) else {
+            let says = text!("{} has no value, because there was nothing to measure.", figure);
+            return Finding::inconclusive(text!("no value of {}", name), says);
+        };
+        let measured = Number::exact(value.measure());
+        let observed = text!("{} is {}", name, measured);
+        let mut bounds = [self.at_least, self.at_most].into_iter().flatten();
+        if let Some(bound) = bounds.find(|&bound| value.compare(bound).is_none()) {
+            let ((unit, example), bound) = (value.unit(), bound.to_string());
+            let says = text!("{} is {}, so the bound {} does not fit. Write {}.", figure, unit, bound, example);
+            return Finding::inconclusive(observed, says).measuring(measured);
+        }
+        let says = match measured.value {
+            Measure::Never => text!("{} is infinite, because the wait never ended.", figure),
+            _ => text!("{} is {}.", figure, measured),
+        };
+        let lower = self.at_least.map(|bound| Limit::at_least(measure_of(bound)));
+        let upper = self.at_most.map(|bound| Limit::at_most(measure_of(bound)));
+        let finding = match [lower, upper].into_iter().flatten().find(|limit| limit.is_exceeded_by(measured.value)) {
+            None => Finding { limit: upper.or(lower), ..Finding::holds(observed, says) },
+            Some(limit) => {
+                let side = if limit.is_upper { "above" } else { "below" };
+                let says = says.then(text!("That is {} the bound of {}.", side, Number::exact(limit.bound)));
+                Finding {
+                    limit: Some(limit),
+                    ..Finding::refuted(Class::Availability, observed, says).with_anomaly(name)
+                }
+            }
+        };
+        finding.measuring(measured)
+    }
+
     /// Explains that the subject has no such figure, and what may be meant.
-    fn why_missing(&self, observations: &Observations<'_>) -> String {
+    fn why_missing(&self, observations: &Observations<'_>) -> Text {
         let (name, subject) = (self.name.as_str(), &observations.subject);
         let all = || observations.all_figures().filter(|(of, ..)| !matches!(of, Subject::ClientDuringFaults(_)));
         let owners: BTreeSet<_> = all().filter(|&(_, known, _)| known == name).map(|(of, ..)| of).gather();
         let own: BTreeSet<_> = all().filter(|&(of, ..)| of == subject).map(|(_, known, _)| known).gather();
         let near = closest(name, own.iter().copied()).or_else(|| closest(name, all().map(|(_, known, _)| known)));
         let advice = if owners.contains(&Subject::Run) {
-            "It is a figure of all clients: leave out \"of\".".to_owned()
+            "It is a figure of all clients: leave out \"of\".".into()
         } else if !owners.is_empty() {
             let owners: Vec<_> = owners.into_iter().map(who).collect();
-            format!("Set \"of\" to {}.", owners.join(" or "))
+            text!("Set \"of\" to {}.", Text::join(owners.iter(), " or "))
         } else if let Some(near) = near {
-            format!("Did you mean `{near}`?")
+            text!("Did you mean `{}`?", near)
         } else if own.is_empty() {
-            "It has no figures at all.".to_owned()
+            "It has no figures at all.".into()
         } else {
-            let own: Vec<_> = own.iter().map(|name| format!("`{name}`")).collect();
-            format!("There are {}.", own.join(", "))
+            let own: Vec<_> = own.iter().map(|name| text!("`{}`", name)).collect();
+            text!("There are {}.", Text::join(own.iter(), ", "))
         };
-        format!("The run has no figure `{name}` of {}. {advice}", who(subject))
+        text!("The run has no figure `{}` of {}. {}", name, who(subject), advice)
     }
 }
 
-fn who(subject: &Subject) -> String {
+fn who(subject: &Subject) -> Text {
     match subject {
-        Subject::Run => "all clients".to_owned(),
-        Subject::Client(name) | Subject::ClientDuringFaults(name) | Subject::Service(name) => quoted(name),
+        Subject::Run => "all clients".into(),
+        Subject::Client(name) | Subject::ClientDuringFaults(name) | Subject::Service(name) => Text::service(name),
     }
 }

@@ -1,20 +1,12 @@
 //! The expectation `lag`: consumer groups keep up with their messages.
 
-use partita_check::{Class, Quantity, Subject, counted};
+use partita_check::finding::{Finding, Limit, Measure, Text, text};
+use partita_check::{Class, Verdict, counted};
 use partita_host::GROUP_LAG;
 
 use crate::model::descriptor::{Descriptor, PerEndpoint, Scope};
-use crate::model::observations::{Assessment, Judge, Observations};
+use crate::model::observations::{Assessment, Judge, Observations, Suspect};
 use crate::reader::input::{self, Kind, count, object};
-use crate::reader::problem::quoted;
-
-/// The counts of a consumer that explain its lag, each with its noun.
-const REASONS: [(&str, &str); 4] = [
-    ("rebalances", "rebalance"),
-    ("slow_batches", "`max_poll` timeout"),
-    ("refused_commits", "refused commit"),
-    ("failed_messages", "failed attempt"),
-];
 
 pub(super) fn kind() -> Kind<Descriptor> {
     let read = object(|fields| {
@@ -40,28 +32,18 @@ impl Judge for LagLimit {
 
     fn judge(&self, observations: &Observations<'_>) -> Assessment {
         let Some((lag, service)) = (observations.largest_lag)() else {
-            let says =
-                "There is no lag to judge. It takes a handler in a consumer group, and messages in this phase.";
-            return Assessment::inconclusive("no lag", says);
+            let says = text!(
+                "There is no lag to judge. It takes a handler in a consumer group, and messages in this phase."
+            );
+            return Assessment::of(Finding::inconclusive("no lag", says));
         };
-        let (observed, name) = (counted(lag, "message"), quoted(service));
-        let says = format!("The group of {name} was up to {observed} behind.");
-        if lag <= self.0 {
-            return Assessment::holds(observed, says);
+        let observed = Text::count(lag, "message");
+        let says = text!("The group of {} was up to {} behind.", Text::service(service), observed);
+        let verdict = if lag > self.0 { Verdict::Refuted(Class::Latency) } else { Verdict::Holds };
+        let finding = Finding::new(verdict, observed, says).measuring(Measure::Count(lag));
+        Assessment {
+            suspect: finding.is_refuted().then(|| Suspect::ConsumerGroup(service.to_owned())),
+            finding: Finding { limit: Some(Limit::at_most(Measure::Count(self.0))), ..finding },
         }
-        let subject = Subject::Service(service.to_owned());
-        let count = |(figure, noun): (&str, &str)| match observations
-            .all_figures()
-            .find(|&(of, known, _)| known == figure && *of == subject)?
-        {
-            (.., Quantity::Count(count @ 1..)) => Some(counted(count, noun)),
-            _ => None,
-        };
-        let says = match &REASONS.into_iter().filter_map(count).collect::<Vec<_>>()[..] {
-            [] => says,
-            [only] => format!("{says} In the whole run, {name} had {only}."),
-            [others @ .., last] => format!("{says} In the whole run, {name} had {} and {last}.", others.join(", ")),
-        };
-        Assessment::refuted(Class::Latency, observed, says)
     }
 }

@@ -72,7 +72,7 @@ pub(crate) fn captured_at(
 impl StoreEvidence<'_> {
     fn lost(&self, history: &History, service: &ServiceEvidence<'_>) -> BTreeSet<usize> {
         let end = FinalState::new(self.replicas.as_deref().unwrap_or_default());
-        let absent = lost_writes_describing(history, &end, &|_| false).lost.into_iter().map(|lost| lost.write);
+        let absent = lost_writes_describing(history, &end, &|_| false).found.into_iter().map(|lost| lost.write);
         absent.chain(service.discarded_writes(history, self.store)).gather()
     }
 }

@@ -1,0 +1,252 @@
+//! Findings: the results of checkers as typed values. The frozen [`Check`] is one rendering of a finding, and reports make others.
+#![allow(
+    clippy::exhaustive_enums,
+    clippy::exhaustive_structs,
+    reason = "only Partita's own packages use this module"
+)]
+
+mod measure;
+mod text;
+
+use partita_host::Key;
+
+use crate::verdict::{Check, Class, Edge, Prefix, Verdict};
+use crate::window::Phase;
+
+pub use crate::text;
+pub use measure::{ALL_DECIMALS, Limit, Measure, Number};
+pub use text::{OperationMention, Piece, Text};
+
+/// The result of one check.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Finding {
+    /// The name of the expectation, such as `latency`, or of a built-in check, such as `touched`.
+    pub check: String,
+    pub subject: FindingSubject,
+    pub phase: Phase,
+    pub verdict: Verdict,
+    /// The value that was measured; `None` if the result is no quantity.
+    pub measured: Option<Number>,
+    pub limit: Option<Limit>,
+    pub witness: Witness,
+    /// The result in a few words.
+    pub observed: Text,
+    /// The expectation in a few words.
+    pub expected: Text,
+    /// Whether `observed` already states the expectation, as "not linearizable" does, so that a report need not repeat it.
+    pub states_expected: bool,
+    /// What the checker saw, in sentences. It names no cause.
+    pub explanation: Text,
+    /// What the checker saw at the other stores of the service, if they have a verdict of the same kind.
+    pub further_explanations: Vec<Text>,
+}
+
+/// What a finding is about.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct FindingSubject {
+    /// The client, service, endpoint or fault that the name of the check has after its colon.
+    pub name: Option<String>,
+    /// The service that is judged by itself.
+    pub service: Option<String>,
+}
+
+/// The evidence of a finding. Operations are indices into the history.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Witness {
+    /// The kind of violation, if the expectation has several.
+    pub anomaly: Option<String>,
+    /// The operations that show the violation, the clearest first.
+    pub operations: Vec<usize>,
+    pub links: Vec<Link>,
+    /// The longest valid prefix of an object that is not linearizable.
+    pub prefix: Option<Prefix>,
+    /// The number of acknowledged writes that refute the expectation because they had not reached their store at the end.
+    pub late_writes: u64,
+}
+
+/// An [`Edge`] whose sentence is still typed.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Link {
+    pub from: usize,
+    pub to: Option<usize>,
+    pub kind: &'static str,
+    pub key: Option<Key>,
+    pub words: Text,
+}
+
+impl Finding {
+    /// A finding without a name yet, which [`of_check`](Self::of_check) gives it.
+    pub fn new(verdict: Verdict, observed: impl Into<Text>, explanation: impl Into<Text>) -> Self {
+        Self {
+            check: String::new(),
+            subject: FindingSubject::default(),
+            phase: Phase::Always,
+            verdict,
+            measured: None,
+            limit: None,
+            witness: Witness::default(),
+            observed: observed.into(),
+            expected: Text::default(),
+            states_expected: false,
+            explanation: explanation.into(),
+            further_explanations: Vec::new(),
+        }
+    }
+
+    pub fn holds(observed: impl Into<Text>, explanation: impl Into<Text>) -> Self {
+        Self::new(Verdict::Holds, observed, explanation)
+    }
+
+    pub fn refuted(class: Class, observed: impl Into<Text>, explanation: impl Into<Text>) -> Self {
+        Self::new(Verdict::Refuted(class), observed, explanation)
+    }
+
+    pub fn inconclusive(observed: impl Into<Text>, explanation: impl Into<Text>) -> Self {
+        Self::new(Verdict::Inconclusive, observed, explanation)
+    }
+
+    #[must_use]
+    pub fn measuring(self, measured: impl Into<Number>) -> Self {
+        Self { measured: Some(measured.into()), ..self }
+    }
+
+    /// Sets a count as the measured value.
+    #[must_use]
+    pub fn counting(self, count: usize) -> Self {
+        self.measuring(Measure::Count(count as u64))
+    }
+
+    #[must_use]
+    pub fn with_operations(mut self, operations: impl IntoIterator<Item = usize>) -> Self {
+        self.witness.operations.extend(operations);
+        self
+    }
+
+    #[must_use]
+    pub fn with_links(mut self, links: impl IntoIterator<Item = Link>) -> Self {
+        self.witness.links.extend(links);
+        self
+    }
+
+    #[must_use]
+    pub fn with_anomaly(mut self, anomaly: impl Into<String>) -> Self {
+        self.witness.anomaly = Some(anomaly.into());
+        self
+    }
+
+    /// Names the finding. Poor availability or latency before the first fault becomes inconclusive, because a hypothesis
+    /// presupposes a steady state.
+    #[must_use]
+    pub fn of_check(self, check: &str, phase: Phase, expected: impl Into<Text>) -> Self {
+        let named = Self { check: check.to_owned(), phase, expected: expected.into(), ..self };
+        match (phase, named.verdict) {
+            (Phase::Before, Verdict::Refuted(Class::Availability | Class::Latency)) => Self {
+                verdict: Verdict::Inconclusive,
+                explanation: text!("The steady state never held. {}", named.explanation),
+                ..named
+            },
+            _ => named,
+        }
+    }
+
+    #[must_use]
+    pub fn about(self, subject: FindingSubject) -> Self {
+        Self { subject, ..self }
+    }
+
+    /// Returns an inconclusive finding with the same measurement and no witness.
+    #[must_use]
+    pub fn untested(self, reason: impl Into<Text>) -> Self {
+        Self { verdict: Verdict::Inconclusive, explanation: reason.into(), witness: Witness::default(), ..self }
+    }
+
+    /// Renumbers the operations of the witness for another history, in which they have these `places`. Operations without a place
+    /// are left out.
+    #[must_use]
+    pub fn renumbered(self, places: &[Option<usize>]) -> Self {
+        let operations = |all: Vec<usize>| all.into_iter().filter_map(|operation| places[operation]).collect();
+        let link = |link: Link| {
+            let to = if let Some(to) = link.to { Some(places[to]?) } else { None };
+            Some(Link { from: places[link.from]?, to, ..link })
+        };
+        let prefix = |prefix: Prefix| Prefix {
+            linearized: operations(prefix.linearized),
+            stuck: prefix.stuck.into_iter().filter_map(|(operation, why)| Some((places[operation]?, why))).collect(),
+            ..prefix
+        };
+        let witness = Witness {
+            operations: operations(self.witness.operations),
+            links: self.witness.links.into_iter().filter_map(link).collect(),
+            prefix: self.witness.prefix.map(prefix),
+            ..self.witness
+        };
+        Self { witness, ..self }
+    }
+
+    #[must_use]
+    pub const fn is_refuted(&self) -> bool {
+        matches!(self.verdict, Verdict::Refuted(_))
+    }
+
+    /// Returns the explanation, and then the further ones.
+    pub fn explanations(&self) -> impl Iterator<Item = &Text> {
+        std::iter::once(&self.explanation).chain(&self.further_explanations)
+    }
+
+    /// Returns the name in reports, such as `latency:shoppers`.
+    #[must_use]
+    pub fn name(&self) -> String {
+        self.subject.name.as_ref().map_or_else(|| self.check.clone(), |subject| format!("{}:{subject}", self.check))
+    }
+}
+
+impl From<&Finding> for Check {
+    fn from(finding: &Finding) -> Self {
+        Self {
+            name: finding.name(),
+            service: finding.subject.service.clone(),
+            phase: finding.phase,
+            verdict: finding.verdict,
+            observed: finding.observed.to_string(),
+            expected: finding.expected.to_string(),
+            explanation: Text::paragraph(finding.explanations()).to_string(),
+            anomaly: finding.witness.anomaly.clone(),
+            prefix: finding.witness.prefix.clone(),
+            operations: finding.witness.operations.clone(),
+            edges: finding.witness.links.iter().map(Edge::from).collect(),
+        }
+    }
+}
+
+impl From<&Check> for Finding {
+    /// Wraps the strings of a check that a user has built or edited as [`Piece::Prose`].
+    fn from(check: &Check) -> Self {
+        let (kind, subject) = check.name.split_once(':').map_or((&*check.name, None), |(kind, of)| (kind, Some(of)));
+        Self {
+            check: kind.to_owned(),
+            subject: FindingSubject { name: subject.map(str::to_owned), service: check.service.clone() },
+            phase: check.phase,
+            expected: check.expected.as_str().into(),
+            witness: Witness {
+                anomaly: check.anomaly.clone(),
+                operations: check.operations.clone(),
+                links: check.edges.iter().map(Link::from).collect(),
+                prefix: check.prefix.clone(),
+                late_writes: 0,
+            },
+            ..Self::new(check.verdict, Text::prose(&check.observed), Text::prose(&check.explanation))
+        }
+    }
+}
+
+impl From<&Link> for Edge {
+    fn from(&Link { from, to, kind, key, ref words }: &Link) -> Self {
+        Self { from, to, kind, key, words: words.to_string() }
+    }
+}
+
+impl From<&Edge> for Link {
+    fn from(&Edge { from, to, kind, key, ref words }: &Edge) -> Self {
+        Self { from, to, kind, key, words: Text::prose(words) }
+    }
+}

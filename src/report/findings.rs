@@ -1,0 +1,162 @@
+//! Prints the typed text of findings. This is the one place that decides how many digits their numbers have in a report.
+
+use crate::check::Verdict;
+use crate::check::finding::{ALL_DECIMALS, Finding, Measure, Number, OperationMention, Piece, Text};
+use crate::kernel::Time;
+use crate::load::History;
+use crate::scenario::ExplainedFinding;
+
+use super::fallback;
+
+/// The number of decimals in short reports.
+const SHORT_DECIMALS: u32 = 3;
+
+/// An explanation mentions only the first operations of its witness.
+const MOST_MENTIONED: usize = 32;
+
+/// Expectations whose measured value means nothing without the words around it: `up to 2 at once`, `dead_letters is 5`.
+const MEASURED_IN_WORDS: [&str; 2] = ["in_role", "figure"];
+
+/// Prints the texts of one finding.
+pub(super) struct Printer<'a> {
+    finding: &'a Finding,
+    is_short: bool,
+    /// The operations whose times are left out.
+    untimed: Vec<OperationMention>,
+}
+
+impl<'a> Printer<'a> {
+    /// A printer with the digits of the JSON report.
+    pub(super) const fn full(finding: &'a Finding) -> Self {
+        Self { finding, is_short: false, untimed: Vec::new() }
+    }
+
+    /// A printer with [`SHORT_DECIMALS`].
+    pub(super) const fn short(finding: &'a Finding) -> Self {
+        Self { finding, is_short: true, untimed: Vec::new() }
+    }
+
+    /// Leaves out the times of the witness's operations, for a report that lists those operations by themselves.
+    pub(super) fn without_times(self, history: &History) -> Self {
+        let listed = self.finding.witness.operations.iter().take(MOST_MENTIONED);
+        let listed = listed.filter_map(|&place| history.operations.get(place));
+        Self { untimed: listed.map(|operation| OperationMention::new(history, operation)).collect(), ..self }
+    }
+
+    /// Rounds a number. It gets more decimals if it would otherwise look like the limit, or as if it were on the limit's other side.
+    /// The limit and its quantile have all their digits.
+    pub(super) fn rounded(&self, number: Number) -> Measure {
+        let usual = if self.is_short { number.decimals.min(SHORT_DECIMALS) } else { number.decimals };
+        let Some(limit) = self.finding.limit else { return number.rounded(usual) };
+        if limit.quantile.map(Measure::Share) == Some(number.value) {
+            return number.value;
+        }
+        let side = number.value.compare(limit.bound);
+        // A value that equals its limit is within it, which is the truth if the expectation holds.
+        let may_equal = self.finding.verdict == Verdict::Holds;
+        let is_true = |shown: &Measure| {
+            let shown = shown.compare(limit.bound);
+            shown == side || may_equal && shown.is_some_and(|it| it.is_eq())
+        };
+        (usual..ALL_DECIMALS).map(|decimals| number.rounded(decimals)).find(is_true).unwrap_or(number.value)
+    }
+
+    pub(super) fn print(&self, text: &Text) -> String {
+        text.pieces().iter().map(|piece| self.piece(piece)).collect()
+    }
+
+    pub(super) fn observed(&self) -> String {
+        match fallback::string_of(&self.finding.observed) {
+            Some(observed) if self.is_short => fallback::shortened_beside(observed, &self.expected()),
+            _ => self.print(&self.finding.observed),
+        }
+    }
+
+    /// Prints the expectation, which is never shortened.
+    pub(super) fn expected(&self) -> String {
+        Self::full(self.finding).print(&self.finding.expected)
+    }
+
+    /// Prints the measured value alone, or else the words that the check observed.
+    pub(super) fn measured(&self) -> String {
+        let Finding { check, measured, observed, .. } = self.finding;
+        match (measured, fallback::string_of(observed)) {
+            (Some(measured), _) if !MEASURED_IN_WORDS.contains(&check.as_str()) => {
+                self.rounded(*measured).to_string()
+            }
+            (_, Some(observed)) => self.prose(fallback::quantity(check, observed)),
+            _ => self.print(observed),
+        }
+    }
+
+    /// Prints a text in the parts after which a report may cut it off. Each part but the last ends with a space.
+    pub(super) fn sentences(&self, text: &Text) -> Vec<String> {
+        let (mut done, mut current) = (Vec::new(), String::new());
+        let mut pieces = text.pieces().iter().peekable();
+        while let Some(piece) = pieces.next() {
+            let printed = self.piece(piece);
+            if let Piece::Prose(_) = piece {
+                for (place, sentence) in fallback::at_full_stops(&printed).into_iter().enumerate() {
+                    done.extend((place > 0).then(|| std::mem::take(&mut current)));
+                    current += &sentence;
+                }
+                continue;
+            }
+            current += &printed;
+            if *piece == Piece::Break && pieces.peek().is_some_and(|next| !is_detail(next)) {
+                done.push(std::mem::take(&mut current));
+            }
+        }
+        done.extend((!current.is_empty()).then_some(current));
+        done
+    }
+
+    fn piece(&self, piece: &Piece) -> String {
+        match piece {
+            Piece::Number(number) => self.rounded(*number).to_string(),
+            Piece::Instant(at) if self.is_short => brief(*at),
+            Piece::Operation(mention) => self.operation(mention),
+            Piece::Prose(string) => self.prose(string),
+            other => other.to_string(),
+        }
+    }
+
+    fn operation(&self, OperationMention { id, deed, times, failure, .. }: &OperationMention) -> String {
+        // Ids are no key: the same operation may have another id in the history of a service.
+        let remark = match self.untimed.iter().any(|listed| listed.times == *times) {
+            true => failure.as_ref().map(|reason| self.prose(reason)),
+            false => Some(self.print(times)),
+        };
+        format!("{id} {}{}", self.print(deed), remark.map_or_else(String::new, |remark| format!(" ({remark})")))
+    }
+
+    fn prose(&self, string: &str) -> String {
+        let string = fallback::without_times(string, &self.untimed);
+        if self.is_short { fallback::shortened(&string) } else { string }
+    }
+}
+
+/// Whether a sentence that starts with this piece is a detail of the one before it, and stays with that.
+fn is_detail(first: &Piece) -> bool {
+    match first {
+        Piece::Operation(_) | Piece::Node(_) | Piece::Data(_) => true,
+        Piece::Prose(string) => !fallback::starts_sentence(string),
+        _ => false,
+    }
+}
+
+/// Prints the whole explanation of a finding, with all its causes, in one line.
+pub(super) fn full_explanation(explained: &ExplainedFinding) -> String {
+    let printer = Printer::full(&explained.finding);
+    let text = Text::from(explained.account()).then(explained.explanation());
+    let piece = |piece: &Piece| match piece {
+        Piece::Prose(string) => fallback::in_one_line(string),
+        other => printer.piece(other),
+    };
+    text.pieces().iter().map(piece).collect()
+}
+
+/// Prints an instant with [`SHORT_DECIMALS`].
+pub(super) fn brief(at: Time) -> String {
+    Number::exact(Measure::Duration(at.since(Time::ZERO))).rounded(SHORT_DECIMALS).to_string()
+}

@@ -1,0 +1,59 @@
+//! What became of an operation at each of the stores that `agree` compares.
+
+use partita_host::{Exchange, Reply, Request, Simulation};
+
+use crate::observe::hops;
+
+/// What the calls to one store show of an operation's writes and their compensations.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum WriteFate {
+    /// The store has the write.
+    Kept(Compensation),
+    /// The store lacks the write, which was never sent there.
+    NeverSent(Compensation),
+    /// The store lacks the write, and acknowledged its compensation.
+    Compensated,
+    /// The store lacks the write, and a compensation was sent but not acknowledged.
+    PerhapsCompensated,
+    /// The store acknowledged the write, and discarded it in a failover.
+    Discarded,
+    /// The store acknowledged the write, and lacks it for another reason.
+    Lost,
+    Unacknowledged,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Compensation {
+    NotSent,
+    Unacknowledged,
+    Acknowledged,
+    /// It was acknowledged before the write was applied.
+    Early,
+}
+
+/// Finds the fate of an operation's `requests` at a store. `is_in` says whether the store has the operation at the end.
+pub(crate) fn write_fate(simulation: &Simulation, store: &str, requests: &[Request], is_in: bool) -> WriteFate {
+    let calls = hops::received(simulation, store);
+    let mut writes = calls.clone().filter(|call| !call.asked.0.is_read() && requests.contains(&call.asked.0));
+    let mut undos =
+        calls.filter(|call| matches!(&call.asked.0, Request::Undo { write, .. } if requests.contains(write)));
+    let is_acknowledged = |call: &Exchange| matches!(call.ended, Some((_, Ok(Reply::Ok(_)))));
+    let undone = undos.clone().filter(|call| is_acknowledged(call)).filter_map(|call| call.answered).max();
+    let written = writes.clone().filter_map(|call| call.answered).max();
+    let compensation = match undone {
+        Some(undone) if written > Some(undone) => Compensation::Early,
+        Some(_) => Compensation::Acknowledged,
+        None if undos.next().is_some() => Compensation::Unacknowledged,
+        None => Compensation::NotSent,
+    };
+    let is_discarded = || simulation.discarded_by(store).into_iter().any(|write| requests.contains(&write.request));
+    match compensation {
+        _ if is_in => WriteFate::Kept(compensation),
+        _ if writes.clone().next().is_none() => WriteFate::NeverSent(compensation),
+        Compensation::Early | Compensation::Acknowledged => WriteFate::Compensated,
+        Compensation::Unacknowledged => WriteFate::PerhapsCompensated,
+        Compensation::NotSent if !writes.any(is_acknowledged) => WriteFate::Unacknowledged,
+        Compensation::NotSent if is_discarded() => WriteFate::Discarded,
+        Compensation::NotSent => WriteFate::Lost,
+    }
+}

@@ -1,0 +1,113 @@
+//! Where the copies of a write came from.
+
+use std::collections::BTreeSet;
+
+use partita_host::{Key, Request, Value};
+use partita_load::Operation;
+
+use crate::observe::evidence::ServiceEvidence;
+use crate::observe::evidence::deliveries::WriteDelivery;
+use crate::run::replicas::live_replicas;
+
+/// A write that a store holds more than once.
+#[derive(Clone, Debug)]
+pub(crate) struct Duplication {
+    pub(crate) store: String,
+    pub(crate) source: CopySource,
+}
+
+/// Where a write was first multiplied.
+#[derive(Clone, Debug)]
+pub(crate) enum CopySource {
+    /// The store received the write only once.
+    Store,
+    /// The judged service is a consumer, and its source delivered the write several times.
+    Subscription { source: String, service: String, times: usize },
+    /// The callers of the judged service sent the write several times.
+    Callers { service: String, times: usize },
+    /// A queue on the way delivered the write several times.
+    Queue { queue: String, receivers: Vec<String>, times: usize },
+    /// A service on the way sent more copies than it received.
+    Sender { sender: String, receivers: Vec<String>, times: usize },
+}
+
+/// A write that the callers of a service sent several times, and whose store applies every copy.
+#[derive(Clone, Debug)]
+pub(crate) struct ResentWrite {
+    /// The id of the operation.
+    pub(crate) write: String,
+    pub(crate) service: String,
+    pub(crate) store: String,
+    pub(crate) times: usize,
+}
+
+impl ServiceEvidence<'_> {
+    fn applies_once(&self, service: usize) -> bool {
+        self.scenario.services[service].what.declaration().applies_once()
+    }
+
+    /// Finds the write to one of these objects of which the callers sent the most copies.
+    pub(crate) fn most_resent(&self, keys: &BTreeSet<Key>) -> Option<ResentWrite> {
+        let stores = self.scenario.routes.stores(self.service);
+        let store = stores.into_iter().find(|&it| !self.applies_once(it) && !self.applies_once(self.service))?;
+        let copies = |write: &Operation, to: usize| {
+            self.deliveries().of(&write.request).iter().filter(|it| it.to == to && it.may_count()).count()
+        };
+        // Other requests may be equal without being copies.
+        let is_unique = |it: &&Operation| matches!(it.request, Request::Write { .. } | Request::Append { .. });
+        let writes = self.history().operations.iter().filter(is_unique);
+        let writes =
+            writes.filter(|it| it.request.key().is_some_and(|key| keys.contains(&key)) && copies(it, store) > 1);
+        let (times, write) = writes.map(|it| (copies(it, self.service), it)).max_by_key(|(times, _)| *times)?;
+        let (write, service, store) = (self.history().id(write), self.name.to_owned(), self.name_of(store));
+        (times > 1).then_some(ResentWrite { write, service, store, times })
+    }
+
+    /// Finds where an append that a store holds twice was first multiplied.
+    pub(crate) fn why_doubled(&self, write: &Request) -> Option<Duplication> {
+        let (scenario, Request::Append { key, element }) = (self.scenario, write) else { return None };
+        let is_doubled = |(held, _, value): &(_, _, Value)| {
+            held == key && matches!(value, Value::List(list) if list.iter().filter(|it| *it == element).count() > 1)
+        };
+        let store = scenario.routes.stores(self.service).into_iter().find(|&store| {
+            let replicas = live_replicas(scenario, store, self.simulation).unwrap_or_default();
+            replicas.iter().flat_map(|replica| &replica.entries).any(is_doubled)
+        })?;
+        Some(Duplication { source: self.copy_source(write, store)?, store: self.name_of(store) })
+    }
+
+    fn copy_source(&self, write: &Request, store: usize) -> Option<CopySource> {
+        let mut way = self.way(write, Some(store));
+        way.retain(WriteDelivery::may_count);
+        let received = |service: usize| way.iter().filter(|it| it.to == service).count();
+        match received(store) {
+            0 => return None,
+            1 => return (store != self.service).then_some(CopySource::Store),
+            // The store should have recognised the copies, unless they came too late for that.
+            _ if self.applies_once(store) => return None,
+            _ => {}
+        }
+        let (service, times) = (self.name.to_owned(), received(self.service));
+        if let Some(source) = self.scenario.only_source(self.service).filter(|_| times > 1) {
+            return Some(CopySource::Subscription { source: self.name_of(source), service, times });
+        }
+        if times > 1 && !self.applies_once(self.service) || store == self.service {
+            return Some(CopySource::Callers { service, times });
+        }
+        way.iter().filter_map(|delivery| delivery.from).find_map(|sender| {
+            let sent: Vec<_> = way.iter().filter(|it| it.from == Some(sender)).collect();
+            let mut to: Vec<_> = sent.iter().map(|it| it.to).collect();
+            to.sort_unstable();
+            to.dedup();
+            let is_recognised = matches!(to[..], [only] if self.applies_once(only));
+            if received(sender) == 0 || sent.len() <= received(sender) || is_recognised {
+                return None;
+            }
+            let (receivers, times) = (to.iter().map(|&to| self.name_of(to)).collect(), sent.len());
+            Some(match sent[0].is_from_queue() {
+                true => CopySource::Queue { queue: self.name_of(sender), receivers, times },
+                false => CopySource::Sender { sender: self.name_of(sender), receivers, times },
+            })
+        })
+    }
+}

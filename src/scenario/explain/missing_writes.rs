@@ -1,0 +1,274 @@
+//! Why a write is lost or late, as far as its deliveries show it.
+
+use partita_check::{LEADER, Replica};
+use partita_host::{NodeId, NotDone, Reply, Request, Value};
+use partita_kernel::Time;
+use partita_load::Operation;
+
+use crate::explain::lost_update::LostUpdate;
+use crate::model::faults::Heal;
+use crate::model::routes::keeps_messages;
+use crate::observe::evidence::ServiceEvidence;
+use crate::observe::evidence::deliveries::WriteDelivery;
+use crate::observe::evidence::undos::UndoneWrites;
+
+/// The events that a worker and a queue count when a message gets no further.
+const NOT_UNDERSTOOD: &str = "not_understood";
+const DEAD_LETTERS: &str = "dead_letters";
+const SKIPPED_MESSAGES: &str = "skipped_messages";
+const EXPIRED_MESSAGES: &str = "expired_messages";
+
+/// Why an acknowledged write is lost.
+#[derive(Clone, Debug)]
+pub(crate) enum WriteLoss {
+    /// A saga sent a compensation to the store.
+    Compensated {
+        store: String,
+    },
+    Discarded(Failover),
+    /// No replica shows any object although no fault occurred, so its kind probably hides them without declaring that.
+    BlankReplicas,
+    Overwritten(LostUpdate),
+    /// A service sent an older value to the store after the write.
+    Overtaken {
+        sender: String,
+        store: String,
+    },
+    /// The store never acknowledged the write. The obstacles are those on its way.
+    Undelivered(Progress, Vec<Obstacle>),
+}
+
+/// A failover in which a store discarded a write.
+#[derive(Clone, Debug)]
+pub(crate) struct Failover {
+    /// The primary that acknowledged the write, and its epoch.
+    pub(crate) old: (String, u64),
+    /// Its successor, and that one's epoch.
+    pub(crate) new: (String, u64),
+    pub(crate) promoted: Option<Time>,
+    /// Equal additions cannot be told apart, so the discarded one may be another.
+    pub(crate) is_addition: bool,
+}
+
+/// How far a write got that no store acknowledged.
+#[derive(Clone, Debug)]
+pub(crate) enum Progress {
+    /// The store received no write at all.
+    StoreUnused(String),
+    Sent(String),
+    NotSent(String),
+    /// No particular store had to get the write.
+    NoStore,
+}
+
+/// Something that keeps a write from its store.
+#[derive(Clone, Debug)]
+pub(crate) enum Obstacle {
+    /// A queue that acknowledged the write has dead letters at the end.
+    DeadLetters { queue: String, count: u64 },
+    /// The last attempt to pass the write on was a move to this queue for dead letters.
+    DeadLetterMove { queue: String, is_acknowledged: bool, has_workers: bool },
+    /// A consumer fetched the write, and commits before it does the work.
+    EarlyCommit { consumer: String },
+    /// A consumer fetched the write, and skipped messages after failures.
+    Skipped { consumer: String, count: u64 },
+    /// A topic deleted messages that a group had not committed.
+    Expired { source: String, group: String, count: u64 },
+    /// A service lacks the operation.
+    Unsupported { service: String, operation: String },
+    /// A service rejected the version of messages.
+    NotUnderstood { service: String, attempts: u64 },
+    /// A service acknowledged the write on a branch of its steps that makes no call.
+    NotPassedOn { service: String },
+    /// No handler consumes a queue.
+    NoConsumer { queue: String },
+    /// A worker took the write several times, and never completed it.
+    Redelivered { worker: String, times: usize },
+    /// Nothing stands in the way, but the run ended too soon.
+    ShortSettle,
+}
+
+impl ServiceEvidence<'_> {
+    /// Returns the deliveries of a write on its way from this service to a store, or to any store.
+    pub(crate) fn way(&self, write: &Request, store: Option<usize>) -> Vec<WriteDelivery<'_>> {
+        let (routes, behind) = (&self.scenario.routes, self.scenario.routes.behind(self.service));
+        let is_on_the_way = |delivery: &&WriteDelivery<'_>| {
+            behind.contains(&delivery.to) && store.is_none_or(|store| routes.behind(delivery.to).contains(&store))
+        };
+        self.deliveries().of(write).iter().filter(is_on_the_way).copied().collect()
+    }
+
+    /// Finds why a write is lost. `replicas` are those of its store.
+    pub(crate) fn why_lost(
+        &self,
+        write: &Operation,
+        store: Option<usize>,
+        replicas: Option<&[Replica]>,
+    ) -> Option<WriteLoss> {
+        let (scenario, way) = (self.scenario, self.way(&write.request, store));
+        if let Some(store) =
+            store.filter(|&it| UndoneWrites::at(scenario, self.simulation, [it]).contains(&write.request))
+        {
+            return Some(WriteLoss::Compensated { store: self.name_of(store) });
+        }
+        let is_stored = |it: &&WriteDelivery<'_>| scenario.routes.is_store(it.to) && it.is_acknowledged();
+        let stored = way.iter().rfind(is_stored);
+        // A caller may have stored an insertion as a write of the whole set.
+        let mut requests = std::iter::once(&write.request).chain(stored.map(|it| &it.call.asked.0));
+        if let Some(failover) = requests.find_map(|request| self.discarding_failover(request, store)) {
+            return Some(WriteLoss::Discarded(failover));
+        }
+        if stored.is_none() && store != Some(self.service) {
+            return self.why_undelivered(&write.request, &way, store);
+        }
+        let is_blank = |replicas: &[Replica]| !replicas.is_empty() && replicas.iter().all(|it| it.entries.is_empty());
+        let has_faults = !scenario.plan.faults.is_empty() || !scenario.nemeses.is_empty() || scenario.chaos.is_some();
+        if replicas.is_some_and(is_blank) && !has_faults {
+            return Some(WriteLoss::BlankReplicas);
+        }
+        let overwritten = self.lost_update(&write.request, stored?).map(WriteLoss::Overwritten);
+        overwritten.or_else(|| self.overtaken(write, stored?, replicas?))
+    }
+
+    /// Finds why writes still wait in front of a store.
+    pub(crate) fn why_late(&self, writes: &[&Operation], store: Option<usize>) -> Option<Obstacle> {
+        let ways: Vec<_> = writes.iter().map(|write| self.way(&write.request, store)).collect();
+        let rejection = ways.iter().find_map(|way| self.rejection(way));
+        if let found @ Some(_) = rejection.or_else(|| writes.iter().find_map(|it| self.dead_letter_move(&it.request)))
+        {
+            return found;
+        }
+        let is_unread = |it: &usize| {
+            keeps_messages(&*self.scenario.services[*it].what) && self.scenario.routes.workers(*it).is_empty()
+        };
+        if let Some(queue) = ways.iter().flatten().map(|delivery| delivery.to).find(is_unread) {
+            return Some(Obstacle::NoConsumer { queue: self.name_of(queue) });
+        }
+        let taken = |way: &Vec<WriteDelivery<'_>>| {
+            let worker = way.iter().rfind(|it| it.is_from_queue())?.to;
+            Some((way.iter().filter(|it| it.is_from_queue() && it.to == worker).count(), worker))
+        };
+        match ways.iter().filter_map(taken).max() {
+            Some((times @ 2.., worker)) => Some(Obstacle::Redelivered { worker: self.name_of(worker), times }),
+            _ if matches!(self.scenario.heal, Heal::Nothing | Heal::Core) => None,
+            _ => Some(Obstacle::ShortSettle),
+        }
+    }
+
+    fn discarding_failover(&self, request: &Request, store: Option<usize>) -> Option<Failover> {
+        let write = self.discarded_at(store).into_iter().find(|write| write.request == *request)?;
+        let mut roles = self.simulation.roles().iter();
+        let promoted = roles.find(|taken| ((taken.node, taken.epoch), taken.role) == (write.successor, LEADER));
+        let named = |(node, epoch): (NodeId, u64)| (self.simulation.name(node).to_owned(), epoch);
+        Some(Failover {
+            old: named(write.acknowledged_by),
+            new: named(write.successor),
+            promoted: promoted.map(|taken| taken.at),
+            is_addition: matches!(request, Request::Add { .. }),
+        })
+    }
+
+    /// Finds the service that sent the older value, which the store now holds, after this write.
+    fn overtaken(&self, write: &Operation, stored: &WriteDelivery<'_>, replicas: &[Replica]) -> Option<WriteLoss> {
+        let key = write.request.key()?;
+        let held = replicas.iter().flat_map(|replica| &replica.entries).filter(|entry| entry.0 == key);
+        let older = held.map(|(_, _, value): &(_, _, Value)| Request::Write { key, value: value.clone() });
+        let deliveries = older.flat_map(|older| self.deliveries().of(&older));
+        let mut later =
+            deliveries.filter(|it| it.to == stored.to && it.may_count() && it.call.made >= stored.call.made);
+        let sender = later.find_map(|delivery| delivery.from)?;
+        Some(WriteLoss::Overtaken { sender: self.name_of(sender), store: self.name_of(stored.to) })
+    }
+
+    fn why_undelivered(&self, write: &Request, way: &[WriteDelivery<'_>], store: Option<usize>) -> Option<WriteLoss> {
+        let of_groups = self.losses_of_groups(way, store);
+        if way.is_empty() && of_groups.is_empty() {
+            return None;
+        }
+        let progress = match store {
+            Some(store) if self.deliveries().to(store).next().is_none() => Progress::StoreUnused(self.name_of(store)),
+            Some(store) if way.iter().any(|it| it.to == store) => Progress::Sent(self.name_of(store)),
+            Some(store) => Progress::NotSent(self.name_of(store)),
+            None => Progress::NoStore,
+        };
+        let mut queues: Vec<usize> = way.iter().filter(|it| it.is_acknowledged()).map(|it| it.to).collect();
+        queues.sort_unstable();
+        queues.dedup();
+        let dead_letters = queues.into_iter().filter_map(|queue| {
+            let count = self.deliveries().counted(queue, DEAD_LETTERS);
+            (count > 0).then(|| Obstacle::DeadLetters { queue: self.name_of(queue), count })
+        });
+        let others = [self.dead_letter_move(write), self.rejection(way), self.not_passed_on(write, way)];
+        Some(WriteLoss::Undelivered(
+            progress,
+            dead_letters.chain(of_groups).chain(others.into_iter().flatten()).collect(),
+        ))
+    }
+
+    /// Finds a service that has rejected a write for its kind or version, and will do so again.
+    fn rejection(&self, way: &[WriteDelivery<'_>]) -> Option<Obstacle> {
+        let is_unsupported =
+            |it: &&WriteDelivery<'_>| matches!(it.call.ended, Some((_, Ok(Reply::NotDone(NotDone::Unsupported)))));
+        if let Some(it) = way.iter().find(is_unsupported) {
+            return Some(Obstacle::Unsupported {
+                service: self.name_of(it.to),
+                operation: it.call.asked.0.kind().to_owned(),
+            });
+        }
+        let is_last = |service: &usize| way.iter().all(|delivery| delivery.from != Some(*service));
+        way.iter().map(|delivery| delivery.to).filter(is_last).find_map(|service| {
+            let attempts = self.deliveries().counted(service, NOT_UNDERSTOOD);
+            (attempts > 0).then(|| Obstacle::NotUnderstood { service: self.name_of(service), attempts })
+        })
+    }
+
+    fn dead_letter_move(&self, write: &Request) -> Option<Obstacle> {
+        let (scenario, behind) = (self.scenario, self.scenario.routes.behind(self.service));
+        let is_move = |it: &&WriteDelivery<'_>| {
+            let from = it.from.filter(|from| behind.contains(from) && !it.is_from_queue());
+            from.is_some_and(|from| scenario.services[from].what.declaration().dead_letters_to().is_some())
+        };
+        let moves = || self.deliveries().of(write).iter().filter(is_move);
+        let to = moves().next_back()?.to;
+        Some(Obstacle::DeadLetterMove {
+            queue: self.name_of(to),
+            is_acknowledged: moves().any(|it| it.to == to && it.is_acknowledged()),
+            has_workers: !scenario.routes.workers(to).is_empty(),
+        })
+    }
+
+    /// Finds the consumer groups in front of a store at which the way of a lost write ends.
+    fn losses_of_groups(&self, way: &[WriteDelivery<'_>], store: Option<usize>) -> Vec<Obstacle> {
+        let scenario = self.scenario;
+        let loss = |place: usize| {
+            let (source, group) = scenario.subscription(place)?;
+            let is_passed_on = way.iter().any(|it| it.from == Some(place) && it.is_acknowledged());
+            let is_published = place == self.service || way.iter().any(|it| it.to == source && it.is_acknowledged());
+            if is_passed_on || !is_published || store.is_some_and(|it| !scenario.routes.stores(place).contains(&it)) {
+                return None;
+            }
+            let counted = |event| Some(self.deliveries().counted(place, event)).filter(|&count| count > 0);
+            let (consumer, is_fetched) = (self.name_of(place), way.iter().any(|it| it.to == place));
+            if is_fetched && scenario.services[place].what.declaration().acknowledges_before_work() {
+                Some(Obstacle::EarlyCommit { consumer })
+            } else if let Some(count) = counted(SKIPPED_MESSAGES).filter(|_| is_fetched) {
+                Some(Obstacle::Skipped { consumer, count })
+            } else {
+                let count = counted(EXPIRED_MESSAGES)?;
+                Some(Obstacle::Expired { source: self.name_of(source), group: group.to_owned(), count })
+            }
+        };
+        scenario.routes.behind(self.service).into_iter().filter_map(loss).collect()
+    }
+
+    fn not_passed_on(&self, write: &Request, way: &[WriteDelivery<'_>]) -> Option<Obstacle> {
+        let (scenario, required) = (self.scenario, self.scenario.required_stores());
+        let is_end = |service: &usize| {
+            required[*service].is_empty()
+                && !keeps_messages(&*scenario.services[*service].what)
+                && self.deliveries().of(write).iter().all(|delivery| delivery.from != Some(*service))
+        };
+        let service = way.iter().filter(|it| it.is_acknowledged()).map(|it| it.to).find(is_end)?;
+        Some(Obstacle::NotPassedOn { service: self.name_of(service) })
+    }
+}

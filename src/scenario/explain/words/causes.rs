@@ -1,0 +1,83 @@
+//! The explanation of a finding together with its causes.
+
+use partita_check::finding::{Finding, Link, Text, text};
+
+use crate::explain::cause::finding::{Cause, ConsumerEvent, Origin};
+use crate::explain::words::names::fault_names;
+use crate::explain::words::writes::{self, services};
+
+/// Returns what the checker saw, and then the causes. An account of requests is left out, because it is a paragraph of its own.
+pub(crate) fn explanation(finding: &Finding, causes: &[Cause]) -> Text {
+    let with_loss = |(place, seen): (usize, &Text)| {
+        seen.clone().then(causes.iter().find_map(|cause| match cause {
+            Cause::LostWrite { explanation, loss } if *explanation == place => Some(writes::loss(loss)),
+            _ => None,
+        }))
+    };
+    Text::paragraph(finding.explanations().enumerate().map(with_loss).chain(causes.iter().map(closing_sentences)))
+}
+
+/// Returns the links of a witness. That of a lost write also names the clocks that decided against the write.
+pub(crate) fn links(finding: &Finding, causes: &[Cause]) -> Vec<Link> {
+    let inversions = causes.iter().flat_map(|cause| if let Cause::ClockOrder(all) = cause { &all[..] } else { &[] });
+    let with_cause = |link: &Link| {
+        let inversion = inversions.clone().find(|it| link.kind == "lost" && it.write == Some(link.from));
+        Link { words: link.words.clone().then(inversion.map(writes::clock_inversion)), ..*link }
+    };
+    finding.witness.links.iter().map(with_cause).collect()
+}
+
+/// Returns the sentences that a cause adds at the end of an explanation.
+fn closing_sentences(cause: &Cause) -> Text {
+    match cause {
+        Cause::Requests(_) | Cause::LostWrite { .. } | Cause::Shortfall { .. } => Text::default(),
+        Cause::BatchJob(account) => account.sentences.clone(),
+        Cause::Wait { faults, .. } => {
+            let was = if faults.len() == 1 { "was" } else { "were" };
+            let names = fault_names(faults.iter().map(|(id, kind)| (id.as_str(), *kind)).collect());
+            names.map(|names| text!("Meanwhile {} {} active there.", names, was)).into()
+        }
+        Cause::ConsumerEvents { service, counts } => {
+            let events = counts.iter().map(|&(event, count)| Text::count(count, noun(event)));
+            text!("In the whole run, {} had {}.", Text::service(service), Text::list(events, counts.len()))
+        }
+        Cause::LateWrites { writes, obstacle } => writes::obstacle(obstacle, *writes),
+        Cause::DoubledWrite(duplication) => writes::duplication(duplication),
+        Cause::ClockOrder(inversions) => inversions.first().map(writes::clock_inversion).into(),
+        Cause::Origin(it) => origin(it),
+        Cause::PartialOperation { fates, is_unfinished } => {
+            Text::paragraph(fates.iter().map(|(store, fate)| writes::fate(store, *fate)))
+                .then(is_unfinished.then_some("Its work was still in a queue or under way at the end."))
+        }
+    }
+}
+
+const fn noun(event: ConsumerEvent) -> &'static str {
+    match event {
+        ConsumerEvent::Rebalance => "rebalance",
+        ConsumerEvent::SlowBatch => "`max_poll` timeout",
+        ConsumerEvent::RefusedCommit => "refused commit",
+        ConsumerEvent::FailedMessage => "failed attempt",
+    }
+}
+
+fn origin(origin: &Origin) -> Text {
+    match origin {
+        Origin::InFrontOf { suspects, innocent, resent } => {
+            let (suspects, innocent) = (services(suspects, " or "), services(innocent, " and "));
+            match resent {
+                Some(resent) => {
+                    text!("Behind {}, {} kept the promise. {}", suspects, innocent, writes::resent(resent))
+                }
+                None => text!("It began in {}: behind it, {} kept the promise.", suspects, innocent),
+            }
+        }
+        Origin::SameAnswers { store } => {
+            text!("It began in {}, which gave these answers itself.", Text::service(store))
+        }
+        Origin::Store { store, finding, causes } => {
+            let explanation = explanation(finding, causes);
+            text!("It began in {}, which broke the promise to its callers: {}", Text::service(store), explanation)
+        }
+    }
+}

@@ -1,0 +1,208 @@
+//! The sentences on lost, late and doubled writes.
+
+use partita_check::finding::{Text, text};
+use partita_host::WALL_EPOCH_NANOS;
+
+use crate::explain::clock_order::{ClockInversion, ClockReading};
+use crate::explain::compensations::{Compensation, WriteFate};
+use crate::explain::doubled_writes::{CopySource, Duplication, ResentWrite};
+use crate::explain::lost_update::{LostLease, LostUpdate};
+use crate::explain::missing_writes::{Failover, Obstacle, Progress, WriteLoss};
+
+/// Names services: `"a" and "b"`.
+pub(crate) fn services(names: &[String], separator: &'static str) -> Text {
+    Text::join(names.iter().map(Text::service), separator)
+}
+
+pub(crate) fn loss(loss: &WriteLoss) -> Text {
+    match loss {
+        WriteLoss::Compensated { store } => text!("A saga sent a compensation for it to {}.", Text::service(store)),
+        WriteLoss::Discarded(it) => failover(it),
+        WriteLoss::BlankReplicas => {
+            text!("No live replica shows any object. A node that stores none must call `View::hides_objects`.")
+        }
+        WriteLoss::Overwritten(it) => lost_update(it),
+        WriteLoss::Overtaken { sender, store } => {
+            text!("{} sent the older value to {} after this write.", Text::service(sender), Text::service(store))
+        }
+        WriteLoss::Undelivered(progress, obstacles) => {
+            let progress = match progress {
+                Progress::StoreUnused(store) => text!("No write reached {}.", Text::service(store)),
+                Progress::Sent(store) => {
+                    text!("It was sent to {}, and never acknowledged there.", Text::service(store))
+                }
+                Progress::NotSent(store) => text!("It never reached {}.", Text::service(store)),
+                Progress::NoStore => text!("No store acknowledged it."),
+            };
+            progress.then(Text::paragraph(obstacles.iter().map(|it| obstacle(it, 1))))
+        }
+    }
+}
+
+fn failover(Failover { old, new, promoted, is_addition }: &Failover) -> Text {
+    text!(
+        "A failover discarded {}: {} acknowledged it as the primary of epoch {}, and {} became the primary of epoch {}{} without it.",
+        if *is_addition { "such an addition" } else { "it" },
+        Text::node(&old.0),
+        old.1,
+        Text::node(&new.0),
+        new.1,
+        promoted.map(|at| text!(" at {}", at))
+    )
+}
+
+fn lost_update(LostUpdate { stored, writer, read, overwritten, lease }: &LostUpdate) -> Text {
+    let lease = lease.as_ref().map(|LostLease { service, holder, successor }| {
+        text!(
+            "{} got the lock at {}, but before its write was done, {} gave the lock to {} at {}.",
+            Text::node(&holder.0),
+            holder.1,
+            Text::service(service),
+            Text::node(&successor.0),
+            successor.1
+        )
+    });
+    let writer = Text::node(writer);
+    text!(
+        "It was stored at {}, and overwritten at {} by {}, which had read the set at {}.",
+        stored,
+        overwritten,
+        writer,
+        read
+    )
+    .then(lease)
+}
+
+/// Describes an obstacle for one of this number of writes.
+pub(crate) fn obstacle(obstacle: &Obstacle, writes: usize) -> Text {
+    let name = Text::service;
+    match obstacle {
+        Obstacle::DeadLetters { queue, count } => {
+            text!("{} has {} at the end.", name(queue), Text::count(*count, "dead letter"))
+        }
+        Obstacle::DeadLetterMove { queue, is_acknowledged, has_workers } => {
+            let (write, queue) = (if writes == 1 { "It" } else { "One of them" }, name(queue));
+            match (is_acknowledged, has_workers) {
+                (false, _) => text!("{} is a dead letter, and {} has not acknowledged it.", write, queue),
+                (true, false) => {
+                    text!("{} went to {} as a dead letter, and no handler consumes that queue.", write, queue)
+                }
+                (true, true) => text!("{} went to {} as a dead letter.", write, queue),
+            }
+        }
+        Obstacle::EarlyCommit { consumer } => {
+            text!("{} fetched it, and commits each batch before the work.", name(consumer))
+        }
+        Obstacle::Skipped { consumer, count } => text!(
+            "{} fetched it, and skipped {} after a failure: see its `on_failure`.",
+            name(consumer),
+            Text::count(*count, "message")
+        ),
+        Obstacle::Expired { source, group, count } => text!(
+            "{} deleted {} that the group \"{}\" had not committed: see its `keep_for`.",
+            name(source),
+            Text::count(*count, "message"),
+            group
+        ),
+        Obstacle::Unsupported { service, operation } => text!("{} has no operation `{}`.", name(service), operation),
+        Obstacle::NotUnderstood { service, attempts } => {
+            text!(
+                "{} rejected the version in {}: see its `understands`.",
+                name(service),
+                Text::count(*attempts, "attempt")
+            )
+        }
+        Obstacle::NotPassedOn { service } => {
+            text!("{} acknowledged it without passing it on, which its steps allow.", name(service))
+        }
+        Obstacle::NoConsumer { queue } => text!("No handler consumes {}.", name(queue)),
+        Obstacle::Redelivered { worker, times } => {
+            text!("{} took one of them {} times without completing it.", name(worker), times)
+        }
+        Obstacle::ShortSettle => text!("A longer `settle` allows more time."),
+    }
+}
+
+pub(crate) fn duplication(Duplication { store, source }: &Duplication) -> Text {
+    let name = Text::service;
+    let copies = match source {
+        CopySource::Store => return text!("It began in {}, which got this write once.", name(store)),
+        CopySource::Subscription { source, service, times } => {
+            text!("{} delivered this write {} times to {}", name(source), times, name(service))
+        }
+        CopySource::Callers { service, times } => {
+            text!("{} got this write {} times from its callers", name(service), times)
+        }
+        CopySource::Queue { queue, receivers, times } => {
+            let receivers = services(receivers, " and ");
+            text!("It began in {}, which delivered this write {} times to {}", name(queue), times, receivers)
+        }
+        CopySource::Sender { sender, receivers, times } => match &receivers[..] {
+            [only] => text!("It began in {}, which sent this write {} times to {}", name(sender), times, name(only)),
+            _ => {
+                text!("It began in {}, which passed this write on to {}", name(sender), services(receivers, " and "))
+            }
+        },
+    };
+    text!("{}; {} applies every copy.", copies, name(store))
+}
+
+pub(crate) fn resent(ResentWrite { write, service, store, times }: &ResentWrite) -> Text {
+    let (service, store) = (Text::service(service), Text::service(store));
+    text!("{} got the write {} {} times from its callers; {} applies every copy.", service, write, times, store)
+}
+
+pub(crate) fn fate(store: &str, fate: WriteFate) -> Text {
+    let store = Text::service(store);
+    match fate {
+        WriteFate::Kept(Compensation::Early) => text!("{} applied the write after its compensation.", store),
+        WriteFate::Kept(Compensation::Acknowledged) => {
+            text!("{} has the write although it acknowledged a compensation.", store)
+        }
+        WriteFate::Kept(Compensation::NotSent) => text!("No compensation was sent to {}.", store),
+        WriteFate::Kept(Compensation::Unacknowledged) => {
+            text!("No compensation sent to {} is known to have removed it.", store)
+        }
+        WriteFate::NeverSent(Compensation::Unacknowledged) => {
+            text!("It was never sent to {}, and its compensation there was not acknowledged.", store)
+        }
+        WriteFate::NeverSent(_) => text!("It was never sent to {}.", store),
+        WriteFate::Compensated => text!("It was compensated at {}.", store),
+        WriteFate::PerhapsCompensated => text!("A compensation was sent to {}.", store),
+        WriteFate::Discarded => text!("{} acknowledged it, and discarded it in a failover.", store),
+        WriteFate::Lost => text!("{} acknowledged it, and no longer has it.", store),
+        WriteFate::Unacknowledged => text!("It was sent to {}, and never acknowledged there.", store),
+    }
+}
+
+pub(crate) fn clock_inversion(ClockInversion { older, newer, .. }: &ClockInversion) -> Text {
+    let reading =
+        |it: &ClockReading| text!("{} read {} for {}", Text::node(&it.node), since_start(it.nanos), it.write);
+    text!(
+        "The clock of {}, and that of {}: so the older write counts as the newer one.",
+        reading(older),
+        reading(newer)
+    )
+}
+
+/// Prints a wall clock's reading in seconds since the start of the run, so that it is comparable with all other times.
+fn since_start(reading: u64) -> String {
+    let nanos = i128::from(reading) - i128::from(WALL_EPOCH_NANOS);
+    let (sign, milliseconds) = (if nanos < 0 { "-" } else { "" }, nanos.unsigned_abs() / 1_000_000);
+    format!("{sign}{}.{:03}s", milliseconds / 1_000, milliseconds % 1_000)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn readings_are_told_from_the_start_of_the_run() {
+        let check = |nanos: i64, expected: &str| {
+            assert_eq!(since_start(WALL_EPOCH_NANOS.saturating_add_signed(nanos)), expected);
+        };
+        check(0, "0.000s");
+        check(17_142_999_999, "17.142s");
+        check(-1_050_000_000, "-1.050s");
+    }
+}

@@ -1,0 +1,205 @@
+//! The built-in checks of whether a run tested its hypothesis: it reached its end, and its faults and points had an effect.
+
+use std::collections::BTreeMap;
+
+use partita_check::finding::{Finding, FindingSubject, Text, text};
+use partita_check::{Class, Phase};
+use partita_fault::FaultReport;
+use partita_host::{End, Point, Simulation};
+use partita_kernel::Gather;
+
+use crate::format::chaos::CHAOS;
+use crate::model::faults::Chaos;
+use crate::model::memory;
+use crate::model::scenario::Scenario;
+use crate::observe::finished::FinishedRun;
+
+const REACHES_END: &str = "a run that reaches its end";
+
+/// Returns the only finding of a run that was stopped before it could be judged.
+pub(crate) fn interruption(run: &FinishedRun<'_>) -> Option<Finding> {
+    let FinishedRun { scenario, simulation, .. } = run;
+    let finding = match run.ended_early.as_ref()? {
+        End::MemorySpent => Finding::inconclusive(
+            "the memory limit was reached",
+            run.excess.clone().unwrap_or_else(|| memory::reached(scenario, simulation, run.footprint)),
+        ),
+        End::Cancelled => Finding::inconclusive(
+            "the run was interrupted",
+            text!("The run was interrupted at {} of {}.", simulation.now(), scenario.duration),
+        ),
+        _ => return None,
+    };
+    Some(finding.of_check("completes", Phase::Always, REACHES_END))
+}
+
+/// Returns the findings on an early end, and on the faults, nemeses and points that had no effect.
+pub(crate) fn gaps(run: &FinishedRun<'_>) -> Vec<Finding> {
+    let FinishedRun { scenario, simulation, faults, ended_early, .. } = run;
+    let mut findings: Vec<_> = ended_early.iter().map(|end| early_end(end, simulation)).collect();
+    let must_touch = |fault: &&FaultReport| !fault.may_miss && fault.nemesis.is_none();
+    findings.extend(faults.iter().filter(must_touch).filter(|fault| fault.touched == 0).map(idle_fault));
+    findings.extend(idle_nemeses(scenario, faults));
+    let has_to_be_taken =
+        |name: &str| scenario.points.iter().any(|switch| switch.name == name && switch.has_to_be_taken());
+    findings.extend(
+        simulation.maybes().filter(|(name, point)| point.taken == 0 && has_to_be_taken(name)).map(idle_point),
+    );
+    findings
+}
+
+/// Returns the finding of a complete run that had nothing to judge.
+pub(crate) fn without_hypothesis(scenario: &Scenario) -> Finding {
+    let observed = "nothing was judged";
+    if scenario.only_measures {
+        let finding = Finding::holds(observed, "The scenario only measures.");
+        return finding.of_check("hypothesis", Phase::Always, "a complete run");
+    }
+    let explanation = match scenario.clients.is_empty() {
+        true => text!(
+            "The scenario has no expectation about its clients, so nothing was tested. Add clients and a \"hypothesis\"."
+        ),
+        false => text!(
+            "The scenario has no expectation, so nothing was tested. Add a \"hypothesis\", or \"only_measures\": true."
+        ),
+    };
+    Finding::inconclusive(observed, explanation).of_check("hypothesis", Phase::Always, "at least one expectation")
+}
+
+fn early_end(end: &End, simulation: &Simulation) -> Finding {
+    let (check, finding) = match end {
+        End::Panic { node, record, message } => {
+            let node = Text::node(simulation.name(*node));
+            let says = text!("{} panicked while it handled event {}: {}.", node, record, Text::prose(message));
+            let finding = Finding::refuted(Class::Crash, text!("{} panicked", node), says);
+            ("no_panic", finding.with_anomaly(kind_of_panic(message)))
+        }
+        End::EndlessLoop { at } => {
+            let says = text!(
+                "More events happened at {} than a run allows: nodes keep each other busy without time passing.",
+                at
+            );
+            ("time_passes", Finding::refuted(Class::Liveness, text!("time stands still at {}", at), says))
+        }
+        End::BudgetSpent => {
+            let says = "The run was stopped before its end: raise \"limits\", or shorten it.";
+            ("completes", Finding::inconclusive("the budget of events was spent", says))
+        }
+        _ => {
+            let says = "The run was stopped before its end: shorten it.";
+            ("completes", Finding::inconclusive("the run had more events than can be numbered", says))
+        }
+    };
+    finding.of_check(check, Phase::Always, REACHES_END)
+}
+
+/// The number of characters of a panic's message that identify its kind.
+const KIND_OF_PANIC: usize = 80;
+
+/// Returns the part of a message that all panics from one place share: the start of its first line, with every number as `N`.
+fn kind_of_panic(message: &str) -> String {
+    let mut kind = String::new();
+    for c in message.lines().next().unwrap_or_default().chars().take(KIND_OF_PANIC) {
+        match c.is_ascii_digit() {
+            true if kind.ends_with('N') => {}
+            true => kind.push('N'),
+            false => kind.push(c),
+        }
+    }
+    kind
+}
+
+fn named(name: &str) -> FindingSubject {
+    FindingSubject { name: Some(name.to_owned()), service: None }
+}
+
+/// Returns the finding on a fault without an effect, under which a hypothesis would hold vacuously.
+fn idle_fault(fault: &FaultReport) -> Finding {
+    let name = Text::fault(&fault.id, fault.kind);
+    let explanation = match fault.start {
+        None => text!("The trigger of the fault {} never occurred.", name),
+        Some(start) if fault.targets.is_empty() => text!(
+            "The fault {} found no target at {}, so it tested nothing. A selector such as \
+             `leader` needs a node in that role at that instant, and `keep` may leave none.",
+            name,
+            start
+        ),
+        Some(_) => text!(
+            "The fault {} met no message, process, task, disk operation or clock reading, so it put nothing to the test.",
+            name
+        ),
+    };
+    Finding::inconclusive("had no effect", explanation)
+        .of_check("touched", Phase::Always, "every fault to have an effect")
+        .about(named(&fault.id))
+}
+
+/// Returns the findings on nemeses whose faults all had no effect. A single fault of a nemesis may miss.
+fn idle_nemeses(scenario: &Scenario, faults: &[FaultReport]) -> Vec<Finding> {
+    let nemeses = scenario.nemeses.iter().map(|generator| (generator.nemesis.name.as_str(), 0));
+    // A swarm may leave every family out.
+    let chaos = matches!(scenario.chaos, Some(Chaos::Preset(_))).then_some((CHAOS, 0));
+    let mut touched: BTreeMap<&str, u64> = nemeses.chain(chaos).gather();
+    for fault in faults {
+        if let Some(nemesis) = &fault.nemesis {
+            *touched.entry(nemesis).or_default() += fault.touched;
+        }
+    }
+    let idle = |(name, _): (&str, u64)| {
+        let generated = faults.iter().filter(|fault| fault.nemesis.as_deref() == Some(name)).count();
+        let explanation = match generated {
+            0 if name == CHAOS => {
+                text!("Chaos generated no fault: the services' kinds tolerate none, or it had too little time.")
+            }
+            0 => text!(
+                "The nemesis \"{}\" generated no fault before its end: shorten \"every\", or give it more time.",
+                name
+            ),
+            _ => text!(
+                "No fault of the nemesis \"{}\" met a message, process, task, disk operation or clock reading, or \
+                 its budget left no target, so it tested nothing.",
+                name
+            ),
+        };
+        Finding::inconclusive(text!("{} faults had no effect", generated), explanation)
+            .counting(generated)
+            .of_check("touched", Phase::Always, "some fault of every nemesis touches something")
+            .about(named(name))
+    };
+    touched.into_iter().filter(|&(_, touched)| touched == 0).map(idle).collect()
+}
+
+/// Returns the finding on a point that was switched on and never taken.
+fn idle_point((name, point): (&str, Point)) -> Finding {
+    let explanation = match point.passed {
+        0 => text!(
+            "No node passed the point \"{}\" while it was switched on: check the settings of the \
+             service, and whether the run reaches it.",
+            name
+        ),
+        _ => text!("The nodes passed the point \"{}\" without using it: raise its ratio.", name),
+    };
+    Finding::inconclusive(text!("passed {}, never taken", Text::count(point.passed, "time")), explanation)
+        .of_check("maybe", Phase::Always, "every point that is switched on is taken")
+        .about(named(name))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::kind_of_panic;
+
+    #[test]
+    fn a_panic_of_one_place_is_of_one_kind() {
+        let check = |message: &str, expected: &str| assert_eq!(kind_of_panic(message), expected);
+        check("", "");
+        check(
+            "index out of bounds: the len is 3 but the index is 127",
+            "index out of bounds: the len is N but the index is N",
+        );
+        check(
+            "assertion `left == right` failed: store-0\n  left: 1\n right: 2",
+            "assertion `left == right` failed: store-N",
+        );
+        check(&"x".repeat(300), &"x".repeat(80));
+    }
+}

@@ -1,0 +1,59 @@
+//! The results for which the frozen [`Run`] has no field. They are attached to its recording.
+
+use std::borrow::Cow;
+
+use partita_check::Check;
+use partita_host::{ReplicaLoad, SpanTrees};
+use partita_load::History;
+
+use crate::explain::findings::ExplainedFinding;
+use crate::observe::outcome::Run;
+
+/// The results of a run that only Partita's own reports and searches read.
+#[derive(Debug)]
+pub struct RunDetails {
+    /// Each finding, after the check that was rendered from it.
+    pub(crate) findings: Vec<(Check, ExplainedFinding)>,
+    /// The trees of the requests, if the run kept its trace.
+    pub spans: Option<SpanTrees>,
+    /// The note that says where the slowest requests spent their time. Short reports leave it out.
+    pub latency_note: Option<String>,
+    /// The notes on mistakes in the code of a kind, which property tests print.
+    pub mistakes: Vec<String>,
+    /// The histories that the data checks of an application judged, each after the names of its service and its stores.
+    pub judged_histories: Vec<(String, String, History)>,
+    pub(crate) replica_loads: Vec<ReplicaLoad>,
+}
+
+/// The details of a run whose recording a user has built.
+static NO_DETAILS: RunDetails = RunDetails {
+    findings: Vec::new(),
+    spans: None,
+    latency_note: None,
+    mistakes: Vec::new(),
+    judged_histories: Vec::new(),
+    replica_loads: Vec::new(),
+};
+
+impl RunDetails {
+    /// Returns the finding that a check was rendered from. For a check that a user has built or edited, the finding wraps its strings.
+    #[must_use]
+    pub fn finding(&self, check: &Check) -> Cow<'_, ExplainedFinding> {
+        let found = self.findings.iter().find(|(rendered, _)| rendered == check);
+        found.map_or_else(|| Cow::Owned(check.into()), |(_, finding)| Cow::Borrowed(finding))
+    }
+}
+
+impl Run {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn details(&self) -> &RunDetails {
+        self.recording.attachment().unwrap_or(&NO_DETAILS)
+    }
+
+    /// The load of each replica, from the end of the warm-up to the end of the load.
+    #[must_use]
+    pub fn replica_loads(&self) -> &[ReplicaLoad] {
+        &self.details().replica_loads
+    }
+}
