@@ -2,9 +2,11 @@
 //! world.
 
 mod circles;
+mod folders;
+mod hidden;
 mod source;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
@@ -184,20 +186,6 @@ fn modules_use_lower_layers_only() {
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
 }
 
-#[test]
-fn each_type_has_a_name_of_its_own() {
-    let sources = sources();
-    let mut places: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-    for source in sources {
-        for name in source::types(&source.code) {
-            places.entry(name).or_default().push(source.place.join("::"));
-        }
-    }
-    assert!(places.contains_key("Simulation"), "these types are not the library's");
-    places.retain(|_, places| places.len() > 1);
-    assert!(places.is_empty(), "these names have several meanings; make the new one more specific: {places:#?}");
-}
-
 /// The modules whose files use each other in one direction only.
 const IN_ONE_DIRECTION: [&str; 7] = ["cli", "explore", "fault", "import", "property", "report", "scenario"];
 
@@ -260,30 +248,6 @@ fn forbidden_dependencies_are_found() {
     check("kernel", "#[cfg(test)]\nmod tests { use crate::host::Node; }", &[]);
 }
 
-/// The names of the functions and exports that are public for the other packages only.
-fn hidden_names(code: &str) -> Vec<String> {
-    let items = code.split("#[doc(hidden)]").skip(1).filter_map(|rest| rest.split_inclusive([';', '(']).next());
-    let names = |item: &str| match item.split_once("fn ") {
-        Some((_, name)) => name.split(['(', '<']).take(1).map(str::to_owned).collect::<Vec<_>>(),
-        None => source::imports(item).into_iter().map(|import| import.name).collect(),
-    };
-    items.flat_map(names).collect()
-}
-
-#[test]
-fn stores_and_callers_use_only_what_a_user_can() {
-    let sources = sources();
-    let of = |modules: &'static [&str]| sources.iter().filter(|source| modules.contains(&&*source.place[0]));
-    // Nodes have no access to the agenda and the trace, whose methods have common names.
-    let offered = of(&["host", "kernel"]).filter(|source| source.place[0] == "host" || source.place.len() == 1);
-    let hidden: BTreeSet<_> = offered.flat_map(|source| hidden_names(&source.code)).collect();
-    assert!(hidden.contains("Arrange") && hidden.contains("of_dropped"), "{hidden:?}");
-    for source in of(&["store", "service", "call"]) {
-        let used = source::paths(&source.code).into_iter().flatten().find(|name| hidden.contains(name));
-        assert_eq!(used, None, "{} uses a hidden item", source.file.display());
-    }
-}
-
 /// The types whose `Message` leaves its size to the default.
 fn unsized_messages(code: &str) -> Vec<&str> {
     let impls = code.split("Message for ").skip(1);
@@ -317,18 +281,18 @@ fn mentions_of_kinds<'t>(text: &'t str, kinds: &[&str]) -> Vec<&'t str> {
 
 /// Where such a word has another meaning, or is part of an example.
 const NOT_ABOUT_KINDS: &[(&str, &str)] = &[
-    ("scenario/fields/clients", "single"),
-    ("scenario/fields/network", "queue"),
-    ("scenario/fields/faults/links", "queue"),
-    ("scenario/fields/expectations/standard", "queue"),
-    ("scenario/fields/chaos/page", "majority_register"),
+    ("scenario/format/clients", "single"),
+    ("scenario/format/network", "queue"),
+    ("scenario/format/faults/links", "queue"),
+    ("scenario/format/expectations/standard", "queue"),
+    ("scenario/format/chaos/page", "majority_register"),
     ("import/meaning", "queue"),
     ("check/expectation", "queue"),
     ("fault/links", "queue"),
     ("report/trace/stored_spans", "queue"),
     ("report/trace/stored_spans", "lock"),
     ("import/meaning", "lock"),
-    ("scenario/fields/machine", "queue"),
+    ("scenario/format/machine", "queue"),
 ];
 
 #[test]
@@ -340,7 +304,7 @@ fn only_its_own_files_know_the_name_of_a_kind() {
     for source in sources() {
         let place = source.place.join("/");
         // The lessons and bundled scenarios are files and commands of a user.
-        if ["store", "service", "course"].contains(&&*source.place[0]) || place.starts_with("scenario/fields/kinds") {
+        if ["store", "service", "course"].contains(&&*source.place[0]) || place.starts_with("scenario/format/kinds") {
             continue;
         }
         let kinds = registry.names().map(|(kind, _)| kind).filter(|kind| !NOT_ABOUT_KINDS.contains(&(&place, kind)));

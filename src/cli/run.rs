@@ -293,7 +293,7 @@ fn stage_results(
     staging.write(RESOLVED, format!("{resolved:#}\n"))?;
     staging.write(HISTORY, history_lines_of(scenario, run))?;
     staging.write(HISTORY_EDN, history_edn_of(scenario, run))?;
-    for (service, stores, history) in run.recording.judged_histories() {
+    for (service, stores, history) in &run.details().judged_histories {
         staging.write(&format!("{OBJECTS}/{service}@{stores}.jsonl"), history_lines(history))?;
         staging.write(&format!("{OBJECTS}/{service}@{stores}.edn"), history_edn(history))?;
     }

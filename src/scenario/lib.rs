@@ -4,35 +4,50 @@
 //!
 //! This module uses neither the file system nor the terminal. A file arrives as bytes, and `cli` renders the problems.
 
-mod analysis;
-mod explaining;
-mod fields;
-mod judging;
+mod explain;
+mod format;
+mod judge;
+mod lint;
+mod model;
+mod observe;
+mod pipeline;
 mod reader;
-mod running;
+mod run;
 
 pub use reader::input;
 
-pub use analysis::topology::{Connection, LateCall, Multiplied, Participant, SinglePoint, Topology};
 #[doc(hidden)]
-pub use explaining::turning_points::{Turn, TurnEvent};
-pub use fields::chaos::chaos_page;
-pub use fields::controls::{Control, ControlKind, Setting};
-pub use fields::distribution::distribution;
-pub use fields::expectations::{Assessment, Judge, Observations};
+pub use explain::{
+    cause::finding::CauseSignature,
+    findings::ExplainedFinding,
+    turning_points::{Turn, TurnEvent},
+};
+pub use format::chaos::chaos_page;
+pub use format::distribution::distribution;
 #[doc(hidden)]
-pub use fields::expected_verdict::ExpectedVerdict;
+pub use format::faults::is_fault;
+pub use format::grid::check_pointer;
 #[doc(hidden)]
-pub use fields::faults::is_fault;
-pub use fields::grid::{Dimension, Grid, check_pointer};
+pub use format::grid::{pointer_of, range_values};
+pub use format::points::points_page;
+pub use format::reference::reference_page;
+pub use format::written::VERSION;
+pub use model::controls::{Control, ControlKind, Setting};
+pub use model::deployable::{Deployable, Watched};
 #[doc(hidden)]
-pub use fields::grid::{pointer_of, range_values};
-pub use fields::hypothesis::Hypothesis;
-pub use fields::model::{Home, Scenario};
-pub use fields::points::points_page;
-pub use fields::reference::reference_page;
-pub use fields::registry::{Deployable, Registry, Watched};
-pub use fields::written::VERSION;
+pub use model::expected_verdict::ExpectedVerdict;
+pub use model::grid::{Dimension, Grid};
+pub use model::hypothesis::Hypothesis;
+pub use model::observations::{Assessment, Judge, Observations};
+pub use model::registry::Registry;
+pub use model::scenario::{Home, Scenario};
+pub use model::topology::{Connection, LateCall, Multiplied, Participant, SinglePoint, Topology};
+pub use observe::coverage::{Aspect, Covered};
+pub use observe::gauges::Gauge;
+pub use observe::guard_uses::GuardUse;
+pub use observe::outcome::Run;
+pub use observe::resolve::scripted;
+pub use pipeline::choices::{Choice, RunInProgress};
 pub use reader::document::Document;
 pub use reader::problem::{Place, Problem, Problems, Source, closest};
 pub use reader::tree::{Member, Tree, TreeValue};
@@ -41,13 +56,8 @@ pub use reader::tree::{escaped, unescaped};
 pub use reader::units::{Frequency, duration};
 #[doc(hidden)]
 pub use reader::units::{in_one_unit, per_second};
-pub use running::choices::{Choice, RunInProgress};
-pub use running::coverage::{Aspect, Covered};
-pub use running::deploy::RunOptions;
-pub use running::gauges::Gauge;
-pub use running::guard_uses::GuardUse;
-pub use running::outcome::{Run, RunError};
-pub use running::resolve::scripted;
+pub use run::deploy::RunOptions;
+pub use run::error::RunError;
 
 /// The earlier name of [`TreeValue`].
 #[doc(hidden)]

@@ -5,7 +5,8 @@
 
 use partita_kernel::Table;
 
-use crate::{Context, End, Node, NodeId, Reply, Simulation, Value};
+use crate::internals::Internals;
+use crate::{End, NodeId, Reply, Simulation, Value};
 
 /// An operation of a client: its place in the history, on the disks and in the checks, and its first call.
 const OPERATION: u64 = 600;
@@ -116,7 +117,7 @@ impl OpenBranches {
     }
 }
 
-impl<N: Node> Context<'_, N> {
+impl Internals<'_> {
     /// Counts parallel branches of a request towards the memory limit of the run, before the node begins them. Returns `false` if
     /// they exceed it: the run then ends with this event, and the node should not begin them.
     ///

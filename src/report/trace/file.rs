@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::host::Tag;
+use crate::host::{CallId, Tag};
 use crate::kernel::{DecodedTrace, Gather, Record, Time, TraceError, stable_hash_str};
 use crate::load::{Operation, Outcome};
 use crate::scenario::Run;
@@ -50,7 +50,7 @@ pub(super) struct TracedFault {
 pub(super) struct TraceOperation {
     pub(super) id: String,
     pub(super) request: String,
-    /// Files of 0.4.0 and earlier have no endpoints.
+    /// Older files have no endpoints.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) endpoint: Option<String>,
     pub(super) invoked_ns: u64,
@@ -109,7 +109,7 @@ fn faults(run: &Run) -> Vec<TracedFault> {
 
 fn operations(run: &Run) -> Vec<TraceOperation> {
     let history = run.history();
-    let trees = run.recording.spans();
+    let trees = run.details().spans.as_ref();
     let finders: Vec<_> = history.clients.iter().map(|client| trees.map(|trees| trees.roots_of(client))).collect();
     let root_of = |operation: &Operation| finders[operation.client as usize].as_ref()?(operation.number);
     let places = history.operations.iter().enumerate();
@@ -122,10 +122,10 @@ fn operations(run: &Run) -> Vec<TraceOperation> {
             Outcome::Fail(reason) => ("fail", Some(reason.clone())),
             Outcome::Info(reason) => ("info", Some(reason.clone())),
         };
-        let name = |endpoint: Option<_>| run.recording.endpoint_name(endpoint?).map(str::to_owned);
+        let name = |endpoint: Option<_>| run.details().endpoint_names.get(&endpoint?).cloned();
+        let of_call = |call: CallId| *run.details().endpoints_of_calls.get(usize::try_from(call.number()).ok()?)?;
         let endpoint = run.recording.endpoint(operation.client, operation.number);
-        let endpoint_of =
-            |call| name(if calls.contains(&call) { endpoint } else { run.recording.endpoint_of_call(call) });
+        let endpoint_of = |call| name(if calls.contains(&call) { endpoint } else { of_call(call) });
         let place_of = |root| places.get(&root).copied();
         TraceOperation {
             id: history.id(operation),

@@ -259,7 +259,8 @@ impl HandlerNode {
         }
         let left = job.strands.iter().filter_map(|&strand| Some((strand, self.strands.remove(strand)?)));
         let left: Vec<_> = left.collect();
-        cx.end_branches(left.iter().filter(|(_, strand)| strand.parent.is_some_and(Parent::is_strand)).count());
+        cx.internals()
+            .end_branches(left.iter().filter(|(_, strand)| strand.parent.is_some_and(Parent::is_strand)).count());
         if left.len() < 2 {
             return;
         }

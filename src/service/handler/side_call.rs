@@ -196,7 +196,7 @@ impl HandlerNode {
             if !series.is_starting {
                 return strand.forked == 0;
             }
-            if !cx.begin_branches(1) {
+            if !cx.internals().begin_branches(1) {
                 break;
             }
             let request = outgoing(call, (series.place, series.started), job, cx);

@@ -173,7 +173,7 @@ impl HandlerNode {
                     }
                 }
                 Instruction::Fork(starts, after) => {
-                    if !cx.begin_branches(starts.len()) {
+                    if !cx.internals().begin_branches(starts.len()) {
                         return;
                     }
                     (strand.next, strand.forked) = (*after, starts.len());
@@ -249,7 +249,7 @@ impl HandlerNode {
         else {
             return;
         };
-        cx.end_branches(usize::from(parent.is_strand()));
+        cx.internals().end_branches(usize::from(parent.is_strand()));
         let (parent, has_answer) = match parent {
             Parent::Fork(parent, has_answer) => (parent, has_answer),
             Parent::Series(parent) => return self.end_repetition(parent, (failed, answer.is_degraded), cx),

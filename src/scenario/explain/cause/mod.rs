@@ -1,0 +1,113 @@
+//! The causes of unanswered, late and degraded requests, from the trees of their spans.
+//!
+//! An account adds up: each request has exactly one cause, and the parts of a critical path sum to the latency. Where a run has no record
+//! of its requests, there is no account.
+
+pub(crate) mod critical_path;
+pub(crate) mod explainer;
+pub(crate) mod failure;
+pub(crate) mod faults;
+pub(crate) mod finding;
+mod guards;
+mod health;
+pub(crate) mod overload;
+pub(crate) mod replicas;
+pub(crate) mod time_shares;
+
+use partita_check::Phase;
+use partita_check::finding::{Text, text};
+use partita_fault::FaultReport;
+use partita_host::SpanKind;
+use partita_kernel::Time;
+use partita_load::Operation;
+
+use crate::explain::words::sentences::{self, Account, FailureSubject};
+use crate::judge::lead::Symptom;
+use crate::observe::endpoints::CallerFilter;
+use crate::observe::load::Named;
+use critical_path::TimeUse;
+pub(crate) use explainer::Explainer;
+use faults::{Whereabouts, active_at, prolongs};
+use finding::{Cause, CauseSignature, RequestAccount};
+
+/// The share of the answered requests that the note on the slowest ones is about: one in this many.
+const SLOWEST: usize = 100;
+
+impl Explainer<'_> {
+    /// Explains why some operations of these callers have a symptom.
+    pub(crate) fn explain_requests(
+        &self,
+        callers: CallerFilter,
+        phase: Phase,
+        symptom: Symptom,
+    ) -> Option<RequestAccount> {
+        let (scenario, load) = (self.run.scenario, self.run.load_in(phase));
+        if let Some(Named::Service(service)) = callers.named {
+            let name = &scenario.services[service].name;
+            // The account is of the clients' operations, so it would not add up to a check that counts other calls too.
+            if scenario.services().any(|(_, caller)| caller.calls().iter().any(|call| call.service == *name)) {
+                return None;
+            }
+        }
+        let all =
+            self.operations(|it| callers.contains(scenario, &self.run.recording, it) && load.counts(it.intended));
+        let with =
+            |has: &dyn Fn(&Operation) -> bool| all.iter().copied().filter(|(it, _)| has(it)).collect::<Vec<_>>();
+        let (failed, adjective) = match symptom {
+            Symptom::Degraded => (with(&Operation::is_degraded), "degraded"),
+            _ => (with(&|operation| !operation.outcome.is_answered()), "unanswered"),
+        };
+        let late = match symptom {
+            Symptom::Late(limit) => with(&|it| it.outcome.is_answered() && it.completed.since(it.intended) > limit),
+            _ => Vec::new(),
+        };
+        let account = Account { explainer: self, load, phase };
+        let causes = failed.iter().map(|&(operation, root)| self.cause_of(root, &operation.request)).collect();
+        let mut parts =
+            [account.of_failures(causes, FailureSubject::Requests(adjective)), account.of_late_answers(&late)];
+        if late.len() > failed.len() {
+            parts.reverse();
+        }
+        let signature = parts.iter().flatten().next()?.signature.clone();
+        let wrong: Vec<_> = failed.iter().chain(&late).map(|&(operation, _)| operation).collect();
+        let one_kind = sentences::one_kind(&wrong, all.iter().map(|&(operation, _)| operation));
+        let sentences = Text::paragraph(parts.into_iter().flatten().map(|part| part.sentences)).then(one_kind);
+        Some(RequestAccount { signature, sentences })
+    }
+
+    /// Explains why the items of a batch job failed, or else where they spent their time.
+    pub(crate) fn explain_batch(&self, client: &str) -> Option<RequestAccount> {
+        let items = self.operations(|operation| self.run.history().clients[operation.client as usize] == client);
+        let failed = items.iter().filter(|(operation, _)| !operation.outcome.is_answered());
+        let causes = failed.map(|&(operation, root)| self.cause_of(root, &operation.request)).collect();
+        let account = Account { explainer: self, load: self.run.load_in(Phase::Always), phase: Phase::Always };
+        account.of_failures(causes, FailureSubject::Requests("unanswered")).or_else(|| {
+            let shares = self.time_shares(items.iter().map(|&(_, root)| root), |_| true).in_words(self)?;
+            let sentences = text!("The time of its items was spent {}.", shares);
+            Some(RequestAccount { signature: CauseSignature::default(), sentences })
+        })
+    }
+
+    /// Finds the faults that halted or slowed a node while something waited there.
+    pub(crate) fn explain_wait(&self, place: Whereabouts) -> Cause {
+        let delays = |fault: &FaultReport, harm| prolongs(TimeUse::Within(SpanKind::HostWait), fault, harm);
+        let faults = active_at(&self.run.faults, &[place], delays).into_iter().map(|it| (it.id.clone(), it.kind));
+        Cause::Wait { service: self.service_name(place.0), faults: faults.collect() }
+    }
+
+    /// The note on where the slowest answered requests spent their time; nothing if no service calls another.
+    pub(crate) fn slowest(&self) -> Option<String> {
+        let load = Time::ZERO + self.run.scenario.warm_up..Time::ZERO + self.run.scenario.duration;
+        let counts = |it: &Operation| it.outcome.is_answered() && load.contains(&it.intended);
+        let latency = |operation: &Operation| operation.completed.since(operation.intended);
+        let all = self.run.scenario.has_calls_between_services().then_some(&self.run.history().operations)?;
+        let mut latencies: Vec<_> = all.iter().filter(|it| counts(it)).map(latency).collect();
+        let count = latencies.len().div_ceil(SLOWEST);
+        let least = *latencies.select_nth_unstable_by_key(count.checked_sub(1)?, |&it| std::cmp::Reverse(it)).1;
+        let mut answered = self.operations(|it| counts(it) && latency(it) >= least);
+        answered.sort_unstable_by_key(|&(operation, root)| (std::cmp::Reverse(latency(operation)), root));
+        answered.truncate(count);
+        let shares = self.time_shares(answered.iter().map(|&(_, root)| root), |_| true).in_words(self)?;
+        Some(format!("The slowest 1% of the answered requests took {least} or more: {shares}."))
+    }
+}

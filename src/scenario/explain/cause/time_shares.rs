@@ -1,0 +1,62 @@
+//! The uses of the time of several requests, summed over their critical paths.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use partita_host::{NodeId, SpanKind};
+use partita_kernel::{Arrange, Gather};
+
+use super::critical_path::{PathSegment, TimeUse};
+use super::explainer::Explainer;
+
+/// One use of time at one service or client.
+pub(crate) struct TimeShare<'a> {
+    pub(crate) used: TimeUse,
+    /// The guard that was waited for.
+    pub(crate) guard: Option<&'a str>,
+    pub(crate) segments: Vec<PathSegment>,
+    pub(crate) nanos: u128,
+}
+
+impl TimeShare<'_> {
+    pub(crate) fn nodes(&self) -> Vec<NodeId> {
+        self.segments.iter().map(|segment| segment.node).gather::<BTreeSet<_>>().into_iter().collect()
+    }
+}
+
+/// All uses, the largest first.
+pub(crate) struct TimeShares<'a>(pub(crate) Vec<TimeShare<'a>>);
+
+impl<'a> Explainer<'a> {
+    /// The uses of the time of these spans, as far as they count.
+    pub(crate) fn time_shares(
+        &self,
+        spans: impl Iterator<Item = usize>,
+        counts: impl Fn(&PathSegment) -> bool,
+    ) -> TimeShares<'a> {
+        let mut shares = BTreeMap::new();
+        for segment in spans.flat_map(|span| self.critical_path(span)).filter(counts) {
+            let span = &self.trees.all()[segment.span];
+            let (used, guard) = (segment.used, self.trees.name_of(span).filter(|_| span.kind == SpanKind::GuardWait));
+            let share = shares.entry((used, self.service(segment.node), guard));
+            let share = share.or_insert_with(|| TimeShare { used, guard, segments: Vec::new(), nanos: 0 });
+            share.nanos += u128::from(segment.length().as_nanos());
+            share.segments.push(segment);
+        }
+        let mut shares: Vec<_> = shares.into_values().collect();
+        shares.arrange_by_key(|share| std::cmp::Reverse(share.nanos));
+        TimeShares(shares)
+    }
+}
+
+impl TimeShares<'_> {
+    /// The percentage of each use, rounded so that they sum to 100: the largest remainders are rounded up.
+    pub(crate) fn percentages(&self) -> Vec<u64> {
+        let total = self.0.iter().map(|share| share.nanos).sum::<u128>().max(1);
+        let mut percentages: Vec<_> = self.0.iter().map(|share| (share.nanos * 100 / total) as u64).collect();
+        let mut by_remainder: Vec<_> = (0..self.0.len()).collect();
+        by_remainder.arrange_by_key(|&place| std::cmp::Reverse(self.0[place].nanos * 100 % total));
+        let missing = 100 - percentages.iter().sum::<u64>();
+        by_remainder.into_iter().take(missing as usize).for_each(|place| percentages[place] += 1);
+        percentages
+    }
+}

@@ -1,0 +1,187 @@
+//! The causes of a finding on a service, and the service in which its violation began.
+
+use std::collections::BTreeSet;
+
+use partita_check::finding::Finding;
+use partita_check::{Class, Consistency, Expectation, Phase, Verdict, Windows};
+use partita_host::{Key, Request, Value};
+use partita_kernel::Gather;
+use partita_load::{Operation, Outcome};
+
+use crate::explain::cause::finding::{Cause, Origin};
+use crate::explain::clock_order::clock_inversions;
+use crate::judge::lead::{LateWrites, LostWrite, ServiceFinding, ServiceTrail};
+use crate::model::scenario::Scenario;
+use crate::observe::evidence::ServiceEvidence;
+
+/// Returns the causes of a refutation that a service's own history and deliveries show.
+pub(crate) fn own_causes(service: &ServiceEvidence<'_>, finding: &Finding, trail: &ServiceTrail) -> Vec<Cause> {
+    let part = trail.part.map_or(service, |part| &service.parts[part]);
+    let operations = &part.history().operations;
+    let lost = trail.lost.iter().enumerate().filter_map(|(explanation, lost)| {
+        let LostWrite { write, store, replicas } = lost.as_ref()?;
+        Some(Cause::LostWrite { explanation, loss: part.why_lost(&operations[*write], *store, replicas.as_deref())? })
+    });
+    let late = trail.late.iter().filter_map(|LateWrites { writes, store }| {
+        let writes: Vec<_> = writes.iter().map(|&write| &operations[write]).collect();
+        Some(Cause::LateWrites { writes: writes.len(), obstacle: part.why_late(&writes, *store)? })
+    });
+    let is_of_safety = finding.verdict == Verdict::Refuted(Class::Safety);
+    let inversions = is_of_safety.then(|| clock_inversions(part, &trail.operations)).filter(|it| !it.is_empty());
+    lost.chain(late).chain(inversions.map(Cause::ClockOrder)).collect()
+}
+
+/// Finds where a violation of safety began, if the calls of the run show it.
+pub(crate) fn origin(
+    services: &[ServiceEvidence<'_>],
+    service: &ServiceEvidence<'_>,
+    (expectation, windows): (&Expectation, &Windows),
+    finding: &Finding,
+) -> Option<Cause> {
+    if finding.verdict != Verdict::Refuted(Class::Safety) {
+        return None;
+    }
+    let witnesses = service.operations_of_run(&finding.witness.operations);
+    if let Expectation::Doubled { .. } = expectation {
+        return service.why_doubled(&witnesses.first()?.request).map(Cause::DoubledWrite);
+    }
+    if let Some(append) = witnesses.iter().find_map(|read| read_twice(read)) {
+        return service.why_doubled(&append).map(Cause::DoubledWrite);
+    }
+    // Replicas and roles are those of one service.
+    if expectation.is_of_replicas() {
+        return None;
+    }
+    let (scenario, phase) = (service.scenario, finding.phase);
+    let search = OriginSearch { scenario, services, phase, expectation, windows, witnesses };
+    search.behind(service, None, &mut BTreeSet::new()).map(Cause::Origin)
+}
+
+/// The append whose element a read has found twice.
+fn read_twice(read: &Operation) -> Option<Request> {
+    let Outcome::Ok(Value::List(elements)) = &read.outcome else { return None };
+    let mut seen = BTreeSet::new();
+    let element = *elements.iter().find(|&&element| !seen.insert(element))?;
+    Some(Request::Append { key: read.request.key()?, element })
+}
+
+struct OriginSearch<'s, 'a> {
+    scenario: &'s Scenario,
+    services: &'s [ServiceEvidence<'a>],
+    phase: Phase,
+    expectation: &'s Expectation,
+    windows: &'s Windows,
+    /// The operations of clients that show the refutation.
+    witnesses: Vec<&'s Operation>,
+}
+
+/// What the history of a service says about a refutation in front of it.
+enum Conduct {
+    Kept,
+    Broke(Origin),
+    Unknown,
+}
+
+impl<'s, 'a> OriginSearch<'s, 'a> {
+    /// Follows the refutation from a service that has it; `blame` is the result if no service is behind that one.
+    fn behind(
+        &self,
+        service: &ServiceEvidence<'_>,
+        blame: Option<Origin>,
+        visited: &mut BTreeSet<usize>,
+    ) -> Option<Origin> {
+        if !visited.insert(service.place()) {
+            return None;
+        }
+        let routes = &self.scenario.routes;
+        let callees = self.callees(service.place());
+        if callees.is_empty() {
+            return blame.filter(|_| routes.is_store(service.place()));
+        }
+        // If two of them lead to one store, each sees effects of the other that its own history lacks.
+        let stores: Vec<usize> = callees.iter().flat_map(|callee| routes.stores(callee.place())).collect();
+        if stores.iter().gather::<BTreeSet<_>>().len() < stores.len() {
+            return None;
+        }
+        let mut is_known = true;
+        for callee in &callees {
+            match self.conduct(callee) {
+                Conduct::Broke(blame) => return self.behind(callee, Some(blame), visited),
+                Conduct::Unknown => is_known = false,
+                Conduct::Kept => {}
+            }
+        }
+        let own = self.scenario.only_source(service.place()).into_iter().chain([service.place()]);
+        let suspects = own.chain(routes.workers(service.place()).iter().copied());
+        is_known.then(|| Origin::InFrontOf {
+            suspects: suspects.map(|suspect| service.name_of(suspect)).collect(),
+            innocent: callees.iter().map(|callee| callee.name().to_owned()).collect(),
+            resent: service.most_resent(&self.keys()),
+        })
+    }
+
+    fn keys(&self) -> BTreeSet<Key> {
+        self.witnesses.iter().filter_map(|witness| witness.request.key()).gather()
+    }
+
+    /// The services with objects that a service or its workers have called.
+    fn callees(&self, service: usize) -> Vec<&'s ServiceEvidence<'a>> {
+        let routes = &self.scenario.routes;
+        let workers = routes.workers(service);
+        let next: BTreeSet<usize> =
+            workers.iter().chain([&service]).flat_map(|&caller| routes.next(caller)).copied().gather();
+        let callers =
+            || workers.iter().chain([&service]).map(|&caller| self.scenario.services[caller].what.declaration());
+        let locks: Vec<usize> = callers().flat_map(|it| it.locks()).filter_map(|name| routes.place(name)).collect();
+        let is_callee =
+            |place| next.contains(&place) && !locks.contains(&place) && !workers.contains(&place) && place != service;
+        self.services.iter().filter(|it| is_callee(it.place()) && it.operations() > 0).collect()
+    }
+
+    fn conduct(&self, service: &ServiceEvidence<'_>) -> Conduct {
+        // Each call between services is a session of its own, so only linearizability says something about clients' sessions.
+        let has_sessions = matches!(
+            self.expectation,
+            Expectation::Consistent(Consistency::Session(_) | Consistency::Sequential | Consistency::Causal)
+        );
+        let expectation = if has_sessions { &Expectation::Linearizable } else { self.expectation };
+        let ServiceFinding { finding, trail } = service.judge(self.phase, expectation, self.windows);
+        let store = service.name().to_owned();
+        match finding.verdict {
+            // Isolation levels may order sessions, too.
+            Verdict::Holds if matches!(expectation, Expectation::Isolation { .. }) => Conduct::Unknown,
+            Verdict::Holds => Conduct::Kept,
+            // It may have broken the promise elsewhere.
+            Verdict::Refuted(_) if !self.is_passed_through(service) => Conduct::Unknown,
+            Verdict::Refuted(Class::Safety) if has_sessions => Conduct::Broke(Origin::SameAnswers { store }),
+            Verdict::Refuted(Class::Safety) if self.concerns_same_objects(service) => {
+                let causes = own_causes(service, &finding, &trail);
+                Conduct::Broke(Origin::Store { store, finding: Box::new(finding), causes })
+            }
+            _ => Conduct::Unknown,
+        }
+    }
+
+    /// Whether a service gave each witness its answer.
+    fn is_passed_through(&self, service: &ServiceEvidence<'_>) -> bool {
+        let calls = &service.history().operations;
+        if let (Expectation::LostWrites { .. }, Some(write)) = (self.expectation, self.witnesses.first()) {
+            // A queue may have acknowledged it earlier.
+            return calls.iter().any(|call| call.request == write.request && call.outcome.is_answered());
+        }
+        let is_call_of = |witness: &Operation, call: &Operation| {
+            call.request == witness.request
+                && (!witness.outcome.is_answered()
+                    || call.outcome == witness.outcome && call.completed <= witness.completed)
+                && call.invoked >= witness.invoked
+        };
+        !self.witnesses.is_empty()
+            && self.witnesses.iter().all(|witness| calls.iter().any(|call| is_call_of(witness, call)))
+    }
+
+    /// Whether a service that is not linearizable is so on the objects of the witnesses. It is true for other expectations.
+    fn concerns_same_objects(&self, service: &ServiceEvidence<'_>) -> bool {
+        let keys = self.keys();
+        *self.expectation != Expectation::Linearizable || keys.is_empty() || service.is_refuted_on(&keys)
+    }
+}

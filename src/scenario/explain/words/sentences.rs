@@ -1,0 +1,542 @@
+//! Accounts of causes in words. Each sentence states what the spans of a group of requests show.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use partita_check::Phase;
+use partita_check::finding::{Piece, Text, text};
+use partita_fault::FaultReport;
+use partita_host::{CallLoss, NodeId, SpanKind, SpanOutcome};
+use partita_kernel::{Arrange, Gather, Time};
+use partita_load::Operation;
+
+use crate::explain::cause::critical_path::TimeUse;
+use crate::explain::cause::explainer::Explainer;
+use crate::explain::cause::failure::{CauseKind, RequestCause};
+use crate::explain::cause::faults::{Whereabouts, active_at, prolongs, separates};
+use crate::explain::cause::finding::{CauseSignature, Mechanism, RequestAccount};
+use crate::explain::cause::overload::Saturation;
+use crate::explain::words::names::{named, percent};
+use crate::format::faults::Harm;
+use crate::observe::load::LoadWindow;
+
+/// The number of groups of requests that get a sentence.
+const GROUPS: usize = 3;
+
+/// A group after the first gets a sentence if it has at least one in this many requests.
+const SMALLEST: usize = 10;
+
+/// The failures that an account is about.
+#[derive(Clone, Copy)]
+pub(crate) enum FailureSubject {
+    /// Operations of clients, with an adjective.
+    Requests(&'static str),
+    /// The failures behind another cause, such as the calls that made a guard refuse: their noun, and the words that follow it.
+    Behind(&'static str, &'static str),
+    /// The last failed call before each of this number of refusals.
+    Refusals(usize),
+}
+
+/// The account of one check.
+pub(crate) struct Account<'e, 'a> {
+    pub(crate) explainer: &'e Explainer<'a>,
+    /// The load in the check's phase.
+    pub(crate) load: LoadWindow<'a>,
+    pub(crate) phase: Phase,
+}
+
+fn nodes_of(causes: &[RequestCause<'_>]) -> Vec<NodeId> {
+    causes.iter().map(|cause| cause.node).gather::<BTreeSet<_>>().into_iter().collect()
+}
+
+fn places_of(causes: &[RequestCause<'_>]) -> Vec<Whereabouts> {
+    causes.iter().map(|cause| (cause.node, (cause.from, cause.to))).collect()
+}
+
+/// The start of a clause about some nodes. More than three are named as one service.
+const fn which_was(nodes: &[NodeId]) -> &'static str {
+    if nodes.len() == 1 || nodes.len() > 3 { "which was" } else { "which were" }
+}
+
+/// Returns a clause that names the faults, or nothing if there is none.
+fn with_fault(faults: &[&FaultReport], clause: impl FnOnce(Text) -> Text) -> Text {
+    named(faults).map(clause).into()
+}
+
+/// Returns an optional sentence as a slot that follows a full stop.
+fn following(sentence: Option<Text>) -> Text {
+    sentence.map(|sentence| text!("{}{}", Piece::Break, sentence)).into()
+}
+
+/// Returns the sentences of an optional account as a slot that follows a full stop.
+pub(crate) fn followed_by(account: Option<RequestAccount>) -> Text {
+    following(account.map(|account| account.sentences))
+}
+
+/// Ends a sentence with its [condition](Account::condition), or else with a full stop.
+pub(crate) fn ending(condition: Option<Text>) -> Text {
+    condition.unwrap_or_else(|| ".".into())
+}
+
+/// Returns the clause on the periods besides the longest one.
+fn shorter_gaps(count: usize) -> Text {
+    match count {
+        0 => Text::default(),
+        1 => ", and once more for less".into(),
+        _ => text!(", and {} more times for less", count),
+    }
+}
+
+impl<'a> Account<'_, 'a> {
+    /// The largest groups of failures with one cause, and the number of the others.
+    pub(crate) fn of_failures(
+        &self,
+        causes: Vec<RequestCause<'a>>,
+        subject: FailureSubject,
+    ) -> Option<RequestAccount> {
+        let total = causes.len();
+        let mut groups = self.groups(&causes, true);
+        if groups.first()?.len() * 2 < total {
+            groups = self.groups(&causes, false);
+        }
+        let shown = if matches!(subject, FailureSubject::Requests(_)) { GROUPS } else { 1 };
+        let mut told = 0;
+        let mut sentences = Vec::new();
+        for group in groups.iter().take(shown) {
+            if told > 0 && group.len() * SMALLEST < total {
+                break;
+            }
+            told += group.len();
+            let count = group.len();
+            let counted = match subject {
+                FailureSubject::Requests(adjective) if total == 1 => text!("The one {} request", adjective),
+                FailureSubject::Requests(adjective) if (count, total) == (2, 2) => {
+                    text!("Both {} requests", adjective)
+                }
+                FailureSubject::Requests(adjective) if count == total => {
+                    text!("All {} {} requests", total, adjective)
+                }
+                FailureSubject::Requests(adjective) if count == told => {
+                    text!("{} of {} {} requests", count, total, adjective)
+                }
+                FailureSubject::Requests(_) if count == 1 => "Another request".into(),
+                FailureSubject::Requests(_) => text!("Another {} requests", count),
+                FailureSubject::Refusals(1) => "The last failed call before it".into(),
+                FailureSubject::Refusals(all) if count == all => "The last failed calls before these refusals".into(),
+                FailureSubject::Refusals(all) if count == 1 => {
+                    text!("The last failed call before 1 of these {} refusals", all)
+                }
+                FailureSubject::Refusals(all) => {
+                    text!("The last failed calls before {} of these {} refusals", count, all)
+                }
+                FailureSubject::Behind(noun, which) if total == 1 => text!("The one {} {}", noun, which),
+                FailureSubject::Behind(noun, which) if count == total => text!("The {} {}s {}", total, noun, which),
+                FailureSubject::Behind(noun, which) => text!("{} of the {} {}s {}", count, total, noun, which),
+            };
+            sentences.push(text!("{} {}", counted, self.predicate(group, subject)));
+        }
+        match total - told {
+            _ if !matches!(subject, FailureSubject::Requests(_)) => {}
+            0 => {}
+            1 => sentences.push("One request had another cause.".into()),
+            others => sentences.push(text!("The other {} requests had other causes.", others)),
+        }
+        Some(RequestAccount { signature: self.signature(&groups[0], subject), sentences: Text::paragraph(sentences) })
+    }
+
+    /// The failures by their cause, and by service if that is wanted, the largest group first.
+    fn groups(&self, causes: &[RequestCause<'a>], by_service: bool) -> Vec<Vec<RequestCause<'a>>> {
+        let mut groups = BTreeMap::<_, Vec<RequestCause<'a>>>::new();
+        for cause in causes {
+            let is_of_service = by_service
+                || matches!(
+                    cause.kind,
+                    CauseKind::TooFewReplicas(_)
+                        | CauseKind::NoLeader
+                        | CauseKind::NoReadyReplica
+                        | CauseKind::Killed
+                );
+            let service = self.explainer.service(cause.node).filter(|_| is_of_service);
+            let shard = self
+                .explainer
+                .shard(cause.node)
+                .filter(|_| matches!(cause.kind, CauseKind::TooFewReplicas(_) | CauseKind::NoLeader));
+            // Losses by several faults are one group, and those without a fault another.
+            let name = if let CauseKind::Lost(_) | CauseKind::Died = cause.kind {
+                cause.name.map(|_| "")
+            } else {
+                cause.name
+            };
+            groups.entry((cause.kind, service, shard, name)).or_default().push(*cause);
+        }
+        let mut groups: Vec<_> = groups.into_values().collect();
+        groups.arrange_by_key(|group| std::cmp::Reverse(group.len()));
+        groups
+    }
+
+    /// Returns the signature of a group's cause.
+    fn signature(&self, group: &[RequestCause<'a>], subject: FailureSubject) -> CauseSignature {
+        let RequestCause { kind, name, from, node, .. } = group[0];
+        let mechanism = match kind {
+            CauseKind::TooFewReplicas(_) => Mechanism::TooFewReplicas,
+            CauseKind::NoLeader => {
+                let first_gap = self.explainer.leaderless(node).first();
+                Mechanism::NoLeader { is_first_election: first_gap.is_some_and(|&(_, end)| from < end) }
+            }
+            // Whether a crash meets a request on its way or at work is a matter of timing.
+            CauseKind::Died => Mechanism::Lost(CallLoss::Down),
+            CauseKind::Lost(loss) => Mechanism::Lost(loss),
+            CauseKind::Ended(outcome) => Mechanism::Ended(outcome),
+            CauseKind::Slow(used) => self.slowness(used, name, &nodes_of(group), &places_of(group)),
+            CauseKind::NoReadyReplica => Mechanism::NoReadyReplica,
+            CauseKind::Killed => Mechanism::Killed,
+            CauseKind::RefusedAtEntry | CauseKind::RefusedByGuard => {
+                Mechanism::Refused { is_at_entry: kind == CauseKind::RefusedAtEntry, guard: name.map(str::to_owned) }
+            }
+        };
+        let behind = match kind {
+            CauseKind::NoReadyReplica | CauseKind::Killed => self.failed_probes(group, subject),
+            CauseKind::Slow(TimeUse::Within(SpanKind::EntryWait | SpanKind::GuardWait))
+            | CauseKind::RefusedAtEntry
+            | CauseKind::RefusedByGuard => matches!(subject, FailureSubject::Requests(_))
+                .then(|| self.behind_guard(group, "it".into()))
+                .flatten(),
+            _ => None,
+        };
+        CauseSignature::of(mechanism).caused_by(behind.as_ref())
+    }
+
+    /// Returns the mechanism of a long use of time: its service, and whether a fault made it longer.
+    pub(crate) fn slowness(
+        &self,
+        used: TimeUse,
+        guard: Option<&str>,
+        nodes: &[NodeId],
+        places: &[Whereabouts],
+    ) -> Mechanism {
+        Mechanism::Slow {
+            used,
+            service: nodes.first().and_then(|&node| self.explainer.service_name(node)),
+            guard: guard.map(str::to_owned),
+            has_fault: !self.prolonging(used, nodes, places).0.is_empty(),
+        }
+    }
+
+    /// What happened to a group of failures, from the verb on.
+    fn predicate(&self, group: &[RequestCause<'a>], subject: FailureSubject) -> Text {
+        let (first, nodes) = (group[0], nodes_of(group));
+        let (who, faults) = (self.explainer.who(&nodes), &self.explainer.run.faults);
+        let (were, their) = if group.len() == 1 { ("was", "its") } else { ("were", "their") };
+        let guard = first.name.unwrap_or("guard").replace('_', " ");
+        let is_detailed = matches!(subject, FailureSubject::Requests(_));
+        let behind = || followed_by(is_detailed.then(|| self.behind_guard(group, "it".into())).flatten());
+        let meanwhile = |kind| ending(self.condition(TimeUse::Within(kind), &nodes, &places_of(group)));
+        match first.kind {
+            CauseKind::Lost(loss) => self.loss(loss, group, &nodes),
+            CauseKind::Died => {
+                let fault = with_fault(&self.faults_named_by(group), |fault| text!(": {}", fault));
+                text!("{} being served by {} at the time of a crash{}.", were, who, fault)
+            }
+            CauseKind::TooFewReplicas(reached) => self.too_few_replicas(reached, group),
+            CauseKind::NoLeader => self.no_leader(group),
+            CauseKind::NoReadyReplica => {
+                text!("{}{}", self.no_ready_replica(group), followed_by(self.failed_probes(group, subject)))
+            }
+            CauseKind::Killed => {
+                let probes = followed_by(self.failed_probes(group, subject));
+                text!("needed {} when a failed liveness probe had killed the process.{}", who, probes)
+            }
+            CauseKind::RefusedAtEntry => match self.saturation(&nodes, &places_of(group)) {
+                Some(saturation) => text!("{} rejected by {}{}", were, who, saturation),
+                // `max_concurrent` is a bulkhead too.
+                None if guard == "bulkhead" => {
+                    text!("{} rejected by {}, {} full.{}", were, who, which_was(&nodes), behind())
+                }
+                None => text!("{} rejected at the entry of {}, by its {}.{}", were, who, guard, behind()),
+            },
+            CauseKind::RefusedByGuard => text!("{} refused by the {} of {}.{}", were, guard, who, behind()),
+            CauseKind::Slow(used) => {
+                let (place, condition) = (
+                    self.explainer.use_in_words(used, &nodes, first.name),
+                    self.condition(used, &nodes, &places_of(group)),
+                );
+                let is_line =
+                    matches!(used, TimeUse::Within(SpanKind::EntryWait | SpanKind::GuardWait)) && condition.is_none();
+                let behind = if is_line { behind() } else { Text::default() };
+                let time = match (group.iter().any(|cause| cause.is_of_call_only), group.len()) {
+                    (false, _) => text!("The longest part of {} time", their),
+                    (true, 1) => "In the call that timed out, the longest part of the time".into(),
+                    (true, _) => "In the calls that timed out, the longest part of the time".into(),
+                };
+                text!("timed out. {} was spent {}{}{}", time, place, ending(condition), behind)
+            }
+            CauseKind::Ended(outcome) => match (outcome, first.name) {
+                (SpanOutcome::ConnectionReset, _) => {
+                    let active = active_at(faults, &places_of(group), |_, harm| harm == Harm::Breaks);
+                    text!(
+                        "lost the connection to {}{}.",
+                        who,
+                        with_fault(&active, |fault| text!(" due to {}", fault))
+                    )
+                }
+                (SpanOutcome::Redirected, _) => text!("ran out of attempts after a redirect by {}.", who),
+                (SpanOutcome::Unavailable, _) => text!("{} told by {} that it cannot serve.", were, who),
+                (SpanOutcome::Overloaded, _) => {
+                    text!("{} rejected by {} for lack of room{}", were, who, meanwhile(SpanKind::Queued))
+                }
+                (SpanOutcome::Unsupported, _) => text!("asked {} for an operation that it does not have.", who),
+                (SpanOutcome::NotUnderstood, _) => {
+                    text!("had a newer version than {} can understand (`understands`).", who)
+                }
+                (SpanOutcome::Compensated, _) => {
+                    text!("{} refused by {}, because an earlier attempt had been compensated.", were, who)
+                }
+                (SpanOutcome::Fenced, _) => {
+                    text!(
+                        "{} refused by {}, which had seen the fencing token of a later holder of the lock.",
+                        were,
+                        who
+                    )
+                }
+                (SpanOutcome::LockHeld, _) => {
+                    text!("gave up at {}, because a lock was still held after `max_wait`.", who)
+                }
+                (SpanOutcome::FailedOnPurpose, _) => text!("reached a `fail` step of {}.", who),
+                (SpanOutcome::UnknownEndpoint, _) => text!("had an endpoint for which {} has no branch.", who),
+                (SpanOutcome::Unknown, Some(words)) => {
+                    text!(
+                        "got an unknown outcome from {}: \"{}\"{}",
+                        who,
+                        Text::prose(words),
+                        meanwhile(SpanKind::Serve)
+                    )
+                }
+                (SpanOutcome::Degraded, _) => text!("got a degraded answer from {}.", who),
+                (SpanOutcome::Crashed, _) => text!("{} open when the client {} crashed.", were, who),
+                (SpanOutcome::Open, _) => text!("{} still open when the run ended.", were),
+                (SpanOutcome::TimedOut, _) => text!("had no time left at {}.", who),
+                _ => text!("failed at {}.", who),
+            },
+        }
+    }
+
+    fn faults_named_by(&self, group: &[RequestCause<'a>]) -> Vec<&'a FaultReport> {
+        let names: BTreeSet<_> = group.iter().filter_map(|cause| cause.name).gather();
+        self.explainer.run.faults.iter().filter(|fault| names.contains(fault.id.as_str())).collect()
+    }
+
+    fn loss(&self, loss: CallLoss, group: &[RequestCause<'a>], nodes: &[NodeId]) -> Text {
+        let (who, were) = (self.explainer.who(nodes), if group.len() == 1 { "was" } else { "were" });
+        let which = which_was(nodes);
+        let faults = self.faults_named_by(group);
+        let fault = with_fault(&faults, |fault| text!(": {}", fault));
+        let by = |setting: &str| named(&faults).unwrap_or_else(|| text!("the network's `{}`", setting));
+        match loss {
+            CallLoss::Down => text!("{} sent to {}, {} down{}.", were, who, which, fault),
+            CallLoss::NotReady => text!("{} sent to {}, {} still starting.", were, who, which),
+            CallLoss::Forbidden => text!("{} refused by {}, whose `callers` do not include the sender.", were, who),
+            CallLoss::NoConnection => {
+                text!(
+                    "{} refused by {}, {} out of connections (`max_connections`).{}",
+                    were,
+                    who,
+                    which,
+                    following(self.pool_holders(group))
+                )
+            }
+            CallLoss::Broken => text!("could not connect to {}{}.", who, fault),
+            CallLoss::Cut | CallLoss::StaleName => text!("waited for {}, out of reach{}.", who, fault),
+            CallLoss::QueueFull => {
+                text!("timed out because a full queue dropped a message to or from {}{}.", who, fault)
+            }
+            CallLoss::Lost => text!("timed out because {} lost a message to or from {}.", by("loss"), who),
+            CallLoss::Corrupted => {
+                text!("timed out because {} damaged a message to or from {}.", by("corruption"), who)
+            }
+        }
+    }
+
+    /// Says which pools held connections at the last refusal of a group; `None` if none did.
+    fn pool_holders(&self, group: &[RequestCause<'a>]) -> Option<Text> {
+        let last = group.iter().max_by_key(|cause| cause.to).unwrap_or(&group[0]);
+        let held = self.explainer.run.simulation.connections_at_refusal(last.node, last.from)?;
+        (held.callers > 0).then(|| {
+            text!(
+                "At the last of these refusals, the pools of {} held {} of the {} connections of {}, {} of them idle.",
+                Text::count(held.callers, "replica"),
+                held.pooled,
+                held.limit,
+                self.explainer.who(&[last.node]),
+                held.idle,
+            )
+        })
+    }
+
+    /// A replica of the service or shard of a group, the name of that service or shard, and its replicas.
+    fn service_of(&self, group: &[RequestCause<'a>]) -> (NodeId, Text, &'a [NodeId]) {
+        let node = group[0].node;
+        (node, self.explainer.group_name(node), self.explainer.peers(node))
+    }
+
+    /// The wanted faults that were active at one of these nodes during most of the intervals.
+    fn active_at_any(
+        &self,
+        nodes: &[NodeId],
+        intervals: &[(Time, Time)],
+        is_wanted: impl Fn(&FaultReport, Harm) -> bool,
+    ) -> Vec<&'a FaultReport> {
+        let of_node = |&node: &NodeId| {
+            let places: Vec<_> = intervals.iter().map(|&interval| (node, interval)).collect();
+            active_at(&self.explainer.run.faults, &places, &is_wanted)
+        };
+        let mut faults: Vec<_> = nodes.iter().flat_map(of_node).collect();
+        faults.arrange_by_key(|fault| &fault.id);
+        faults.dedup_by_key(|fault| &fault.id);
+        faults
+    }
+
+    fn too_few_replicas(&self, reached: usize, group: &[RequestCause<'a>]) -> Text {
+        let (node, name, replicas) = self.service_of(group);
+        let during = group.iter().fold((Time::MAX, Time::ZERO), |(from, to), it| (from.min(it.from), to.max(it.to)));
+        let mut faults = self.active_at_any(replicas, &[during], separates);
+        if faults.is_empty() {
+            faults = self.active_at_any(replicas, &[during], |_, harm| harm == Harm::Loses);
+        }
+        let due_to = with_fault(&faults, |fault| text!(", due to {}", fault));
+        let is_majority = self.explainer.needs_majority(node, group[0].request);
+        let (all, found) =
+            (replicas.len(), if is_majority { "no majority" } else { "too few of the needed replicas" });
+        let were = if reached == 1 { "was" } else { "were" };
+        let service =
+            self.explainer.service(node).map(|place| self.explainer.run.scenario.services[place].what.declaration());
+        let witnesses = match service.map_or(0, |it| (0..all).filter(|&number| it.is_witness(number)).count()) {
+            0 => None,
+            1 => Some(text!("One of the {} is a witness, which only votes.", all)),
+            several => Some(text!("{} of the {} are witnesses, which only vote.", several, all)),
+        };
+        text!(
+            "found {}: only {} of the {} replicas of {} {} up and in reach{}.{}",
+            found,
+            reached,
+            all,
+            name,
+            were,
+            due_to,
+            following(witnesses)
+        )
+    }
+
+    fn no_leader(&self, group: &[RequestCause<'a>]) -> Text {
+        let (node, name, replicas) = self.service_of(group);
+        let is_met = |&&(start, end): &&(Time, Time)| group.iter().any(|cause| cause.from < end && start <= cause.to);
+        let gaps: Vec<_> = self.explainer.leaderless(node).iter().filter(is_met).collect();
+        let Some(&&(start, end)) = gaps.iter().max_by_key(|(start, end)| end.since(*start)) else {
+            return "found no leader.".into();
+        };
+        let others = shorter_gaps(gaps.len() - 1);
+        let leader = self.explainer.leader_until(node, start);
+        let deposing = self.active_at_any(leader.as_slice(), &[(start, start)], separates);
+        let due_to = named(&deposing).map(|fault| text!(", due to {}", fault)).unwrap_or_else(|| {
+            // The first election needs no fault.
+            let is_wanted = |fault: &FaultReport, harm| {
+                leader.is_some() && prolongs(TimeUse::Within(SpanKind::Serve), fault, harm)
+            };
+            with_fault(&self.active_at_any(replicas, &[(start, start)], is_wanted), |fault| {
+                text!(", during {}", fault)
+            })
+        });
+        let since = if start == Time::ZERO { "the start".into() } else { Text::from(start) };
+        text!("found no leader: {} had none for {} from {}{}{}.", name, end.since(start), since, due_to, others)
+    }
+
+    fn no_ready_replica(&self, group: &[RequestCause<'a>]) -> Text {
+        let ((_, name, _), outages) = (self.service_of(group), self.explainer.outages(group));
+        let longest = outages.iter().max_by_key(|(start, end)| end.since(*start));
+        let when = longest.map_or(Text::default(), |&(start, end)| {
+            text!(" for {} from {}{}", end.since(start), start, shorter_gaps(outages.len() - 1))
+        });
+        let is_outside =
+            |cause: &RequestCause<'a>| !outages.iter().any(|&(start, end)| (start..=end).contains(&cause.to));
+        let is_late = longest.is_some() && group.iter().filter(|cause| is_outside(cause)).count() * 10 > group.len();
+        let late = following(is_late.then(|| "Callers see each change only after `callers_learn_after`.".into()));
+        text!("found no ready replica: {} had none{}.{}", name, when, late)
+    }
+
+    /// Why the probes failed that are behind a group of clients' requests.
+    fn failed_probes(&self, group: &[RequestCause<'a>], subject: FailureSubject) -> Option<RequestAccount> {
+        let causes = matches!(subject, FailureSubject::Requests(_)).then(|| self.explainer.probe_causes(group))?;
+        self.of_failures(causes, FailureSubject::Behind("probe", "that led to this"))
+    }
+
+    /// Says what made a use of time long, as the end of a sentence; `None` if the run shows no reason.
+    pub(crate) fn condition(&self, used: TimeUse, nodes: &[NodeId], places: &[Whereabouts]) -> Option<Text> {
+        let is_line = matches!(used, TimeUse::Within(SpanKind::CoreWait | SpanKind::EntryWait | SpanKind::HostWait));
+        if let Some(saturation) = is_line.then(|| self.saturation(nodes, places)).flatten() {
+            return Some(saturation);
+        }
+        let (active, there) = self.prolonging(used, nodes, places);
+        let was = if active.len() == 1 { "was" } else { "were" };
+        named(&active).map(|fault| text!(", while {} {} active {}.", fault, was, there))
+    }
+
+    /// The faults that were active during a use of time and can make it longer, and where they were.
+    fn prolonging(
+        &self,
+        used: TimeUse,
+        nodes: &[NodeId],
+        places: &[Whereabouts],
+    ) -> (Vec<&'a FaultReport>, &'static str) {
+        let explainer = self.explainer;
+        let is_wanted = |fault: &FaultReport, harm| prolongs(used, fault, harm);
+        let at_groups = |groups: Vec<&[NodeId]>| {
+            let replicas = groups.concat();
+            let intervals: Vec<_> = places.iter().map(|&(_, interval)| interval).collect();
+            self.active_at_any(&replicas, &intervals, is_wanted)
+        };
+        // A replica waits for its peers, and a queue for its workers.
+        match (used, nodes.first().and_then(|&node| explainer.service(node))) {
+            (TimeUse::Within(SpanKind::Serve), Some(_)) => {
+                let mut groups: Vec<_> = nodes.iter().map(|&node| explainer.peers(node)).collect();
+                groups.retain(|group| {
+                    group.first().is_some_and(|&it| explainer.service(it) == explainer.service(nodes[0]))
+                });
+                groups.dedup();
+                (at_groups(groups), "at that service")
+            }
+            (TimeUse::Within(SpanKind::Queued), Some(queue)) => {
+                let workers = explainer.run.scenario.routes.workers(queue).iter();
+                (at_groups(workers.map(|&it| explainer.run.reach.replicas(it)).collect()), "at its workers")
+            }
+            _ => (active_at(&explainer.run.faults, places, is_wanted), "there"),
+        }
+    }
+
+    /// Says that these nodes could not keep up, as the end of a sentence, and after which faults that began.
+    fn saturation(&self, nodes: &[NodeId], places: &[Whereabouts]) -> Option<Text> {
+        let Saturation { busy, most_waiting, triggers } = self.explainer.saturation(&self.load, nodes, places)?;
+        let its = if nodes.len() == 1 || nodes.len() > 3 { "its" } else { "their" };
+        let waiting = most_waiting.map(|most| text!(", and up to {} requests waited", most));
+        let ended =
+            triggers.iter().map(|fault| fault.end).collect::<Option<Vec<_>>>().and_then(|it| it.into_iter().max());
+        let trigger = named(&triggers).map(|fault| match ended.filter(|_| self.phase == Phase::After) {
+            Some(end) => text!("The overload has outlived its trigger: {} ended at {}.", fault, end),
+            None => text!("It began after the start of {}.", fault),
+        });
+        let cores =
+            text!(", which could not keep up: {} cores were busy {} of the time{}.", its, percent(busy), waiting);
+        Some(cores.then(trigger))
+    }
+}
+
+/// A sentence that most of the `wrong` operations are reads, or writes, if their clients ask for the other kind about as often.
+pub(crate) fn one_kind<'a>(wrong: &[&Operation], all: impl Iterator<Item = &'a Operation>) -> Option<Text> {
+    let reads = |operations: &[&Operation]| operations.iter().filter(|it| it.request.is_read()).count();
+    let clients: BTreeSet<_> = wrong.iter().map(|operation| operation.client).gather();
+    let all: Vec<_> = all.filter(|it| clients.contains(&it.client)).collect();
+    let kinds =
+        [("reads", reads(wrong), reads(&all)), ("writes", wrong.len() - reads(wrong), all.len() - reads(&all))];
+    let (kind, part, usual) = kinds.into_iter().max_by_key(|&(_, part, _)| part)?;
+    // One or two may be of one kind by chance.
+    let is_striking = wrong.len() >= SMALLEST && part * 4 >= wrong.len() * 3 && usual * 5 <= all.len() * 3;
+    let part = if part == wrong.len() { "All".into() } else { text!("{} of the {}", part, wrong.len()) };
+    is_striking.then(|| text!("{} are {}.", part, kind))
+}

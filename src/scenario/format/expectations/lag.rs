@@ -1,0 +1,49 @@
+//! The expectation `lag`: consumer groups keep up with their messages.
+
+use partita_check::finding::{Finding, Limit, Measure, Text, text};
+use partita_check::{Class, Verdict, counted};
+use partita_host::GROUP_LAG;
+
+use crate::model::descriptor::{Descriptor, PerEndpoint, Scope};
+use crate::model::observations::{Assessment, Judge, Observations, Suspect};
+use crate::reader::input::{self, Kind, count, object};
+
+pub(super) fn kind() -> Kind<Descriptor> {
+    let read = object(|fields| {
+        fields.required("at_most", "The largest number of messages that are not committed.", count(0..=u64::MAX))
+    });
+    input::kind(
+        GROUP_LAG,
+        "A consumer group is never further behind: that of the handler in `of`, or else each group.",
+        read.map(|limit| Descriptor {
+            scope: Scope::Service,
+            per_endpoint: PerEndpoint::Never,
+            ..Descriptor::new(GROUP_LAG, LagLimit(limit))
+        }),
+    )
+}
+
+struct LagLimit(u64);
+
+impl Judge for LagLimit {
+    fn expected(&self) -> String {
+        format!("a lag of at most {}", counted(self.0, "message"))
+    }
+
+    fn judge(&self, observations: &Observations<'_>) -> Assessment {
+        let Some((lag, service)) = (observations.largest_lag)() else {
+            let says = text!(
+                "There is no lag to judge. It takes a handler in a consumer group, and messages in this phase."
+            );
+            return Assessment::of(Finding::inconclusive("no lag", says));
+        };
+        let observed = Text::count(lag, "message");
+        let says = text!("The group of {} was up to {} behind.", Text::service(service), observed);
+        let verdict = if lag > self.0 { Verdict::Refuted(Class::Latency) } else { Verdict::Holds };
+        let finding = Finding::new(verdict, observed, says).measuring(Measure::Count(lag));
+        Assessment {
+            suspect: finding.is_refuted().then(|| Suspect::ConsumerGroup(service.to_owned())),
+            finding: Finding { limit: Some(Limit::at_most(Measure::Count(self.0))), ..finding },
+        }
+    }
+}

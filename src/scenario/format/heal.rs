@@ -1,0 +1,15 @@
+//! The field `heal`: the faults that heal when the load has ended.
+
+use crate::model::faults::Heal;
+use crate::reader::input::{Fields, one_of};
+
+/// The field `heal`.
+pub(crate) fn read_heal(fields: &mut Fields<'_>) -> Option<Heal> {
+    fields.optional(
+        "heal",
+        "What heals when the load has ended: everything; all links and a random majority of every service, while \
+         the other replicas stay down permanently; or nothing, so that only safety can be judged.",
+        one_of([("everything", Heal::Everything), ("core", Heal::Core), ("nothing", Heal::Nothing)]),
+        "everything",
+    )
+}

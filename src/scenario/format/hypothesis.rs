@@ -1,0 +1,135 @@
+//! The `hypothesis` part of a scenario: the expectations and their phases.
+
+use partita_check::{Expectation, Phase};
+use partita_kernel::Span;
+
+use crate::format::expectations::{described, in_role, standard};
+use crate::format::shard_names::shard;
+use crate::model::descriptor::{Descriptor, JudgedBy};
+use crate::model::hypothesis::{Clause, ClauseSubject, Hypothesis};
+use crate::model::registry::AddedExpectations;
+use crate::reader::input::{
+    Fields, Kind, Shape, Spanned, duration, either, kind, list, name, named, object, untagged,
+};
+use crate::reader::problem::Problem;
+
+impl Hypothesis {
+    fn add(&mut self, phase: Phase, (expectation, (subject, endpoint, shard)): WrittenClause) {
+        match expectation {
+            WrittenExpectation::Variant(expectation, role) => {
+                self.expectations.push((phase, expectation));
+                self.roles.extend(role);
+                self.subjects.push((subject, endpoint, shard));
+            }
+            WrittenExpectation::Described(what) => {
+                let own = if let JudgedBy::Stores(comparison) = &what.judged_by {
+                    comparison.endpoint.clone()
+                } else {
+                    None
+                };
+                let endpoint = own.or(endpoint);
+                let place = self.expectations.len() + self.others.len();
+                self.others.push((place, Clause { phase, subject, endpoint, shard, what }));
+            }
+        }
+    }
+}
+
+#[derive(Clone)]
+enum WrittenExpectation {
+    /// One for the public list, and the role that it names.
+    Variant(Expectation, Option<Spanned<String>>),
+    Described(Descriptor),
+}
+
+/// An expectation, and what it is about.
+type WrittenClause = (WrittenExpectation, ClauseSubject);
+
+pub(crate) fn hypothesis(added: AddedExpectations) -> Shape<Hypothesis> {
+    let expectations = list(named("expectation", move || expectation(&added)).spanned());
+    object(move |fields| {
+        let listed = |fields: &mut Fields<'_>, name, doc| {
+            fields.optional(name, doc, expectations.clone(), serde_json::json!([]))
+        };
+        let before = listed(fields, "before", "What holds before the first fault: the steady state.");
+        let during = listed(fields, "during", "What holds while at least one fault lasts.");
+        let after = fields.maybe("after", "What holds again after the last fault.", after(expectations.clone()));
+        let always = listed(fields, "always", "What holds over the whole run.");
+        let (within, after) = after?.unwrap_or_default();
+        let phases =
+            [(Phase::Before, before?), (Phase::During, during?), (Phase::After, after), (Phase::Always, always?)];
+        let mut hypothesis = Hypothesis { within, ..Hypothesis::default() };
+        for (phase, written) in phases {
+            for Spanned { value, place } in written {
+                if let (WrittenExpectation::Described(what), _) = &value
+                    && !what.has_phases
+                    && phase != Phase::Always
+                {
+                    let says = format!("\"{}\" is measured over the whole run, not {}", what.name, phase.words());
+                    fields
+                        .check(|_, problems| problems.add(Problem::new(&place, says).help("move it to \"always\"")));
+                }
+                hypothesis.add(phase, value);
+            }
+        }
+        Some(hypothesis)
+    })
+}
+
+fn after<T: 'static>(expectations: Shape<T>) -> Shape<(Span, T)> {
+    object(move |fields| {
+        let within = fields.optional(
+            "within",
+            "The time allowed for recovery after the end of the last fault.",
+            duration(),
+            "0s",
+        );
+        let hold = fields.required("hold", "What holds from then on.", expectations.clone());
+        Some((within?, hold?))
+    })
+}
+
+fn expectation(added: &[Kind<Descriptor>]) -> Shape<WrittenClause> {
+    let kinds = kinds(added);
+    let name_alone = untagged("expectation", kinds.clone()).map(|expectation| (expectation, (None, None, None)));
+    let in_full = object(move |fields| {
+        let subject = fields.maybe(
+            "of",
+            "The service that it applies to, as its callers see it; or, for expectations of availability, \
+             latency and load, a client. By default all clients, and the services that they call.",
+            name().spanned(),
+        );
+        // A program may have added an expectation of this name.
+        let endpoint = match kinds.iter().any(|kind| kind.name == "endpoint") {
+            true => Some(None),
+            false => fields.maybe(
+                "endpoint",
+                "The endpoint whose operations it applies to; by default all.",
+                name().spanned(),
+            ),
+        };
+        let shard = match kinds.iter().any(|kind| kind.name == "shard") {
+            true => Some(None),
+            false => shard(
+                fields,
+                "The shard of that service, counted from 0, for `figure` and expectations of availability, latency and load.",
+            ),
+        };
+        let expectation = fields.kind_among("expectation", &kinds);
+        Some((expectation?, (subject?, endpoint?, shard?)))
+    });
+    either(name_alone, in_full)
+}
+
+/// Returns the built-in expectations, and then the added ones, which replace those of the same name.
+fn kinds(added: &[Kind<Descriptor>]) -> Vec<Kind<WrittenExpectation>> {
+    fn mapped<T: 'static>(of: Kind<T>, into: fn(T) -> WrittenExpectation) -> Kind<WrittenExpectation> {
+        kind(of.name, of.doc, of.settings.map(into))
+    }
+    let variants = standard().into_iter().map(|it| mapped(it, |it| WrittenExpectation::Variant(it, None)));
+    let in_role = mapped(in_role(), |(it, role)| WrittenExpectation::Variant(it, Some(role)));
+    let of_descriptor = |it| mapped(it, WrittenExpectation::Described);
+    let built_in = variants.chain([in_role]).chain(described().into_iter().map(of_descriptor));
+    let kept = built_in.filter(|kind| added.iter().all(|other| other.name != kind.name));
+    kept.chain(added.iter().cloned().map(of_descriptor)).collect()
+}

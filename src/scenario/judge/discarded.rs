@@ -1,0 +1,34 @@
+//! Writes that a store has acknowledged and then discarded in a failover. They are lost even if their register was overwritten since,
+//! which neither the history nor the final state would show.
+
+use std::collections::BTreeSet;
+
+use partita_check::finding::{Finding, Link, Witness, text};
+use partita_check::{Class, Verdict};
+use partita_load::{History, Operation};
+
+/// The number of lost writes that a witness has.
+const NAMED: usize = 10;
+
+/// Returns the finding on the discarded writes at these places. `checked` is the finding of the ordinary checker, which is returned if
+/// it has an earlier lost write.
+pub(crate) fn with_discarded(checked: Finding, history: &History, discarded: &BTreeSet<usize>) -> Finding {
+    let found = checked.witness.operations.first().filter(|_| checked.is_refuted());
+    if !discarded.first().is_some_and(|first| found.is_none_or(|found| first <= found)) {
+        return checked;
+    }
+    let link = |&from: &usize| {
+        let write = &history.operations[from];
+        let (id, Operation { request, completed, .. }) = (history.id(write), write);
+        let words = text!("{} ({}) was acknowledged at {}, and is not in the latest log.", id, request, completed);
+        Link { from, to: None, kind: "lost", key: request.key(), words }
+    };
+    let operations: Vec<_> = discarded.iter().copied().take(NAMED).collect();
+    let links: Vec<_> = operations.iter().map(link).collect();
+    Finding {
+        verdict: Verdict::Refuted(Class::Safety),
+        explanation: text!("The first lost write: {}", links[0].words),
+        witness: Witness { operations, links, ..Witness::default() },
+        ..checked
+    }
+}

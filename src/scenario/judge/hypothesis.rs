@@ -1,0 +1,165 @@
+//! The findings of a run: one for each expectation of the hypothesis and each service that it concerns.
+
+use partita_check::finding::{Finding, FindingSubject};
+use partita_check::{Evidence, Expectation, Phase, Recovery, Windows};
+use partita_load::History;
+
+use crate::judge::agreement::FinalStates;
+use crate::judge::lead::{Judged, Lead, ServiceFinding, Symptom};
+use crate::judge::{completeness, observations};
+use crate::model::descriptor::JudgedBy;
+use crate::model::hypothesis::Clause;
+use crate::model::scenario::Scenario;
+use crate::observe::endpoints::CallerFilter;
+use crate::observe::evidence::ServiceEvidence;
+use crate::observe::finished::FinishedRun;
+use crate::observe::hops;
+use crate::observe::load::Named;
+
+/// Judges every expectation, and then whether the run has tested them.
+pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> Vec<Judged> {
+    if let Some(finding) = completeness::interruption(run) {
+        return vec![finding.into()];
+    }
+    let FinishedRun { scenario, recording, windows, simulation, .. } = run;
+    let mut judged = Vec::new();
+    for clause in scenario.hypothesis.clauses() {
+        let (phase, subject) = (clause.phase, clause.subject.as_ref().map(|subject| subject.value.as_str()));
+        match &clause.what.judged_by {
+            JudgedBy::EachService(it) => judged.extend(judge_services(run, services, (phase, it), subject)),
+            JudgedBy::AgainstStore(it, store) => {
+                judged.push(judge_against_store(run, services, (phase, it), subject, store.as_deref()).into());
+            }
+            JudgedBy::Callers(it) => judged.push(judge_callers(run, it, &clause)),
+            JudgedBy::Stores(comparison) => {
+                judged.push(FinalStates::new(scenario, simulation, comparison).judge(&clause, recording, windows));
+            }
+            JudgedBy::Observations(judge) => judged.push(observations::assess(run, &clause, &**judge)),
+        }
+    }
+    judged.extend(completeness::gaps(run).into_iter().map(Judged::from));
+    if judged.is_empty() {
+        judged.push(completeness::without_hypothesis(scenario).into());
+    }
+    judged
+}
+
+/// Judges an expectation of data for each service that it concerns.
+fn judge_services(
+    run: &FinishedRun<'_>,
+    services: &[ServiceEvidence<'_>],
+    (phase, expectation): (Phase, &Expectation),
+    subject: Option<&str>,
+) -> Vec<Judged> {
+    let concerned = match subject {
+        Some(name) => services.iter().filter(|service| service.name() == name).collect(),
+        None => concerned(expectation, services),
+    };
+    let judge = |service: &ServiceEvidence<'_>| {
+        let ServiceFinding { finding, trail } = service.judge(phase, expectation, &run.windows);
+        let lead = || Lead::Service { service: service.place(), expectation: expectation.clone(), trail };
+        Judged { lead: finding.is_refuted().then(lead), finding }
+    };
+    concerned.into_iter().map(judge).collect()
+}
+
+/// Returns evidence that consists of a history alone.
+fn history_evidence<'a>(
+    scenario: &Scenario,
+    history: &'a History,
+    windows: &'a Windows,
+    recovery: Option<&'a Recovery>,
+) -> Evidence<'a> {
+    Evidence {
+        history,
+        windows,
+        replicas: &[],
+        violations: None,
+        roles: &[],
+        applied: &[],
+        model: None,
+        recovery,
+        isolation: None,
+        budget: scenario.budget(),
+    }
+}
+
+/// Judges the reads of a client or of a service's callers, or of all clients, by the writes that another service has got.
+fn judge_against_store(
+    run: &FinishedRun<'_>,
+    services: &[ServiceEvidence<'_>],
+    (phase, expectation): (Phase, &Expectation),
+    subject: Option<&str>,
+    truth: Option<&str>,
+) -> Finding {
+    let FinishedRun { scenario, recording, windows, simulation, .. } = run;
+    let named = subject.and_then(|name| Named::find(scenario, name));
+    let all = || (recording.history.clone(), (0..recording.history.operations.len()).map(Some).collect());
+    let (history, places) = CallerFilter { named, endpoint: None, shard: None }
+        .history(scenario, recording, simulation)
+        .unwrap_or_else(all);
+    let asked = match named {
+        Some(Named::Service(service) | Named::Shard(service, _)) => Some(service),
+        Some(Named::Client(client)) => scenario.service_of(client),
+        None => scenario.called().first().copied(),
+    };
+    let holder = asked.map(|service| scenario.services[scenario.holder(service)].name.as_str());
+    let truth = services.iter().find(|service| Some(service.name()) == truth.or(holder));
+    let is_read = |place: &usize| {
+        let operation = &history.operations[*place];
+        operation.request.is_read() && !operation.is_degraded()
+    };
+    let reads: Vec<usize> = (0..history.operations.len()).filter(is_read).collect();
+    let operations = reads.iter().map(|&place| history.operations[place].clone()).collect();
+    let reads_alone = History { clients: history.clients.clone(), operations };
+    let (both, from) =
+        hops::with_calls(reads_alone, &reads, truth.map_or_else(History::default, ServiceEvidence::writes));
+    let places: Vec<_> = from.into_iter().map(|place| places[place?]).collect();
+    Finding::of(expectation, phase, &history_evidence(scenario, &both, windows, None))
+        .renumbered(&places)
+        .about(FindingSubject { name: subject.map(str::to_owned), service: None })
+}
+
+/// Judges an expectation of how callers were served: all clients, or one client, or the callers of one service.
+fn judge_callers(run: &FinishedRun<'_>, expectation: &Expectation, clause: &Clause) -> Judged {
+    let FinishedRun { scenario, recording, windows, recovery, simulation, .. } = run;
+    let (phase, callers) = (clause.phase, CallerFilter::of(scenario, clause));
+    let (finding, lead) = if expectation.is_of_strain() {
+        let load = run.load_in(phase);
+        let strain = load.strain(expectation, callers.loaded());
+        let place = strain.as_ref().and_then(|strain| load.place_of(strain));
+        (Finding::of_strain(expectation, phase, strain.as_ref()), place.map(|(node, when)| Lead::Wait(node, when)))
+    } else {
+        let judge = |history: &History| {
+            Finding::of(expectation, phase, &history_evidence(scenario, history, windows, recovery.as_ref()))
+        };
+        let finding = match callers.history(scenario, recording, simulation) {
+            None => judge(&recording.history),
+            Some((history, places)) => judge(&history).renumbered(&places),
+        };
+        (finding, symptom(expectation).map(|symptom| Lead::Requests(callers, symptom)))
+    };
+    let lead = lead.filter(|_| finding.is_refuted());
+    Judged { finding: finding.about(observations::subject_of(clause, callers)), lead }
+}
+
+const fn symptom(expectation: &Expectation) -> Option<Symptom> {
+    match expectation {
+        Expectation::Availability { .. } => Some(Symptom::Unanswered),
+        Expectation::Latency { at_most, .. } => Some(Symptom::Late(*at_most)),
+        Expectation::Degraded { .. } => Some(Symptom::Degraded),
+        _ => None,
+    }
+}
+
+/// Returns the services that an expectation is about: those that clients call, or all if they call none. An expectation of replicas
+/// is about the services that show what it needs, if there are any.
+fn concerned<'s, 'a>(expectation: &Expectation, services: &'s [ServiceEvidence<'a>]) -> Vec<&'s ServiceEvidence<'a>> {
+    let shows: Vec<_> =
+        services.iter().filter(|service| expectation.is_of_replicas() && service.shows(expectation)).collect();
+    if !shows.is_empty() {
+        return shows;
+    }
+    let is_any_called = services.iter().any(ServiceEvidence::is_called);
+    services.iter().filter(|service| service.is_called() == is_any_called).collect()
+}

@@ -1,0 +1,77 @@
+//! Gathers the observations of a finished run for the judge of an expectation.
+
+use std::cell::OnceCell;
+
+use partita_call::refusal_counts;
+use partita_check::Subject;
+use partita_check::finding::FindingSubject;
+
+use crate::judge::lead::{Judged, Lead};
+use crate::model::hypothesis::Clause;
+use crate::model::observations::{Assessment, Judge, Observations};
+use crate::model::scenario::Scenario;
+use crate::observe::endpoints::CallerFilter;
+use crate::observe::finished::FinishedRun;
+use crate::observe::load::Named;
+
+/// Lets a judge assess the observations of the subject of a clause.
+pub(crate) fn assess(run: &FinishedRun<'_>, clause: &Clause, judge: &dyn Judge) -> Judged {
+    let FinishedRun { scenario, recording, windows, figures, simulation, batches, .. } = run;
+    let (Clause { phase, what, .. }, whole) = (clause, &recording.history);
+    let callers = CallerFilter::of(scenario, clause);
+    let full_name = clause.subject_name().unwrap_or_default();
+    let subject = match callers.named {
+        Some(Named::Service(_) | Named::Shard(..)) => Subject::Service(full_name),
+        None if callers.endpoint.is_none() => Subject::Run,
+        // An endpoint of all clients has no figures.
+        None => Subject::Client(format!("/{full_name}")),
+        Some(Named::Client(_)) => Subject::Client(full_name),
+    };
+    let own = OnceCell::new();
+    let own = || own.get_or_init(|| callers.history(scenario, recording, simulation)).as_ref();
+    let history = || own().map_or(whole, |(history, _)| history);
+    let counts = declared_counts(scenario);
+    let load = run.load_in(*phase);
+    let observations = Observations {
+        subject,
+        phase: *phase,
+        windows,
+        history: &history,
+        figures,
+        counts: &counts,
+        batches,
+        largest_lag: &|| load.largest_lag_among(callers.named),
+    };
+    let Assessment { mut finding, suspect } = judge.judge(&observations);
+    if !finding.witness.operations.is_empty() {
+        // A user's judge may name operations that do not exist.
+        finding.witness.operations.retain(|&operation| operation < history().operations.len());
+        if let Some((_, places)) = own() {
+            finding = finding.renumbered(places);
+        }
+    }
+    let finding = finding.of_check(&what.name, *phase, judge.expected()).about(subject_of(clause, callers));
+    Judged { finding, lead: suspect.map(Lead::Assessment) }
+}
+
+/// Returns the subject of the finding on a clause that is about these callers.
+pub(crate) fn subject_of(clause: &Clause, callers: CallerFilter) -> FindingSubject {
+    let service = clause.subject.as_ref().filter(|_| matches!(callers.named, Some(Named::Service(_))));
+    FindingSubject { name: clause.subject_name(), service: service.map(|service| service.value.clone()) }
+}
+
+/// Returns the counts that clients and services may have, also with the settings that faults give them.
+fn declared_counts(scenario: &Scenario) -> Vec<(Subject, &str)> {
+    let mut counts = Vec::new();
+    for service in &scenario.services {
+        let names =
+            std::iter::once(&service.what).chain(&service.others).flat_map(|what| what.declaration().counts());
+        counts.extend(names.map(|name| (Subject::Service(service.name.clone()), name.as_str())));
+    }
+    for client in &scenario.clients {
+        let names =
+            client.written.guarded.iter().flat_map(|(guards, balance)| refusal_counts(guards, &balance.common));
+        counts.extend(names.map(|name| (Subject::Client(client.name.clone()), name)));
+    }
+    counts
+}

@@ -1,0 +1,143 @@
+//! The internal form of every expectation.
+
+use std::fmt;
+use std::sync::Arc;
+
+use partita_check::Expectation;
+use partita_kernel::Span;
+
+use crate::model::observations::Judge;
+use crate::reader::input::Spanned;
+
+/// An expectation with its settings: all that reading a file, setting up a run and judging it need to know.
+#[derive(Clone, Debug)]
+pub(crate) struct Descriptor {
+    /// Its key in scenario files, and the name of its checks.
+    pub(crate) name: String,
+    pub(crate) scope: Scope,
+    /// Whether it can be judged for a phase, and not only for the whole run.
+    pub(crate) has_phases: bool,
+    pub(crate) per_endpoint: PerEndpoint,
+    pub(crate) needs: Needs,
+    pub(crate) judged_by: JudgedBy,
+}
+
+/// The subjects that the field `of` may name.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Scope {
+    /// Nothing: it always applies to all clients.
+    AllClients,
+    Service,
+    ServiceOrClient,
+}
+
+/// Whether an expectation may name an `endpoint`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum PerEndpoint {
+    Never,
+    /// Only if `of` names a client.
+    OfClient,
+    Always,
+}
+
+/// The evidence that a run gathers only if an expectation asks for it.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Needs {
+    /// The calls and the measurements of services.
+    pub(crate) load: bool,
+    /// The violations of the invariants that kinds declare.
+    pub(crate) invariants: bool,
+    /// The order in which services applied requests.
+    pub(crate) order: bool,
+    /// The state after all faults have healed.
+    pub(crate) healing: bool,
+    /// Probes by the clients after that, which get this much time.
+    pub(crate) probes: Option<Span>,
+}
+
+/// The judge of an expectation, by the evidence that it reads.
+#[derive(Clone)]
+pub(crate) enum JudgedBy {
+    /// The history and final state of each service.
+    EachService(Expectation),
+    /// The reads of some callers, and the writes to this service, by default the store behind them.
+    AgainstStore(Expectation, Option<String>),
+    /// The service that callers got, and the load that they caused.
+    Callers(Expectation),
+    /// The [`Observations`](super::observations::Observations) of the run.
+    Observations(Arc<dyn Judge>),
+    /// The final states of several stores.
+    Stores(StoreComparison),
+}
+
+/// An expectation that compares stores.
+#[derive(Clone, Debug)]
+pub(crate) struct StoreComparison {
+    pub(crate) stores: Vec<Spanned<String>>,
+    /// Whether it compares the effects of single operations, and not the values of objects.
+    pub(crate) is_by_operation: bool,
+    pub(crate) endpoint: Option<Spanned<String>>,
+}
+
+impl Descriptor {
+    /// An expectation of a client, a service or all clients in any phase, which a judge decides from the observations of the run.
+    pub(crate) fn new(name: &str, judge: impl Judge) -> Self {
+        Self {
+            name: name.to_owned(),
+            scope: Scope::ServiceOrClient,
+            has_phases: true,
+            per_endpoint: PerEndpoint::Always,
+            needs: Needs { load: true, ..Needs::default() },
+            judged_by: JudgedBy::Observations(Arc::new(judge)),
+        }
+    }
+}
+
+impl Needs {
+    /// Returns what two expectations need together.
+    pub(crate) fn and(self, other: Self) -> Self {
+        Self {
+            load: self.load || other.load,
+            invariants: self.invariants || other.invariants,
+            order: self.order || other.order,
+            healing: self.healing || other.healing,
+            probes: self.probes.max(other.probes),
+        }
+    }
+}
+
+impl fmt::Debug for JudgedBy {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::EachService(it) | Self::AgainstStore(it, _) | Self::Callers(it) => it.fmt(f),
+            Self::Stores(comparison) => comparison.fmt(f),
+            Self::Observations(judge) => f.write_str(&judge.expected()),
+        }
+    }
+}
+
+impl From<&Expectation> for Descriptor {
+    fn from(expectation: &Expectation) -> Self {
+        let it = expectation.clone();
+        let (scope, judged_by) = match expectation {
+            Expectation::Liveness { .. } => (Scope::AllClients, JudgedBy::Callers(it)),
+            Expectation::Age { against, .. } => (Scope::ServiceOrClient, JudgedBy::AgainstStore(it, against.clone())),
+            Expectation::Busy { .. }
+            | Expectation::Waiting { .. }
+            | Expectation::Waited { .. }
+            | Expectation::Hits { .. } => (Scope::Service, JudgedBy::Callers(it)),
+            _ if expectation.is_of_load() => (Scope::ServiceOrClient, JudgedBy::Callers(it)),
+            _ => (Scope::Service, JudgedBy::EachService(it)),
+        };
+        let needs = Needs {
+            load: expectation.is_of_strain(),
+            invariants: *expectation == Expectation::Invariants,
+            order: expectation.may_be_belied(),
+            healing: expectation.needs_healing(),
+            probes: if let Expectation::Liveness { within } = expectation { Some(*within) } else { None },
+        };
+        let is_of_operations = expectation.is_of_load() && !expectation.is_of_strain();
+        let per_endpoint = if is_of_operations { PerEndpoint::Always } else { PerEndpoint::Never };
+        Self { name: expectation.name().to_owned(), scope, has_phases: true, per_endpoint, needs, judged_by }
+    }
+}

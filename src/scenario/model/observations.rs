@@ -1,0 +1,149 @@
+//! The interface between a run and the judge of an expectation.
+
+use partita_check::finding::{Finding, Text};
+use partita_check::{Class, Figure, Phase, Quantity, Subject, Verdict, Windows};
+use partita_kernel::{Span, Time};
+use partita_load::{History, Operation};
+
+/// An expectation of your own, with its settings. Add it with [`Registry::with_expectation`](crate::Registry::with_expectation).
+///
+/// Both methods must be pure functions of their arguments, or sweeps and shrinking cannot repeat a verdict.
+pub trait Judge: Send + Sync + 'static {
+    /// Returns what is expected in a few words, such as "at most 3 failures in a row".
+    fn expected(&self) -> String;
+
+    /// Judges a finished run.
+    fn judge(&self, observations: &Observations<'_>) -> Assessment;
+}
+
+/// The observations of a run for the subject of an expectation: the client or service that its `of` names, or else all clients.
+pub struct Observations<'a> {
+    pub(crate) subject: Subject,
+    pub(crate) phase: Phase,
+    pub(crate) windows: &'a Windows,
+    /// Returns the history of the subject, which is made on first use.
+    pub(crate) history: &'a dyn Fn() -> &'a History,
+    /// The figures of all subjects.
+    pub(crate) figures: &'a [Figure],
+    /// The counts that clients and services declare.
+    pub(crate) counts: &'a [(Subject, &'a str)],
+    /// The batch jobs of all clients.
+    pub(crate) batches: &'a [BatchProgress<'a>],
+    /// Returns the largest lag of the subject's consumer groups in the phase, and a service in that group.
+    pub(crate) largest_lag: &'a dyn Fn() -> Option<(u64, &'a str)>,
+}
+
+/// The name of the expectation, and of its figure.
+pub(crate) const COMPLETION_TIME: &str = "completion_time";
+
+/// What became of the items of a batch job. The warm-up counts too.
+pub(crate) struct BatchProgress<'a> {
+    pub(crate) client: &'a str,
+    pub(crate) items: u64,
+    pub(crate) start: Time,
+    /// The end of the load, from which no item starts.
+    pub(crate) stop: Time,
+    pub(crate) answered: u64,
+    /// The items that ended without an answer.
+    pub(crate) failed: u64,
+    /// The items that never started, because the client was down.
+    pub(crate) lost: u64,
+    /// The end of the last item that has started.
+    pub(crate) last_end: Time,
+}
+
+impl BatchProgress<'_> {
+    /// The time from the start to the last answer, if every item was answered.
+    pub(crate) fn completion_time(&self) -> Option<Span> {
+        (self.answered == self.items).then(|| self.last_end.since(self.start))
+    }
+}
+
+impl<'a> Observations<'a> {
+    /// Returns the operations of the client, or those of all callers of the service, in the whole run.
+    #[must_use]
+    pub fn history(&self) -> &'a History {
+        (self.history)()
+    }
+
+    /// Returns the operations that were due in the phase of the expectation, with their indices in the [history](Self::history).
+    /// The warm-up belongs to no phase.
+    pub fn operations(&self) -> impl Iterator<Item = (usize, &'a Operation)> + use<'a> {
+        let (windows, phase) = (self.windows, self.phase);
+        let operations = self.history().operations.iter().enumerate();
+        operations.filter(move |(_, operation)| windows.contains(phase, operation.intended))
+    }
+
+    /// Returns a figure of the subject, which covers the whole run whatever the phase. A count that its kind
+    /// [declares](partita_store::Declaration::counting) is 0 if it never happened.
+    #[must_use]
+    pub fn figure(&self, name: &str) -> Option<Quantity> {
+        let mut all = self.all_figures();
+        all.find(|&(subject, known, _)| known == name && *subject == self.subject).map(|(.., quantity)| quantity)
+    }
+
+    /// Returns the figures of all subjects, and after them a zero for each declared count.
+    pub(crate) fn all_figures(&self) -> impl Iterator<Item = (&'a Subject, &'a str, Quantity)> + use<'a> {
+        let measured = self.figures.iter().map(|figure| (&figure.subject, figure.name, figure.quantity));
+        measured.chain(self.counts.iter().map(|(subject, name)| (subject, *name, Quantity::Count(0))))
+    }
+}
+
+/// The result of a [`Judge`]. `observed` is a few words for the line of the check, and `explanation` has full sentences.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Assessment {
+    pub(crate) finding: Finding,
+    pub(crate) suspect: Option<Suspect>,
+}
+
+/// Where the cause of a built-in judge's refutation is to be looked for.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) enum Suspect {
+    /// The items of the batch job of this client.
+    BatchJob(String),
+    /// The consumer group of this service.
+    ConsumerGroup(String),
+    /// A figure is below its minimum. Less load would have that effect too, so shrinking must keep the operations.
+    Shortfall,
+}
+
+impl Assessment {
+    /// The expectation was tested and holds.
+    #[must_use]
+    pub fn holds(observed: impl Into<String>, explanation: impl Into<String>) -> Self {
+        Self::new(Verdict::Holds, observed.into(), explanation.into())
+    }
+
+    /// The expectation is violated. In the phase `before`, a violation of availability or latency becomes inconclusive, because the
+    /// steady state was never reached.
+    #[must_use]
+    pub fn refuted(class: Class, observed: impl Into<String>, explanation: impl Into<String>) -> Self {
+        Self::new(Verdict::Refuted(class), observed.into(), explanation.into())
+    }
+
+    /// The run did not test the expectation: it could not have failed.
+    #[must_use]
+    pub fn inconclusive(observed: impl Into<String>, explanation: impl Into<String>) -> Self {
+        Self::new(Verdict::Inconclusive, observed.into(), explanation.into())
+    }
+
+    /// Adds the operations that show the result, as indices into [`Observations::history`]. Reports and the page point to them.
+    #[must_use]
+    pub fn with_operations(self, operations: impl IntoIterator<Item = usize>) -> Self {
+        Self { finding: self.finding.with_operations(operations), ..self }
+    }
+
+    /// Names the kind of violation, if there are several. Sweeps group failures by it, and shrinking preserves it.
+    #[must_use]
+    pub fn with_anomaly(self, anomaly: impl Into<String>) -> Self {
+        Self { finding: self.finding.with_anomaly(anomaly), ..self }
+    }
+
+    pub(crate) const fn of(finding: Finding) -> Self {
+        Self { finding, suspect: None }
+    }
+
+    fn new(verdict: Verdict, observed: String, explanation: String) -> Self {
+        Self::of(Finding::new(verdict, Text::prose(observed), Text::prose(explanation)))
+    }
+}

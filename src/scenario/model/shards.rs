@@ -1,0 +1,49 @@
+//! The shards of a scenario's services: their replicas, their requests and their names.
+
+use partita_host::{NodeId, Request, shard_name, shard_of_key};
+
+use crate::model::scenario::ServiceSpec;
+use crate::reader::input::Spanned;
+use crate::reader::problem::{Problem, Problems, quoted};
+
+impl ServiceSpec {
+    /// Returns the number of replicas in each shard, or in the service if it has no shards.
+    pub(crate) fn group_size(&self) -> u32 {
+        self.what.replicas() / self.what.shards().unwrap_or(1)
+    }
+
+    /// Splits its replicas into shards. Without shards they are one group.
+    pub(crate) fn groups<'r>(&self, replicas: &'r [NodeId]) -> std::slice::Chunks<'r, NodeId> {
+        replicas.chunks(self.group_size().max(1) as usize)
+    }
+
+    /// Returns the shard that serves a request; 0 without shards.
+    pub(crate) fn shard_for(&self, request: &Request) -> u32 {
+        let key = |count| Some(shard_of_key(self.what.routing_key(request)?, count));
+        self.what.shards().and_then(key).unwrap_or(0)
+    }
+}
+
+/// A service or one of its shards, as written.
+#[derive(Clone, Debug)]
+pub(crate) struct WrittenGroup {
+    pub(crate) service: Spanned<String>,
+    pub(crate) shard: Option<Spanned<u32>>,
+}
+
+impl WrittenGroup {
+    /// Returns the name by which a simulation knows it. A shard that is not among the `shards` of its service is a problem.
+    pub(crate) fn resolve(&self, shards: Option<u32>, problems: &mut Problems) -> String {
+        let service = &self.service.value;
+        let Some(shard) = &self.shard else { return service.clone() };
+        let (says, help) = match shards {
+            Some(count) if shard.value < count => return shard_name(service, shard.value),
+            Some(count) => {
+                (format!("has no shard {}", shard.value), format!("its shards have the numbers 0 to {}", count - 1))
+            }
+            None => ("has no shards".to_owned(), "leave out \"shard\", or give the service \"shards\"".to_owned()),
+        };
+        problems.add(Problem::new(&shard.place, format!("{} {says}", quoted(service))).help(help));
+        service.clone()
+    }
+}

@@ -1,0 +1,358 @@
+//! A run in progress: the simulation, and the faults and clients that act on it.
+
+use std::sync::Arc;
+
+use partita_check::Recovery;
+use partita_check::finding::Text;
+use partita_fault::Injector;
+use partita_host::{End, NodeId, Simulation, Step, class};
+use partita_kernel::{Span, Streams, Time};
+use partita_load::Load;
+
+use crate::format::chaos::DrawnChaos;
+use crate::format::nemesis;
+use crate::model::faults::{Generator, Heal};
+use crate::model::memory::Forecast;
+use crate::model::points::Switch;
+use crate::model::scenario::Scenario;
+use crate::run::clients::client_settings;
+use crate::run::deploy::RunOptions;
+use crate::run::error::RunError;
+use crate::run::life_cycles::LifeCycles;
+use crate::run::prober::PROBES;
+use crate::run::reach::Reach;
+use crate::run::recovery::{Probing, freeze};
+use crate::run::replica_set::SCALE;
+use crate::run::settling::Settling;
+
+/// The tokens of this layer, in class [`class::CHECK`].
+const END_OF_LOAD: u64 = 0;
+const END_OF_RUN: u64 = 1;
+const END_OF_RECOVERY: u64 = 2;
+const END_OF_DRAIN: u64 = 3;
+
+impl Scenario {
+    /// Returns the scenario with the values that a seed draws, and their description; `None` if it draws none.
+    pub(crate) fn draw(&self, seed: u64) -> Result<Option<(Self, String)>, RunError> {
+        let drawn = self.varied.as_ref().map(|varied| varied.draw(seed)).transpose().map_err(RunError::Drawn)?;
+        Ok(drawn.map(|(scenario, description)| {
+            (Self { cancelled: self.cancelled, is_changed: self.is_changed, ..scenario }, description)
+        }))
+    }
+
+    /// Starts a run of the scenario as it stands. `drawn` describes the values that the seed has drawn for it.
+    pub(crate) fn start_run(&self, options: RunOptions, drawn: Option<String>) -> Result<ActiveRun<'_>, RunError> {
+        let chaos = self.chaos.map(|chaos| chaos.draw(self, options.seed)).transpose();
+        let chaos = chaos.map_err(|problems| RunError::Drawn(problems.to_string()))?;
+        let mut simulation = self.simulation(options, chaos.as_ref()).map_err(RunError::Build)?;
+        simulation.keep_spans(true);
+        simulation.keep_misuse(true);
+        let mut active = ActiveRun::new(self, simulation, options.seed, chaos)?;
+        active.draws.description =
+            [active.draws.description, drawn].into_iter().flatten().reduce(|chaos, drawn| format!("{chaos} {drawn}"));
+        Ok(active)
+    }
+}
+
+/// A run in progress. A clone continues as the original would.
+#[derive(Clone)]
+pub(crate) struct ActiveRun<'a> {
+    pub(crate) scenario: &'a Scenario,
+    pub(crate) seed: u64,
+    pub(crate) simulation: Simulation,
+    pub(crate) injector: Injector,
+    pub(crate) draws: Draws,
+    pub(crate) load: Load,
+    pub(crate) reach: Reach,
+    pub(crate) stage: RunStage,
+    /// The time at which the faults heal even if operations are still open, as those of a paused client may be.
+    drain_deadline: Time,
+    /// The results of the probes for liveness, once they have ended.
+    pub(crate) recovery: Option<Recovery>,
+    /// Compares the replicas while clients probe for liveness; the run then settles with it.
+    comparison: Option<Box<Settling>>,
+    /// The replicas that have failed permanently.
+    pub(crate) frozen: Vec<NodeId>,
+    pub(crate) life_cycles: LifeCycles,
+    /// Why the load cannot fit into the memory limit, if that is known from the start.
+    pub(crate) excess: Option<Text>,
+}
+
+/// The random choices that the seed made before the run started.
+#[derive(Clone)]
+pub(crate) struct Draws {
+    /// Each generator with the number of its faults. These follow the faults of the file in the plan, in this order.
+    pub(crate) generated: Vec<(Generator, usize)>,
+    /// The description of the drawn chaos and of the drawn values.
+    pub(crate) description: Option<String>,
+    /// The points that chaos switched on.
+    pub(crate) points: Vec<Switch>,
+}
+
+/// The stages of a run, in their order.
+#[derive(Clone)]
+pub(crate) enum RunStage {
+    /// The clients generate the load of the scenario.
+    Load,
+    /// Everything has healed, and clients probe for liveness.
+    Recovery(Box<Probing>),
+    /// The load has ended, and the work in flight finishes.
+    Settling(Box<Settling>),
+}
+
+impl RunStage {
+    /// Returns the load that an event belongs to: the scenario's if `is_meant` accepts it, and otherwise the probes or the final
+    /// reads. A client that was paused may resume the scenario's load after the probes have begun.
+    fn load<'s>(&'s mut self, load: &'s mut Load, is_meant: impl FnOnce(&Load) -> bool) -> &'s mut Load {
+        let others = match self {
+            Self::Recovery(probing) => Some(&mut probing.load),
+            Self::Settling(settling) => settling.load(),
+            Self::Load => None,
+        };
+        others.filter(|_| !is_meant(load)).unwrap_or(load)
+    }
+}
+
+impl<'a> ActiveRun<'a> {
+    fn new(
+        scenario: &'a Scenario,
+        mut simulation: Simulation,
+        seed: u64,
+        chaos: Option<DrawnChaos>,
+    ) -> Result<Self, RunError> {
+        let settings = scenario.clients.iter().map(|client| client_settings(scenario, client)).collect();
+        let mut load = Load::new(settings, seed).map_err(RunError::Load)?;
+        let names_sessions = scenario.has_reads_of_own_writes();
+        for client in &scenario.clients {
+            load.set_reads(client.node, client.written.reads, names_sessions);
+            if let Some((guards, balance)) = &client.written.guarded {
+                load.guard_as_specified(client.node, Arc::clone(guards), balance.clone());
+            }
+            client.written.batch.iter().for_each(|job| load.limit_operations(client.node, job.items));
+            client.written.schedule.iter().for_each(|it| load.follow_schedule(client.node, Arc::clone(it)));
+            client.written.patience.iter().for_each(|it| load.set_patience(client.node, it.clone()));
+            load.set_endpoints(client.node, client.written.endpoints.of_script.clone());
+        }
+        if scenario.side_calls() >= partita_store::SideCalls::Generated {
+            load.name_operations();
+        }
+        let (mut plan, mut generated) = (scenario.plan.clone(), Vec::new());
+        let mut streams = Streams::new(seed);
+        let (description, points, of_chaos) =
+            chaos.map_or_else(Default::default, |chaos| (Some(chaos.description), chaos.points, chaos.generators));
+        let generators: Vec<_> = scenario.nemeses.iter().cloned().chain(of_chaos).collect();
+        let drawn = nemesis::drawn(&generators, &mut streams).map_err(RunError::Plan)?;
+        for (generator, faults) in generators.into_iter().zip(drawn) {
+            generated.push((generator, faults.len()));
+            plan.faults.extend(faults);
+        }
+        let excess = Forecast::new(scenario, &plan).excess();
+        // Without any memory, the run ends before its first event.
+        simulation.limit_memory(if excess.is_some() { 0 } else { scenario.most_memory() });
+        // A run whose faults do not heal goes on until it has settled, twice if every key is read again.
+        let horizon = scenario.drain_deadline() + scenario.settle.times(2);
+        let mut injector = Injector::new(plan, seed, &simulation).map_err(RunError::Plan)?.up_to(horizon);
+        let end = Time::ZERO + scenario.duration;
+        let window_ends = [Time::ZERO + scenario.warm_up, end, end + Span::from_nanos(1)];
+        simulation.plan_periods(&window_ends, scenario.hypothesis.within);
+        let notifying = (0..scenario.services.len()).filter(|&service| scenario.notifies(service));
+        let notifying = notifying.flat_map(|service| simulation.replicas(&scenario.services[service].name)).collect();
+        simulation.measure_calls(notifying);
+        simulation.schedule_token(end, class::CHECK, END_OF_LOAD);
+        injector.schedule(&mut simulation);
+        load.schedule(&mut simulation);
+        let life_cycles = LifeCycles::begin(scenario, &mut simulation);
+        let reach = Reach::new(&simulation, scenario);
+        Ok(Self {
+            scenario,
+            seed,
+            simulation,
+            injector,
+            draws: Draws { generated, description, points },
+            load,
+            reach,
+            stage: RunStage::Load,
+            drain_deadline: scenario.drain_deadline(),
+            recovery: None,
+            comparison: None,
+            frozen: Vec::new(),
+            life_cycles,
+            excess,
+        })
+    }
+
+    /// Runs through the load, the recovery and the settling. Calls `watch` with the simulated time after each step, and returns
+    /// why the run ended early, if it did.
+    pub(crate) fn drive(&mut self, watch: impl Fn(Time)) -> Option<End> {
+        loop {
+            let step = self.next_step();
+            watch(self.simulation.now());
+            if let Some(ended_early) = self.follow(step) {
+                return ended_early;
+            }
+        }
+    }
+
+    /// Lets faults and clients react to a step. Returns `Some` when the run is over, with the reason if it ended early.
+    pub(crate) fn follow(&mut self, step: Step) -> Option<Option<End>> {
+        match step {
+            // Only a run that stops after each event reports this step, so reacting to it would make such a run differ.
+            Step::Ran if matches!(self.stage, RunStage::Load) => return None,
+            Step::Ran => {}
+            Step::Turned { .. } => self.reach.look(&self.simulation),
+            Step::Token { class: class::CHECK, token: END_OF_RUN } => {
+                if !self.begin_final_reads() {
+                    return Some(None);
+                }
+            }
+            Step::Token { class: class::CHECK, token: SCALE } => {
+                let is_loaded = self.may_start(self.simulation.now());
+                self.life_cycles.scale(self.scenario, &mut self.simulation, is_loaded);
+                self.reach.look(&self.simulation);
+            }
+            Step::Token { class: class::CHECK, token: PROBES } => self.life_cycles.probe(&mut self.simulation),
+            Step::Token { class: class::CHECK, .. } => {}
+            Step::Token { class: class::CLIENT, .. } => {
+                let now = self.simulation.now();
+                self.stage.load(&mut self.load, |load| load.is_due(now)).wake(&mut self.simulation);
+            }
+            Step::Token { class, .. } => {
+                self.simulation.split_period();
+                self.injector.token(&mut self.simulation, class);
+                self.reach.look(&self.simulation);
+                self.load.follow_surges(&mut self.simulation);
+                self.follow_clients();
+            }
+            Step::Answer { client, tag, result, seen, .. } => {
+                let load = self.stage.load(&mut self.load, |load| load.has_asked(tag));
+                load.answer(&mut self.simulation, client, tag, result, seen);
+            }
+            Step::Ended(End::Quiet) => return Some(None),
+            Step::Ended(end) => return Some(Some(end)),
+        }
+        let now = self.simulation.now();
+        let is_read =
+            if let RunStage::Settling(settling) = &mut self.stage { settling.reads_end(now) } else { false };
+        match &self.stage {
+            RunStage::Load if self.is_drained() => self.begin_recovery(),
+            RunStage::Recovery(probing) if now >= probing.deadline || probing.is_over() => self.settle(),
+            RunStage::Settling(_) if is_read => self.continue_final_reads(),
+            _ => {}
+        }
+        None
+    }
+
+    /// Whether the run was cancelled.
+    pub(crate) fn is_cancelled(&self) -> bool {
+        self.scenario.is_cancelled()
+    }
+
+    /// Whether operations and faults may still start at an instant.
+    pub(crate) fn may_start(&self, at: Time) -> bool {
+        at < Time::ZERO + self.scenario.duration
+    }
+
+    /// Whether the load has ended and no event is due before the drain deadline.
+    pub(crate) fn is_idle(&mut self) -> bool {
+        !self.may_start(self.simulation.now())
+            && self.simulation.next_event().is_none_or(|next| next > self.drain_deadline)
+    }
+
+    /// Whether the last operation has ended, or the drain deadline has passed.
+    fn is_drained(&self) -> bool {
+        let now = self.simulation.now();
+        !self.may_start(now) && (self.load.open() == 0 || now >= self.drain_deadline)
+    }
+
+    /// Runs the simulation to its next step. After the load, it also stops to compare the replicas.
+    pub(crate) fn next_step(&mut self) -> Step {
+        match (&mut self.stage, &mut self.comparison) {
+            (RunStage::Settling(settling), _) | (RunStage::Recovery(_), Some(settling)) => {
+                if let Some(step) = self.simulation.run_until(settling.next_look()) {
+                    return step;
+                }
+                settling.look(self.scenario, &self.simulation);
+                Step::Ran
+            }
+            (RunStage::Load, _) if self.simulation.now() >= Time::ZERO + self.scenario.duration => self.drain(),
+            (RunStage::Load | RunStage::Recovery(_), _) => self.simulation.run(),
+        }
+    }
+
+    /// Runs on after the load, at most until the drain deadline. The token for that deadline is scheduled only when it is needed,
+    /// because it is part of the digest.
+    fn drain(&mut self) -> Step {
+        match self.simulation.run_until(self.drain_deadline) {
+            None | Some(Step::Ended(End::Quiet)) => {
+                self.simulation.schedule_token(self.drain_deadline, class::CHECK, END_OF_DRAIN);
+                self.simulation.run()
+            }
+            Some(step) => step,
+        }
+    }
+
+    fn begin_recovery(&mut self) {
+        let Self { scenario, seed, simulation, .. } = self;
+        if scenario.heal == Heal::Core {
+            self.frozen = freeze(simulation, scenario, *seed);
+        }
+        if scenario.heal != Heal::Nothing {
+            self.injector.heal_all(simulation);
+        }
+        self.reach.look(simulation);
+        self.load.follow_surges(simulation);
+        self.follow_clients();
+        let Self { scenario, seed, simulation, .. } = self;
+        match Probing::new(scenario, &self.load, *seed, simulation) {
+            Some(probing) => {
+                simulation.schedule_token(probing.deadline, class::CHECK, END_OF_RECOVERY);
+                self.comparison = Some(Box::new(Settling::new(scenario, simulation.now())));
+                self.stage = RunStage::Recovery(Box::new(probing));
+            }
+            None => self.settle(),
+        }
+    }
+
+    /// Tells the load which clients have crashed or restarted.
+    fn follow_clients(&mut self) {
+        for (client, is_up) in self.simulation.client_turns() {
+            self.load.turn(&mut self.simulation, client, is_up);
+        }
+    }
+
+    fn settle(&mut self) {
+        let now = self.simulation.now();
+        let settling =
+            RunStage::Settling(self.comparison.take().unwrap_or_else(|| Box::new(Settling::new(self.scenario, now))));
+        if let RunStage::Recovery(probing) = std::mem::replace(&mut self.stage, settling) {
+            self.recovery = Some(probing.finish(self.scenario, &self.simulation, &self.reach));
+        }
+        self.schedule_end();
+    }
+
+    fn schedule_end(&mut self) {
+        let end = self.simulation.now() + self.scenario.settle;
+        self.simulation.schedule_token(end, class::CHECK, END_OF_RUN);
+    }
+
+    /// Begins the final reads unless they have been made, and returns whether there are any.
+    fn begin_final_reads(&mut self) -> bool {
+        let Self { scenario, seed, simulation, load, stage: RunStage::Settling(settling), .. } = self else {
+            return false;
+        };
+        if !scenario.final_reads || settling.load().is_some() {
+            return false;
+        }
+        // The figures do not count what final reads cause.
+        simulation.split_period();
+        settling.begin_reads(scenario, *seed, load, simulation)
+    }
+
+    /// Begins the final reads of the next store; after the last store, the run settles again.
+    fn continue_final_reads(&mut self) {
+        let Self { scenario, seed, simulation, load, stage: RunStage::Settling(settling), .. } = self else { return };
+        if !settling.read_next_store(scenario, *seed, load, simulation) {
+            self.schedule_end();
+        }
+    }
+}

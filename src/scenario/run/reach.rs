@@ -1,0 +1,88 @@
+//! Reachability between nodes over time. It decides whether an unanswered operation was unavailable by design.
+//!
+//! Computed from the faults alone, never from what a store says.
+
+use std::collections::BTreeMap;
+
+use partita_host::{NodeId, NodeSet, Simulation};
+use partita_kernel::Time;
+use partita_load::Recording;
+use partita_store::RoutedRequest;
+
+use crate::model::connections::Connections;
+use crate::model::scenario::Scenario;
+
+/// The connections of a run over time.
+#[derive(Clone)]
+pub(crate) struct Reach {
+    /// Every client, and every replica that is called.
+    contacts: Vec<NodeId>,
+    /// The replicas of each service.
+    replicas: Vec<Vec<NodeId>>,
+    /// From each instant on, the nodes that each of the contacts could talk to.
+    epochs: Vec<(Time, Vec<NodeSet>)>,
+}
+
+impl Reach {
+    pub(crate) fn new(simulation: &Simulation, scenario: &Scenario) -> Self {
+        let called = scenario.clients.iter().flat_map(|client| client.targets.iter().copied().chain([client.node]));
+        let mut contacts: Vec<_> = called.collect();
+        let replicas: Vec<Vec<_>> =
+            scenario.services.iter().map(|service| simulation.replicas(&service.name).collect()).collect();
+        if scenario.has_calls_between_services() {
+            contacts.extend(replicas.iter().flatten());
+        }
+        contacts.sort_unstable();
+        contacts.dedup();
+        let mut reach = Self { contacts, replicas, epochs: Vec::new() };
+        reach.look(simulation);
+        reach
+    }
+
+    /// Looks at the connections after something has changed them.
+    pub(crate) fn look(&mut self, simulation: &Simulation) {
+        let now: Vec<_> = self.contacts.iter().map(|&node| simulation.reachable(node)).collect();
+        match self.epochs.last_mut() {
+            Some((_, last)) if *last == now => {}
+            Some((at, last)) if *at == simulation.now() => *last = now,
+            _ => self.epochs.push((simulation.now(), now)),
+        }
+    }
+
+    fn reachable(&self, epoch: &[NodeSet], from: NodeId) -> NodeSet {
+        self.contacts.binary_search(&from).map(|index| epoch[index].clone()).unwrap_or_default()
+    }
+
+    /// The replicas of a service.
+    pub(crate) fn replicas(&self, service: usize) -> &[NodeId] {
+        &self.replicas[service]
+    }
+
+    /// The nodes that a node could talk to at an instant.
+    pub(crate) fn reachable_at(&self, from: NodeId, at: Time) -> NodeSet {
+        let epoch = self.epochs.partition_point(|&(since, _)| since <= at).saturating_sub(1);
+        self.reachable(&self.epochs[epoch].1, from)
+    }
+
+    /// By operation: whether it was not answered, and at some instant while it was open no replica that its client
+    /// could reach could have served it.
+    pub(crate) fn unavailable_by_design(&self, scenario: &Scenario, recording: &Recording, end: Time) -> Vec<bool> {
+        let servable = |operation: &partita_load::Operation, epoch: &[NodeSet]| {
+            let Some(client) = scenario.clients.get(operation.client as usize) else { return true };
+            let reachable = |node| self.reachable(epoch, node);
+            let seen = Connections { scenario, replicas: &self.replicas, reachable: &reachable, at_first: false };
+            let endpoint = recording.endpoint(operation.client, operation.number);
+            let asked = RoutedRequest { request: operation.request.clone(), endpoint };
+            seen.serves((client.node, client.service), &asked, &mut BTreeMap::new())
+        };
+        let until = |index: usize| self.epochs.get(index + 1).map_or(end, |&(at, _)| at);
+        let judge = |operation: &partita_load::Operation| {
+            let overlaps = |(index, (from, _)): &(usize, &(Time, Vec<NodeSet>))| {
+                *from <= operation.completed && operation.invoked <= until(*index)
+            };
+            !operation.outcome.is_answered()
+                && self.epochs.iter().enumerate().filter(overlaps).any(|(_, (_, epoch))| !servable(operation, epoch))
+        };
+        recording.history.operations.iter().map(judge).collect()
+    }
+}

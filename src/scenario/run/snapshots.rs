@@ -1,0 +1,33 @@
+//! A replay of a run that stops at chosen instants.
+
+use partita_host::{GuardAccount, NodeId, Simulation};
+use partita_kernel::Time;
+
+use crate::model::scenario::Scenario;
+use crate::run::deploy::RunOptions;
+use crate::run::error::RunError;
+
+impl Scenario {
+    /// Makes the run again, one event at a time. At each of the ascending instants, after all events of that instant, it calls `look`
+    /// with the simulation and the guards of the clients.
+    #[doc(hidden)]
+    pub fn replay_to(
+        &self,
+        seed: u64,
+        instants: &[Time],
+        mut look: impl FnMut(Time, &Simulation, &[(NodeId, GuardAccount)]),
+    ) -> Result<(), RunError> {
+        let drawn = self.draw(seed)?;
+        let scenario = drawn.as_ref().map_or(self, |(scenario, _)| scenario);
+        let mut active = scenario.start_run(RunOptions { seed, keep_trace: false }, None)?;
+        let mut is_over = false;
+        for &instant in instants {
+            while !is_over && active.simulation.next_event().is_some_and(|next| next <= instant) {
+                let step = if active.is_idle() { active.next_step() } else { active.simulation.run_one() };
+                is_over = active.follow(step).is_some();
+            }
+            look(instant, &active.simulation, &active.load.guards(instant));
+        }
+        Ok(())
+    }
+}
