@@ -2,6 +2,7 @@
 
 pub(crate) mod choices;
 pub(crate) mod details;
+mod replica_loads;
 
 use partita_check::{Check, Phase};
 use partita_host::End;

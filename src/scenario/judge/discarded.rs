@@ -14,7 +14,7 @@ const NAMED: usize = 10;
 /// it has an earlier lost write.
 pub(crate) fn with_discarded(checked: Finding, history: &History, discarded: &BTreeSet<usize>) -> Finding {
     let found = checked.witness.operations.first().filter(|_| checked.is_refuted());
-    if !discarded.first().is_some_and(|first| found.is_none_or(|found| first <= found)) {
+    if discarded.first().is_none_or(|first| found.is_some_and(|found| found < first)) {
         return checked;
     }
     let link = |&from: &usize| {

@@ -14,5 +14,4 @@ pub(crate) mod life_cycles;
 pub(crate) mod load;
 pub(crate) mod measures;
 pub(crate) mod outcome;
-pub(crate) mod replica_loads;
 pub(crate) mod resolve;

@@ -50,10 +50,4 @@ impl Run {
     pub fn details(&self) -> &RunDetails {
         self.recording.attachment().unwrap_or(&NO_DETAILS)
     }
-
-    /// The load of each replica, from the end of the warm-up to the end of the load.
-    #[must_use]
-    pub fn replica_loads(&self) -> &[ReplicaLoad] {
-        &self.details().replica_loads
-    }
 }

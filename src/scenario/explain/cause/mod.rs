@@ -12,6 +12,7 @@ mod guards;
 mod health;
 pub(crate) mod overload;
 pub(crate) mod replicas;
+mod signature;
 pub(crate) mod time_shares;
 
 use partita_check::Phase;

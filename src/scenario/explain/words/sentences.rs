@@ -12,8 +12,8 @@ use partita_load::Operation;
 use crate::explain::cause::critical_path::TimeUse;
 use crate::explain::cause::explainer::Explainer;
 use crate::explain::cause::failure::{CauseKind, RequestCause};
-use crate::explain::cause::faults::{Whereabouts, active_at, prolongs, separates};
-use crate::explain::cause::finding::{CauseSignature, Mechanism, RequestAccount};
+use crate::explain::cause::faults::{Whereabouts, active_at, prolongs};
+use crate::explain::cause::finding::RequestAccount;
 use crate::explain::cause::overload::Saturation;
 use crate::explain::words::names::{named, percent};
 use crate::format::faults::Harm;
@@ -36,7 +36,7 @@ pub(crate) enum FailureSubject {
     Refusals(usize),
 }
 
-/// The account of one check.
+/// Writes the account of the requests of one finding.
 pub(crate) struct Account<'e, 'a> {
     pub(crate) explainer: &'e Explainer<'a>,
     /// The load in the check's phase.
@@ -44,11 +44,11 @@ pub(crate) struct Account<'e, 'a> {
     pub(crate) phase: Phase,
 }
 
-fn nodes_of(causes: &[RequestCause<'_>]) -> Vec<NodeId> {
+pub(crate) fn nodes_of(causes: &[RequestCause<'_>]) -> Vec<NodeId> {
     causes.iter().map(|cause| cause.node).gather::<BTreeSet<_>>().into_iter().collect()
 }
 
-fn places_of(causes: &[RequestCause<'_>]) -> Vec<Whereabouts> {
+pub(crate) fn places_of(causes: &[RequestCause<'_>]) -> Vec<Whereabouts> {
     causes.iter().map(|cause| (cause.node, (cause.from, cause.to))).collect()
 }
 
@@ -58,12 +58,12 @@ const fn which_was(nodes: &[NodeId]) -> &'static str {
 }
 
 /// Returns a clause that names the faults, or nothing if there is none.
-fn with_fault(faults: &[&FaultReport], clause: impl FnOnce(Text) -> Text) -> Text {
+pub(crate) fn with_fault(faults: &[&FaultReport], clause: impl FnOnce(Text) -> Text) -> Text {
     named(faults).map(clause).into()
 }
 
 /// Returns an optional sentence as a slot that follows a full stop.
-fn following(sentence: Option<Text>) -> Text {
+pub(crate) fn following(sentence: Option<Text>) -> Text {
     sentence.map(|sentence| text!("{}{}", Piece::Break, sentence)).into()
 }
 
@@ -77,17 +77,8 @@ pub(crate) fn ending(condition: Option<Text>) -> Text {
     condition.unwrap_or_else(|| ".".into())
 }
 
-/// Returns the clause on the periods besides the longest one.
-fn shorter_gaps(count: usize) -> Text {
-    match count {
-        0 => Text::default(),
-        1 => ", and once more for less".into(),
-        _ => text!(", and {} more times for less", count),
-    }
-}
-
 impl<'a> Account<'_, 'a> {
-    /// The largest groups of failures with one cause, and the number of the others.
+    /// Describes the largest groups of failures with one cause, and counts the others.
     pub(crate) fn of_failures(
         &self,
         causes: Vec<RequestCause<'a>>,
@@ -99,13 +90,13 @@ impl<'a> Account<'_, 'a> {
             groups = self.groups(&causes, false);
         }
         let shown = if matches!(subject, FailureSubject::Requests(_)) { GROUPS } else { 1 };
-        let mut told = 0;
+        let mut covered = 0;
         let mut sentences = Vec::new();
         for group in groups.iter().take(shown) {
-            if told > 0 && group.len() * SMALLEST < total {
+            if covered > 0 && group.len() * SMALLEST < total {
                 break;
             }
-            told += group.len();
+            covered += group.len();
             let count = group.len();
             let counted = match subject {
                 FailureSubject::Requests(adjective) if total == 1 => text!("The one {} request", adjective),
@@ -115,7 +106,7 @@ impl<'a> Account<'_, 'a> {
                 FailureSubject::Requests(adjective) if count == total => {
                     text!("All {} {} requests", total, adjective)
                 }
-                FailureSubject::Requests(adjective) if count == told => {
+                FailureSubject::Requests(adjective) if count == covered => {
                     text!("{} of {} {} requests", count, total, adjective)
                 }
                 FailureSubject::Requests(_) if count == 1 => "Another request".into(),
@@ -134,7 +125,7 @@ impl<'a> Account<'_, 'a> {
             };
             sentences.push(text!("{} {}", counted, self.predicate(group, subject)));
         }
-        match total - told {
+        match total - covered {
             _ if !matches!(subject, FailureSubject::Requests(_)) => {}
             0 => {}
             1 => sentences.push("One request had another cause.".into()),
@@ -143,7 +134,7 @@ impl<'a> Account<'_, 'a> {
         Some(RequestAccount { signature: self.signature(&groups[0], subject), sentences: Text::paragraph(sentences) })
     }
 
-    /// The failures by their cause, and by service if that is wanted, the largest group first.
+    /// Groups failures by their cause, and optionally by service. The largest group comes first.
     fn groups(&self, causes: &[RequestCause<'a>], by_service: bool) -> Vec<Vec<RequestCause<'a>>> {
         let mut groups = BTreeMap::<_, Vec<RequestCause<'a>>>::new();
         for cause in causes {
@@ -173,55 +164,7 @@ impl<'a> Account<'_, 'a> {
         groups
     }
 
-    /// Returns the signature of a group's cause.
-    fn signature(&self, group: &[RequestCause<'a>], subject: FailureSubject) -> CauseSignature {
-        let RequestCause { kind, name, from, node, .. } = group[0];
-        let mechanism = match kind {
-            CauseKind::TooFewReplicas(_) => Mechanism::TooFewReplicas,
-            CauseKind::NoLeader => {
-                let first_gap = self.explainer.leaderless(node).first();
-                Mechanism::NoLeader { is_first_election: first_gap.is_some_and(|&(_, end)| from < end) }
-            }
-            // Whether a crash meets a request on its way or at work is a matter of timing.
-            CauseKind::Died => Mechanism::Lost(CallLoss::Down),
-            CauseKind::Lost(loss) => Mechanism::Lost(loss),
-            CauseKind::Ended(outcome) => Mechanism::Ended(outcome),
-            CauseKind::Slow(used) => self.slowness(used, name, &nodes_of(group), &places_of(group)),
-            CauseKind::NoReadyReplica => Mechanism::NoReadyReplica,
-            CauseKind::Killed => Mechanism::Killed,
-            CauseKind::RefusedAtEntry | CauseKind::RefusedByGuard => {
-                Mechanism::Refused { is_at_entry: kind == CauseKind::RefusedAtEntry, guard: name.map(str::to_owned) }
-            }
-        };
-        let behind = match kind {
-            CauseKind::NoReadyReplica | CauseKind::Killed => self.failed_probes(group, subject),
-            CauseKind::Slow(TimeUse::Within(SpanKind::EntryWait | SpanKind::GuardWait))
-            | CauseKind::RefusedAtEntry
-            | CauseKind::RefusedByGuard => matches!(subject, FailureSubject::Requests(_))
-                .then(|| self.behind_guard(group, "it".into()))
-                .flatten(),
-            _ => None,
-        };
-        CauseSignature::of(mechanism).caused_by(behind.as_ref())
-    }
-
-    /// Returns the mechanism of a long use of time: its service, and whether a fault made it longer.
-    pub(crate) fn slowness(
-        &self,
-        used: TimeUse,
-        guard: Option<&str>,
-        nodes: &[NodeId],
-        places: &[Whereabouts],
-    ) -> Mechanism {
-        Mechanism::Slow {
-            used,
-            service: nodes.first().and_then(|&node| self.explainer.service_name(node)),
-            guard: guard.map(str::to_owned),
-            has_fault: !self.prolonging(used, nodes, places).0.is_empty(),
-        }
-    }
-
-    /// What happened to a group of failures, from the verb on.
+    /// Says what happened to a group of failures, from the verb on.
     fn predicate(&self, group: &[RequestCause<'a>], subject: FailureSubject) -> Text {
         let (first, nodes) = (group[0], nodes_of(group));
         let (who, faults) = (self.explainer.who(&nodes), &self.explainer.run.faults);
@@ -371,14 +314,8 @@ impl<'a> Account<'_, 'a> {
         })
     }
 
-    /// A replica of the service or shard of a group, the name of that service or shard, and its replicas.
-    fn service_of(&self, group: &[RequestCause<'a>]) -> (NodeId, Text, &'a [NodeId]) {
-        let node = group[0].node;
-        (node, self.explainer.group_name(node), self.explainer.peers(node))
-    }
-
     /// The wanted faults that were active at one of these nodes during most of the intervals.
-    fn active_at_any(
+    pub(crate) fn active_at_any(
         &self,
         nodes: &[NodeId],
         intervals: &[(Time, Time)],
@@ -394,75 +331,12 @@ impl<'a> Account<'_, 'a> {
         faults
     }
 
-    fn too_few_replicas(&self, reached: usize, group: &[RequestCause<'a>]) -> Text {
-        let (node, name, replicas) = self.service_of(group);
-        let during = group.iter().fold((Time::MAX, Time::ZERO), |(from, to), it| (from.min(it.from), to.max(it.to)));
-        let mut faults = self.active_at_any(replicas, &[during], separates);
-        if faults.is_empty() {
-            faults = self.active_at_any(replicas, &[during], |_, harm| harm == Harm::Loses);
-        }
-        let due_to = with_fault(&faults, |fault| text!(", due to {}", fault));
-        let is_majority = self.explainer.needs_majority(node, group[0].request);
-        let (all, found) =
-            (replicas.len(), if is_majority { "no majority" } else { "too few of the needed replicas" });
-        let were = if reached == 1 { "was" } else { "were" };
-        let service =
-            self.explainer.service(node).map(|place| self.explainer.run.scenario.services[place].what.declaration());
-        let witnesses = match service.map_or(0, |it| (0..all).filter(|&number| it.is_witness(number)).count()) {
-            0 => None,
-            1 => Some(text!("One of the {} is a witness, which only votes.", all)),
-            several => Some(text!("{} of the {} are witnesses, which only vote.", several, all)),
-        };
-        text!(
-            "found {}: only {} of the {} replicas of {} {} up and in reach{}.{}",
-            found,
-            reached,
-            all,
-            name,
-            were,
-            due_to,
-            following(witnesses)
-        )
-    }
-
-    fn no_leader(&self, group: &[RequestCause<'a>]) -> Text {
-        let (node, name, replicas) = self.service_of(group);
-        let is_met = |&&(start, end): &&(Time, Time)| group.iter().any(|cause| cause.from < end && start <= cause.to);
-        let gaps: Vec<_> = self.explainer.leaderless(node).iter().filter(is_met).collect();
-        let Some(&&(start, end)) = gaps.iter().max_by_key(|(start, end)| end.since(*start)) else {
-            return "found no leader.".into();
-        };
-        let others = shorter_gaps(gaps.len() - 1);
-        let leader = self.explainer.leader_until(node, start);
-        let deposing = self.active_at_any(leader.as_slice(), &[(start, start)], separates);
-        let due_to = named(&deposing).map(|fault| text!(", due to {}", fault)).unwrap_or_else(|| {
-            // The first election needs no fault.
-            let is_wanted = |fault: &FaultReport, harm| {
-                leader.is_some() && prolongs(TimeUse::Within(SpanKind::Serve), fault, harm)
-            };
-            with_fault(&self.active_at_any(replicas, &[(start, start)], is_wanted), |fault| {
-                text!(", during {}", fault)
-            })
-        });
-        let since = if start == Time::ZERO { "the start".into() } else { Text::from(start) };
-        text!("found no leader: {} had none for {} from {}{}{}.", name, end.since(start), since, due_to, others)
-    }
-
-    fn no_ready_replica(&self, group: &[RequestCause<'a>]) -> Text {
-        let ((_, name, _), outages) = (self.service_of(group), self.explainer.outages(group));
-        let longest = outages.iter().max_by_key(|(start, end)| end.since(*start));
-        let when = longest.map_or(Text::default(), |&(start, end)| {
-            text!(" for {} from {}{}", end.since(start), start, shorter_gaps(outages.len() - 1))
-        });
-        let is_outside =
-            |cause: &RequestCause<'a>| !outages.iter().any(|&(start, end)| (start..=end).contains(&cause.to));
-        let is_late = longest.is_some() && group.iter().filter(|cause| is_outside(cause)).count() * 10 > group.len();
-        let late = following(is_late.then(|| "Callers see each change only after `callers_learn_after`.".into()));
-        text!("found no ready replica: {} had none{}.{}", name, when, late)
-    }
-
-    /// Why the probes failed that are behind a group of clients' requests.
-    fn failed_probes(&self, group: &[RequestCause<'a>], subject: FailureSubject) -> Option<RequestAccount> {
+    /// Explains the failed health probes that led to a group of failed requests.
+    pub(crate) fn failed_probes(
+        &self,
+        group: &[RequestCause<'a>],
+        subject: FailureSubject,
+    ) -> Option<RequestAccount> {
         let causes = matches!(subject, FailureSubject::Requests(_)).then(|| self.explainer.probe_causes(group))?;
         self.of_failures(causes, FailureSubject::Behind("probe", "that led to this"))
     }
@@ -479,7 +353,7 @@ impl<'a> Account<'_, 'a> {
     }
 
     /// The faults that were active during a use of time and can make it longer, and where they were.
-    fn prolonging(
+    pub(crate) fn prolonging(
         &self,
         used: TimeUse,
         nodes: &[NodeId],

@@ -12,6 +12,12 @@ use crate::observe::outcome::Run;
 const SATURATED: u64 = BILLION / 10 * 9;
 
 impl Run {
+    /// The load of each replica, from the end of the warm-up to the end of the load.
+    #[must_use]
+    pub fn replica_loads(&self) -> &[ReplicaLoad] {
+        &self.details().replica_loads
+    }
+
     /// Returns the share of a service's requests that each of its shards has got; none if it has no shards.
     #[doc(hidden)]
     #[must_use]

@@ -1,0 +1,97 @@
+//! The sentences on failures of a replicated service as a whole: no majority, no leader, no ready replica.
+
+use partita_check::finding::{Text, text};
+use partita_fault::FaultReport;
+use partita_host::{NodeId, SpanKind};
+use partita_kernel::Time;
+
+use crate::explain::cause::critical_path::TimeUse;
+use crate::explain::cause::failure::RequestCause;
+use crate::explain::cause::faults::{prolongs, separates};
+use crate::explain::words::names::named;
+use crate::explain::words::sentences::{Account, following, with_fault};
+use crate::format::faults::Harm;
+
+/// Returns the clause on the periods besides the longest one.
+fn shorter_gaps(count: usize) -> Text {
+    match count {
+        0 => Text::default(),
+        1 => ", and once more for less".into(),
+        _ => text!(", and {} more times for less", count),
+    }
+}
+
+impl<'a> Account<'_, 'a> {
+    /// Returns a replica at which a group failed, the name of its service or shard, and all replicas of that.
+    fn service_of(&self, group: &[RequestCause<'a>]) -> (NodeId, Text, &'a [NodeId]) {
+        let node = group[0].node;
+        (node, self.explainer.group_name(node), self.explainer.peers(node))
+    }
+
+    pub(crate) fn too_few_replicas(&self, reached: usize, group: &[RequestCause<'a>]) -> Text {
+        let (node, name, replicas) = self.service_of(group);
+        let during = group.iter().fold((Time::MAX, Time::ZERO), |(from, to), it| (from.min(it.from), to.max(it.to)));
+        let mut faults = self.active_at_any(replicas, &[during], separates);
+        if faults.is_empty() {
+            faults = self.active_at_any(replicas, &[during], |_, harm| harm == Harm::Loses);
+        }
+        let due_to = with_fault(&faults, |fault| text!(", due to {}", fault));
+        let is_majority = self.explainer.needs_majority(node, group[0].request);
+        let (all, found) =
+            (replicas.len(), if is_majority { "no majority" } else { "too few of the needed replicas" });
+        let were = if reached == 1 { "was" } else { "were" };
+        let service =
+            self.explainer.service(node).map(|place| self.explainer.run.scenario.services[place].what.declaration());
+        let witnesses = match service.map_or(0, |it| (0..all).filter(|&number| it.is_witness(number)).count()) {
+            0 => None,
+            1 => Some(text!("One of the {} is a witness, which only votes.", all)),
+            several => Some(text!("{} of the {} are witnesses, which only vote.", several, all)),
+        };
+        text!(
+            "found {}: only {} of the {} replicas of {} {} up and in reach{}.{}",
+            found,
+            reached,
+            all,
+            name,
+            were,
+            due_to,
+            following(witnesses)
+        )
+    }
+
+    pub(crate) fn no_leader(&self, group: &[RequestCause<'a>]) -> Text {
+        let (node, name, replicas) = self.service_of(group);
+        let is_met = |&&(start, end): &&(Time, Time)| group.iter().any(|cause| cause.from < end && start <= cause.to);
+        let gaps: Vec<_> = self.explainer.leaderless(node).iter().filter(is_met).collect();
+        let Some(&&(start, end)) = gaps.iter().max_by_key(|(start, end)| end.since(*start)) else {
+            return "found no leader.".into();
+        };
+        let others = shorter_gaps(gaps.len() - 1);
+        let leader = self.explainer.leader_until(node, start);
+        let deposing = self.active_at_any(leader.as_slice(), &[(start, start)], separates);
+        let due_to = named(&deposing).map(|fault| text!(", due to {}", fault)).unwrap_or_else(|| {
+            // The first election needs no fault.
+            let is_wanted = |fault: &FaultReport, harm| {
+                leader.is_some() && prolongs(TimeUse::Within(SpanKind::Serve), fault, harm)
+            };
+            with_fault(&self.active_at_any(replicas, &[(start, start)], is_wanted), |fault| {
+                text!(", during {}", fault)
+            })
+        });
+        let since = if start == Time::ZERO { "the start".into() } else { Text::from(start) };
+        text!("found no leader: {} had none for {} from {}{}{}.", name, end.since(start), since, due_to, others)
+    }
+
+    pub(crate) fn no_ready_replica(&self, group: &[RequestCause<'a>]) -> Text {
+        let ((_, name, _), outages) = (self.service_of(group), self.explainer.outages(group));
+        let longest = outages.iter().max_by_key(|(start, end)| end.since(*start));
+        let when = longest.map_or(Text::default(), |&(start, end)| {
+            text!(" for {} from {}{}", end.since(start), start, shorter_gaps(outages.len() - 1))
+        });
+        let is_outside =
+            |cause: &RequestCause<'a>| !outages.iter().any(|&(start, end)| (start..=end).contains(&cause.to));
+        let is_late = longest.is_some() && group.iter().filter(|cause| is_outside(cause)).count() * 10 > group.len();
+        let late = following(is_late.then(|| "Callers see each change only after `callers_learn_after`.".into()));
+        text!("found no ready replica: {} had none{}.{}", name, when, late)
+    }
+}
