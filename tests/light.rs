@@ -6,6 +6,7 @@ mod cli;
 mod contracts;
 mod families;
 mod faults;
+mod findings;
 mod kinds;
 mod laws;
 mod liveness;

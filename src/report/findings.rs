@@ -160,3 +160,74 @@ pub(super) fn full_explanation(explained: &ExplainedFinding) -> String {
 pub(super) fn brief(at: Time) -> String {
     Number::exact(Measure::Duration(at.since(Time::ZERO))).rounded(SHORT_DECIMALS).to_string()
 }
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+    use crate::check::finding::{Limit, text};
+    use crate::check::{BILLION, Class};
+    use crate::kernel::Span;
+
+    fn finding(verdict: Verdict, limit: Limit) -> Finding {
+        Finding { limit: Some(limit), ..Finding::new(verdict, "", "") }
+    }
+
+    #[test]
+    fn digits_are_added_only_where_the_limit_needs_them() {
+        let refuted = Verdict::Refuted(Class::Latency);
+        let check = |verdict, bound, value, expected: &str| {
+            assert_eq!(Printer::short(&finding(verdict, Limit::at_most(bound))).print(&Text::from(value)), expected);
+        };
+        let time = |nanos| Measure::Duration(Span::from_nanos(nanos));
+        check(refuted, time(BILLION), time(1_000_512_345), "1.0005s");
+        check(refuted, time(BILLION), time(1_000_000_001), "1.000000001s");
+        check(refuted, time(BILLION), time(1_234_567_890), "1.234s");
+        check(refuted, time(1_000_500_000), time(1_000_500_000), "1.0005s");
+        check(refuted, time(BILLION), Measure::Share(123_456_789), "12.345%");
+        check(refuted, Measure::Share(50_000_000), Measure::Share(50_000_400), "5.00004%");
+        // Rounded up to two decimals, the limit would read 1.11 too.
+        check(refuted, Measure::Ratio(1_105_000_000), Measure::Ratio(1_105_000_000), "1.105");
+        check(Verdict::Holds, Measure::Ratio(1_105_000_000), Measure::Ratio(1_101_200_000), "1.102");
+        check(Verdict::Holds, Measure::Ratio(1_100_000_000), Measure::Ratio(1_099_000_000), "1.1");
+    }
+
+    #[test]
+    fn a_text_is_cut_only_between_sentences() {
+        let finding = Finding::holds("", "");
+        let text =
+            text!("It is {}. {} waits. See {}", "a. B", Text::node("api-0"), Text::prose("this. And e.g. that."));
+        assert_eq!(
+            Printer::short(&finding).sentences(&text),
+            ["It is a. B. api-0 waits. ", "See this. ", "And e.g. that."]
+        );
+    }
+
+    #[test]
+    fn names_that_look_like_numbers_keep_their_digits() {
+        let text = text!("{} at {}", Text::service("v1.23456"), Time::from_nanos(1_234_567_890));
+        assert_eq!(Printer::short(&Finding::holds("", "")).print(&text), "\"v1.23456\" at 1.234s");
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
+
+        #[test]
+        fn printed_values_compare_like_the_true_ones(
+            (digits, zeros) in (1u64..100_000, 0u32..8),
+            offset in -2_000i64..2_000,
+            unit in 0usize..3,
+        ) {
+            let bound = digits * 10u64.pow(zeros);
+            let value = bound.saturating_add_signed(offset);
+            let measure = |it| [Measure::Share(it), Measure::Ratio(it.into()), Measure::Duration(Span::from_nanos(it))][unit];
+            let finding = finding(Verdict::Refuted(Class::Latency), Limit::at_most(measure(bound)));
+            for printer in [Printer::short(&finding), Printer::full(&finding)] {
+                let [shown, limit] = [value, bound].map(|it| printer.rounded(measure(it).into()));
+                prop_assert_eq!(shown.compare(limit), Some(value.cmp(&bound)));
+                prop_assert_eq!(shown.to_string() == limit.to_string(), value == bound);
+            }
+        }
+    }
+}
