@@ -7,6 +7,7 @@ mod contracts;
 mod documents;
 mod families;
 mod faults;
+mod findings;
 mod kinds;
 mod laws;
 mod liveness;
