@@ -77,6 +77,8 @@ pub struct WriteAnomaly {
     /// The read that shows the anomaly; `None` if the final state alone does.
     pub(super) read: Option<usize>,
     pub(super) evidence: Text,
+    /// The values that the replicas hold at the end, if those show that the write is lost.
+    final_state: Text,
 }
 
 /// The lost or the resurrected writes of a history.
@@ -89,10 +91,15 @@ pub struct WriteAnomalies {
 }
 
 impl WriteAnomaly {
+    fn new(write: usize, read: Option<usize>, evidence: Text) -> Self {
+        Self { write, read, evidence, final_state: Text::default() }
+    }
+
     /// Links a lost write to the evidence that it is gone.
     pub(super) fn link(&self, history: &History) -> Link {
         let key = history.operations[self.write].request.key();
-        Link { from: self.write, to: self.read, kind: "lost", key, words: self.evidence.clone() }
+        let (words, final_state) = (self.evidence.clone(), self.final_state.clone());
+        Link { from: self.write, to: self.read, kind: "lost", key, words, final_state }
     }
 }
 
@@ -205,14 +212,14 @@ pub(super) fn resurrected_typed(history: &History, end: &FinalState) -> WriteAno
                 let there: Vec<bool> = values.iter().filter_map(|&value| is_there(value)).collect();
                 answer.examined += usize::from(!there.is_empty());
                 if there.contains(&true) {
-                    answer.found.push(WriteAnomaly { write, read: None, evidence: told(text!(", but at the end ")) });
+                    answer.found.push(WriteAnomaly::new(write, None, told(text!(", but at the end "))));
                 }
             } else if let Some(&read) = seen.get(&write) {
                 answer.examined += 1;
                 if held.are_older(write) {
                     let read_told = clause(history, read);
                     let says = text!(", which was seen: {}; but at the end ", read_told);
-                    answer.found.push(WriteAnomaly { write, read: Some(read), evidence: told(says) });
+                    answer.found.push(WriteAnomaly::new(write, Some(read), told(says)));
                 }
             }
         }
@@ -358,7 +365,7 @@ impl WriteAnomalies {
         evidence: &dyn Fn() -> Text,
     ) {
         let evidence = if selected(write) { evidence() } else { Text::default() };
-        self.found.push(WriteAnomaly { write, read, evidence });
+        self.found.push(WriteAnomaly::new(write, read, evidence));
     }
 
     fn by_final_state(
@@ -375,10 +382,13 @@ impl WriteAnomalies {
         for write in writes {
             self.examined += 1;
             if held.are_older(write) {
-                self.add((write, None), selected, &|| {
-                    let (holdings, origin) = (end.holdings(key), object.origin(newest, write));
-                    text!("{}, but at the end {}{}", clause(object.history, write), holdings, origin)
-                });
+                let mut lost = WriteAnomaly::new(write, None, Text::default());
+                if selected(write) {
+                    let (write, origin) = (clause(object.history, write), object.origin(newest, write));
+                    lost.final_state = end.holdings(key);
+                    lost.evidence = text!("{}, but at the end {}{}", write, lost.final_state, origin);
+                }
+                self.found.push(lost);
             }
         }
     }

@@ -72,6 +72,8 @@ pub struct Link {
     pub kind: &'static str,
     pub key: Option<Key>,
     pub words: Text,
+    /// The values that the replicas hold at the end, if those show that a write is lost; otherwise empty.
+    pub final_state: Text,
 }
 
 impl Finding {
@@ -240,13 +242,13 @@ impl From<&Check> for Finding {
 }
 
 impl From<&Link> for Edge {
-    fn from(&Link { from, to, kind, key, ref words }: &Link) -> Self {
+    fn from(&Link { from, to, kind, key, ref words, .. }: &Link) -> Self {
         Self { from, to, kind, key, words: words.to_string() }
     }
 }
 
 impl From<&Edge> for Link {
     fn from(&Edge { from, to, kind, key, ref words }: &Edge) -> Self {
-        Self { from, to, kind, key, words: Text::prose(words) }
+        Self { from, to, kind, key, words: Text::prose(words), final_state: Text::default() }
     }
 }

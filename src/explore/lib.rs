@@ -43,7 +43,7 @@ pub use summary::{FailureGroup, Summary, pooled};
 pub use sweep::{Discord, GridPoint, Shard, Sweep, SweepError};
 pub use tolerance::{Endurance, Scale, Search, SequentialTest, TestedPoint, ToleranceResult, Trial};
 #[doc(hidden)]
-pub use {figures::pooled_quantile, row::figure_name};
+pub use {figures::pooled_quantile, row::figure_name, shrink::IrrelevantPart};
 
 /// The earlier name of [`ReplayOutcome`].
 #[doc(hidden)]

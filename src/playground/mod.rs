@@ -10,11 +10,25 @@ mod request;
 mod runs;
 mod texts;
 
+use std::cell::Cell;
+
 use serde_json::{Value, json};
 
 use crate::scenario::Registry;
 
 use request::PageRequest;
+
+thread_local! {
+    static IS_SIMULATING: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Whether a panic at this moment refutes the run, as it would on the command line. The engine's panic hook asks, because WebAssembly
+/// cannot catch a panic.
+#[doc(hidden)]
+#[must_use]
+pub fn is_simulating() -> bool {
+    IS_SIMULATING.get()
+}
 
 /// Answers a request of the page. `tell` hears of progress in between.
 ///

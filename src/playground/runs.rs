@@ -3,17 +3,20 @@
 use serde_json::{Value, json};
 
 use crate::check::Check;
-use crate::explore::{Detail, Estimate, Failure, FailureGroup, Row, ShrinkError, Shrinking, Size, Summary};
-use crate::report::{Side, digest, integer, page_document, shrunk_story};
+use crate::explore::{
+    Detail, Estimate, Failure, FailureGroup, IrrelevantPart, Row, ShrinkError, Shrinking, Shrunk, Size, Summary,
+};
+use crate::report::{Side, digest, integer, page_document, shrunk_steps};
 use crate::scenario::{Control, ControlKind, Document, Problems, Registry, Run, RunOptions, Scenario, Setting};
 
+use super::IS_SIMULATING;
 use super::request::EditorText;
 use super::texts::{listed, unrunnable};
 
 /// The confidence of intervals.
 const CONFIDENCE: f64 = 0.95;
 
-/// What is worth knowing of a scenario before it runs.
+/// Reads a scenario without running it, and returns its text, warnings and controls.
 pub(super) fn read(registry: &Registry, written: &EditorText) -> Result<Value, Problems> {
     written.scenario(registry).map(|(document, scenario)| told(&document, &scenario))
 }
@@ -59,8 +62,13 @@ pub(super) fn run(registry: &Registry, sides: &[EditorText]) -> Result<Value, Pr
 fn play(registry: &Registry, written: &EditorText) -> Result<(Document, Scenario, Run), Problems> {
     let (document, scenario) = written.scenario(registry)?;
     let options = RunOptions { seed: written.seed.unwrap_or(scenario.seed), keep_trace: true };
-    let run = scenario.run(options).map_err(|error| unrunnable(&document, &error))?;
+    let run = simulate(&document, &scenario, options)?;
     Ok((document, scenario, run))
+}
+
+fn simulate(document: &Document, scenario: &Scenario, options: RunOptions) -> Result<Run, Problems> {
+    let run = scenario.run_flagging_simulation(options, |is_simulating| IS_SIMULATING.set(is_simulating));
+    run.map_err(|error| unrunnable(document, &error))
 }
 
 /// Runs with many seeds, up to the first failure if only that is wanted.
@@ -74,10 +82,9 @@ pub(super) fn sweep(
     let first = first.unwrap_or(scenario.seed);
     let mut rows = Vec::new();
     for (index, seed) in (0..).zip(first..first.saturating_add(count)) {
-        let run =
-            scenario.run(RunOptions { seed, keep_trace: false }).map_err(|error| unrunnable(&document, &error))?;
+        let run = simulate(&document, &scenario, RunOptions { seed, keep_trace: false })?;
         let digest = digest(run.digest().value());
-        let checks: Vec<_> = run.checks.iter().map(check).collect();
+        let checks: Vec<_> = run.checks.iter().map(|it| check(&run, it)).collect();
         tell(json!({ "seed": seed.to_string(), "verdict": run.verdict.name(), "digest": digest, "checks": checks }));
         rows.push(Row::new(index, 0, &run, Detail::default()));
         if to_failure && rows.last().is_some_and(|row| !row.holds()) {
@@ -85,27 +92,35 @@ pub(super) fn sweep(
         }
     }
     let summary = Summary::of(rows.iter(), CONFIDENCE);
-    let failure = |group: &FailureGroup| {
+    let group = |group: &FailureGroup| {
         let FailureGroup { failure, runs, lowest_seed, .. } = group;
-        json!({ "says": failure.to_string(), "runs": integer(*runs), "seed": lowest_seed.to_string() })
+        json!({ "failure": self::failure(failure), "runs": integer(*runs), "seed": lowest_seed.to_string() })
     };
     Ok(json!({
         "runs": integer(summary.runs),
         "holding": summary.holding.map(estimate),
         "availability": summary.availability.map(estimate),
-        "failures": summary.failures.iter().map(failure).collect::<Vec<_>>(),
+        "failures": summary.failures.iter().map(group).collect::<Vec<_>>(),
     }))
 }
 
-fn check(check: &Check) -> Value {
-    json!({ "name": check.name, "phase": check.phase.name(), "verdict": { "name": check.verdict.name() } })
+fn check(run: &Run, check: &Check) -> Value {
+    let explained = run.details().finding(check);
+    json!({ "name": check.name, "kind": explained.finding.check, "phase": check.phase.name(), "verdict": { "name": check.verdict.name() } })
+}
+
+fn failure(failure: &Failure) -> Value {
+    // The name of a check has its subject after a colon, also where that is a client and no service.
+    let name = failure.name();
+    let (kind, subject) = name.split_once(':').map_or((&*name, None), |(kind, subject)| (kind, Some(subject)));
+    json!({ "class": failure.class, "kind": kind, "subject": subject, "anomaly": failure.anomaly })
 }
 
 fn estimate(Estimate { value, low, high }: Estimate) -> Value {
     json!([value, low, high])
 }
 
-/// The smallest scenario that fails alike.
+/// Searches for the smallest scenario that fails in the same way.
 pub(super) fn shrink(
     registry: &Registry,
     of: &EditorText,
@@ -120,14 +135,29 @@ pub(super) fn shrink(
     // An inconclusive run has no failure whose cause could be found.
     let judge = |run: &Run| (run.verdict.class().is_some()).then(|| Failure::of_run(run)).flatten();
     let shrinking = Shrinking { judge: &judge, watch: &watch, ..Shrinking::new(registry, budget) };
-    match shrinking.shrink(&scenario, seed) {
-        // Shrinking may move on to another seed, and the small scenario fails with that one only.
-        Ok(shrunk) => Ok(json!({
-            "text": format!("{:#}\n", shrunk.scenario),
-            "seed": shrunk.run.seed.to_string(),
-            "story": shrunk_story(&shrunk),
-        })),
+    match shrinking.shrink_with_parts(&scenario, seed) {
+        Ok((shrunk, irrelevant)) => Ok(shrunk_reply(&shrunk, &irrelevant)),
         Err(ShrinkError::Run(error)) => Err(unrunnable(&document, &error)),
         Err(error) => Ok(json!({ "refused": error.to_string() })),
     }
+}
+
+fn shrunk_reply(shrunk: &Shrunk, irrelevant: &[IrrelevantPart]) -> Value {
+    let Size { faults, messages, operations, clients, replicas } = shrunk.after;
+    let part = |part: &IrrelevantPart| match part {
+        IrrelevantPart::Field(name) => json!({ "field": name }),
+        IrrelevantPart::NetworkField(name) => json!({ "network": name }),
+        IrrelevantPart::Other(words) => json!({ "words": words }),
+    };
+    json!({
+        "text": format!("{:#}\n", shrunk.scenario),
+        // Shrinking may move on to another seed, and the small scenario fails with that one only.
+        "seed": shrunk.run.seed.to_string(),
+        "failure": failure(&shrunk.failure),
+        "size": { "faults": faults, "messages": messages, "operations": operations, "clients": clients, "replicas": replicas },
+        "irrelevant": irrelevant.iter().map(part).collect::<Vec<_>>(),
+        "runs": shrunk.runs,
+        "exhausted": shrunk.is_exhausted,
+        "steps": shrunk_steps(&shrunk.run),
+    })
 }

@@ -64,10 +64,14 @@ fn a_sweep_tells_each_run_and_stops_at_a_failure_if_asked() {
     assert_eq!((&all["runs"], told.len()), (&json!(3), 3));
     let first = ["seed", "verdict", "digest"].map(|field| &told[0][field]);
     assert_eq!(first, [&json!("42"), &json!("refuted"), &json!("4cd9115aac796d56")]);
-    let lost = json!({ "name": "lost_writes", "phase": "always", "verdict": { "name": "refuted" } });
+    let lost =
+        json!({ "name": "lost_writes", "kind": "lost_writes", "phase": "always", "verdict": { "name": "refuted" } });
     assert!(told[0]["checks"].as_array().is_some_and(|checks| checks.contains(&lost)), "{}", told[0]);
     let (found, told) = sweep(true);
     assert_eq!((told.len(), &found["failures"][0]["seed"]), (1, &json!("42")));
+    let failure = &found["failures"][0]["failure"];
+    assert_eq!((&failure["class"], &failure["kind"]), (&json!("safety"), &json!("lost_writes")));
+    assert!(!is_simulating(), "a panic after the run is a defect, and refutes nothing");
 }
 
 #[test]

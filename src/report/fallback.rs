@@ -1,5 +1,6 @@
 //! The fallback for finished strings, which have no typed slots: those of a `Check` or an `Assessment` that a user has built, panic
-//! messages, the breaches of invariants, and the reasons of outcomes. No other code of a report searches or edits a sentence.
+//! messages, the breaches of invariants, the reasons of outcomes, and a scenario's own answer. No other code of a report searches or
+//! edits a sentence.
 
 use crate::check::finding::{Finding, OperationMention, Piece, Text};
 
@@ -14,6 +15,60 @@ pub(super) fn quantity<'a>(check: &str, observed: &'a str) -> &'a str {
     let time = observed.split_once(" within ").filter(|_| matches!(check, "latency" | "liveness"));
     let first = observed.split(' ').next().filter(|first| first.starts_with(|c: char| c.is_ascii_digit()));
     time.map(|(_, time)| time).or(first).unwrap_or(observed)
+}
+
+/// Splits a quantity such as `302ms` into its number and its unit.
+pub(super) fn number_and_unit(quantity: &str) -> Option<(f64, &str)> {
+    let digits = quantity.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(quantity.len());
+    let (number, unit) = quantity.split_at(digits);
+    Some((number.parse().ok().filter(|number: &f64| number.is_finite())?, unit))
+}
+
+/// Splits the words that a user's check observed into the count with which they start and, if only a noun follows, that noun.
+pub(super) fn count_and_noun(observed: &str) -> Option<(u64, Option<&str>)> {
+    let (count, rest) = observed.split_once(' ').unwrap_or((observed, ""));
+    let is_noun = !rest.is_empty() && rest.chars().all(|c| c.is_ascii_lowercase() || c == ' ');
+    Some((count.parse().ok()?, is_noun.then_some(rest)))
+}
+
+/// Splits a scenario's answer after its first sentence, or after a colon within that.
+pub(super) fn lead_and_rest(answer: &str) -> (&str, &str) {
+    // The answer of a comparison starts with the letter of its side.
+    let skipped = if answer.starts_with("A: ") || answer.starts_with("B: ") { 3 } else { 0 };
+    let ends = answer.match_indices(['.', '!', '?', ':']).map(|(at, _)| at + 1).filter(|&end| end > skipped + 1);
+    let mut parts = ends.map(|end| answer.split_at(end));
+    let (lead, rest) = parts.find(|(_, rest)| rest.starts_with(char::is_whitespace)).unwrap_or((answer, ""));
+    (lead, rest.trim_start())
+}
+
+/// Returns the first sentence of a scenario's answer, and as many more as fit into about `length` bytes.
+pub(super) fn first_sentences(answer: &str, length: usize) -> String {
+    let mut kept = String::new();
+    for sentence in answer.split_inclusive(". ") {
+        if !kept.is_empty() && kept.len() + sentence.len() > length {
+            break;
+        }
+        kept.push_str(sentence);
+    }
+    kept.trim_end().to_owned()
+}
+
+/// Replaces each generated value by a letter in quotes. `values` are those that have a letter already, and it gets the new ones.
+pub(super) fn with_letters(data: &str, values: &mut Vec<String>) -> String {
+    const DIGITS: usize = 13;
+    let is_border = |c: char| !c.is_ascii_alphanumeric() && c != '_';
+    let lettered = |part: &str| {
+        let word = part.trim_end_matches(is_border);
+        if word.len() != DIGITS || !word.bytes().all(|byte| byte.is_ascii_digit()) {
+            return part.to_owned();
+        }
+        let place = values.iter().position(|known| known == word).unwrap_or_else(|| {
+            values.push(word.to_owned());
+            values.len() - 1
+        });
+        ('A'..='Z').nth(place).map_or_else(|| part.to_owned(), |letter| format!("“{letter}”{}", &part[DIGITS..]))
+    };
+    data.split_inclusive(is_border).map(lettered).collect()
 }
 
 /// Whether the words that a user's check observed include those that it expected, as "not sorted" includes "sorted".
@@ -87,6 +142,20 @@ pub(super) fn shortened(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_value_keeps_its_letter() {
+        let mut values = Vec::new();
+        assert_eq!(with_letters("[1000000000002, 1000000000001, 7]", &mut values), "[“A”, “B”, 7]");
+        assert_eq!(with_letters("k1000000000001 = 1000000000001", &mut values), "k1000000000001 = “B”");
+    }
+
+    #[test]
+    fn an_answer_leads_with_its_first_sentence() {
+        assert_eq!(lead_and_rest("99.5%. The rest\nfails. Why?"), ("99.5%.", "The rest\nfails. Why?"));
+        assert_eq!(lead_and_rest("A: no: it stalls."), ("A: no:", "it stalls."));
+        assert_eq!(lead_and_rest("Yes."), ("Yes.", ""));
+    }
 
     #[test]
     fn times_are_short() {

@@ -1,5 +1,7 @@
 //! Prints the typed text of findings. This is the one place that decides how many digits their numbers have in a report.
 
+use std::cell::RefCell;
+
 use crate::check::Verdict;
 use crate::check::finding::{ALL_DECIMALS, Finding, Measure, Number, OperationMention, Piece, Text};
 use crate::kernel::Time;
@@ -23,17 +25,30 @@ pub(super) struct Printer<'a> {
     is_short: bool,
     /// The operations whose times are left out.
     untimed: Vec<OperationMention>,
+    omits_asides: bool,
+    /// If letters stand for generated values: the values that have got one so far, in the order of the alphabet.
+    lettered: Option<RefCell<Vec<String>>>,
 }
 
 impl<'a> Printer<'a> {
     /// A printer with the digits of the JSON report.
     pub(super) const fn full(finding: &'a Finding) -> Self {
-        Self { finding, is_short: false, untimed: Vec::new() }
+        Self { finding, is_short: false, untimed: Vec::new(), omits_asides: false, lettered: None }
     }
 
     /// A printer with [`SHORT_DECIMALS`].
-    pub(super) const fn short(finding: &'a Finding) -> Self {
-        Self { finding, is_short: true, untimed: Vec::new() }
+    pub(super) fn short(finding: &'a Finding) -> Self {
+        Self { is_short: true, ..Self::full(finding) }
+    }
+
+    /// Prints a letter for each generated value, because those have thirteen digits.
+    pub(super) fn with_letters(self) -> Self {
+        Self { lettered: Some(RefCell::default()), ..self }
+    }
+
+    /// Leaves out each [`Piece::Aside`].
+    pub(super) fn without_asides(self) -> Self {
+        Self { omits_asides: true, ..self }
     }
 
     /// Leaves out the times of the witness's operations, for a report that lists those operations by themselves.
@@ -62,7 +77,7 @@ impl<'a> Printer<'a> {
     }
 
     pub(super) fn print(&self, text: &Text) -> String {
-        text.pieces().iter().map(|piece| self.piece(piece)).collect()
+        self.pieces(text).into_iter().map(|piece| self.piece(piece)).collect()
     }
 
     pub(super) fn observed(&self) -> String {
@@ -77,13 +92,17 @@ impl<'a> Printer<'a> {
         Self::full(self.finding).print(&self.finding.expected)
     }
 
+    /// Returns the rounded measured value, if it means something without the words around it.
+    pub(super) fn quantity(&self) -> Option<Measure> {
+        let measured = self.finding.measured.filter(|_| !MEASURED_IN_WORDS.contains(&self.finding.check.as_str()));
+        measured.map(|measured| self.rounded(measured))
+    }
+
     /// Prints the measured value alone, or else the words that the check observed.
     pub(super) fn measured(&self) -> String {
-        let Finding { check, measured, observed, .. } = self.finding;
-        match (measured, fallback::string_of(observed)) {
-            (Some(measured), _) if !MEASURED_IN_WORDS.contains(&check.as_str()) => {
-                self.rounded(*measured).to_string()
-            }
+        let Finding { check, observed, .. } = self.finding;
+        match (self.quantity(), fallback::string_of(observed)) {
+            (Some(quantity), _) => quantity.to_string(),
             (_, Some(observed)) => self.prose(fallback::quantity(check, observed)),
             _ => self.print(observed),
         }
@@ -92,7 +111,7 @@ impl<'a> Printer<'a> {
     /// Prints a text in the parts after which a report may cut it off. Each part but the last ends with a space.
     pub(super) fn sentences(&self, text: &Text) -> Vec<String> {
         let (mut done, mut current) = (Vec::new(), String::new());
-        let mut pieces = text.pieces().iter().peekable();
+        let mut pieces = self.pieces(text).into_iter().peekable();
         while let Some(piece) = pieces.next() {
             let printed = self.piece(piece);
             if let Piece::Prose(_) = piece {
@@ -111,11 +130,32 @@ impl<'a> Printer<'a> {
         done
     }
 
+    /// Returns the pieces to print, with those of the asides in their places.
+    fn pieces<'t>(&self, text: &'t Text) -> Vec<&'t Piece> {
+        let mut pieces: Vec<&Piece> = Vec::new();
+        for piece in text.pieces() {
+            match piece {
+                Piece::Aside(_) if self.omits_asides => _ = pieces.pop_if(|last| **last == Piece::Break),
+                Piece::Aside(aside) => pieces.extend(self.pieces(aside)),
+                other => pieces.push(other),
+            }
+        }
+        pieces
+    }
+
+    fn data(&self, data: String) -> String {
+        match &self.lettered {
+            Some(values) => fallback::with_letters(&data, &mut values.borrow_mut()),
+            None => data,
+        }
+    }
+
     fn piece(&self, piece: &Piece) -> String {
         match piece {
             Piece::Number(number) => self.rounded(*number).to_string(),
             Piece::Instant(at) if self.is_short => brief(*at),
             Piece::Operation(mention) => self.operation(mention),
+            Piece::Data(data) => self.data(data.clone()),
             Piece::Prose(string) => self.prose(string),
             other => other.to_string(),
         }
@@ -132,7 +172,7 @@ impl<'a> Printer<'a> {
 
     fn prose(&self, string: &str) -> String {
         let string = fallback::without_times(string, &self.untimed);
-        if self.is_short { fallback::shortened(&string) } else { string }
+        self.data(if self.is_short { fallback::shortened(&string) } else { string })
     }
 }
 
@@ -153,7 +193,7 @@ pub(super) fn full_explanation(explained: &ExplainedFinding) -> String {
         Piece::Prose(string) => fallback::in_one_line(string),
         other => printer.piece(other),
     };
-    text.pieces().iter().map(piece).collect()
+    printer.pieces(&text).into_iter().map(piece).collect()
 }
 
 /// Prints an instant with [`SHORT_DECIMALS`].

@@ -71,8 +71,6 @@ pub use table::{Runs, requests, results, series};
 pub use text::{details, story};
 pub use tolerance::{tolerance_document, tolerance_story, tolerance_table};
 pub use trace::{Selection, TraceFile, TraceForm, difference, trace_file, why};
-#[cfg(feature = "playground")]
-pub(crate) use values::digest;
 #[cfg(any(feature = "cli", feature = "playground"))]
 pub(crate) use values::integer;
 pub(crate) use visible::visible;
@@ -80,6 +78,8 @@ pub(crate) use visible::visible;
 pub(crate) use {dimensions::point_name, paired::paired_changed, paired::paired_table, sweep::sweep_text};
 #[doc(hidden)]
 pub use {edn::history_edn_of, history::history_lines_of};
+#[cfg(feature = "playground")]
+pub(crate) use {shrunk::shrunk_steps, values::digest};
 
 /// The earlier name of [`SummarySubject`].
 #[deprecated = "it is called `SummarySubject`"]

@@ -1,6 +1,6 @@
 //! The written answer of a scenario, and numbers as they stand in sentences.
 
-use crate::check::{Figure, FigureSpec, FigureUnit, Phase, Quantity};
+use crate::check::{Check, Figure, FigureSpec, FigureUnit, Phase, Quantity};
 use crate::host::End;
 use crate::kernel::Span;
 use crate::scenario::{Run, Scenario};
@@ -19,8 +19,8 @@ pub(super) fn answered(scenario: &Scenario, run: &Run) -> String {
             rest = behind;
             continue;
         };
-        match figure(run, name) {
-            Some(quantity) => text.push_str(&quantity),
+        match named(run, name) {
+            Some(value) => text.push_str(&value.in_prose(run)),
             None => text.push_str(&format!("{{{name}}}")),
         }
         rest = after;
@@ -33,52 +33,65 @@ const fn is_whole(run: &Run) -> bool {
     !matches!(run.ended_early, Some(End::MemorySpent | End::Cancelled))
 }
 
-/// The figures that an answer names, each with its name: `("latency p99 of shoppers", "1.2s")`. They are measured, so
-/// a changed run has them too.
-pub(super) fn asked(scenario: &Scenario, run: &Run) -> Vec<(String, String)> {
+/// The value that a name in an answer stands for.
+pub(super) enum NamedValue<'a> {
+    Figure(&'a Figure),
+    /// The availability of all clients during the faults, which is no figure of a run.
+    AvailabilityDuringFaults(u64),
+    /// The value that a check has measured.
+    Check(&'a Check),
+}
+
+impl NamedValue<'_> {
+    pub(super) fn in_prose(&self, run: &Run) -> String {
+        match *self {
+            Self::Figure(figure) if FigureSpec::unit_of(figure.name) == Some(FigureUnit::Number) => {
+                words_of(figure.name, figure.quantity)
+            }
+            Self::Figure(figure) => in_prose(figure.quantity),
+            Self::AvailabilityDuringFaults(share) => in_prose(Quantity::Share(share)),
+            Self::Check(check) => Printer::short(&run.details().finding(check).finding).measured(),
+        }
+    }
+}
+
+/// Returns the values that an answer names. They are measured, so a changed run has them too.
+pub(super) fn asked<'a>(scenario: &Scenario, run: &'a Run) -> Vec<NamedValue<'a>> {
     let answer = if is_whole(run) { scenario.answer.as_str() } else { "" };
     let names = answer.split('{').skip(1).filter_map(|behind| behind.split_once('}'));
-    names
-        .filter_map(|(name, _)| Some((name.trim_end_matches(" of all").replace('_', " "), figure(run, name)?)))
-        .collect()
+    names.filter_map(|(name, _)| named(run, name)).collect()
 }
 
-/// A figure by its name in prose: `latency p99 of left during faults`, `availability of all`; or else the quantity
-/// that the expectation of this name has observed.
-fn figure(run: &Run, name: &str) -> Option<String> {
+/// Finds a figure by its name in prose, such as `latency p99 of left during faults` or `availability of all`, or else a check.
+fn named<'a>(run: &'a Run, name: &str) -> Option<NamedValue<'a>> {
     if name == "availability during faults of all" {
-        return run.availability(Phase::During).map(|share| in_prose(Quantity::Share(share)));
+        return run.availability(Phase::During).map(NamedValue::AvailabilityDuringFaults);
     }
     let wanted = name.strip_suffix(" of all").unwrap_or(name).replace('_', " ");
-    let figure = run.figures.iter().find(|figure| label(figure) == wanted);
-    let observed = || {
-        let check = run.checks.iter().find(|check| check.name.split(':').next() == Some(name))?;
-        Some(Printer::short(&run.details().finding(check).finding).measured())
-    };
-    let said = |it: &Figure| {
-        if FigureSpec::unit_of(it.name) == Some(FigureUnit::Number) {
-            words_of(it.name, it.quantity)
-        } else {
-            in_prose(it.quantity)
-        }
-    };
-    figure.map(said).or_else(observed)
+    let figure = run.figures.iter().find(|figure| label(figure) == wanted).map(NamedValue::Figure);
+    let is_named = |check: &&Check| run.details().finding(check).finding.check == name;
+    figure.or_else(|| run.checks.iter().find(is_named).map(NamedValue::Check))
 }
 
-/// A quantity in a sentence: three digits are enough.
+/// Prints a quantity for a sentence.
 pub(super) fn in_prose(quantity: Quantity) -> String {
+    words(rounded_for_prose(quantity))
+}
+
+/// Rounds a share to a tenth of a percent, and a time to two digits.
+pub(super) fn rounded_for_prose(quantity: Quantity) -> Quantity {
     match quantity {
         // Never rounded to all or nothing: 99.99% must not read as 100%.
         Quantity::Share(parts) => {
             let rounded = (parts + 500_000) / 1_000_000;
             let tenths = if parts == 0 || parts == crate::check::BILLION { rounded } else { rounded.clamp(1, 999) };
-            format!("{}.{}%", tenths / 10, tenths % 10).replace(".0%", "%")
+            Quantity::Share(tenths * 1_000_000)
         }
         Quantity::Time(span) => {
             let nanoseconds = span.as_nanos();
             let unit = 10u64.pow(nanoseconds.checked_ilog10().unwrap_or(0).saturating_sub(1));
-            Span::from_nanos((nanoseconds + unit / 2) / unit * unit).to_string()
+            Quantity::Time(Span::from_nanos((nanoseconds + unit / 2) / unit * unit))
         }
-        other => words(other),
+        other => other,
     }
 }

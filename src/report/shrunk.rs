@@ -38,8 +38,14 @@ pub fn shrunk_story(shrunk: &Shrunk) -> String {
         let _ = writeln!(text, "irrelevant {}", shrunk.irrelevant.join("; "));
     }
     text.push('\n');
-    happened(&mut text, &shrunk.run);
-    decided(&mut text, &shrunk.run);
+    text + &shrunk_steps(&shrunk.run)
+}
+
+/// Returns the steps of a shrunk run, and the explanation of the check that decided its verdict.
+pub(crate) fn shrunk_steps(run: &Run) -> String {
+    let mut text = String::new();
+    happened(&mut text, run);
+    decided(&mut text, run);
     text
 }
 

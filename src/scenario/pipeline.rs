@@ -65,6 +65,23 @@ impl Scenario {
         })
     }
 
+    /// [`Self::run`] for a target that cannot catch panics. It calls `is_simulating` on entering and on leaving the code in which a
+    /// panic refutes the run, so that a panic hook can give the same verdict.
+    #[doc(hidden)]
+    pub fn run_flagging_simulation(&self, options: RunOptions, is_simulating: fn(bool)) -> Result<Run, RunError> {
+        self.with_active_run(options, |mut active| {
+            active.simulation.keep_spans(true);
+            active.simulation.keep_misuse(true);
+            let ended_early = active.drive_with(|active| {
+                is_simulating(true);
+                let step = active.next_step();
+                is_simulating(false);
+                step
+            });
+            conclude(active, ended_early, Detail::Full)
+        })
+    }
+
     fn complete_run(&self, options: RunOptions, detail: Detail) -> Result<Run, RunError> {
         let run = self.with_active_run(options, |mut active| {
             active.simulation.keep_spans(detail == Detail::Full);

@@ -8,6 +8,7 @@ import { Browser, drawn, hasColour, oddPage, pageOf, pixels, withFolder } from '
 import { learner } from './learner.mjs';
 import { looks } from './looks.mjs';
 import { frames, images } from './pictures.mjs';
+import { reworded } from './reworded.mjs';
 import { room } from './room.mjs';
 import { runTests } from './suite.mjs';
 import { system } from './system.mjs';
@@ -430,6 +431,7 @@ const tests = {
     ...room,
     ...anomalies,
     ...looks,
+    ...reworded,
 
     async 'two runs are on one page'({ browser, folder }) {
         const { file } = pageOf(folder, 'cap/partition-raft cap/partition-quorum', '--set', '/duration="12s"');

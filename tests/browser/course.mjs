@@ -161,7 +161,7 @@ export const course = {
     'the CAP comparison has four numbers in one colour, and they are those of the engine': (context) =>
         withCourse(context, '#lesson=4.5', async (page) => {
             const expected = await page.evaluate(() => window.course.results.flatMap(({ run }) => {
-                const figure = (name) => Number(new Map(run.figures).get(name));
+                const figure = (name) => run.figures.find(({ label }) => label === name).amount.number;
                 return [`${figure('stale reads of store')} stale reads`, `${figure('fail') + figure('info')} unanswered`];
             }));
             assert.deepEqual(await textsOf(page, '.contrast p'), expected);
@@ -173,7 +173,7 @@ export const course = {
     'a reload keeps the screen, also on the way through the desk': (context) =>
         withCourse(context, '#lesson=7.7&half=resilience&picks=--0', async (page) => {
             const shown = () => textsOf(page, '.lesson-figures, .lesson-side figcaption, .feedback');
-            const shares = await page.evaluate(() => window.course.results.map(({ run }) => Math.round(parseFloat(new Map(run.figures).get('availability of shoppers during faults')))));
+            const shares = await page.evaluate(() => window.course.results.map(({ run }) => Math.round(run.figures.find(({ label }) => label === 'availability of shoppers during faults').amount.number)));
             const expected = [`${shares[0]}% → ${shares[1]}% served`, '✓ You predicted it: Almost all', 'No circuit breaker', 'Circuit breaker'];
             assert.deepEqual(await shown(), expected);
             await page.locator('.course .route[data-state~="open"]').waitFor({ state: 'attached' });

@@ -50,14 +50,14 @@ const stopAt = (page, time) =>
 const offer = (page, name) => page.locator(`.offer[data-name="${name}"]`).last();
 
 /** Runs in a worker: its module ends at the first request as one that panics does. No bundled kind has a known panic. */
-function trapping(panic) {
+function trapping(panic, refutes) {
     const { instantiate } = WebAssembly;
     WebAssembly.instantiate = async (module, { env }) => {
         const { exports } = await instantiate(module, { env });
         const answer = () => {
             const at = exports.reserve(panic.length);
             new TextEncoder().encodeInto(panic, new Uint8Array(exports.memory.buffer, at));
-            env.panicked(at, panic.length);
+            if (panic) env.panicked(at, panic.length, Number(refutes));
             throw new WebAssembly.RuntimeError('unreachable');
         };
         return { exports: { ...exports, answer } };
@@ -308,14 +308,15 @@ const tests = {
     async 'a panic of a node refutes, another end of the engine does not, and the next run has a new one'({ page, file }) {
         const [, worker] = readFileSync(file, 'utf8').match(/id="worker">(.*?)<\/script>/s);
         const { digest } = await open(page, 'first/one-node');
-        const ends = [['panicked at src/store/single/mod.rs:1:1: oops', /^Refuted: the code of a node panicked.*oops/], ['panicked at src/report/text.rs:1:1: oops', /^No verdict.*defect/], ['', /^No verdict.*memory/]];
-        for (const [panic, says] of ends) {
+        // The file does not decide: a node can panic in the kernel, and a report in a store.
+        const ends = [['panicked at src/kernel/time.rs:1:1: oops', true, /^Refuted: the code of a node panicked.*oops/], ['panicked at src/store/lib.rs:1:1: oops', false, /^No verdict.*defect/], ['', false, /^No verdict.*memory/]];
+        for (const [panic, refutes, says] of ends) {
             await page.evaluate((script) => {
                 const { engine } = window.playground;
                 engine.end();
                 engine.worker = new engine.constructor(engine.module, URL.createObjectURL(new Blob([script]))).worker;
                 return window.playground.reseed('77');
-            }, `(${trapping})(${JSON.stringify(panic)});${worker}`);
+            }, `(${trapping})(${JSON.stringify(panic)}, ${refutes});${worker}`);
             assert.match((await settled(page)).failure, says);
             assert.equal((await open(page, 'first/one-node')).digest, digest);
         }

@@ -36,7 +36,7 @@ async function shownAt(page, seconds) {
 const those = (shown, state) => Object.keys(shown).filter((name) => shown[name].is?.includes(state)).sort();
 
 /** Returns a figure of the run by its label. */
-const figure = (page, label) => page.evaluate((label) => Number(window.partita.runs[0].figures.find(([own]) => own === label)[1]), label);
+const figure = (page, label) => page.evaluate((label) => window.partita.runs[0].figures.find((figure) => figure.label === label).amount.number, label);
 
 const clock = (page) => page.evaluate(() => (({ time, isPlaying, followed }) => ({ time, isPlaying, operation: followed?.journey.operation }))(window.partita.clock));
 

@@ -1,16 +1,21 @@
 // Checks that the tiles, the outcome and Shrink say what the run did: node truth.mjs PLAYGROUND.html [test]
 
 import assert from 'node:assert/strict';
-import { failureWords, shrunkWords } from '../../src/playground/web/failures.js';
+import { failureWords, shrunkSummary } from '../../src/playground/web/failures.js';
 import { outcome } from '../../src/playground/web/outcome.js';
-import { tilesOf } from '../../src/report/page/web/head.js';
+import { tilesOf } from '../../src/report/page/web/tiles.js';
 import { after, open, runAlone, showPanel } from './workbench.mjs';
 
-function check(name, phase, verdict, observed, measured, expected, explanation = '') {
-    return { name, phase, verdict: { name: verdict }, observed, measured, expected, explanation };
+function check(kind, phase, verdict, values) {
+    const none = { subject: null, measured: null, count: null, noun: null, limit: null, percentile: null, lateWrites: 0, statesExpected: false, cause: [], mainCause: [] };
+    return { ...none, kind, phase, verdict: { name: verdict }, ...values };
 }
 
-const served = (measured, verdict, name = 'availability') => check(name, 'during', verdict, `${measured} (1 of 2)`, measured, 'at least 99%');
+const percent = (number) => ({ number, unit: '%' });
+
+const served = (share, verdict, values) => check('availability', 'during', verdict, { measured: percent(share), limit: percent(99), expected: 'at least 99%', ...values });
+
+const availability = (share, subject, during) => ({ name: 'availability', subject, during, amount: percent(share) });
 
 const tiles = (asked, ...checks) => tilesOf({ asked, checks }).map(({ value, says }) => `${value} ${says}`);
 
@@ -34,30 +39,37 @@ export const truth = {
     },
 
     'a figure has one tile, and rounding does not move it onto its limit'() {
-        assert.deepEqual(tiles([['availability during faults', '19.1%']], served('19.13%', 'refuted')), ['19.1% availability during the faults']);
-        assert.deepEqual(tiles([['availability of buyers during faults', '19.1%']], served('19.13%', 'refuted', 'availability:readers')), ['19.1% availability of buyers during faults', '19.1% availability of readers during the faults']);
-        assert.deepEqual(tiles([['availability', '70%']], served('19.13%', 'refuted')), ['70% availability', '19.1% availability during the faults']);
-        assert.deepEqual(['98.96%', '99.99%', '0.02%'].flatMap((share) => tiles([], served(share, 'refuted'))).map(parseFloat), [98.96, 99.99, 0.02]);
-        assert.deepEqual(tiles([['lost writes of store', '1234']], check('lost_writes', 'always', 'refuted', '1234 lost writes', '1234', 'no lost write')), ['1234 lost writes']);
+        assert.deepEqual(tiles([availability(19.1, null, true)], served(19.13, 'refuted')), ['19.1% availability during the faults']);
+        assert.deepEqual(tiles([availability(19.1, 'buyers', true)], served(19.13, 'refuted', { subject: 'readers' })), ['19.1% availability of buyers during faults', '19.1% availability of readers during the faults']);
+        assert.deepEqual(tiles([availability(70, null, false)], served(19.13, 'refuted')), ['70% availability', '19.1% availability during the faults']);
+        assert.deepEqual([98.96, 99.99, 0.02].flatMap((share) => tiles([], served(share, 'refuted'))).map(parseFloat), [98.96, 99.99, 0.02]);
+        assert.deepEqual(tiles([], served(99.06, 'refuted', { limit: percent(99.08) })).map(parseFloat), [99.06], '99.1% would meet the limit');
+        const amount = { number: 1234, unit: '' };
+        const lost = check('lost_writes', 'always', 'refuted', { measured: amount, count: 1234, noun: 'lost writes' });
+        assert.deepEqual(tiles([{ name: 'lost_writes', subject: 'store', during: false, amount }], lost), ['1234 lost writes']);
     },
 
     'the outcome of a changed run begins with what was measured'() {
-        const of = (name, ...checks) => outcome({ verdict: { name }, checks, notes: [], asked: [] });
-        assert.equal(of('holds', served('99.44%', 'holds')), '99.4% of the requests were answered during the faults. The expectation is met.');
-        const stale = check('linearizable', 'always', 'refuted', 'k0 is not linearizable', 'k0 is not linearizable', 'linearizable', 'a writes 1000000000001, b reads 1000000000002, c reads 1000000000001.');
-        assert.equal(of('refuted', stale), 'k0 is not linearizable. a writes “A”, b reads “B”, c reads “A”.');
+        const of = (name, check, options) => outcome({ verdict: { name }, checks: [check], notes: [], asked: [] }, options);
+        assert.deepEqual(of('holds', served(99.44, 'holds')), { lead: '99.4% of the requests were answered during the faults.', rest: 'The expectation is met.' });
+        const stale = check('linearizable', 'always', 'refuted', { observed: 'k0 is not linearizable', statesExpected: true, cause: ['One.', 'Two.'] });
+        assert.deepEqual(of('refuted', stale), { lead: 'k0 is not linearizable.', rest: 'One. Two.' });
+        const down = served(50, 'refuted', { cause: ['One.', 'Two.'], mainCause: ['One.'] });
+        assert.equal(of('refuted', down, { isBrief: true }).rest, 'Expected: at least 99%. One.');
     },
 
     'failures and shrunk scenarios are described in sentences'() {
-        assert.deepEqual(['safety by linearizable:db (stale read)', 'liveness by lost_writes', 'inconclusive by stale_reads'].map(failureWords), [
+        const failure = (refutation, kind, subject = null, anomaly = null) => ({ class: refutation, kind, subject, anomaly });
+        assert.deepEqual([failure('safety', 'linearizable', 'db', 'stale read'), failure('liveness', 'lost_writes'), failure('inconclusive', 'stale_reads')].map(failureWords), [
             'the history is not linearizable (db, stale read)',
             'acknowledged writes are not stored in time',
             'the check “stale reads” is inconclusive',
         ]);
-        assert.deepEqual(shrunkWords('safety by lost_writes, shrunk in 9 runs\nbefore     1 fault, 5 operations\nafter      1 fault, 1 operation\nirrelevant 4 of 5 operations; "warm_up"\n\n  1. a step\n'), {
-            summary: 'With 1 fault and 1 operation, acknowledged writes are lost. These made no difference: 4 of 5 operations and the warm-up. Shrinking took 9 runs.',
-            steps: '  1. a step\n',
-        });
+        const size = { faults: 1, messages: 0, operations: 2, clients: 1, replicas: 3 };
+        assert.equal(
+            shrunkSummary({ failure: failure('safety', 'lost_writes'), size, irrelevant: [{ words: '3 of 5 operations' }, { network: 'loss' }, { field: 'warm_up' }], runs: 9, exhausted: false }),
+            'With 1 fault, 2 operations, 1 client and 3 replicas, acknowledged writes are lost. These made no difference: 3 of 5 operations, the network setting `loss` and the warm-up. Shrinking took 9 runs.',
+        );
     },
 
     async 'names in backticks are code, and Present closes the open panel until it ends'({ page }) {

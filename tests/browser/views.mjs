@@ -126,7 +126,7 @@ export const views = {
         const { file } = pageOf(folder, 'cap/partition-raft cap/partition-quorum', '--set', '/duration="12s"');
         const { page, complaints } = await browser.open(file);
         const totals = await page.evaluate(() => window.partita.runs.map(({ operations, figures }) => {
-            const figure = (name) => Number(figures.find(([own]) => own === name)?.[1] ?? 0);
+            const figure = (name) => figures.find(({ label }) => label === name)?.amount.number ?? 0;
             return { stale: operations.stale.length, missing: figure('fail') + figure('info'), answered: figure('ok') + figure('no') };
         }));
         assert.ok(totals[0].stale === 0 && totals[1].stale > 0 && totals[0].missing > totals[1].missing, 'one refuses, the other is stale');

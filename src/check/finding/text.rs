@@ -45,6 +45,8 @@ pub enum Piece {
     },
     /// A finished string from the public API, such as a user's assessment, a panic message or the reason of an outcome.
     Prose(String),
+    /// Sentences that a summary with little room leaves out: advice, and causes other than the largest.
+    Aside(Text),
 }
 
 /// An operation in a sentence: `shoppers-17 reads 4 (12s to 12.1s)`.
@@ -95,6 +97,12 @@ impl Text {
     /// A fault as `"freeze" (pause)`.
     pub fn fault(id: impl Into<String>, kind: &'static str) -> Self {
         Piece::Fault { id: id.into(), kind }.into()
+    }
+
+    /// Marks whole sentences as a [`Piece::Aside`].
+    #[must_use]
+    pub fn aside(self) -> Self {
+        if self.is_empty() { self } else { Piece::Aside(self).into() }
     }
 
     /// A share in parts per billion.
@@ -168,6 +176,7 @@ impl fmt::Display for Piece {
             Self::Instant(at) => write!(f, "{at}"),
             Self::Operation(mention) => write!(f, "{} {} ({})", mention.id, mention.deed, mention.times),
             Self::Data(string) | Self::Node(string) | Self::Prose(string) => f.write_str(string),
+            Self::Aside(text) => text.fmt(f),
             Self::Service(name) => write!(f, "\"{name}\""),
             Self::Fault { id, kind } => write!(f, "\"{id}\" ({kind})"),
         }

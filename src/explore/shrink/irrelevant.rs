@@ -1,6 +1,7 @@
 //! The irrelevant parts of a scenario: those that the original has and the shrunk one lacks.
 
 use std::collections::BTreeSet;
+use std::fmt;
 
 use serde_json::Value;
 
@@ -11,8 +12,30 @@ use partita_scenario::{duration as parse_duration, escaped};
 use super::edit::{Scripted, kinds, limits, members, names_at, scripts, size};
 use super::task::Size;
 
-/// Returns the removed parts, in a few words each. `resolved` is the smaller scenario with its defaults.
-pub(super) fn irrelevant(original: &Value, smaller: &Value, resolved: &Value) -> Vec<String> {
+/// A part of a scenario that shrinking has removed. `Display` prints it as [`Shrunk::irrelevant`](super::Shrunk::irrelevant) has it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "only Partita's own packages use it")]
+pub enum IrrelevantPart {
+    /// A field at the top of the scenario, such as `warm_up`.
+    Field(&'static str),
+    /// A field of `network`, such as `loss`.
+    NetworkField(String),
+    /// Any other part, in a few words.
+    Other(String),
+}
+
+impl fmt::Display for IrrelevantPart {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Field(name) => write!(f, "\"{name}\""),
+            Self::NetworkField(name) => write!(f, "{name} of links"),
+            Self::Other(words) => f.write_str(words),
+        }
+    }
+}
+
+/// Returns the removed parts. `resolved` is the smaller scenario with its defaults.
+pub(super) fn irrelevant(original: &Value, smaller: &Value, resolved: &Value) -> Vec<IrrelevantPart> {
     let mut said = Vec::new();
     let (mut families, left) = (families(original), families(smaller));
     // The operations of a surge are in the scripts, so the surge may matter although its fault is gone.
@@ -35,17 +58,18 @@ pub(super) fn irrelevant(original: &Value, smaller: &Value, resolved: &Value) ->
     {
         said.push(format!("what happens after {end}"));
     }
-    said.extend(network(&original["network"], &smaller["network"]));
+    let mut parts: Vec<_> = said.into_iter().map(IrrelevantPart::Other).collect();
+    parts.extend(network(&original["network"], &smaller["network"]));
     let names = ["hosts", "ties", "scheduling", "warm_up", "final_reads"];
     let was_set =
         |name: &&str| original[*name] != smaller[*name] && smaller[*name].is_null() && !is_plain(&original[*name]);
-    said.extend(names.into_iter().filter(was_set).map(|name| format!("\"{name}\"")));
+    parts.extend(names.into_iter().filter(was_set).map(IrrelevantPart::Field));
     match &reset_settings(original, smaller, resolved)[..] {
         [] => {}
-        [only] => said.push(format!("the setting {only}")),
-        several => said.push(format!("the settings {}", several.join(", "))),
+        [only] => parts.push(IrrelevantPart::Other(format!("the setting {only}"))),
+        several => parts.push(IrrelevantPart::Other(format!("the settings {}", several.join(", ")))),
     }
-    said
+    parts
 }
 
 /// Returns the pointers of the settings that the remaining parts have lost, and whose defaults differ from the original values.
@@ -85,20 +109,19 @@ fn families(scenario: &Value) -> BTreeSet<String> {
     faults.filter_map(family).gather()
 }
 
-/// What is different about links.
-fn network(original: &Value, smaller: &Value) -> Vec<String> {
-    let mut said = Vec::new();
+/// Returns the settings of the network that were removed or simplified.
+fn network(original: &Value, smaller: &Value) -> Vec<IrrelevantPart> {
+    let mut parts = Vec::new();
     if original["latency"].is_object() && smaller["latency"].is_string() {
-        said.push("the distribution of latency".to_owned());
+        parts.push(IrrelevantPart::Other("the distribution of latency".to_owned()));
     }
     let others = members(original).filter(|(name, value)| *name != "latency" && !is_plain(value));
-    said.extend(
-        others.filter(|(name, _)| smaller.get(name).is_none_or(is_plain)).map(|(name, _)| format!("{name} of links")),
-    );
-    said
+    let removed = others.filter(|(name, _)| smaller.get(name).is_none_or(is_plain));
+    parts.extend(removed.map(|(name, _)| IrrelevantPart::NetworkField(name.clone())));
+    parts
 }
 
-/// Whether a setting is what it is by default.
+/// Whether a setting has its default value.
 fn is_plain(value: &Value) -> bool {
     match value {
         Value::Null => true,

@@ -26,6 +26,7 @@ mod times;
 use partita_scenario::{Registry, RunOptions, Scenario, scripted};
 
 use super::quiet::quietly;
+pub use irrelevant::IrrelevantPart;
 use search::Shrinker;
 pub use task::{ShrinkError, Shrinking, Shrunk, Size};
 
@@ -43,10 +44,20 @@ impl Shrinking<'_> {
     /// # Errors
     /// If the run does not fail, or its resolved form does not fail alike.
     pub fn shrink(&self, scenario: &Scenario, seed: u64) -> Result<Shrunk, ShrinkError> {
+        self.shrink_with_parts(scenario, seed).map(|(shrunk, _)| shrunk)
+    }
+
+    /// As [`Self::shrink`], and also returns the irrelevant parts as values.
+    #[doc(hidden)]
+    pub fn shrink_with_parts(
+        &self,
+        scenario: &Scenario,
+        seed: u64,
+    ) -> Result<(Shrunk, Vec<IrrelevantPart>), ShrinkError> {
         quietly(|| self.search(scenario, seed))
     }
 
-    fn search(&self, scenario: &Scenario, seed: u64) -> Result<Shrunk, ShrinkError> {
+    fn search(&self, scenario: &Scenario, seed: u64) -> Result<(Shrunk, Vec<IrrelevantPart>), ShrinkError> {
         let run = scenario.run(RunOptions { seed, keep_trace: false }).map_err(ShrinkError::Run)?;
         let target = (self.judge)(&run).ok_or(ShrinkError::Holds)?;
         let original = scripted(&run);
@@ -55,15 +66,17 @@ impl Shrinking<'_> {
         shrinker.replay()?;
         let is_exhausted = passes::all(&mut shrinker).is_break();
         shrinker.replay()?;
-        Ok(Shrunk {
+        let parts = irrelevant::irrelevant(&original, &shrinker.best, &shrinker.run.resolved);
+        let shrunk = Shrunk {
             failure: (self.judge)(&shrinker.run).unwrap_or_else(|| shrinker.target().clone()),
             after: shrinker.size(),
-            irrelevant: irrelevant::irrelevant(&original, &shrinker.best, &shrinker.run.resolved),
+            irrelevant: parts.iter().map(ToString::to_string).collect(),
             before,
             runs: shrinker.runs,
             is_exhausted,
             scenario: shrinker.best,
             run: shrinker.run,
-        })
+        };
+        Ok((shrunk, parts))
     }
 }

@@ -9,7 +9,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 #[link(wasm_import_module = "env")]
 unsafe extern "C" {
     safe fn tell(text: *const u8, length: usize);
-    safe fn panicked(text: *const u8, length: usize);
+    safe fn panicked(text: *const u8, length: usize, refutes: bool);
 }
 
 static REQUEST: Mutex<Vec<u8>> = Mutex::new(Vec::new());
@@ -33,7 +33,7 @@ pub extern "C" fn reserve(length: usize) -> *mut u8 {
 pub extern "C" fn answer() -> *const u8 {
     set_hook(Box::new(|panic| {
         let says = panic.to_string();
-        panicked(says.as_ptr(), says.len());
+        panicked(says.as_ptr(), says.len(), partita::playground::is_simulating());
     }));
     let request = String::from_utf8_lossy(&held(&REQUEST)).into_owned();
     let mut reply = held(&REPLY);

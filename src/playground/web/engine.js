@@ -1,22 +1,19 @@
 // @ts-check
-// The engine as the page sees it: questions and answers. It works in a worker, so the page never waits, and a run can be stopped.
+// The page's handle on the engine. The engine works in a worker, so the page never waits, and a run can be stopped.
 
 /** The memory of a module never shrinks: above this many bytes, the next request gets a fresh one. */
 const MOST_MEMORY = 400 << 20;
 
-/** A panic in these modules is one of a node, which refutes the run as on the command line. */
-const NODE_CODE = /^panicked at .*src[/\\](store|service|call|host)[/\\]/;
-
-/** What a request ends with if another took its place, or the run was stopped. */
+/** The error of a request that was stopped, or replaced by another. */
 export class Stopped extends Error {}
 
-/** The end of a request whose module has ended: by a panic, or without memory. Its message is for the reader. */
+/** The error of a request whose module has panicked or run out of memory. Its message is for the reader. */
 export class Trapped extends Error {
-    /** @param {{ trap: string, panic: string }} end the browser's error, and the panic's place and message if there was one */
+    /** @param {{ trap: string, panic: { says: string, refutes: boolean } | null }} end the browser's error, and the panic if there was one */
     constructor({ trap, panic }) {
         if (!panic) super(`No verdict: the engine has stopped, probably without memory. Try a shorter run, or the command line. (${trap})`);
-        else if (NODE_CODE.test(panic)) super(`Refuted: the code of a node ${panic}`);
-        else super(`No verdict: this is a defect of Partita. It ${panic}`);
+        else if (panic.refutes) super(`Refuted: the code of a node ${panic.says}`);
+        else super(`No verdict: this is a defect of Partita. It ${panic.says}`);
     }
 
     toString() {
@@ -95,7 +92,7 @@ export class Engine {
         });
     }
 
-    /** Stops what is under way. */
+    /** Stops the open request. */
     stop() {
         this.expected = null;
         if (!this.refuse) return;

@@ -1,5 +1,16 @@
 // @ts-check
-// Plain sentences for the engine's short descriptions of a failure and of a shrunk scenario.
+// Sentences for a failure and for a shrunk scenario.
+
+/**
+ * The way in which a run failed: the class of the refutation or `inconclusive`, the kind of check and its subject, and the anomaly.
+ * @typedef {{ class: string, kind: string, subject: string | null, anomaly: string | null }} Failure
+ *
+ * A part that shrinking has removed: a field of the scenario, a field of its `network`, or another part in a few words.
+ * @typedef {{ field: string } | { network: string } | { words: string }} IrrelevantPart
+ *
+ * `exhausted` says that the budget ended the search.
+ * @typedef {{ failure: Failure, size: Record<string, number>, irrelevant: IrrelevantPart[], runs: number, exhausted: boolean }} Shrunk
+ */
 
 /** The failure of each check whose name does not say it. @type {Record<string, string>} */
 const FAILURES = {
@@ -17,34 +28,40 @@ const FAILURES = {
     stale_reads: 'reads are stale',
 };
 
-/** Returns a failure such as `safety by lost_writes:db` as a clause. @param {string} failure */
-export function failureWords(failure) {
-    const [, kind, check, subject, anomaly] = /^(\w+) by ([^:]+?)(?::(.+?))?(?: \((.+)\))?$/.exec(failure) ?? [];
-    if (!check) return failure;
-    const named = `the check “${check.replaceAll('_', ' ')}”`;
-    const isLate = kind === 'liveness' && check === 'lost_writes';
-    const what = kind === 'inconclusive' ? `${named} is inconclusive` : isLate ? 'acknowledged writes are not stored in time' : (FAILURES[check] ?? `${named} fails`);
+/** Returns a failure as a clause. @param {Failure} failure */
+export function failureWords({ class: refutation, kind, subject, anomaly }) {
+    const named = `the check “${kind.replaceAll('_', ' ')}”`;
+    const isLate = refutation === 'liveness' && kind === 'lost_writes';
+    const what = refutation === 'inconclusive' ? `${named} is inconclusive` : isLate ? 'acknowledged writes are not stored in time' : (FAILURES[kind] ?? `${named} fails`);
     const details = [subject, anomaly].filter(Boolean).join(', ');
     return details ? `${what} (${details})` : what;
 }
 
-/** The settings that shrinking can remove. @type {Record<string, string>} */
+/** The fields that shrinking can remove. @type {Record<string, string>} */
 const REMOVED = {
-    '"hosts"': 'the settings of the machines',
-    '"ties"': 'the order of simultaneous events',
-    '"scheduling"': 'the scheduling settings',
-    '"warm_up"': 'the warm-up',
-    '"final_reads"': 'the final reads',
-    'between of links': 'the settings of individual links',
+    hosts: 'the settings of the machines',
+    ties: 'the order of simultaneous events',
+    scheduling: 'the scheduling settings',
+    warm_up: 'the warm-up',
+    final_reads: 'the final reads',
 };
+
+/** @param {IrrelevantPart} part */
+function partWords(part) {
+    if ('field' in part) return REMOVED[part.field] ?? `the setting \`${part.field}\``;
+    if ('network' in part) return part.network === 'between' ? 'the settings of individual links' : `the network setting \`${part.network}\``;
+    return part.words;
+}
 
 const listed = (/** @type {string[]} */ items) => new Intl.ListFormat('en-GB').format(items);
 
-/** Splits the story of a shrunk failure into a summary in sentences and the steps of its run. @param {string} story */
-export function shrunkWords(story) {
-    const [, failure, runs, after, irrelevant, steps] = /^(.+), shrunk in (.+)\nbefore .+\nafter +(.+)\n(?:irrelevant (.+)\n)?\n([^]*)$/.exec(story) ?? [];
-    if (!failure) return { summary: '', steps: story };
-    const removed = irrelevant?.split('; ').map((part) => REMOVED[part] ?? part.replace(/^(\w+) of links$/, 'the network setting `$1`'));
-    const without = removed ? ` These made no difference: ${listed(removed)}.` : '';
-    return { summary: `With ${listed(after.split(', '))}, ${failureWords(failure)}.${without} Shrinking took ${runs}.`, steps };
+const counted = (/** @type {number} */ count, /** @type {string} */ noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;
+
+/** Summarises a shrunk scenario: its size, its failure, and the parts that were removed. @param {Shrunk} shrunk */
+export function shrunkSummary({ failure, size, irrelevant, runs, exhausted }) {
+    const messages = size.messages > 0 ? [counted(size.messages, 'single message')] : [];
+    const left = [counted(size.faults, 'fault'), ...messages, counted(size.operations, 'operation'), counted(size.clients, 'client'), counted(size.replicas, 'replica')];
+    const without = irrelevant.length > 0 ? ` These made no difference: ${listed(irrelevant.map(partWords))}.` : '';
+    const budget = exhausted ? ' (the budget was spent: perhaps more can be removed)' : '';
+    return `With ${listed(left)}, ${failureWords(failure)}.${without} Shrinking took ${counted(runs, 'run')}${budget}.`;
 }

@@ -1,54 +1,52 @@
 // @ts-check
 // The outcome of a changed scenario in a few sentences. The answer in the file describes only the unchanged scenario.
 
-import { checkLabel, measuredValue } from '../../report/page/web/head.js';
-import { lateWrites } from '../../report/page/web/wrong.js';
+import { checkLabel, measuredValue } from '../../report/page/web/tiles.js';
 
 /** @typedef {import('../../report/page/web/model.js').Check} Check */
 
 /**
  * Returns the main measurement of a run, followed by the cause if an expectation is not met.
  * @param {import('../../report/page/web/model.js').Run} run
- * @param {string} met the last sentence if all expectations are met
+ * @param {{ met?: string, isBrief?: boolean }} options `met` is the last sentence if all expectations are met; a brief outcome has
+ *   only the main cause, and no advice
+ * @returns {import('../../report/page/web/model.js').Answer}
  */
-export function outcome(run, met = `${run.checks.length === 1 ? 'The expectation is' : 'All expectations are'} met.`) {
-    const named = (/** @type {string} */ name) => run.checks.filter(({ verdict }) => verdict.name === name);
-    const [refuted] = named('refuted');
+export function outcome(run, { met = `${run.checks.length === 1 ? 'The expectation is' : 'All expectations are'} met.`, isBrief = false } = {}) {
+    const causeOf = (/** @type {Check} */ check) => (isBrief ? check.mainCause : check.cause);
+    const first = (/** @type {string} */ name) => run.checks.find(({ verdict }) => verdict.name === name);
+    const refuted = first('refuted');
     // The cause has the number of late writes already.
-    if (refuted && lateWrites(refuted) > 0) return cause(refuted);
-    if (refuted) return `${finding(refuted)}${refuted.observed.includes(refuted.expected) ? '' : ` Expected: ${refuted.expected}.`} ${cause(refuted)}`;
+    if (refuted && refuted.lateWrites > 0) return answerOf(causeOf(refuted));
+    if (refuted) return answerOf([finding(refuted), ...(refuted.statesExpected ? [] : [`Expected: ${refuted.expected}.`]), ...causeOf(refuted)]);
     if (run.verdict.name === 'holds') {
-        const served = run.checks.filter(({ name }) => name.startsWith('availability'));
-        const lead = served.find(({ phase }) => phase === 'during') ?? served.find(({ phase }) => phase !== 'before') ?? run.checks.find(measuredValue);
+        const served = run.checks.filter(({ kind }) => kind === 'availability');
+        const lead = served.find(({ phase }) => phase === 'during') ?? served.find(({ phase }) => phase !== 'before') ?? run.checks.find(({ measured }) => measured !== null);
         // An outage that the hypothesis permits is still the news.
-        const [, during] = run.asked.find(([name]) => name === 'availability during faults') ?? [];
-        const first = during ? `${during} of the requests were answered during the faults. ` : lead ? `${finding(lead)} ` : '';
-        return `${first}${met}`;
+        const during = run.asked.find(({ name, subject, during }) => name === 'availability' && subject === null && during);
+        return answerOf([...(during ? [`${during.text} of the requests were answered during the faults.`] : lead ? [finding(lead)] : []), met]);
     }
-    const [why] = named('inconclusive').map(({ explanation, observed }) => explanation || observed);
-    return `This run is inconclusive. ${capital(why ?? run.notes[0] ?? '')}`;
+    const untested = first('inconclusive');
+    const why = untested ? causeOf(untested).join(' ') || untested.observed : (run.notes[0] ?? '');
+    return answerOf(['This run is inconclusive.', capital(why)]);
 }
 
-/** Returns what a check observed, as a sentence. @param {Check} check */
+/** @param {string[]} sentences */
+const answerOf = ([lead, ...rest]) => ({ lead, rest: rest.join(' ') });
+
+/** Returns the result of a check as a sentence. @param {Check} check */
 function finding(check) {
-    const [kind, subject] = check.name.split(':');
-    const when = check.phase === 'always' ? '' : ` ${check.phase} the faults`;
+    const { kind, subject, phase, measured, count } = check;
+    const when = phase === 'always' ? '' : ` ${phase} the faults`;
     const requests = `the requests${subject ? ` of ${subject}` : ''}`;
-    const value = measuredValue(check);
-    if (kind === 'availability') return `${value} of ${requests} were answered${when}.`;
-    if (kind === 'latency' && value === 'never') return `Too many of ${requests} were never answered${when}.`;
-    const isBare = value && !/^\d+ [a-z]/.test(check.observed);
-    return isBare ? `${capital(checkLabel(check))} ${kind === 'degraded' || kind === 'hits' ? 'are' : 'is'} ${value}.` : `${capital(check.observed)}${when}.`;
+    if (kind === 'availability') return `${measuredValue(check)} of ${requests} were answered${when}.`;
+    if (kind === 'latency' && measured === 'never') return `Too many of ${requests} were never answered${when}.`;
+    // The checks that count say what they count, except for the length of a queue.
+    const needsLabel = measured !== null && (count === null || kind === 'waiting');
+    return needsLabel ? `${capital(checkLabel(check))} ${kind === 'degraded' || kind === 'hits' ? 'are' : 'is'} ${measuredValue(check)}.` : `${capital(check.observed)}${when}.`;
 }
 
-/** Returns the first paragraph of a check's explanation. Generated values have thirteen digits, so letters stand for them. @param {Check} check */
-function cause({ explanation }) {
-    const [first] = explanation.split('\n');
-    const values = [...new Set(first.match(/\b\d{13}\b/g))].slice(0, 26);
-    return values.reduce((text, value, place) => text.replaceAll(value, `“${String.fromCharCode(65 + place)}”`), first);
-}
-
-/** Key names such as `k0` stay as they are. @param {string} text */
-function capital(text) {
-    return text.replace(/^[a-z](?=[a-z ])/, (letter) => letter.toUpperCase());
+/** Capitalises a phrase for the start of a sentence. Key names such as `k0` stay as they are. @param {string} phrase */
+function capital(phrase) {
+    return phrase.replace(/^[a-z](?=[a-z ])/, (letter) => letter.toUpperCase());
 }

@@ -3,7 +3,7 @@
 
 import { element, withCode } from '../../report/page/web/bus.js';
 import { Stopped } from './engine.js';
-import { failureWords, shrunkWords } from './failures.js';
+import { failureWords, shrunkSummary } from './failures.js';
 import { isSeed } from './share.js';
 
 /** Runs of a sweep. */
@@ -72,13 +72,13 @@ export function seeds(desk) {
                 says.textContent = reply.problems[0].says;
                 return;
             }
-            const percent = (/** @type {number} */ share) => `${(share * 100).toFixed(1).replace('.0', '')}%`;
-            const failures = reply.failures.map((/** @type {any} */ failure) =>
-                element('li', {}, `In ${failure.runs} of ${runs} runs, ${failureWords(failure.says)}. `, element('button', { class: 'tool', 'data-seed': failure.seed, onclick: () => desk.reseed(failure.seed) }, `See seed ${failure.seed}`)),
+            const percent = (/** @type {number} */ share) => `${Number((share * 100).toFixed(1))}%`;
+            const failures = reply.failures.map((/** @type {any} */ group) =>
+                element('li', {}, `In ${group.runs} of ${runs} runs, ${failureWords(group.failure)}. `, element('button', { class: 'tool', 'data-seed': group.seed, onclick: () => desk.reseed(group.seed) }, `See seed ${group.seed}`)),
             );
             if (toFailure && reply.failures.length > 0) {
                 await desk.reseed(reply.failures[0].seed);
-                says.replaceChildren(`Seed ${reply.failures[0].seed} fails: ${failureWords(reply.failures[0].says)}.`);
+                says.replaceChildren(`Seed ${reply.failures[0].seed} fails: ${failureWords(reply.failures[0].failure)}.`);
                 return;
             }
             const [value, low, high] = reply.holding ?? [0, 0, 0];
@@ -95,8 +95,7 @@ export function seeds(desk) {
                 return;
             }
             await desk.write(reply.text, reply.seed);
-            const { summary, steps } = shrunkWords(reply.story);
-            says.replaceChildren(...withCode(summary), element('pre', {}, ...withCode(steps)));
+            says.replaceChildren(...withCode(shrunkSummary(reply)), element('pre', {}, ...withCode(reply.steps)));
         });
     }
     return place;

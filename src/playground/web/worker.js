@@ -5,8 +5,8 @@
 
 /** @type {Promise<Exports> | undefined} */
 let engine;
-/** What a panic has said, before it ended the module. */
-let panic = '';
+/** The place and message of the panic that ended the module, and whether it refutes the run. @type {{ says: string, refutes: boolean } | null} */
+let panic = null;
 
 /** @param {WebAssembly.Module} module */
 async function start(module) {
@@ -15,7 +15,7 @@ async function start(module) {
     const text = (/** @type {number} */ at, /** @type {number} */ length) => new TextDecoder().decode(new Uint8Array(memory.buffer, at >>> 0, length));
     const env = {
         tell: (/** @type {number} */ at, /** @type {number} */ length) => postMessage({ progress: text(at, length) }),
-        panicked: (/** @type {number} */ at, /** @type {number} */ length) => (panic = text(at, length)),
+        panicked: (/** @type {number} */ at, /** @type {number} */ length, /** @type {number} */ refutes) => (panic = { says: text(at, length), refutes: refutes === 1 }),
     };
     const exports = /** @type {any} */ ((await WebAssembly.instantiate(module, { env })).exports);
     memory = exports.memory;

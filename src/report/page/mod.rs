@@ -1,15 +1,16 @@
 //! The page: one file that shows a run, or two, in any browser, without a network.
 //!
-//! Its sources are in `web/`: modules of plain JavaScript, checked by `tsc`, and a style sheet. Here they are put into one
-//! HTML file together with the document of the run ([`model`]). A module begins its imports with `import` and its exports
-//! with `export`, each on one line, and its top-level names are its own: so the modules, joined without these words, are
-//! one script.
+//! Its sources are in `web/`: modules of plain JavaScript, checked by `tsc`, and style sheets. This module joins them with the
+//! document of the run ([`model`]) into one HTML file. It removes the lines that begin with `import` and the word `export`, so
+//! top-level names have to be unique across the modules.
 //!
 //! The diagram is a canvas, because it has up to 10^5 elements in a frame. Charts and the picture have a few hundred and are
 //! SVG: sharp in print, with titles, and easy to test.
 
+mod checks;
 mod differences;
 mod events;
+mod figures;
 mod levels;
 mod model;
 mod moments;
@@ -17,6 +18,7 @@ mod replicas;
 mod sampled;
 mod texts;
 mod turns;
+mod witness;
 mod wrong;
 
 #[cfg(feature = "playground")]
@@ -28,10 +30,12 @@ use super::side_by_side::Side;
 const MODULES: &[&str] = &[
     include_str!("web/model.js"),
     include_str!("web/bus.js"),
+    include_str!("web/amounts.js"),
     include_str!("web/wrong.js"),
     include_str!("web/speed.js"),
     include_str!("web/partitions.js"),
     include_str!("web/verdict.js"),
+    include_str!("web/tiles.js"),
     include_str!("web/head.js"),
     include_str!("web/contradiction.js"),
     include_str!("web/plot.js"),
@@ -90,8 +94,7 @@ pub(super) const STYLE: &str = concat!(
 
 const FRAME: &str = include_str!("web/page.html");
 
-/// A page about one run, or about two beside each other. What the diagrams show is the traces, so the runs must have kept
-/// theirs.
+/// Returns the page of one run, or of two side by side. The diagrams show the traces, so the runs must have kept theirs.
 #[must_use]
 pub fn page(sides: &[Side<'_>]) -> String {
     let titles: Vec<_> = sides.iter().map(|side| side.scenario.title.as_str()).collect();
@@ -101,7 +104,7 @@ pub fn page(sides: &[Side<'_>]) -> String {
         ("{{document}}", in_script(&model::document(sides).to_string())),
         ("{{script}}", script()),
     ];
-    // One pass over the frame, so that nothing which a part says is taken for a place.
+    // One pass over the frame, so that no text within a part is taken for a placeholder.
     let (mut page, mut rest) = (String::new(), FRAME);
     for (place, part) in parts {
         let (before, after) = rest.split_once(place).unwrap_or((rest, ""));
@@ -112,14 +115,13 @@ pub fn page(sides: &[Side<'_>]) -> String {
     page + rest
 }
 
-/// All modules as one.
+/// Joins all modules into one script.
 fn script() -> String {
     let lines = MODULES.iter().flat_map(|module| module.lines()).filter(|line| !line.starts_with("import "));
     lines.flat_map(|line| [line.strip_prefix("export ").unwrap_or(line), "\n"]).collect()
 }
 
-/// JSON that can stand in a script element: nothing in it opens or closes markup, and no reader takes it for several
-/// lines. What is replaced can only be in its texts.
+/// Escapes the characters of JSON that could end a script element or break a line. They occur only within its strings.
 fn in_script(json: &str) -> String {
     let mut safe = String::with_capacity(json.len());
     for c in json.chars() {

@@ -1,40 +1,40 @@
 //! The data of a page: one JSON document about one run, or two.
 //!
-//! `web/model.js` reads it. Times are nanoseconds since the start of the run; what there may be much of stands in
-//! columns; texts that recur stand once, in a table (see [`TextPool`]). Every figure was computed below.
+//! `web/model.js` reads it. Times are nanoseconds since the start of the run. Large tables are stored by column, and recurring
+//! texts once, in a [`TextPool`]. The layers below `report` have computed every figure.
 
 use std::collections::BTreeSet;
 
 use serde_json::{Map, Value, json};
 
-use crate::check::{Check, Edge, Slice, Verdict, greatest, histogram, series, traffic};
+use crate::check::{Slice, greatest, histogram, series, traffic};
 use crate::host::Tag;
 use crate::kernel::{Arrange, Gather, Span, Time, stable_hash_str};
 use crate::load::{Operation, Outcome};
 use crate::scenario::{Home, Run, Scenario};
 
-use super::super::fallback::shortened;
-use super::super::figures::{label, words_of};
-use super::super::findings::Printer;
+use super::super::fallback::lead_and_rest;
 use super::super::json::{digest, integer, ratio, with};
-use super::super::prose::{answered, asked};
+use super::super::prose::answered;
 use super::super::side_by_side::Side;
 use super::super::trace::{Leg, TraceFile};
+use super::checks::{check, evidence, verdict};
 use super::differences::differences;
 use super::events::{calls_of, events};
+use super::figures::{asked_figures, figures};
 use super::levels::ReplicaLevels;
 use super::moments::moments;
 use super::sampled::sampled;
 use super::texts::TextPool;
-use super::wrong;
+use super::{witness, wrong};
 
-/// The version of the document's form.
-const VERSION: u32 = 1;
+/// The version of the document's format.
+const VERSION: u32 = 2;
 
 /// With more operations than this, some are left out.
 const MOST_OPERATIONS: usize = 60_000;
 
-/// Into how many slices a run is cut for charts, about.
+/// The approximate number of slices in a chart.
 const SLICES: u64 = 120;
 
 /// The document of a page: `{ "version", "tags": [name by number - 1], "differences": [...], "runs": [...] }`.
@@ -66,8 +66,8 @@ fn run(side: &Side<'_>) -> Value {
         "title": scenario.title,
         "story": scenario.story,
         "question": scenario.question,
-        "answer": answered(scenario, run),
-        "asked": asked(scenario, run),
+        "answer": answer_of(scenario, run),
+        "asked": asked_figures(scenario, run),
         "seed": integer(run.seed),
         "digest": digest(run.digest().value()),
         "verdict": verdict(run.verdict),
@@ -75,11 +75,11 @@ fn run(side: &Side<'_>) -> Value {
         "duration": integer(scenario.duration.as_nanos()),
         "end": integer(run.simulated.as_nanos()),
         "events_total": integer(run.events),
-        "checks": run.checks.iter().map(|check| self::check(run, check, &shown)).collect::<Vec<_>>(),
+        "checks": run.checks.iter().map(|it| check(run, it, &shown)).collect::<Vec<_>>(),
         "notes": run.notes,
         "chaos": run.chaos,
         "reached": run.reached.iter().map(|&(name, count)| json!([name, integer(count)])).collect::<Vec<_>>(),
-        "figures": run.figures.iter().map(|figure| json!([label(figure), words_of(figure.name, figure.quantity)])).collect::<Vec<_>>(),
+        "figures": figures(run),
         "census": {
             "sent": integer(census.sent), "duplicated": integer(census.duplicated),
             "delivered": integer(census.delivered), "in_flight": integer(census.in_flight),
@@ -101,21 +101,14 @@ fn run(side: &Side<'_>) -> Value {
     )
 }
 
-fn verdict(verdict: Verdict) -> Value {
-    json!({ "name": verdict.name(), "class": verdict.class().map(|class| class.name()) })
+/// Returns the scenario's answer as `{ "lead", "rest" }`, or null if it has none for this run.
+fn answer_of(scenario: &Scenario, run: &Run) -> Value {
+    let answer = answered(scenario, run);
+    let (lead, rest) = lead_and_rest(&answer);
+    if answer.is_empty() { Value::Null } else { json!({ "lead": lead, "rest": rest }) }
 }
 
-/// The operations that tell of a check that did not hold.
-fn evidence(check: &Check) -> impl Iterator<Item = usize> {
-    own(check).chain(check.edges.iter().flat_map(|edge| [Some(edge.from), edge.to]).flatten())
-}
-
-/// Those of them that the check itself names.
-fn own(check: &Check) -> impl Iterator<Item = usize> {
-    check.operations.iter().copied().take(if check.verdict == Verdict::Holds { 0 } else { 100 })
-}
-
-/// The operations that are shown, ascending: all, or of many every n-th and the evidence.
+/// Returns the operations that the page shows, in ascending order: all of them, or in a long run every n-th and the evidence.
 fn shown(run: &Run, evidence: &BTreeSet<usize>) -> Vec<usize> {
     let all = run.history().operations.len();
     let step = all.div_ceil(MOST_OPERATIONS).max(1);
@@ -123,33 +116,14 @@ fn shown(run: &Run, evidence: &BTreeSet<usize>) -> Vec<usize> {
     (0..all).step_by(step).chain(valid).gather::<BTreeSet<_>>().into_iter().collect()
 }
 
-/// A check; its operations are places among those that are shown, the most telling first. An edge is `[from, to, kind,
-/// key, words]`; `to` is null for what the replicas hold at the end.
-fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
-    let place = |operation: usize| shown.binary_search(&operation).ok();
-    let operations = own(check).filter_map(place);
-    let edge = |edge: &Edge| {
-        let key = edge.key.map(|key| key.to_string());
-        json!([place(edge.from), edge.to.and_then(place), edge.kind, key, edge.words])
-    };
-    json!({
-        "name": check.name,
-        "phase": check.phase.name(),
-        "verdict": verdict(check.verdict),
-        "observed": shortened(&check.observed),
-        "measured": Printer::short(&run.details().finding(check).finding).measured(),
-        "expected": check.expected,
-        "explanation": shortened(&check.explanation),
-        "operations": operations.collect::<Vec<_>>(),
-        "edges": check.edges.iter().map(edge).collect::<Vec<_>>(),
-    })
-}
-
-/// The columns of the operations: `client`, `number`, `session`; `request`, `answer` and `kind` in the table of texts;
-/// `key`, or null; `outcome` (0 ok, 1 no, 2 fail, 3 info); `intended`, `invoked` and `completed`, in nanoseconds, the first
-/// since the operation before, the others since the one named before; `calls` by which it asked; `by_design` lists those
-/// that could not have been served, `stale` the reads that were stale, `lost` the lost writes if they are all known, and
-/// `total` and `lost_total` say how many operations and lost writes there were.
+/// Returns the columns of the operations.
+///
+/// - `kind`, `request`, `answer` and `wrote` are in the table of texts. `key` and `wrote` may be null.
+/// - `outcome` is 0 for ok, 1 for no, 2 for fail and 3 for info.
+/// - `invoked` counts from the invocation of the previous operation; `waited` and `took` are durations.
+/// - `calls` are the numbers of the operation's calls.
+/// - `by_design` lists the operations that could not have been served, `stale` the stale reads, and `lost` the lost writes if all of
+///   them are known. `total` and `lost_total` count the operations and the lost writes of the whole run.
 fn operations(run: &Run, shown: &[usize], [stale, lost]: [&BTreeSet<usize>; 2], texts: &mut TextPool) -> Value {
     let history = run.history();
     let all = || shown.iter().map(|&index| &history.operations[index]);
@@ -172,6 +146,8 @@ fn operations(run: &Run, shown: &[usize], [stale, lost]: [&BTreeSet<usize>; 2], 
         ("kind", all().map(|o| texts.id(o.request.kind())).collect()),
         ("request", all().map(|o| texts.id(&o.request.to_string())).collect()),
         ("answer", all().map(|o| texts.id(&answer(o))).collect()),
+        ("wrote", all().map(|o| witness::written(&o.request).map(|value| texts.id(&value.to_string()))).collect()),
+        ("details", witness::details(run, shown)),
         ("key", column(&|o| o.request.key().map_or(Value::Null, |key| integer(key.0)))),
         ("outcome", column(&|o| json!(outcome(o)))),
         ("invoked", all().map(|o| since_last(o.invoked)).collect()),
@@ -194,7 +170,7 @@ const fn outcome(operation: &Operation) -> u8 {
     }
 }
 
-/// What it was answered with, or why it was not.
+/// Prints an operation's answer, or the reason why it has none.
 fn answer(operation: &Operation) -> String {
     match &operation.outcome {
         Outcome::Ok(value) | Outcome::No(value) => value.in_brief(),
@@ -246,14 +222,15 @@ fn faults(run: &Run) -> Vec<Value> {
     run.faults.iter().enumerate().map(fault).collect()
 }
 
-/// How many of the slowest operations are shown with their legs, and of those that were not answered.
+/// The number of slow operations that are shown with their legs, and also that of unanswered ones.
 const MOST_REQUESTS: usize = 12;
 
-/// About how many legs the requests have at most; sampled requests beyond that are left out.
+/// Sampled requests are left out beyond this number of legs.
 const MOST_LEGS: usize = 20_000;
 
 /// The operations that are shown with their legs: the slowest, the first that were not answered, and the `sampled` ones. A leg is
-/// `[kind, node, peer, start, end, parent, said, failure]`; `parent` is a place in the same list, `said` and `failure` are texts.
+/// `[kind, node, peer, start, end, parent, said, failure, error, death]`; `parent` is a place in the same list, and the last four are
+/// in the table of texts.
 fn requests(name: &str, run: &Run, shown: &[usize], sampled: &[usize], texts: &mut TextPool) -> Vec<Value> {
     let Some(trace) = TraceFile::of(name, run) else { return Vec::new() };
     let operations = &run.history().operations;
@@ -288,7 +265,9 @@ fn leg(leg: &Leg<'_>, texts: &mut TextPool) -> Value {
         integer(leg.end.as_nanos()),
         leg.parent,
         texts.id(leg.said),
-        leg.failure.as_ref().map(|failure| texts.id(failure)),
+        leg.failure().map(|failure| texts.id(&failure)),
+        leg.error.map(|error| texts.id(error)),
+        leg.death.map(|death| texts.id(death)),
     ])
 }
 

@@ -10,39 +10,40 @@ use crate::kernel::{Arrange, Span, Time};
 use crate::scenario::{Run, Scenario, Turn, TurnEvent};
 
 use super::super::brief::targets;
-use super::super::fallback::shortened;
-use super::super::findings::brief;
+use super::super::fallback::first_sentences;
+use super::super::findings::{Printer, brief};
 use super::super::json::integer;
 use super::super::prose::answered;
+use super::checks::explanation;
 use super::levels::ReplicaLevels;
 use super::replicas::replicas;
-use super::turns::{about, duration, sentence};
+use super::turns::{about, clause, duration, sentence};
 
-/// The largest number of steps; of faults among them, and of operations that show what went wrong.
+/// The limits on all steps, and on the steps about faults, about the operations of a witness, and about elections.
 const MOST: usize = 8;
 const FAULTS: usize = 2;
 const OPERATIONS: usize = 5;
 const ELECTIONS: usize = 6;
 
-/// The same of lost writes, each of which has a long sentence.
+/// The limit on steps about lost writes, each of which has a long sentence.
 const LOST: usize = 2;
 
 /// With fewer steps than this, rare paths are told as well.
 const FEW: usize = 5;
 
-/// About how many letters the last step has.
+/// The approximate length of the last step, in letters.
 const ENDING: usize = 180;
 
-/// How much is shown before and after a moment.
+/// The least time that is shown before and after a moment.
 const AROUND: Span = Span::from_millis(25);
 
-/// A moment: from when to when to look, what happens, and what is chosen in the diagram.
+/// A step: its interval, its sentence, and the selection in the diagram.
 struct Scene {
     from: Time,
     to: Time,
     says: String,
     chosen: Value,
-    /// When the replicas are looked at, and the object that it is about.
+    /// The instant at which the state of the replicas is shown, and the key whose values are shown.
     at: Time,
     key: Option<Key>,
     /// Whether an old value was read, so that it matters who had the newest.
@@ -50,7 +51,7 @@ struct Scene {
 }
 
 impl Scene {
-    /// What begins and ends so, with some time around it.
+    /// Returns a step that shows an interval with a margin.
     fn around((from, to): (Time, Time), says: String, chosen: Value) -> Self {
         let margin = Span::from_nanos(to.since(from).as_nanos() / 5).max(AROUND);
         Self {
@@ -82,7 +83,7 @@ pub(super) fn moments(scenario: &Scenario, run: &Run, shown: &[usize], levels: &
     let refuted = run.checks.iter().find(|check| matches!(check.verdict, Verdict::Refuted(_)));
     let unsafe_check = refuted.filter(|check| check.verdict == Verdict::Refuted(Class::Safety));
     let mut moments: Vec<Scene> = unsafe_check.into_iter().flat_map(|check| anomaly(run, check, shown)).collect();
-    // What no client saw went wrong between those who lead.
+    // A safety violation that no operation shows is about the leaders.
     let is_about_leaders = unsafe_check.is_some() && moments.is_empty();
     if is_about_leaders {
         moments.extend(elections(run).take(ELECTIONS).map(|(at, node, term)| {
@@ -110,9 +111,9 @@ pub(super) fn moments(scenario: &Scenario, run: &Run, shown: &[usize], levels: &
             moments.push(moment);
         }
     }
-    // In the order of what they show, so that replicas never seem to go back.
+    // Sorted by the state that they show, so that replicas never seem to go back in time.
     moments.arrange_by_key(|moment| moment.at);
-    let answer = Some(opening(&answered(scenario, run))).filter(|answer| !answer.is_empty());
+    let answer = Some(first_sentences(&answered(scenario, run), ENDING)).filter(|answer| !answer.is_empty());
     let (says, end) = (answer.unwrap_or_else(|| conclusion(run, refuted)), run.simulated);
     // A panic may have ended the run, and would end it again.
     let last = Time::from_nanos(end.as_nanos().saturating_sub(1));
@@ -122,17 +123,19 @@ pub(super) fn moments(scenario: &Scenario, run: &Run, shown: &[usize], levels: &
     let tell = |(mut moment, (replicas, newest)): (Scene, (Value, Vec<NodeId>))| {
         if moment.is_stale && !newest.is_empty() {
             let holders: Vec<_> = newest.into_iter().map(|node| run.name(node)).collect();
-            moment.says.push_str(&format!(" The newest value is at {}.", holders.join(", ")));
+            moment.says = format!("{} The newest value is at {}.", moment.says, holders.join(", "));
         }
         moment.json(replicas)
     };
     moments.into_iter().zip(held).map(tell).collect()
 }
 
-/// The operations that show what went wrong.
+/// Returns a step for each of the first operations of a check's witness.
 fn anomaly(run: &Run, check: &Check, shown: &[usize]) -> Vec<Scene> {
     let mut seen = BTreeSet::new();
     let stale = stale_reads(run.history());
+    let explained = run.details().finding(check);
+    let links = explained.links();
     let most = if check.edges.iter().any(|edge| edge.kind == "lost") { LOST } else { OPERATIONS };
     // Of the reads that missed the same write, one is enough.
     let missed = |index: usize| stale.iter().find(|stale| stale.read == index);
@@ -140,26 +143,27 @@ fn anomaly(run: &Run, check: &Check, shown: &[usize]) -> Vec<Scene> {
     let operations = check.operations.iter().copied().filter(|&index| seen.insert(subject(index))).take(most);
     let moment = |index: usize| {
         let operation = run.history().operations.get(index)?;
-        // A check that knows more of an operation than its answer says so: which write has won, and where.
-        let known = check.edges.iter().find(|edge| edge.from == index && edge.to.is_none());
-        let mut says = known.map_or_else(|| about(run, operation), |edge| shortened(&edge.words));
         let missed = missed(index);
-        if let Some((newer, by)) =
-            missed.and_then(|it| Some((run.history().operations.get(it.overwritten_by)?, it.by)))
-        {
-            let (writer, before) = (run.history().id(newer), duration(by));
-            says = format!("{}, which {writer} had overwritten {before} earlier.", says.trim_end_matches('.'));
-        }
+        let overwritten = missed.and_then(|it| Some((run.history().operations.get(it.overwritten_by)?, it.by)));
+        // A link to the final state says more than the operation's outcome: which write has won, and where.
+        let says = match (links.iter().find(|link| link.from == index && link.to.is_none()), overwritten) {
+            (Some(link), _) => Printer::short(&explained.finding).print(&link.words),
+            (None, Some((newer, by))) => {
+                let (read, writer) = (clause(run, operation), run.history().id(newer));
+                format!("{read}, which {writer} had overwritten {} earlier.", duration(by))
+            }
+            (None, None) => about(run, operation),
+        };
         let moment = Scene::around((operation.invoked, operation.completed), says, place(index, shown)?);
         Some(Scene { key: operation.request.key(), is_stale: missed.is_some(), ..moment })
     };
     operations.filter_map(moment).collect()
 }
 
-/// Faults, and who leads after the first.
+/// Returns the steps for the start and end of the first faults, and for the election after each.
 fn faults(run: &Run, is_about_leaders: bool) -> Vec<Scene> {
     let mut moments = Vec::new();
-    // What ends with the load changes nothing any more.
+    // The end of a fault after the last operation makes no difference.
     let last = run.load_operations().last().map_or(run.simulated, |operation| operation.invoked);
     for (index, fault) in run.faults.iter().enumerate().filter(|(_, fault)| fault.started).take(FAULTS) {
         let Some(start) = fault.start else { continue };
@@ -190,7 +194,7 @@ fn turning(run: &Run, turn: &Turn, shown: &[usize]) -> Scene {
     Scene::around((turn.from, turn.to), sentence(run, turn), chosen.unwrap_or_default())
 }
 
-/// An operation as it is chosen in the diagram, if the page has it.
+/// Returns the diagram's selection of an operation, if the page has that operation.
 fn place(index: usize, shown: &[usize]) -> Option<Value> {
     shown.binary_search(&index).ok().map(|place| json!({ "kind": "operation", "index": place }))
 }
@@ -202,7 +206,7 @@ fn first_leader(run: &Run, since: Time) -> Option<Scene> {
     Some(Scene::around((at, at), says, Value::Null))
 }
 
-/// When replicas began to lead, their names, and their terms.
+/// Returns the time, the winner and the term of each election.
 fn elections(run: &Run) -> impl Iterator<Item = (Time, &str, u64)> {
     let leads = |record: &&crate::kernel::Record| {
         Tag::from_number(record.fact.tag) == Some(Tag::Role) && run.trace.label(record.label) == crate::check::LEADER
@@ -215,23 +219,13 @@ fn elections(run: &Run) -> impl Iterator<Item = (Time, &str, u64)> {
 fn conclusion(run: &Run, refuted: Option<&Check>) -> String {
     match refuted {
         Some(check) => {
-            shortened(&format!("So \"{}\" is refuted: {}. {}", check.name, check.observed, check.explanation))
+            let explained = run.details().finding(check);
+            let observed = Printer::short(&explained.finding).observed();
+            format!("So \"{}\" is refuted: {observed}. {}", check.name, explanation(&explained))
         }
         None if run.verdict == Verdict::Holds => format!("At {} all expectations have held.", brief(run.simulated)),
         None => "Nothing was refuted, but not everything was tested.".to_owned(),
     }
-}
-
-/// The first sentences of an answer, which say enough to end with.
-fn opening(answer: &str) -> String {
-    let mut said = String::new();
-    for sentence in answer.split_inclusive(". ") {
-        if !said.is_empty() && said.len() + sentence.len() > ENDING {
-            break;
-        }
-        said.push_str(sentence);
-    }
-    said.trim_end().to_owned()
 }
 
 fn capital(word: &str) -> String {

@@ -102,7 +102,7 @@ fn shown(scenario: &Scenario) -> Vec<u32> {
 fn row(state: &ReplicaState, key: Option<Key>) -> Value {
     let ReplicaState { node, is_up, role, view } = state;
     let mut cells = serde_json::Map::new();
-    let mut tell = |name: &str, says: String| cells.insert(name.to_owned(), shortened(&says).into());
+    let mut tell = |name: &str, says: String| cells.insert(name.to_owned(), says.into());
     if !is_up {
         tell("role", "down".to_owned());
         return json!([node.0, cells]);
@@ -113,11 +113,12 @@ fn row(state: &ReplicaState, key: Option<Key>) -> Value {
     for (key, version, value) in objects(view, key) {
         tell(&key.to_string(), format!("{} (version {version})", value.in_brief()));
     }
+    // A node's view has finished strings, which may have times with nine decimals.
     for (name, says) in &view.facts {
-        tell(name, says.clone());
+        tell(name, shortened(says));
     }
     if let Some(reason) = view.waits_for.first() {
-        tell("waits for", reason.clone());
+        tell("waits for", shortened(reason));
     }
     json!([node.0, cells])
 }

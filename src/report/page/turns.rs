@@ -10,7 +10,7 @@ use crate::service::CircuitState;
 use super::super::fallback::shortened;
 use super::super::prose::in_prose;
 
-/// What happens at a turning point.
+/// Describes a turning point.
 pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
     let operation = |index: usize| run.history().operations.get(index);
     match &turn.change {
@@ -109,7 +109,7 @@ fn share(part: u64, whole: u64) -> String {
     )
 }
 
-/// A rare path in words; those of the stores are words already.
+/// Describes a rare path. The paths of the stores have descriptions as their names.
 fn rare(path: &str) -> &str {
     match path {
         "handler.answered_too_late" => "a request is answered after its caller has given up",
@@ -122,7 +122,7 @@ fn rare(path: &str) -> &str {
     }
 }
 
-/// A number with its thousands apart.
+/// Prints a number with commas between its thousands.
 fn count(number: u64) -> String {
     let digits = number.to_string();
     let groups: Vec<&str> =
@@ -130,8 +130,13 @@ fn count(number: u64) -> String {
     groups.join(",")
 }
 
-/// An operation and its end.
+/// Describes an operation and its outcome in a sentence.
 pub(super) fn about(run: &Run, operation: &Operation) -> String {
+    format!("{}.", clause(run, operation))
+}
+
+/// Describes an operation and its outcome, without a full stop.
+pub(super) fn clause(run: &Run, operation: &Operation) -> String {
     let id = run.history().id(operation);
     let asks = match &operation.request {
         Request::Read { key } => format!("{id} reads {key}"),
@@ -142,13 +147,13 @@ pub(super) fn about(run: &Run, operation: &Operation) -> String {
         Outcome::Ok(value) if operation.request.is_read() => format!("and finds {}", value.in_brief()),
         Outcome::Ok(_) => "and is acknowledged".to_owned(),
         Outcome::No(_) => "and is told no".to_owned(),
-        Outcome::Fail(why) => format!("and fails: {why}"),
-        Outcome::Info(why) => format!("and never learns the outcome: {why}"),
+        Outcome::Fail(why) => format!("and fails: {}", shortened(why)),
+        Outcome::Info(why) => format!("and never learns the outcome: {}", shortened(why)),
     };
-    shortened(&format!("{asks} {ends}."))
+    format!("{asks} {ends}")
 }
 
-/// A length of time in a sentence.
+/// Prints a duration for a sentence.
 pub(super) fn duration(span: Span) -> String {
     in_prose(Quantity::Time(span))
 }

@@ -198,7 +198,7 @@ fn operations<'a>(
             let name = format!("ask {}", reading.file.name(leg.peer));
             // An answer may come to a client whose operation was over by then.
             let ends = (leg.start.clamp(ends.0, ends.1), leg.end.clamp(ends.0, ends.1));
-            let args = json!({ "operation": operation.id, "failure": leg.failure });
+            let args = json!({ "operation": operation.id, "failure": leg.failure() });
             events.extend(span("operation", &name, &format!("{}/{attempt}", operation.id), pid, ends, args));
         }
         events.push(over);
@@ -214,7 +214,7 @@ fn operations<'a>(
                 _ => format!("{node} has a message"),
             };
             let (id, (pid, _)) = (format!("{}.{place}", operation.id), processes.place(Lane::Node(leg.node)));
-            let args = json!({ "operation": operation.id, "failure": leg.failure });
+            let args = json!({ "operation": operation.id, "failure": leg.failure() });
             events.extend(span("request", &name, &id, pid, (leg.start, leg.end), args));
         }
         events

@@ -54,12 +54,12 @@ impl RequestTree<'_, '_> {
                 }
             };
         let end = call.answer.or(call.given_up).map_or(until, |told| reading.time(told)).max(start);
-        let failure = match call.answer.map(|answer| reading.file.label(reading.record(answer)).0) {
-            Some(kind) => (kind != "reply").then(|| kind.to_owned()),
-            None => Some(self.death_of(call).map_or("timeout".to_owned(), |death| format!("timeout: {death}"))),
+        let (error, death) = match call.answer.map(|answer| reading.file.label(reading.record(answer)).0) {
+            Some(kind) => ((kind != "reply").then_some(kind), None),
+            None => (Some("timeout"), self.death_of(call)),
         };
         let place = self.legs.len();
-        self.legs.push(Leg { failure, ..Leg::new(LegKind::Call, (caller, callee), (start, end), parent, said) });
+        self.legs.push(Leg { error, death, ..Leg::new(LegKind::Call, (caller, callee), (start, end), parent, said) });
         let request = call.request?;
         let replied = call.answer.or(call.lost_answer).and_then(|answer| reading.file.cause(answer));
         let start = reading.time(request);

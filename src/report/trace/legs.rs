@@ -24,8 +24,10 @@ pub(in crate::report) struct Leg<'a> {
     pub(in crate::report) parent: Option<usize>,
     /// The kind of a message or request, or what a wait was for.
     pub(in crate::report) said: &'a str,
-    /// The error with which it ended.
-    pub(in crate::report) failure: Option<String>,
+    /// The name of the error with which it ended, such as `timeout`.
+    pub(in crate::report) error: Option<&'a str>,
+    /// Why the message, or the request or reply of the call, was dropped.
+    pub(in crate::report) death: Option<&'a str>,
     /// The span that the run recorded.
     pub(super) span: Option<&'a StoredSpan>,
 }
@@ -38,7 +40,15 @@ impl<'a> Leg<'a> {
         parent: Option<usize>,
         said: &'a str,
     ) -> Self {
-        Self { kind, node, peer, start, end, parent, said, failure: None, span: None }
+        Self { kind, node, peer, start, end, parent, said, error: None, death: None, span: None }
+    }
+
+    /// Describes the failure of the leg: `timeout`, `partition` or `timeout: partition`.
+    pub(in crate::report) fn failure(&self) -> Option<String> {
+        match (self.error, self.death) {
+            (Some(error), Some(death)) => Some(format!("{error}: {death}")),
+            (error, death) => error.or(death).map(str::to_owned),
+        }
     }
 }
 
@@ -100,11 +110,14 @@ impl<'a> RequestTree<'_, 'a> {
                 _ => &span.name,
             };
             let times = (Time::from_nanos(span.ns.0), Time::from_nanos(span.ns.1.max(span.ns.0)));
-            let failure = span.is_error().then(|| match self.death_of(&call).filter(|_| call.answer.is_none()) {
-                Some(death) => format!("{}: {death}", span.outcome),
-                None => span.outcome.clone(),
+            let error = span.is_error().then_some(span.outcome.as_str());
+            let death = error.filter(|_| call.answer.is_none()).and_then(|_| self.death_of(&call));
+            self.legs.push(Leg {
+                error,
+                death,
+                span: Some(span),
+                ..Leg::new(span.kind, span.at, times, parent, said)
             });
-            self.legs.push(Leg { failure, span: Some(span), ..Leg::new(span.kind, span.at, times, parent, said) });
             self.add_records_of(&call);
             let request = parent.and_then(|parent| call_of(&spans[parent])?.request);
             served.extend(request.filter(|_| span.kind == LegKind::Serve).map(|request| (request, place)));
@@ -175,8 +188,8 @@ impl<'a> RequestTree<'_, 'a> {
     pub(super) fn add_message(&mut self, end: usize, parent: usize) -> Option<usize> {
         let message = self.reading.message(end)?;
         let (nodes, times) = ((message.from, message.to), (message.sent, message.ended));
-        let failure = message.death.map(str::to_owned);
-        self.legs.push(Leg { failure, ..Leg::new(LegKind::Message, nodes, times, Some(parent), message.kind) });
+        let death = message.death;
+        self.legs.push(Leg { death, ..Leg::new(LegKind::Message, nodes, times, Some(parent), message.kind) });
         self.records.insert(end);
         message.death.is_none().then_some(self.legs.len() - 1)
     }

@@ -147,10 +147,10 @@ fn span(file: &TraceFile, leg: &Leg<'_>, queues: &BTreeSet<&str>, trace: &str, (
         LegKind::Failure => (INTERNAL, "refusal".to_owned(), Vec::new()),
         LegKind::Disk | LegKind::Work => (INTERNAL, leg.said.to_owned(), Vec::new()),
     };
-    attributes.extend(leg.failure.as_ref().map(|failure| text("error.type", failure)));
+    attributes.extend(leg.failure().map(|failure| text("error.type", &failure)));
     attributes.extend(leg.span.filter(|span| span.outcome == DEGRADED).map(|_| degraded()));
     let times = (leg.start, leg.end);
-    finished(trace, (id, Some(parent)), (&name, kind), times, attributes, leg.failure.as_deref())
+    finished(trace, (id, Some(parent)), (&name, kind), times, attributes, leg.failure().as_deref())
 }
 
 fn finished(

@@ -55,7 +55,7 @@ impl TraceFile {
                 (LegKind::Failure, _) => format!("{node} refuses"),
                 (LegKind::Work | LegKind::Message | LegKind::Disk, _) => format!("{node} computes"),
             };
-            let outcome = leg.failure.as_ref().unwrap_or(&span.outcome);
+            let outcome = leg.failure().unwrap_or_else(|| span.outcome.clone());
             let (indent, colon) = ("  ".repeat(depth.min(DEEPEST)), if outcome.is_empty() { "" } else { ": " });
             let _ =
                 writeln!(text, "{indent}{words}, at {} for {}{colon}{outcome}", leg.start, leg.end.since(leg.start));

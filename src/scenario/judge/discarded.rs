@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use partita_check::finding::{Finding, Link, Witness, text};
+use partita_check::finding::{Finding, Link, Text, Witness, text};
 use partita_check::{Class, Verdict};
 use partita_load::{History, Operation};
 
@@ -21,7 +21,7 @@ pub(crate) fn with_discarded(checked: Finding, history: &History, discarded: &BT
         let write = &history.operations[from];
         let (id, Operation { request, completed, .. }) = (history.id(write), write);
         let words = text!("{} ({}) was acknowledged at {}, and is not in the latest log.", id, request, completed);
-        Link { from, to: None, kind: "lost", key: request.key(), words }
+        Link { from, to: None, kind: "lost", key: request.key(), words, final_state: Text::default() }
     };
     let operations: Vec<_> = discarded.iter().copied().take(NAMED).collect();
     let links: Vec<_> = operations.iter().map(link).collect();

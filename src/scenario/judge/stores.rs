@@ -71,11 +71,11 @@ impl ServiceEvidence<'_> {
             (Verdict::Refuted(_), Expectation::Convergence) => {
                 let Some(before_end) = store.store.and_then(|store| self.late_write(store)) else { return finding };
                 let explanation = text!(
-                    "Another service still sent a write {} before the end, so the replicas had little time to agree. A longer \
-                     `settle` allows more time. {}",
-                    before_end,
-                    finding.explanation
+                    "Another service still sent a write {} before the end, so the replicas had little time to agree.",
+                    before_end
                 );
+                let advice = text!("A longer `settle` allows more time.").aside();
+                let explanation = explanation.then(advice).then(&finding.explanation);
                 finding.untested(explanation)
             }
             _ => finding,

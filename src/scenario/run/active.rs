@@ -184,9 +184,17 @@ impl<'a> ActiveRun<'a> {
     /// Runs through the load, the recovery and the settling. Calls `watch` with the simulated time after each step, and returns
     /// why the run ended early, if it did.
     pub(crate) fn drive(&mut self, watch: impl Fn(Time)) -> Option<End> {
+        self.drive_with(|active| {
+            let step = active.next_step();
+            watch(active.simulation.now());
+            step
+        })
+    }
+
+    /// As [`Self::drive`], with a wrapper around [`Self::next_step`].
+    pub(crate) fn drive_with(&mut self, next_step: impl Fn(&mut Self) -> Step) -> Option<End> {
         loop {
-            let step = self.next_step();
-            watch(self.simulation.now());
+            let step = next_step(self);
             if let Some(ended_early) = self.follow(step) {
                 return ended_early;
             }

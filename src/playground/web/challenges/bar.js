@@ -2,8 +2,8 @@
 // The first column of the Build panel in a challenge: the task, the goals, the price, and the judgement.
 
 import { element } from '../../../report/page/web/bus.js';
-import { measuredValue } from '../../../report/page/web/head.js';
-import { lateWrites } from '../../../report/page/web/wrong.js';
+import { answerText } from '../../../report/page/web/model.js';
+import { measuredValue } from '../../../report/page/web/tiles.js';
 import { Stopped } from '../engine.js';
 import { outcome } from '../outcome.js';
 import { SEEDS, checkOf, isWon, judge, unmetGoals } from './judge.js';
@@ -33,9 +33,9 @@ const MANY_PARTS = 5;
 
 /** Returns the value beside a goal. @param {import('../../../report/page/web/model.js').Check} check */
 function goalValue(check) {
-    if (lateWrites(check) > 0) return `${lateWrites(check)} late`;
+    if (check.lateWrites > 0) return `${check.lateWrites} late`;
     const value = measuredValue(check);
-    return value && check.name.startsWith('lost_writes') ? `${value} lost` : value || 'unknown';
+    return value && check.kind === 'lost_writes' ? `${value} lost` : value || 'unknown';
 }
 
 export class ChallengeBar {
@@ -137,12 +137,13 @@ export class ChallengeBar {
     outcomeOf(run) {
         const { challenge, hand: { system } } = this;
         const verdict = run.verdict.name;
-        if (!challenge || !system) return { verdict, says: outcome(run) };
+        if (!challenge || !system) return { verdict, says: answerText(outcome(run)) };
         // The length of a run is fixed, so advice to change it would mislead. There is room for the main cause only.
-        if (verdict !== 'holds') return { verdict, says: outcome(run).replace(/ A longer `settle` allows more time\.| Another \d.*/g, '') };
+        if (verdict !== 'holds') return { verdict, says: answerText(outcome(run, { isBrief: true })) };
         const excess = priceOf(system) - challenge.budget;
         const flaw = brokenRule(challenge, system.file) ? 'breaks a rule' : excess > 0 ? `costs $${excess} too much` : '';
-        return { verdict: flaw ? 'refuted' : verdict, says: outcome(run, flaw ? `The design ${flaw}.` : `The run with seed ${run.seed} meets the goals.`) };
+        const met = flaw ? `The design ${flaw}.` : `The run with seed ${run.seed} meets the goals.`;
+        return { verdict: flaw ? 'refuted' : verdict, says: answerText(outcome(run, { met })) };
     }
 
     /** The checks of the run on the page, if that is a run of the present design. */

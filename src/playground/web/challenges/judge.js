@@ -4,7 +4,7 @@
 /**
  * @typedef {import('./list.js').Challenge} Challenge
  * @typedef {import('./list.js').Goal} Goal
- * @typedef {{ name: string, phase: string, verdict: { name: string } }} Checked
+ * @typedef {{ name: string, kind: string, phase: string, verdict: { name: string } }} Checked
  *
  * The run with one seed; `unmet` has the ids of the goals that it missed.
  * @typedef {{ seed: string, isPassed: boolean, unmet: string[] }} Trial
@@ -19,7 +19,7 @@ export const SEEDS = 20;
  * @template {Checked} C @param {Goal} goal @param {C[]} checks
  */
 export function checkOf({ check, phase }, checks) {
-    const own = checks.filter((other) => other.phase === phase && (other.name === check || other.name.startsWith(`${check}:`)));
+    const own = checks.filter((other) => other.phase === phase && (other.name === check || other.kind === check));
     return own.find(({ verdict }) => verdict.name === 'refuted') ?? own.find(({ verdict }) => verdict.name !== 'holds') ?? own.at(0);
 }
 

@@ -1,6 +1,7 @@
 // @ts-check
 // The numbers that lessons ask for, computed from the record of a run.
 
+import { magnitude } from '../../../report/page/web/amounts.js';
 import { latencyText, shareText } from '../../../report/page/web/contrast.js';
 
 /**
@@ -53,15 +54,16 @@ function latency(run, measure, quantile) {
  * @param {Run} run
  */
 function accessesByKey(run) {
-    const { count, outcome, kind, key, request, answer, invoked, completed } = run.operations;
+    const { count, outcome, kind, key, wrote, answer, invoked, completed } = run.operations;
     /** @type {Map<unknown, { index: number, isRead: boolean, value: string, from: number, to: number }[]>} */
     const byKey = new Map();
     for (let index = 0; index < count; index++) {
         if (outcome[index] !== 0) continue;
         const isRead = run.text(kind[index]) === 'read';
-        const value = isRead ? run.text(answer[index]) : run.text(request[index]).split(' = ')[1];
+        const id = isRead ? answer[index] : wrote[index];
+        if (id === null) continue;
         if (!byKey.has(key[index])) byKey.set(key[index], []);
-        byKey.get(key[index])?.push({ index, isRead, value, from: invoked[index], to: completed[index] });
+        byKey.get(key[index])?.push({ index, isRead, value: run.text(id), from: invoked[index], to: completed[index] });
     }
     return [...byKey.values()];
 }
@@ -110,10 +112,13 @@ const MEASURES = {
         const { session } = run.operations;
         return outdatedReads(run, measure, ({ index, isRead }, read) => !isRead && session[index] === session[read]);
     },
-    figure: ({ run }, { name }) => count(Number(run.figures.find(([own]) => own === name)?.[1])),
+    figure({ run }, { name }) {
+        const amount = run.figures.find(({ label }) => label === name)?.amount;
+        return count(amount ? magnitude(amount) : NaN);
+    },
     check({ run }, { name }) {
         const check = run.checks.find((check) => check.name === name);
-        return count(check?.verdict.name === 'holds' ? 0 : parseInt(check?.observed ?? ''));
+        return count(check?.verdict.name === 'holds' ? 0 : (check?.count ?? NaN));
     },
     seeds: ({ verdicts = [] }) => outOf(verdicts.filter((verdict) => verdict === 'holds').length, verdicts.length),
 };

@@ -1,5 +1,5 @@
 // @ts-check
-// The anomaly: for each check that is refuted what shows it, drawn, and told a sentence for each arrow.
+// The view of anomalies: a drawing of the witness of each refuted safety check, with a sentence for each arrow.
 
 import { element, table, withCode } from './bus.js';
 import { storiesOf } from './contradiction.js';
@@ -21,7 +21,7 @@ function figure(run, bus, check) {
         return element('div', { class: 'part' }, places[i], ...(isCircle ? [element('ol', {}, ...told)] : told), story.close ? element('p', {}, ...withCode(story.close)) : null);
     });
     const lost = check.edges.filter(({ kind }) => kind === 'lost').length;
-    const count = Number(/^\d+/.exec(check.observed)?.[0] ?? lost);
+    const count = check.count ?? lost;
     const whole = element(
         'figure',
         { class: 'anomaly' },

@@ -3,7 +3,7 @@
 
 import { element, foldedTable, table, withCode } from './bus.js';
 import { contrast, contrastsOf, sideLabels, summaryOf } from './contrast.js';
-import { lowerBound, timeWords } from './model.js';
+import { answerText, lowerBound, timeWords } from './model.js';
 import { Clock, beforeOutcome } from './picture/clock.js';
 import { Picture } from './picture/picture.js';
 import { transport } from './picture/transport.js';
@@ -53,7 +53,7 @@ export class Both {
             element('div', { class: 'lead-figures verdict-of', tabindex: '-1' }, contrast(contrastsOf(runs.map(summaryOf)))),
             element('div', { class: 'beside' }, ...runs.map((_, side) => this.card(side))),
             transport(this.clock),
-            element('div', { class: 'beside verdict-of' }, ...runs.map((run, side) => element('p', {}, run.answer && this.letter(side), ...withCode(` ${run.answer}`)))),
+            element('div', { class: 'beside verdict-of' }, ...runs.map((run, side) => element('p', {}, run.answer && this.letter(side), ...withCode(` ${answerText(run.answer)}`)))),
             this.race,
             element('details', { class: 'twin verdict-of' }, element('summary', {}, 'Verdicts, figures and counts, as tables'), this.differences(), this.countTables()),
         );
@@ -151,7 +151,7 @@ export class Both {
         };
         const checks = differing(this.runs.map((run) => run.checks.map((check) => [`${check.name} (${check.phase})`, `${check.verdict.name}: ${check.observed}`])));
         const counts = differing(this.counts.map((counts) => counts.map(({ name, at }) => [name, String(at.length)])));
-        const figures = differing(this.runs.map((run) => run.figures));
+        const figures = differing(this.runs.map((run) => run.figures.map(({ label, text }) => [label, text])));
         const isHeadline = (/** @type {string[]} */ [name]) => HEADLINES.includes(name);
         const first = [...checks, ...counts, ...figures.filter(isHeadline)];
         const head = ['', ...this.labels.map((label, side) => `${'AB'[side]}  ${label}`)];

@@ -1,5 +1,5 @@
 // @ts-check
-// What makes an anomaly one: which operations to show, which values they saw, and the order that cannot be.
+// The content of the drawing of an anomaly: its operations, the values that they saw, and the cycle that they form.
 
 import { operationId, timeWords } from './model.js';
 
@@ -36,45 +36,30 @@ const TAKES_AWAY = /crash|kill|power|disk|torn|rot|lose|forget|wipe/;
  */
 
 /**
- * What an operation wrote and found.
+ * Returns the value that an operation wrote, and the one that it found.
  * @param {import('./model.js').Run} run
  * @param {number} operation
  */
 function valuesOf(run, operation) {
-    const { kind, request, answer, outcome } = run.operations;
-    const [asked, said] = [run.text(request[operation]), run.text(answer[operation])];
-    const isAnswered = outcome[operation] < 2;
-    const isOk = outcome[operation] === 0;
-    switch (run.text(kind[operation])) {
-        case 'read':
-            return { wrote: null, found: isAnswered ? said : null };
-        case 'write':
-            return { wrote: asked.split(' = ')[1] ?? null, found: null };
-        case 'compare_and_set': {
-            const [expected, wanted] = (asked.split(': ')[1] ?? '').split(' -> ');
-            return { wrote: outcome[operation] === 1 ? null : (wanted ?? null), found: isOk ? (expected ?? null) : isAnswered ? said : null };
-        }
-        case 'append':
-        case 'insert':
-        case 'enqueue':
-            return { wrote: asked.split(' ')[1] ?? null, found: null };
-        default:
-            return { wrote: null, found: isAnswered ? said : null };
-    }
+    const { kind, answer, outcome, wrote: written, details } = run.operations;
+    const wrote = written[operation] === null ? null : run.text(written[operation]);
+    const answered = outcome[operation] < 2 ? run.text(answer[operation]) : null;
+    if (run.text(kind[operation]) !== 'compare_and_set') return { wrote, found: wrote === null ? answered : null };
+    return { wrote: outcome[operation] === 1 ? null : wrote, found: details[operation]?.replaced ?? answered };
 }
 
 /**
- * Whether what was found holds a value: is it, or is a list with it.
- * @param {string | null} found
+ * Whether an operation found a value, alone or as an element or a sibling.
+ * @param {import('./model.js').Run} run
+ * @param {{ operation: number, found: string | null }} row
  * @param {string} value
  */
-export function holds(found, value) {
-    if (found === null) return false;
-    return found === value || (/[[|]/.test(found) && found.split(/[^-\w]+/).includes(value));
+export function hasFound(run, { operation, found }, value) {
+    return found === value || (run.operations.details[operation]?.holds?.includes(value) ?? false);
 }
 
 /**
- * What is drawn of a check that did not hold, each part on its own.
+ * Returns the drawings of a refuted check.
  * @param {import('./model.js').Run} run
  * @param {import('./model.js').Check} check
  * @returns {Story[]}
@@ -83,13 +68,13 @@ export function storiesOf(run, check) {
     const lost = check.edges.filter(({ kind }) => kind === 'lost');
     if (lost.length > 0) return lost.slice(0, MOST_LOST).map((edge) => lifeAndDeath(run, edge));
     if (check.edges.length > 0) return [cycle(run, check.edges)];
-    if (check.name.startsWith('linearizable')) return [contradiction(run, check.operations.slice(0, 16))];
-    if (check.name.startsWith('stale_reads')) return staleReads(run, check.operations).slice(0, MOST_LOST).map((read) => stale(run, read));
+    if (check.kind === 'linearizable') return [contradiction(run, check.operations.slice(0, 16))];
+    if (check.kind === 'stale_reads') return staleReads(run, check.operations).slice(0, MOST_LOST).map((read) => stale(run, read));
     return [{ rows: storyLines(run, check.operations.slice(0, 6)), arrows: [], sentences: [], close: check.explanation }];
 }
 
 /**
- * The reads among operations; of those that found the same in one object, the first.
+ * Returns the reads among some operations, but only the first for each key and value.
  * @param {import('./model.js').Run} run
  * @param {number[]} operations
  */
@@ -112,7 +97,7 @@ function storyLines(run, operations, stages = new Map()) {
 }
 
 /**
- * What stands for an instant and no operation: the beginning or the end.
+ * Returns a row for the initial or the final state.
  * @param {'first' | 'end'} at
  * @param {string} stage
  * @param {string} label
@@ -122,7 +107,7 @@ function storyLines(run, operations, stages = new Map()) {
 const instant = (at, stage, label, found = null) => ({ at, operation: -1, wrote: null, found, stage, label });
 
 /**
- * The operations that cannot be put in order, who wrote what they found, and the circle, if there is one.
+ * Returns the drawing of operations that cannot be linearized, with the writes that they found and their cycle, if they have one.
  * @param {import('./model.js').Run} run
  * @param {number[]} told
  * @returns {Story}
@@ -167,7 +152,7 @@ function companions(run, operation) {
 }
 
 /**
- * Who wrote what these found.
+ * Returns the writes whose values these operations found.
  * @param {import('./model.js').Run} run
  * @param {number[]} told
  */
@@ -179,26 +164,24 @@ function writersOf(run, told) {
 }
 
 /**
- * Of a lost write: when it was acknowledged, the first and the last who found it, and the first who came later and did not,
- * or what the replicas hold at the end.
+ * Returns the drawing of a lost write: its acknowledgement, the first and the last read that found it, and the first later read that
+ * missed it or else the final state of the replicas.
  * @param {import('./model.js').Run} run
  * @param {import('./model.js').Edge} edge
  * @returns {Story}
  */
-function lifeAndDeath(run, { from: write, to: shownBy, words }) {
+function lifeAndDeath(run, { from: write, to: shownBy, words, finalState }) {
     const { invoked, completed } = run.operations;
     const value = valuesOf(run, write).wrote ?? '';
     const reads = companions(run, write).filter((other) => valuesOf(run, other).found !== null);
-    const alive = reads.filter((other) => holds(valuesOf(run, other).found, value));
+    const hasValue = (/** @type {number} */ operation) => hasFound(run, { operation, ...valuesOf(run, operation) }, value);
+    const alive = reads.filter(hasValue);
     const seen = Math.max(completed[write], ...alive.map((other) => completed[other]));
-    // Of a long list only the ends are told, so that nothing is known of what it lacks.
-    const lacks = (/** @type {string | null} */ found) => !holds(found, value) && !found?.includes('...');
-    const dead = reads.find((other) => invoked[other] >= seen && lacks(valuesOf(run, other).found)) ?? shownBy;
+    const dead = reads.find((other) => invoked[other] >= seen && !hasValue(other)) ?? shownBy;
     const last = alive[alive.length - 1] ?? write;
     const stages = new Map([[alive[0], 'first seen'], [last, 'last seen'], [write, 'acknowledged'], [dead ?? -1, 'missing']]);
     const shown = storyLines(run, [write, ...alive.slice(0, 1), ...alive.slice(-1), ...(dead === null ? [] : [dead])], stages);
-    // The replicas' final state is told after `but at the end`, up to why that counts as older.
-    const held = /, but at the end (.*?)(?:, and |\.$|: )/.exec(words)?.[1] ?? 'it is gone';
+    const held = finalState || 'it is gone';
     const rows = dead === null ? [...shown, instant('end', 'missing at the end', held, held)] : shown;
     const gone = dead === null ? run.end : invoked[dead];
     const faults = run.faults.filter((fault) => fault.started && fault.from <= gone && fault.to >= seen);
@@ -210,7 +193,7 @@ function lifeAndDeath(run, { from: write, to: shownBy, words }) {
 }
 
 /**
- * Of a stale read: who wrote what it found, and the newest acknowledged write that it missed.
+ * Returns the drawing of a stale read: the write that it found, and the newest acknowledged write that it missed.
  * @param {import('./model.js').Run} run
  * @param {number} read
  * @returns {Story}

@@ -1,6 +1,7 @@
 // @ts-check
 // The few numbers that tell two runs apart, such as "19% → 94% served", and the labels of the two sides.
 
+import { amountText, figureLabel, isTimeUnit, magnitude } from './amounts.js';
 import { element } from './bus.js';
 
 /**
@@ -10,15 +11,26 @@ import { element } from './bus.js';
  * A setting in which two scenarios differ.
  * @typedef {{ path: string[], values: any[] }} Difference
  *
- * The figures of a run by name, and the names that its question asks for. It is small, so it can outlive the run.
- * @typedef {{ values: Map<string, string>, asked: string[], candidates: string[], faultTimes: string }} Summary
+ * @typedef {import('./amounts.js').FigureId} FigureId
+ *
+ * The printed figures of a run by `figureKey`, and those that its question asks for. It is small, so it can outlive the run.
+ * `values` has null for a wait that did not end.
+ * @typedef {{ values: Map<string, string | null>, asked: FigureId[], candidates: FigureId[], faultTimes: string }} Summary
  */
 
 /** The most figures that lead a comparison. */
 const MOST_CONTRASTS = 3;
 
-/** Nanoseconds by unit. @type {Record<string, number>} */
-const LATENCY_UNITS = { ns: 1, us: 1e3, ms: 1e6, s: 1e9 };
+/** Everyday words for the names of figures. @type {Record<string, string>} */
+const EVERYDAY_NAMES = {
+    agree: 'incomplete',
+    answered_latency_p50: 'answered median latency',
+    answered_latency_p99: 'answered p99 latency',
+    availability: 'served',
+    doubled: 'done twice',
+    latency_p50: 'median latency',
+    latency_p99: 'p99 latency',
+};
 
 /** Formats a share from 0 to 1 in whole percent, or more finely where that would read as all or nothing. @param {number} share */
 export function shareText(share) {
@@ -33,33 +45,38 @@ export function latencyText(nanoseconds) {
     return `${value >= 10 ? Math.round(value) : Number(value.toPrecision(2))}\u00a0${unit}`;
 }
 
-/** Rounds a figure as the run's document writes it. @param {string} text */
-function roundedFigure(text) {
-    const [, number, unit] = /^([\d.]+)(%|ns|us|ms|s)$/.exec(text) ?? [];
-    if (!number) return text;
-    return unit === '%' ? shareText(Number(number) / 100) : latencyText(Number(number) * LATENCY_UNITS[unit]);
+/** Prints a figure with few digits; null for a wait that did not end. @param {import('./amounts.js').Figure} figure */
+function roundedFigure({ amount, text }) {
+    if (amount === null || amount === 'never') return amount === null ? text : null;
+    if (amount.unit === '%') return shareText(amount.number / 100);
+    return isTimeUnit(amount.unit) ? latencyText(magnitude(amount)) : amountText(amount);
 }
+
+const figureKey = (/** @type {FigureId} */ { name, subject, during }) => JSON.stringify([name, subject, during]);
+
+/** Returns the identity of a figure of the whole run. @param {string} name @returns {FigureId} */
+const runFigure = (name) => ({ name, subject: null, during: false });
 
 /** @param {import('./model.js').Run} run @returns {Summary} */
 export function summaryOf(run) {
     const clients = run.nodes.filter(({ service }) => service === null).map(({ name }) => name);
     // With one client, its figures are those of the run.
-    const plain = (/** @type {string} */ name) => (clients.length === 1 ? name.replace(` of ${clients[0]}`, '') : name);
-    const values = new Map([...run.asked, ...run.figures].map(([name, value]) => [plain(name), roundedFigure(value)]));
-    const counted = run.checks.filter(({ name }) => ['doubled', 'agree'].includes(name));
-    for (const { name, verdict, observed } of counted) values.set(name, verdict.name === 'holds' ? '0' : (/^\d+/.exec(observed)?.[0] ?? '–'));
-    const order = run.checks.find(({ name, verdict }) => name === 'linearizable' && verdict.name !== 'inconclusive');
-    if (order) values.set(order.name, order.verdict.name === 'holds' ? 'yes' : 'no');
-    const named = (/** @type {RegExp} */ pattern) => [...values.keys()].filter((name) => pattern.test(name));
-    const candidates = [...named(/^(stale reads|lost writes) of /), ...named(/^availability.* during faults$/), 'availability', 'doubled', 'agree', 'linearizable', 'latency p99', 'latency p50'];
+    const idOf = (/** @type {FigureId} */ { name, subject, during }) => ({ name, subject: clients.length === 1 && subject === clients[0] ? null : subject, during });
+    const figures = [...run.asked, ...run.figures];
+    const values = new Map(figures.map((figure) => [figureKey(idOf(figure)), roundedFigure(figure)]));
+    for (const { kind, verdict, count } of run.checks.filter(({ subject }) => subject === null)) {
+        if (kind === 'doubled' || kind === 'agree') values.set(figureKey(runFigure(kind)), verdict.name === 'holds' ? '0' : String(count ?? '–'));
+    }
+    const order = run.checks.find(({ kind, subject, verdict }) => kind === 'linearizable' && subject === null && verdict.name !== 'inconclusive');
+    if (order) values.set(figureKey(runFigure(order.kind)), order.verdict.name === 'holds' ? 'yes' : 'no');
+    const ids = figures.map(idOf);
+    const candidates = [
+        ...ids.filter(({ name, subject }) => (name === 'stale_reads' || name === 'lost_writes') && subject !== null),
+        ...ids.filter(({ name, during }) => name === 'availability' && during),
+        ...['availability', 'doubled', 'agree', 'linearizable', 'latency_p99', 'latency_p50'].map(runFigure),
+    ];
     const faultTimes = [...new Set(run.faults.filter(({ started }) => started).map(({ from, to }) => `${from}..${Math.min(to, run.duration)}`))].sort().join();
-    return { values, asked: run.asked.map(([name]) => plain(name)), candidates, faultTimes };
-}
-
-/** Returns the name of a figure in everyday words. @param {string} name */
-function figureLabel(name) {
-    const special = { doubled: 'done twice', agree: 'incomplete' }[name];
-    return special ?? name.replace(/^availability of/, 'served to').replace(/^availability/, 'served').replace('latency p50', 'median latency').replace('latency p99', 'p99 latency');
+    return { values, asked: run.asked.map(idOf), candidates, faultTimes };
 }
 
 /**
@@ -68,17 +85,22 @@ function figureLabel(name) {
  * @returns {Contrast[]}
  */
 export function contrastsOf(both) {
-    const valuesOf = (/** @type {string} */ name) => both.map(({ values }) => values.get(name) ?? '');
+    const valuesOf = (/** @type {FigureId} */ figure) => both.map(({ values }) => values.get(figureKey(figure)));
     // Figures of different periods cannot be compared: a further, harmless fault would raise the share that is served.
-    const comparable = (/** @type {string} */ name) => (both[0].faultTimes === both[1].faultTimes ? name : name.replace(' during faults', ''));
+    const comparable = (/** @type {FigureId} */ figure) => (both[0].faultTimes === both[1].faultTimes ? figure : { ...figure, during: false });
     const asked = both.flatMap(({ asked }) => asked.map(comparable));
-    const differing = both.flatMap(({ candidates }) => candidates.map(comparable)).filter((name) => new Set(valuesOf(name)).size > 1);
-    // A percentile is "never" if too many requests got no answer, which the share served says more clearly.
-    const names = [...new Set([...asked, ...differing])].filter((name) => valuesOf(name).every((value) => value && value !== 'never'));
+    const differing = both.flatMap(({ candidates }) => candidates.map(comparable)).filter((figure) => new Set(valuesOf(figure)).size > 1);
+    const distinct = new Map([...asked, ...differing].map((figure) => [figureKey(figure), figure]));
+    // A percentile has no value if too many requests got no answer, which the share served says more clearly.
+    const figures = [...distinct.values()].filter((figure) => valuesOf(figure).every(Boolean));
     // The share of the whole run only dilutes the share during the faults.
-    const isDiluted = (/** @type {string} */ name) => name === 'availability' && names.some((other) => other.endsWith('during faults') && other.startsWith(name));
-    const chosen = names.filter((name) => !isDiluted(name)).slice(0, MOST_CONTRASTS);
-    return (chosen.length > 0 ? chosen : ['availability']).map((name) => ({ label: figureLabel(name), values: valuesOf(name) }));
+    const served = runFigure('availability');
+    const isDiluted = (/** @type {FigureId} */ figure) => figureKey(figure) === figureKey(served) && figures.some(({ name, during }) => name === served.name && during);
+    const chosen = figures.filter((figure) => !isDiluted(figure)).slice(0, MOST_CONTRASTS);
+    return (chosen.length > 0 ? chosen : [served]).map((figure) => ({
+        label: figureLabel(figure, EVERYDAY_NAMES[figure.name], figure.name === served.name ? 'to' : 'of'),
+        values: valuesOf(figure).map((value) => value ?? ''),
+    }));
 }
 
 /** Draws figures large, each from its first value to its second. No colour says which is better. @param {Contrast[]} contrasts */

@@ -1,13 +1,24 @@
 // @ts-check
-// The runs of a page: the document that `src/report/page/model.rs` writes, with its columns as typed arrays and what
-// follows from them: messages, lanes, causes and effects. Times are nanoseconds since the start of the run.
+// The runs of a page. This module reads the document that `src/report/page/model.rs` writes, stores its columns as typed arrays,
+// and derives messages, lanes, causes and effects. Times are nanoseconds since the start of the run.
 
 /**
  * @typedef {{ name: string, class: string | null }} Verdict
- * @typedef {{ name: string, phase: string, verdict: Verdict, observed: string, measured: string, expected: string, explanation: string,
+ * @typedef {import('./amounts.js').Amount} Amount
+ * @typedef {import('./amounts.js').Figure} Figure
+ * @typedef {{ lead: string, rest: string }} Answer
+ * @typedef {{ name: string, kind: string, subject: string | null, phase: string, verdict: Verdict, measured: Amount | null,
+ *   count: number | null, noun: string | null, limit: Amount | null, percentile: number | null, lateWrites: number,
+ *   statesExpected: boolean, observed: string, expected: string, explanation: string, cause: string[], mainCause: string[],
  *   operations: number[], edges: Edge[] }} Check
- * @typedef {{ from: number, to: number | null, kind: string, key: string | null, words: string }} Edge
- *   From an operation to another, or to what the replicas hold at the end.
+ *   `count` is the measured value if that is a count, and `noun` names the counted things. `statesExpected` says that `observed`
+ *   implies `expected`. `cause` has the sentences that explain the verdict, with letters for generated values, and `mainCause` has
+ *   them without advice and lesser causes. Scripts display the sentences, and never search them.
+ * @typedef {{ from: number, to: number | null, kind: string, key: string | null, words: string, finalState: string }} Edge
+ *   A link from one operation to another, or to the final state of the replicas, which `finalState` describes if it is known.
+ * @typedef {{ transaction?: string[], replaced?: string, holds?: string[] }} Details
+ *   Further values of an operation that an anomaly may show: the parts of a transaction, the value that a compare-and-set replaced,
+ *   or the values of the witnesses that are among the elements or siblings of its answer.
  * @typedef {{ name: string, zone: string | null, service: string | null, shard: number | null, calls: string | null }} Node
  * @typedef {{ id: string, kind: string, started: boolean, from: number, to: number, isOpen: boolean, targets: number[],
  *   touched: number, touches: string, cuts: [number, number][], holds: [number, number][], settings: any }} Fault
@@ -24,6 +35,7 @@
  * @typedef {{ count: number, client: Int32Array, node: Int32Array, session: Float64Array, outcome: Uint8Array,
  *   intended: Float64Array, invoked: Float64Array, completed: Float64Array, row: Uint16Array, key: (number | string | null)[],
  *   kind: number[], request: number[], answer: number[], number: (number | string)[], calls: (number | string)[][],
+ *   wrote: (number | null)[], details: Record<number, Details | undefined>,
  *   byDesign: Set<number>, stale: number[], lost: number[], lostTotal: number, total: number, finalReads: number }} Operations
  *   `row`: operations of one client that overlap are in different rows.
  * @typedef {{ width: number, invoked: number[], ok: number[], no: number[], fail: number[], info: number[],
@@ -36,14 +48,15 @@
  *   `replicas`: what each of them holds then, by the name of the fact.
  * @typedef {number | 'never' | null} Latency
  * @typedef {{ kind: string, node: number, peer: number, start: number, end: number, parent: number | null, said: string,
- *   failure: string | null }} Leg
- *   A part of an operation; `parent` is the leg that it is a part of, by place.
+ *   failure: string | null, error: string | null, death: string | null }} Leg
+ *   A part of an operation; `parent` is the place of the enclosing leg. `error` names how a call failed, such as `timeout`, `death`
+ *   why a message was dropped, and `failure` describes both.
  * @typedef {{ operation: number, why: 'slow' | 'unanswered' | 'sampled', legs: Leg[] }} Requested
  * @typedef {{ at: number[], replicas: Record<string, number[] | undefined>[], breakers: [number, number, number[]][] }} Levels
  *   See `src/report/page/levels.rs`.
- * @typedef {{ name: string, title: string, story: string, question: string, answer: string, asked: [string, string][], seed: number | string, digest: string,
+ * @typedef {{ name: string, title: string, story: string, question: string, answer: Answer | null, asked: Figure[], seed: number | string, digest: string,
  *   verdict: Verdict, warmUp: number, duration: number, end: number, checks: Check[], notes: string[], chaos: string | null,
- *   reached: [string, number][], figures: [string, string][], census: any, zones: string[],
+ *   reached: [string, number][], figures: (Figure & { label: string })[], census: any, zones: string[],
  *   services: { name: string, kind: string, replicas: number }[], nodes: Node[], clients: string[], faults: Fault[],
  *   lanes: Lane[], events: Events, messages: Messages, kinds: { name: string, count: number }[], operations: Operations,
  *   callEvents: Map<number | string, number[]>, effects: (event: number) => Uint32Array, text: (id: number) => string,
@@ -91,7 +104,6 @@ function readRun(data, tags) {
         duration: Number(data.duration),
         end,
         faults,
-        checks: data.checks.map(readCheck),
         lanes: gatherLanes(events, data.nodes.length, text, end),
         events,
         messages,
@@ -108,14 +120,8 @@ function readRun(data, tags) {
     };
 }
 
-/**
- * @param {any} check
- * @returns {Check}
- */
-function readCheck(check) {
-    const edges = (check.edges ?? []).map((/** @type {any[]} */ [from, to, kind, key, words]) => ({ from, to, kind, key, words }));
-    return { ...check, edges };
-}
+/** @param {Answer | null} answer */
+export const answerText = (answer) => [answer?.lead, answer?.rest].filter(Boolean).join(' ');
 
 /**
  * The table of texts: see `src/report/page/texts.rs`.
@@ -366,6 +372,8 @@ function readOperations(data, nodes, clients, callEvents, events) {
         kind: data.kind,
         request: data.request,
         answer: data.answer,
+        wrote: data.wrote,
+        details: data.details,
         number: data.number,
         calls: data.calls,
         byDesign: new Set(data.by_design),
@@ -383,8 +391,9 @@ function readOperations(data, nodes, clients, callEvents, events) {
  * @returns {Requested}
  */
 function readRequest(data, text) {
-    const leg = (/** @type {any[]} */ [kind, node, peer, start, end, parent, said, failure]) => ({
-        kind, node, peer, start: Number(start), end: Number(end), parent, said: text(said), failure: failure === null ? null : text(failure),
+    const optional = (/** @type {number | null} */ id) => (id === null ? null : text(id));
+    const leg = (/** @type {any[]} */ [kind, node, peer, start, end, parent, said, failure, error, death]) => ({
+        kind, node, peer, start: Number(start), end: Number(end), parent, said: text(said), failure: optional(failure), error: optional(error), death: optional(death),
     });
     return { operation: data.operation, why: data.why, legs: data.legs.map(leg) };
 }
@@ -427,17 +436,17 @@ export function nodeName(run, node) {
 }
 
 /**
- * An operation in words: what was asked, and what came of it.
+ * Describes an operation by its request and its outcome.
  * @param {Run} run
  * @param {number} operation
+ * @param {{ asked?: string, ok?: string }} words other words for the request, and for a success without a value
  */
-export function operationWords(run, operation) {
-    const { request, answer, outcome, kind } = run.operations;
-    const asked = run.text(request[operation]);
+export function operationWords(run, operation, { asked = run.text(run.operations.request[operation]), ok = ': ok' } = {}) {
+    const { answer, outcome, kind } = run.operations;
     const said = run.text(answer[operation]);
     switch (outcome[operation]) {
         case 0:
-            return said === 'nil' && run.text(kind[operation]) !== 'read' ? `${asked}: ok` : `${asked} → ${said}`;
+            return said === 'nil' && run.text(kind[operation]) !== 'read' ? `${asked}${ok}` : `${asked} → ${said}`;
         case 1:
             return `${asked} → no, found ${said}`;
         case 2:

@@ -185,7 +185,7 @@ export class Page {
         const title = element('h1', { id: 'both-title' }, first.title === second.title ? 'One scenario, two runs' : 'Two designs on one clock');
         // The second run is the news, so its question comes first.
         const asked = second.question || first.question;
-        this.main.replaceChildren(element('section', { id: 'both', 'aria-labelledby': 'both-title' }, title, asked && question(asked, second.answer, () => this.reveal()), place));
+        this.main.replaceChildren(element('section', { id: 'both', 'aria-labelledby': 'both-title' }, title, asked && question(asked, second.answer !== null, () => this.reveal()), place));
         this.links?.replaceChildren();
         const both = new Both(place, this.runs, this.bothBus);
         this.both = both;

@@ -2,7 +2,7 @@
 // Operations as intervals below each other, with arrows between them: a part of an anomaly, drawn. Each operation has a line
 // for its words and one for its bar; arrows keep to the lines of the bars and to the uprights between them.
 
-import { holds } from './contradiction.js';
+import { hasFound } from './contradiction.js';
 import { operationId, operationWords, timeWords } from './model.js';
 import { svg } from './plot.js';
 import { faultLabel } from './verdict.js';
@@ -130,12 +130,12 @@ export class Timeline {
         return [line, svg('path', { class: 'death-cross', d: `M${at - 6} ${y0 - 6}l12 12m0 -12l-12 12` })];
     }
 
-    /** From each write to those who found it. */
+    /** Draws a line from each write to the operations that found its value. */
     threads() {
         const { rows } = this.story;
         return rows.flatMap(({ wrote }, from) =>
-            rows.flatMap(({ found }, to) => {
-                if (wrote === null || from === to || !holds(found, wrote)) return [];
+            rows.flatMap(({ operation, found }, to) => {
+                if (wrote === null || from === to || !hasFound(this.run, { operation, found }, wrote)) return [];
                 const [[x0], [x1]] = [this.ends(from), this.ends(to)];
                 const [y0, y1] = [this.y(from) + 7, this.y(to)];
                 return [svg('path', { class: 'reads-from', d: `M${x0 + 3} ${y0}C${x0 + 3} ${(y0 + y1) / 2} ${Math.min(x0, x1) - 26} ${y1} ${x1 - 1} ${y1}`, style: `stroke: ${this.tint(wrote)}` })];
@@ -223,18 +223,14 @@ export class Timeline {
 }
 
 /**
- * What was asked and answered; of a transaction each read with what it found, and of long lists the end.
+ * Returns the caption of an operation. That of a committed transaction has each read beside the value that it found.
  * @param {import('./model.js').Run} run
  * @param {number} operation
  */
 function wordsOf(run, operation) {
-    const { request, answer, outcome } = run.operations;
-    const asked = /^transaction \[(.*)\]$/.exec(run.text(request[operation]));
-    if (!asked || outcome[operation] > 0) return operationWords(run, operation).replace(/: ok$/, '').replace(/^transaction /, '');
-    const found = run.text(answer[operation]).replace(/^\(|\)$/g, '').split('; ');
-    const brief = (/** @type {string} */ value) => value.replace(/^\[.*, ([^,]+, [^,]+)\](?: \(\d+ elements\))?$/, '[…, $1]');
-    const parts = asked[1].split('; ').map((part) => (part.startsWith('read ') && found.length > 0 ? `${part} → ${brief(found.shift() ?? '')}` : part));
-    return parts.join('; ');
+    const parts = run.operations.details[operation]?.transaction?.join('; ');
+    if (parts === undefined) return operationWords(run, operation, { ok: '' });
+    return run.operations.outcome[operation] === 0 ? parts : operationWords(run, operation, { asked: `[${parts}]` });
 }
 
 /** The tips of arrows. */

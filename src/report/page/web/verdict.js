@@ -1,5 +1,5 @@
 // @ts-check
-// The verdict: what was asked, each expectation with what was observed, the faults and what each touched, the figures.
+// The verdict: each expectation with its result, the faults with their effects, and the figures.
 
 import { element, foldedTable, table, withCode } from './bus.js';
 import { nodeName, operationId, operationWords, timeWords } from './model.js';
@@ -128,7 +128,7 @@ function figureTable(run) {
     const { census } = run;
     const dropped = Object.entries(census.dropped).map(([cause, count]) => `${cause.replaceAll('_', ' ')} ${count}`);
     const rows = [
-        ...run.figures.filter(([, value]) => value !== '-'),
+        ...run.figures.filter(({ amount }) => amount !== null).map(({ label, text }) => [label, text]),
         ['messages sent', `${census.sent}`],
         ['messages delivered', `${census.delivered}`],
         ['messages dropped', dropped.join(', ') || '0'],

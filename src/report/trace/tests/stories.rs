@@ -103,7 +103,7 @@ fn an_operation_has_the_legs_of_its_protocol() {
         let legs = reading.legs(operation);
         let of = |kind| legs.iter().filter(move |leg| leg.kind == kind);
         assert_eq!((of(LegKind::Call).count(), of(LegKind::Serve).count()), (1, 1), "{operation:?}");
-        assert!(legs.iter().all(|leg| leg.failure.is_none() && leg.start <= leg.end));
+        assert!(legs.iter().all(|leg| leg.failure().is_none() && leg.start <= leg.end));
         assert_eq!(legs[0].start.as_nanos(), operation.invoked_ns);
         assert_eq!(legs[0].end.as_nanos(), operation.completed_ns);
         // All three are asked, the coordinator by itself too, and two have to answer.

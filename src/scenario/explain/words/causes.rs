@@ -22,7 +22,7 @@ pub(crate) fn links(finding: &Finding, causes: &[Cause]) -> Vec<Link> {
     let inversions = causes.iter().flat_map(|cause| if let Cause::ClockOrder(all) = cause { &all[..] } else { &[] });
     let with_cause = |link: &Link| {
         let inversion = inversions.clone().find(|it| link.kind == "lost" && it.write == Some(link.from));
-        Link { words: link.words.clone().then(inversion.map(writes::clock_inversion)), ..*link }
+        Link { words: link.words.clone().then(inversion.map(writes::clock_inversion)), ..link.clone() }
     };
     finding.witness.links.iter().map(with_cause).collect()
 }

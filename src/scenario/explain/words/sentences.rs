@@ -134,11 +134,16 @@ impl<'a> Account<'_, 'a> {
             };
             sentences.push(text!("{} {}", counted, self.predicate(group, subject)));
         }
+        let has_lesser_groups = sentences.len() > 1;
         match total - told {
             _ if !matches!(subject, FailureSubject::Requests(_)) => {}
             0 => {}
             1 => sentences.push("One request had another cause.".into()),
             others => sentences.push(text!("The other {} requests had other causes.", others)),
+        }
+        if has_lesser_groups {
+            let lesser = sentences.split_off(1);
+            sentences.push(Text::paragraph(lesser).aside());
         }
         Some(RequestAccount { signature: self.signature(&groups[0], subject), sentences: Text::paragraph(sentences) })
     }

@@ -119,7 +119,7 @@ pub(crate) fn obstacle(obstacle: &Obstacle, writes: usize) -> Text {
         Obstacle::Redelivered { worker, times } => {
             text!("{} took one of them {} times without completing it.", name(worker), times)
         }
-        Obstacle::ShortSettle => text!("A longer `settle` allows more time."),
+        Obstacle::ShortSettle => text!("A longer `settle` allows more time.").aside(),
     }
 }
 

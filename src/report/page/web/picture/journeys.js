@@ -57,7 +57,7 @@ function journeyOf(run, { operation, legs }, isWrong, latency) {
     const abandoned = [];
     legs.forEach((leg, place) => {
         const above = leg.parent === null ? Infinity : abandoned[leg.parent];
-        const until = (abandoned[place] = leg.kind === 'call' && leg.failure?.startsWith('timeout') ? Math.min(above, leg.end) : above);
+        const until = (abandoned[place] = leg.kind === 'call' && leg.error === 'timeout' ? Math.min(above, leg.end) : above);
         /** @param {number} from @param {number} to @param {number} start @param {number} end @param {Cargo} cargo */
         const hop = (from, to, start, end, cargo, death = '') => {
             if (from === to || start >= until) return;
@@ -71,19 +71,19 @@ function journeyOf(run, { operation, legs }, isWrong, latency) {
         const lost = (from, to, start, cargo, latest) => {
             const i = sentAt(run, from, to, start);
             const [end, fate] = i < 0 ? [Math.min(start + latency, latest), 0] : [run.messages.ended[i], run.messages.fate[i]];
-            hop(from, to, start, i < 0 && isHeld(run, from, to, start) ? Infinity : end, cargo, DROP_CAUSES[fate - 1] ?? leg.failure?.split(': ')[1] ?? '');
+            hop(from, to, start, i < 0 && isHeld(run, from, to, start) ? Infinity : end, cargo, DROP_CAUSES[fate - 1] ?? leg.death ?? '');
             return end;
         };
-        if (leg.kind === 'message') hop(leg.node, leg.peer, leg.start, leg.end, 'copy', leg.failure ?? '');
+        if (leg.kind === 'message') hop(leg.node, leg.peer, leg.start, leg.end, 'copy', leg.death ?? '');
         else if (leg.kind === 'call') {
             const serve = legs.find((other) => other.parent === place && other.kind === 'serve');
-            const isAnswered = !leg.failure?.startsWith('timeout') && leg.failure !== 'crashed' && leg.end < run.end;
+            const isAnswered = leg.error !== 'timeout' && leg.error !== 'crashed' && leg.end < run.end;
             const isLast = leg.parent === null && leg.end === completed[operation];
             const cargo = leg.failure ? 'failed' : isWrong && isLast ? 'wrong' : 'answered';
             if (serve) hop(leg.node, leg.peer, leg.start, serve.start, 'request');
             const left = serve?.end ?? lost(leg.node, leg.peer, leg.start, 'request', isAnswered ? (leg.start + leg.end) / 2 : Infinity);
             if (isAnswered && left <= leg.end) hop(leg.peer, leg.node, left, leg.end, cargo);
-            else if (serve && leg.failure?.includes(': ')) lost(leg.peer, leg.node, left, 'answered', Infinity);
+            else if (serve && leg.death !== null) lost(leg.peer, leg.node, left, 'answered', Infinity);
         } else if (leg.start < until) {
             if (leg.kind === 'delivery') hop(leg.peer, leg.node, Math.max(leg.start - latency, invoked[operation]), leg.start, 'request');
             stays.push({ ...leg, end: Math.min(leg.end, until) });

@@ -2,7 +2,7 @@
 // The operations of each client that have ended up to an instant, by outcome.
 
 import { lowerBound } from '../model.js';
-import { lateWrites, wrongOf } from '../wrong.js';
+import { wrongOf } from '../wrong.js';
 
 /** @typedef {{ answered: number, failed: number, wrong: number }} Counts The wrong ones are among the answered. */
 
@@ -30,8 +30,8 @@ export function wrongAnswers(run) {
     }
     // A check names only the first few of its operations.
     const count = (/** @type {string} */ word) => named.filter(([, own]) => own === word).length;
-    const doubled = Math.max(0, ...run.checks.filter(({ name }) => name.startsWith('doubled')).map(({ observed }) => parseInt(observed) || 0));
-    return { wrong, isComplete: unnamed.length === 0 && count('lost') >= lostTotal && count('doubled') >= doubled && run.checks.every((check) => count('late') >= lateWrites(check)) };
+    const doubled = Math.max(0, ...run.checks.filter(({ kind }) => kind === 'doubled').map((check) => check.count ?? 0));
+    return { wrong, isComplete: unnamed.length === 0 && count('lost') >= lostTotal && count('doubled') >= doubled && run.checks.every((check) => count('late') >= check.lateWrites) };
 }
 
 /** The warm-up and the final reads are left out, as in the figures of the run. */

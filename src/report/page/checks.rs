@@ -1,0 +1,101 @@
+//! The checks of a run as values for the page. Its scripts decide by those values, and only display the sentences.
+
+use serde_json::{Value, json};
+
+use crate::check::finding::{Finding, Link, Measure, Number, Piece, Text};
+use crate::check::{Check, Verdict};
+use crate::scenario::{ExplainedFinding, Run};
+
+use super::super::fallback;
+use super::super::findings::Printer;
+use super::figures::{amount, measured_amount, percent};
+
+/// The largest number of a check's operations that the page shows.
+const MOST_OPERATIONS: usize = 100;
+
+pub(super) fn verdict(verdict: Verdict) -> Value {
+    json!({ "name": verdict.name(), "class": verdict.class().map(|class| class.name()) })
+}
+
+/// Returns the operations of a check's witness, and those at the ends of its edges.
+pub(super) fn evidence(check: &Check) -> impl Iterator<Item = usize> {
+    witness(check).chain(check.edges.iter().flat_map(|edge| [Some(edge.from), edge.to]).flatten())
+}
+
+fn witness(check: &Check) -> impl Iterator<Item = usize> {
+    check.operations.iter().copied().take(if check.verdict == Verdict::Holds { 0 } else { MOST_OPERATIONS })
+}
+
+/// Returns a check as the type `Check` of `web/model.js` describes it. Its operations are places among those that are `shown`.
+pub(super) fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
+    let explained = run.details().finding(check);
+    let finding = &explained.finding;
+    let (printer, full) = (Printer::short(finding), Printer::full(finding));
+    let place = |operation: usize| shown.binary_search(&operation).ok();
+    let edge = |link: &Link| {
+        json!({
+            "from": place(link.from),
+            "to": link.to.and_then(place),
+            "kind": link.kind,
+            "key": link.key.map(|key| key.to_string()),
+            "words": full.print(&link.words),
+            "finalState": full.print(&link.final_state),
+        })
+    };
+    let (count, noun) = count_and_noun(finding).unzip();
+    let cause = cause(&explained);
+    let sentences = |printer: Printer<'_>| -> Vec<String> {
+        printer.with_letters().sentences(&cause).iter().map(|sentence| sentence.trim_end().to_owned()).collect()
+    };
+    json!({
+        "name": check.name,
+        "kind": finding.check,
+        "subject": finding.subject.name,
+        "phase": check.phase.name(),
+        "verdict": verdict(check.verdict),
+        "measured": measured_amount(finding),
+        "count": count,
+        "noun": noun.flatten(),
+        "limit": finding.limit.map(|limit| amount(limit.bound)),
+        "percentile": finding.limit.and_then(|limit| limit.quantile).map(percent),
+        "lateWrites": finding.witness.late_writes,
+        "statesExpected": finding.states_expected || fallback::repeats_expected(finding),
+        "observed": printer.observed(),
+        "expected": printer.expected(),
+        "explanation": explanation(&explained),
+        "cause": sentences(Printer::short(finding)),
+        "mainCause": sentences(Printer::short(finding).without_asides()),
+        "operations": witness(check).filter_map(place).collect::<Vec<_>>(),
+        "edges": explained.links().iter().map(edge).collect::<Vec<_>>(),
+    })
+}
+
+/// Prints the account of the requests, if there is one, and the explanation in the next line.
+pub(super) fn explanation(explained: &ExplainedFinding) -> String {
+    let printer = Printer::short(&explained.finding);
+    let rest = printer.print(&explained.explanation());
+    explained.account().map(|account| printer.print(account) + "\n").unwrap_or_default() + &rest
+}
+
+/// Returns the reason for the verdict. For a refuted check, the account of its requests is enough.
+fn cause(explained: &ExplainedFinding) -> Text {
+    match explained.account() {
+        Some(account) if explained.finding.is_refuted() => account.clone(),
+        account => Text::from(account).then(explained.explanation()),
+    }
+}
+
+/// Returns the measured value if it is a count. If the check observed nothing but that count and a noun, as in `3 lost writes`, it
+/// also returns the noun.
+fn count_and_noun(finding: &Finding) -> Option<(u64, Option<String>)> {
+    if let Some(observed) = fallback::string_of(&finding.observed) {
+        return fallback::count_and_noun(observed).map(|(count, noun)| (count, noun.map(str::to_owned)));
+    }
+    let Some(Number { value: Measure::Count(count), .. }) = finding.measured else { return None };
+    let words = |piece: &Piece| if let Piece::Words(words) = piece { Some(words.to_string()) } else { None };
+    let noun = match finding.observed.pieces() {
+        [Piece::Number(_), rest @ ..] if !rest.is_empty() => rest.iter().map(words).collect::<Option<String>>(),
+        _ => None,
+    };
+    Some((count, noun.map(|noun| noun.trim_start().to_owned())))
+}
