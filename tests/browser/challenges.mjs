@@ -119,7 +119,7 @@ export const challenges = {
         await choose(page, '/services/shop');
         await click(page, 'queue-before');
         assert.equal(await page.locator('[data-goal="kept"].met b').innerText(), '0 lost');
-        const checks = (...verdicts) => verdicts.map((name, place) => ({ name: `lost_writes:s${place}`, phase: 'always', verdict: { name } }));
+        const checks = (...verdicts) => verdicts.map((name, place) => ({ name: `lost_writes:s${place}`, kind: 'lost_writes', phase: 'always', verdict: { name } }));
         assert.deepEqual([checks('holds', 'holds'), checks('holds', 'refuted'), checks()].map((all) => unmetGoals(RECOMMENDATIONS, all).includes('kept')), [false, true, true]);
     },
 

@@ -6,7 +6,7 @@ import { outcome } from '../../src/playground/web/outcome.js';
 import { contrastsOf, summaryOf } from '../../src/report/page/web/contrast.js';
 import { storiesOf } from '../../src/report/page/web/contradiction.js';
 import { readDocument } from '../../src/report/page/web/model.js';
-import { journeyOf } from '../../src/report/page/web/picture/journeys.js';
+import { journeysOf } from '../../src/report/page/web/picture/journeys.js';
 import { tilesOf } from '../../src/report/page/web/tiles.js';
 import { wrongOf } from '../../src/report/page/web/wrong.js';
 import { pageOf } from './browser.mjs';
@@ -15,7 +15,7 @@ import { pageOf } from './browser.mjs';
 const OTHER_WORDS = '77 other words, 7.7% within 77ms';
 
 /** Between them, these have lost, stale and doubled operations, a cycle of transactions, timeouts, and figures in their answers. */
-const SCENARIOS = ['first/unsynced', 'first/read-write-back', 'transactions/lost-update', 'fallacies/1-reliable', 'patterns/circuit-breaker'];
+const SCENARIOS = ['first/unsynced', 'first/read-write-back', 'transactions/lost-update', 'patterns/mail-sent-twice', 'fallacies/1-reliable'];
 
 const DOCUMENT = /(?<=<script type="application\/json" id="document">).*?(?=<\/script>)/s;
 
@@ -48,7 +48,7 @@ function decisionsOf(json) {
         marks: [...wrongOf(run)],
         drawings: refuted.flatMap((check) => storiesOf(run, check)).map(({ rows, arrows }) => ({ rows, arrows })),
         contrasts: contrastsOf([summaryOf(run), summaryOf(run)]),
-        hops: [...run.requests, ...run.sampled].map((request) => journeyOf(run, request).hops),
+        hops: journeysOf(run).flatMap(({ hops }) => hops),
         lead,
     };
 }
@@ -72,7 +72,7 @@ export const reworded = {
         for (const path of [file, other]) {
             const { page, complaints } = await browser.open(path, { motion: 'reduce' });
             shown.push(await page.locator('.figure dd, .judgement, .badge, .anomaly > .quiet, .picture text').allTextContents());
-            assert.equal((await page.locator('.anomaly figcaption').innerText()).includes(OTHER_WORDS), path === other);
+            assert.equal((await page.locator('.anomaly figcaption').first().innerText()).includes(OTHER_WORDS), path === other);
             assert.deepEqual(complaints, []);
             await page.close();
         }

@@ -166,3 +166,63 @@ fn the_steps_show_whole_shards_before_the_services_in_front() {
     assert_eq!(rows.iter().map(|row| row[0].clone()).collect::<Value>(), json!((2..14).collect::<Vec<_>>()));
     assert!(rows.iter().all(|row| row[1]["log end"].is_string()), "{rows:?}");
 }
+
+/// Returns the page's form of the only check of a scenario, after `edit` has changed the run.
+fn only_check(scenario: &Value, edit: impl FnOnce(&mut crate::scenario::Run)) -> Value {
+    let scenario = Scenario::parse("test", scenario.to_string().as_bytes(), &Registry::standard())
+        .unwrap_or_else(|problems| panic!("{problems}"));
+    let mut run = scenario.run(RunOptions { seed: 1, keep_trace: true }).expect("a run");
+    edit(&mut run);
+    model::document(&[Side { name: "test", scenario: &scenario, run: &run }])["runs"][0]["checks"][0].take()
+}
+
+/// Every request takes 2 ms on the network and 300 ms in the service.
+fn slow_service() -> Value {
+    json!({
+        "version": 1, "title": "Slow", "duration": "1s", "network": { "latency": "1ms" },
+        "services": { "api": { "handler": { "steps": [{ "wait": "300ms" }] } } },
+        "clients": { "users": { "calls": "api", "arrivals": { "constant": "200/s" }, "operations": { "read": 1 }, "guards": [] } },
+        "hypothesis": { "always": [{ "latency": { "quantile": 0.9, "at_most": "50ms" } }] },
+    })
+}
+
+#[test]
+fn a_check_has_its_measurement_and_its_limit_as_values() {
+    let check = only_check(&slow_service(), |_| ());
+    assert_eq!((&check["kind"], &check["percentile"]), (&json!("latency"), &json!(90.0)));
+    assert_eq!(check["measured"], json!({ "number": 302.0, "unit": "ms" }));
+    assert_eq!(check["limit"], json!({ "number": 50.0, "unit": "ms" }));
+}
+
+#[test]
+fn an_edited_check_is_shown_from_its_strings() {
+    let check = only_check(&slow_service(), |run| {
+        let check = &mut run.checks[0];
+        (check.name, check.observed, check.explanation) =
+            ("mine:api".into(), "3 bad orders".into(), "One. Two.".into());
+    });
+    assert_eq!((&check["kind"], &check["subject"]), (&json!("mine"), &json!("api")));
+    assert_eq!((&check["count"], &check["noun"]), (&json!(3), &json!("bad orders")));
+    assert_eq!((&check["observed"], &check["cause"]), (&json!("3 bad orders"), &json!(["One.", "Two."])));
+    let check = only_check(&slow_service(), |run| run.checks[0].observed = "90% within 1.5s".into());
+    assert_eq!(check["measured"], json!({ "number": 1.5, "unit": "s" }));
+}
+
+#[test]
+fn the_main_cause_leaves_out_a_lesser_one() {
+    // The store refuses connections for twice as long as it is cut off.
+    let scenario = json!({
+        "version": 1, "title": "Two causes", "duration": "4s",
+        "services": { "store": { "single": {} } },
+        "clients": { "users": { "calls": "store", "arrivals": { "constant": "20/s" }, "operations": { "read": 1 }, "timeout": "50ms" } },
+        "faults": [
+            { "id": "first", "crash": { "where": ["store-0"], "at": "500ms", "for": "1s" } },
+            { "id": "second", "partition": { "groups": [["store-0"], "rest"], "at": "3s", "for": "500ms" } },
+        ],
+        "hypothesis": { "always": [{ "availability": { "at_least": 0.99 } }] },
+    });
+    let check = only_check(&scenario, |_| ());
+    let faults_in =
+        |field: &str| ["first", "second"].map(|id| check[field].to_string().contains(&format!("\\\"{id}\\\"")));
+    assert_eq!((faults_in("cause"), faults_in("mainCause")), ([true, true], [true, false]), "{check}");
+}
