@@ -70,8 +70,8 @@ fn a_sweep_tells_each_run_and_stops_at_a_failure_if_asked() {
     let (found, told) = sweep(true);
     assert_eq!((told.len(), &found["failures"][0]["seed"]), (1, &json!("42")));
     let failure = &found["failures"][0]["failure"];
-    assert_eq!((&failure["class"], &failure["kind"]), (&json!("safety"), &json!("lost_writes")));
-    assert!(!is_simulating(), "a panic after the run is a defect, and refutes nothing");
+    assert_eq!((&failure["class"], &failure["kind"]), (&json!("safety"), &json!("linearizable")));
+    assert!(!super::is_simulating(), "a panic after the run is a defect, and refutes nothing");
 }
 
 #[test]

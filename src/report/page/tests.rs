@@ -217,7 +217,7 @@ fn the_main_cause_leaves_out_a_lesser_one() {
         "clients": { "users": { "calls": "store", "arrivals": { "constant": "20/s" }, "operations": { "read": 1 }, "timeout": "50ms" } },
         "faults": [
             { "id": "first", "crash": { "where": ["store-0"], "at": "500ms", "for": "1s" } },
-            { "id": "second", "partition": { "groups": [["store-0"], "rest"], "at": "3s", "for": "500ms" } },
+            { "id": "second", "partition": { "groups": [["store-0"], ["users"]], "at": "3s", "for": "500ms" } },
         ],
         "hypothesis": { "always": [{ "availability": { "at_least": 0.99 } }] },
     });
