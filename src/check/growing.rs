@@ -1,9 +1,8 @@
 //! Grow-only objects: append logs and sets.
 
 use super::linearizable::grown;
-use super::model::{Decision, Model, StateEffect};
+use super::model::{Decision, Model, StateEffect, TypedDecision};
 use super::writes::InferredKind;
-use crate::model::TypedDecision;
 use partita_host::{Request, Value};
 use partita_load::{History, Outcome};
 

@@ -14,8 +14,7 @@ use super::zones::pattern;
 use super::{Budget, Refutation};
 use crate::anomaly::NO_ORDER;
 use crate::finding::{Text, text};
-use crate::model::Contradiction;
-use crate::model::{Model, TypedDecision};
+use crate::model::{Contradiction, Model, TypedDecision};
 use crate::sentence::clause;
 use partita_host::Key;
 use partita_kernel::{Arrange, Gather, Time};
@@ -24,8 +23,8 @@ use partita_load::{History, Operation, Outcome};
 /// How many operations of a core a sentence tells.
 const TOLD: usize = 8;
 
-/// Explains why the object is not linearizable, and returns the explanation as typed text too. `known` is a contradiction that was found already, and whether the model
-/// itself decides about the object.
+/// Explains why the object is not linearizable, and returns the explanation as typed text too. `known` is a contradiction that
+/// was found already, and `is_decided` says whether the model found it without a search.
 pub(super) fn explain<M: Model>(
     object: &mut Object<'_, M>,
     key: Key,

@@ -25,8 +25,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::anomaly::{DUPLICATE_ELEMENT, FUTURE_READ, GARBAGE_READ, NO_ORDER};
 use crate::finding::{Text, text};
-use crate::model::Contradiction;
-use crate::model::TypedDecision;
+use crate::model::{Contradiction, TypedDecision};
 use crate::precedence::{precedes, series};
 use crate::sentence::clause;
 use partita_host::{Request, Value};

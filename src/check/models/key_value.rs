@@ -9,8 +9,7 @@ use std::sync::Arc;
 
 use crate::anomaly::{ABORTED_READ, GARBAGE_READ};
 use crate::finding::text;
-use crate::model::{Contradiction, TypedDecision};
-use crate::model::{Decision, Model, StateEffect};
+use crate::model::{Contradiction, Decision, Model, StateEffect, TypedDecision};
 use crate::precedence::objects;
 use crate::sentence::clause;
 use partita_host::{Key, Request, Value};

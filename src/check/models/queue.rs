@@ -3,8 +3,7 @@
 use std::collections::VecDeque;
 use std::fmt;
 
-use crate::model::TypedDecision;
-use crate::model::{Decision, Model, StateEffect};
+use crate::model::{Decision, Model, StateEffect, TypedDecision};
 use partita_host::{Request, Value};
 use partita_load::{History, Outcome};
 

@@ -57,7 +57,7 @@ pub(crate) fn origin(
     search.behind(service, None, &mut BTreeSet::new()).map(Cause::Origin)
 }
 
-/// The append whose element a read has found twice.
+/// Returns the append whose element a read has found twice.
 fn read_twice(read: &Operation) -> Option<Request> {
     let Outcome::Ok(Value::List(elements)) = &read.outcome else { return None };
     let mut seen = BTreeSet::new();
@@ -75,7 +75,7 @@ struct OriginSearch<'s, 'a> {
     witnesses: Vec<&'s Operation>,
 }
 
-/// What the history of a service says about a refutation in front of it.
+/// Whether a service kept the promise that a service in front of it broke.
 enum Conduct {
     Kept,
     Broke(Origin),
@@ -124,7 +124,7 @@ impl<'s, 'a> OriginSearch<'s, 'a> {
         self.witnesses.iter().filter_map(|witness| witness.request.key()).gather()
     }
 
-    /// The services with objects that a service or its workers have called.
+    /// Returns the services with objects that a service or its workers have called.
     fn callees(&self, service: usize) -> Vec<&'s ServiceEvidence<'a>> {
         let routes = &self.scenario.routes;
         let workers = routes.workers(service);

@@ -83,7 +83,7 @@ impl ServiceEvidence<'_> {
         Text::service(self.name_of(service))
     }
 
-    /// Whether its history is not linearizable on one of these objects.
+    /// Whether the service's history is not linearizable on one of these objects.
     pub(crate) fn is_refuted_on(&self, keys: &BTreeSet<Key>) -> bool {
         let (mut history, budget) = (self.history().clone(), self.scenario.budget());
         history.operations.retain(|operation| operation.request.key().is_none_or(|key| keys.contains(&key)));

@@ -96,7 +96,7 @@ impl Explainer<'_> {
         Cause::Wait { service: self.service_name(place.0), faults: faults.collect() }
     }
 
-    /// The note on where the slowest answered requests spent their time; nothing if no service calls another.
+    /// Returns the note on where the slowest answered requests spent their time; `None` if no service calls another.
     pub(crate) fn slowest(&self) -> Option<String> {
         let load = Time::ZERO + self.run.scenario.warm_up..Time::ZERO + self.run.scenario.duration;
         let counts = |it: &Operation| it.outcome.is_answered() && load.contains(&it.intended);
