@@ -25,10 +25,10 @@ pub(in crate::report) struct Leg<'a> {
     pub(in crate::report) parent: Option<usize>,
     /// The kind of a message or request, or what a wait was for.
     pub(in crate::report) said: &'a str,
-    /// The error with which it ended.
-    pub(in crate::report) failure: Option<String>,
-    /// The class of that error, as a fixed word.
-    pub(super) error_type: Option<&'static str>,
+    /// The name of the error with which it ended, such as `timeout`.
+    pub(in crate::report) error: Option<&'a str>,
+    /// Why the message, or the request or reply of the call, was dropped.
+    pub(in crate::report) death: Option<&'a str>,
     /// The endpoint of a call, and of the serving or delivery that follows from it.
     pub(super) endpoint: Option<&'a str>,
     /// The span that the run recorded.
@@ -43,18 +43,19 @@ impl<'a> Leg<'a> {
         parent: Option<usize>,
         said: &'a str,
     ) -> Self {
-        Self {
-            kind,
-            node,
-            peer,
-            start,
-            end,
-            parent,
-            said,
-            failure: None,
-            error_type: None,
-            endpoint: None,
-            span: None,
+        Self { kind, node, peer, start, end, parent, said, error: None, death: None, endpoint: None, span: None }
+    }
+
+    /// Returns the class of the leg's failure, as a fixed word.
+    pub(super) fn error_type(&self) -> Option<&str> {
+        self.error.map(error_types::of_outcome).or(self.death)
+    }
+
+    /// Describes the failure of the leg: `timeout`, `partition` or `timeout: partition`.
+    pub(in crate::report) fn failure(&self) -> Option<String> {
+        match (self.error, self.death) {
+            (Some(error), Some(death)) => Some(format!("{error}: {death}")),
+            (error, death) => error.or(death).map(str::to_owned),
         }
     }
 }
@@ -117,18 +118,15 @@ impl<'a> RequestTree<'_, 'a> {
                 _ => &span.name,
             };
             let times = (Time::from_nanos(span.ns.0), Time::from_nanos(span.ns.1.max(span.ns.0)));
-            let failure = span.is_error().then(|| match self.death_of(&call).filter(|_| call.answer.is_none()) {
-                Some(death) => format!("{}: {death}", span.outcome),
-                None => span.outcome.clone(),
-            });
-            let error_type = span.is_error().then(|| error_types::of_outcome(&span.outcome));
+            let error = span.is_error().then_some(span.outcome.as_str());
+            let death = error.filter(|_| call.answer.is_none()).and_then(|_| self.death_of(&call));
             let endpoint = match span.kind {
                 LegKind::Serve | LegKind::Delivery => parent.and_then(|parent| self.legs[parent].endpoint),
                 _ => span.endpoint.as_deref(),
             };
             self.legs.push(Leg {
-                failure,
-                error_type,
+                error,
+                death,
                 endpoint,
                 span: Some(span),
                 ..Leg::new(span.kind, span.at, times, parent, said)
@@ -203,12 +201,8 @@ impl<'a> RequestTree<'_, 'a> {
     pub(super) fn add_message(&mut self, end: usize, parent: usize) -> Option<usize> {
         let message = self.reading.message(end)?;
         let (nodes, times) = ((message.from, message.to), (message.sent, message.ended));
-        let failure = message.death.map(str::to_owned);
-        self.legs.push(Leg {
-            failure,
-            error_type: message.death,
-            ..Leg::new(LegKind::Message, nodes, times, Some(parent), message.kind)
-        });
+        let death = message.death;
+        self.legs.push(Leg { death, ..Leg::new(LegKind::Message, nodes, times, Some(parent), message.kind) });
         self.records.insert(end);
         message.death.is_none().then_some(self.legs.len() - 1)
     }

@@ -162,10 +162,10 @@ fn span(file: &TraceFile, leg: &Leg<'_>, queues: &BTreeSet<&str>, trace: &str, (
         LegKind::Disk | LegKind::Work => (INTERNAL, leg.said.to_owned(), Vec::new()),
     };
     attributes.extend(leg.endpoint.map(|endpoint| text(ENDPOINT, endpoint)));
-    attributes.extend(leg.error_type.map(|error_type| text("error.type", error_type)));
+    attributes.extend(leg.error_type().map(|error_type| text("error.type", error_type)));
     attributes.extend(leg.span.filter(|span| span.outcome == DEGRADED).map(|_| degraded()));
     let times = (leg.start, leg.end);
-    finished(trace, (id, Some(parent)), (&name, kind), times, attributes, leg.failure.as_deref())
+    finished(trace, (id, Some(parent)), (&name, kind), times, attributes, leg.failure().as_deref())
 }
 
 fn finished(
