@@ -1,9 +1,10 @@
 //! Caches beside their store: who fills them, with what, and what that spares the store.
 
+use partita::host::Request;
 use partita::scenario::Run;
 use serde_json::{Value as Json, json};
 
-use super::{of_service, run, share};
+use super::{asked, milliseconds, of_service, run, script, share, traced, unanswered};
 
 /// Readers and writers of a few objects, whose handler asks a cache beside the store. `store` answers late, and not always as late.
 fn aside(cache: &Json, store: &Json, parts: &Json) -> Run {
@@ -75,4 +76,49 @@ fn ttl_jitter_applies_to_written_objects() {
         let hits = super::figure(&run, "cache_hits", &super::of_service("api"));
         assert!(matches!(hits, Some(partita::check::Quantity::Count(160..=240))), "{writes}: {hits:?}");
     }
+}
+
+/// A store that takes `work` for a read, and a cache beside it.
+fn beside(work: &str, cache: Json) -> Json {
+    json!({
+        "db": { "single": {}, "host": { "work": { "read": work } } },
+        "cache": { "cache": { "ttl": "1h" } },
+        "api": { "handler": { "steps": [{ "call": "db", "cache": cache }] } },
+    })
+}
+
+#[test]
+fn a_lease_that_arrives_too_late_is_returned() {
+    // The first reader waits 50 ms for the cache, and the grant takes 101 ms. The second one then needs two round trips of 2 ms.
+    let delay =
+        json!({ "message": { "from": "cache-0", "to": "api-0", "kind": "reply", "nth": 1, "delay": "100ms" } });
+    let parts =
+        json!({ "duration": "2s", "clients": { "operations": script("read", &[100, 1_000]) }, "faults": [delay] });
+    let run = run(&beside("0s", json!({ "service": "cache", "timeout": "50ms" })), &parts);
+    assert_eq!(run.history().operations.iter().map(milliseconds).collect::<Vec<_>>(), [52.0, 4.0]);
+}
+
+#[test]
+fn the_lease_of_an_abandoned_branch_is_returned() {
+    // The first branch fails each request before the cache answers, so each of the two reads gets a lease and returns it.
+    let mut services = beside("0s", json!("cache"));
+    services["api"]["handler"]["steps"] =
+        json!([{ "all": [[{ "wait": "1ms" }, "fail"], [{ "call": "db", "cache": "cache" }]] }]);
+    let run =
+        traced(&services, &json!({ "duration": "2s", "clients": { "operations": script("read", &[100, 500]) } }));
+    let returned = run.exchanges.iter().filter(|call| matches!(call.asked.0, Request::Fill { value: None, .. }));
+    assert_eq!(returned.count(), 2);
+}
+
+#[test]
+fn a_holder_that_times_out_passes_its_lease_to_the_reader_with_the_most_time() {
+    // The store stands still from the start, so each holder times out after a second, and the newest reader has nearly a second
+    // left. In 3.5 s the store gets 4 of the 350 reads. The last holder's answer reaches the readers that have come since 2.5 s.
+    let parts = json!({
+        "duration": "5s", "clients": { "arrivals": { "constant": "100/s" }, "keys": { "uniform": { "count": 1 } }, "guards": [] },
+        "faults": [{ "pause": { "where": ["db-0"], "at": "1ms", "for": "3.5s" } }],
+    });
+    let run = traced(&beside("0s", json!("cache")), &parts);
+    assert_eq!(asked(&run, "db", 0..5), [4]);
+    assert!(unanswered(&run).abs_diff(250) <= 1, "{}", unanswered(&run));
 }

@@ -5,7 +5,9 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use partita_host::{Birth, Context, Key, Node, NodeId, NodeSet, NotDone, Reply, Request, RequestId, Value, View};
+use partita_host::{
+    Birth, Context, Headers, Key, Node, NodeId, NodeSet, NotDone, Reply, Request, RequestId, Value, View,
+};
 use partita_kernel::{Span, Time};
 use partita_store::{Crashes, Declaration, Protocol, Tolerance};
 
@@ -82,8 +84,13 @@ pub struct CacheBesideNode {
 #[derive(Clone, Debug)]
 struct Fetched {
     lease: i64,
-    waiting: VecDeque<(RequestId, u64)>,
+    /// When the holder would have stopped waiting for the cache.
+    holder_until: u64,
+    waiting: VecDeque<Reader>,
 }
+
+/// A read, and the time at which its caller stops waiting.
+type Reader = (RequestId, u64);
 
 /// The timers of a cache beside its store.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -107,34 +114,39 @@ impl CacheBesideNode {
             return reply(id, Reply::Ok(known.value.clone()), known.seen.clone(), cx);
         }
         cx.count("cache_misses");
+        let reader = (id, now.as_nanos().saturating_add(cx.time_left().unwrap_or(Span::MAX).as_nanos()));
         match self.fetched.get_mut(&key) {
-            Some(fetched) => {
-                let left = cx.time_left().unwrap_or(Span::MAX);
-                fetched.waiting.push_back((id, now.as_nanos().saturating_add(left.as_nanos())));
-            }
-            None => self.lease(id, key, VecDeque::new(), cx),
+            Some(fetched) => fetched.waiting.push_back(reader),
+            None => self.lease(reader, key, VecDeque::new(), cx),
         }
     }
 
-    /// Lets a reader ask the store, for itself and for those who wait.
-    fn lease(&mut self, id: RequestId, key: Key, waiting: VecDeque<(RequestId, u64)>, cx: &mut Context<'_, Self>) {
+    /// Lets a reader ask the store, for itself and for those who wait. Nobody waits for a reader that has already given up.
+    fn lease(&mut self, (id, until): Reader, key: Key, waiting: VecDeque<Reader>, cx: &mut Context<'_, Self>) {
         self.given += 1;
-        if self.settings.coalesces {
-            self.fetched.insert(key, Fetched { lease: self.given, waiting });
+        let mut headers = Headers::default();
+        if self.settings.coalesces && cx.is_awaited(id) {
+            self.fetched.insert(key, Fetched { lease: self.given, holder_until: until, waiting });
             cx.set_timer(CacheBesideTimer::Late(key.0), LEASE);
+            // The header lets a reader return the lease if its call ends without this reply.
+            headers = headers.with_fencing_token(self.given.cast_unsigned());
         }
-        cx.reply(id, Reply::No(Value::Int(self.given)));
+        cx.reply_with_headers(id, Reply::No(Value::Int(self.given)), headers);
     }
 
-    /// The holder of a lease cannot fill the cache: the next reader who still waits gets another one.
-    fn pass_on(&mut self, key: Key, cx: &mut Context<'_, Self>) {
-        let Some(Fetched { mut waiting, .. }) = self.fetched.remove(&key) else { return };
+    /// Ends a lease whose holder cannot fill the cache, and gives a new one to the oldest reader that still waits.
+    ///
+    /// If the holder has given up after its time ran out, the oldest reader is about to time out too, and so would each one after
+    /// it. Then the reader with the most time left gets the lease.
+    fn pass_on(&mut self, key: Key, has_given_up: bool, cx: &mut Context<'_, Self>) {
+        let Some(Fetched { mut waiting, holder_until, .. }) = self.fetched.remove(&key) else { return };
         cx.cancel_timer(CacheBesideTimer::Late(key.0));
         let now = cx.monotonic_now();
-        while let Some((next, until)) = waiting.pop_front() {
-            if until > now && cx.is_awaited(next) {
-                return self.lease(next, key, waiting, cx);
-            }
+        waiting.retain(|&(id, until)| until > now && cx.is_awaited(id));
+        let has_timed_out = has_given_up && holder_until <= now;
+        let place = if has_timed_out { (0..waiting.len()).rev().max_by_key(|&it| waiting[it].1) } else { Some(0) };
+        if let Some(next) = place.and_then(|place| waiting.remove(place)) {
+            self.lease(next, key, waiting, cx);
         }
     }
 
@@ -146,7 +158,7 @@ impl CacheBesideNode {
                 cx.count("cache_outdated_fills");
             }
             if is_fetched {
-                self.pass_on(key, cx);
+                self.pass_on(key, value.is_none(), cx);
             }
             return cx.reply(id, Reply::No(Value::Nil));
         };
@@ -182,7 +194,7 @@ impl Node for CacheBesideNode {
                 self.memory.forget(*key);
                 if self.settings.leases {
                     self.outdated.insert(*key, self.given);
-                    self.pass_on(*key, cx);
+                    self.pass_on(*key, false, cx);
                 }
                 cx.reply(id, Reply::Ok(Value::Nil));
             }
@@ -191,7 +203,7 @@ impl Node for CacheBesideNode {
     }
 
     fn timer(&mut self, CacheBesideTimer::Late(key): CacheBesideTimer, cx: &mut Context<'_, Self>) {
-        self.pass_on(Key(key), cx);
+        self.pass_on(Key(key), false, cx);
     }
 
     fn observe(&self, view: &mut View) {

@@ -24,6 +24,14 @@ pub(super) struct Lease {
     number: i64,
 }
 
+/// An open call to a cache: the strand that has made it, and the place and the object that it is about.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct CacheCall {
+    strand: u64,
+    place: usize,
+    key: Key,
+}
+
 /// What tells the calls to caches apart from those to services: a look, and what the cache is told.
 const LOOK: u64 = 1 << 20;
 const TOLD: u64 = 1 << 21;
@@ -38,16 +46,18 @@ impl HandlerNode {
         let (terms, expires) = (terms.for_call(LOOK + place as u64), job.expires);
         let left = Span::from_nanos(expires.saturating_sub(cx.monotonic_now()));
         let call = self.ask_cache(place, Request::Read { key }, (terms, left), cx);
-        self.await_cache(number, call)
+        self.await_cache(CacheCall { strand: number, place, key }, call)
     }
 
     /// Tells the cache beside a call what the strand has found, or that it has changed the object. Answers whether it is to be waited for.
     pub(super) fn update_cache(&mut self, number: u64, place: usize, cx: &mut Context<'_, Self>) -> bool {
         let Some(strand) = self.strands.get_mut(number) else { return false };
         let Some(job) = self.jobs.get(strand.job) else { return false };
-        if !strand.asks(job).0.is_read() {
+        let (request, _) = strand.asks(job);
+        if !request.is_read() {
+            let Some(key) = request.key() else { return false };
             let call = self.let_forget(number, place, cx);
-            return self.await_cache(number, call);
+            return self.await_cache(CacheCall { strand: number, place, key }, call);
         }
         let PartialAnswer { is_no, is_degraded, value, seen } = &strand.answer;
         if !is_no
@@ -73,13 +83,28 @@ impl HandlerNode {
     /// A strand has no value for the cache that has given it a lease.
     pub(super) fn give_lease_back(&mut self, number: u64, cx: &mut Context<'_, Self>) {
         let lease = self.strands.get_mut(number).and_then(|strand| strand.lease.take());
-        if let Some(Lease { place, key, number: lease }) = lease {
-            self.ask_cache(place, Request::Fill { key, value: None, lease }, (Terms::NONE, Span::MAX), cx);
-        }
+        lease.into_iter().for_each(|lease| self.return_lease(lease, cx));
+    }
+
+    fn return_lease(&self, Lease { place, key, number: lease }: Lease, cx: &mut Context<'_, Self>) {
+        self.ask_cache(place, Request::Fill { key, value: None, lease }, (Terms::NONE, Span::MAX), cx);
     }
 
     /// Takes the answer of a cache. With a value, neither the call nor what follows it for the cache is needed.
-    pub(super) fn take_cached(&mut self, number: u64, result: Result<&Reply, CallError>, cx: &mut Context<'_, Self>) {
+    ///
+    /// A lease is returned at once if the call has failed after the cache granted it, or if its strand has ended. A real client would
+    /// cancel every failed call; the model leaves out the cancellations that would find no lease.
+    pub(super) fn take_cached(
+        &mut self,
+        (call, CacheCall { strand: number, place, key }): (CallId, CacheCall),
+        result: Result<&Reply, CallError>,
+        cx: &mut Context<'_, Self>,
+    ) {
+        if let Some(lease) = cx.take_reply_headers(call).fencing_token()
+            && (result.is_err() || self.strands.get(number).is_none())
+        {
+            self.return_lease(Lease { place, key, number: lease.cast_signed() }, cx);
+        }
         let Some(strand) = self.strands.get_mut(number) else { return };
         strand.awaits = None;
         let request = self.jobs.get(strand.job).map(|job| strand.asks(job).0);
@@ -100,10 +125,10 @@ impl HandlerNode {
         self.go_on(number, cx);
     }
 
-    fn await_cache(&mut self, number: u64, call: Option<CallId>) -> bool {
-        if let (Some(call), Some(strand)) = (call, self.strands.get_mut(number)) {
-            strand.awaits = Some(Awaited::Cache(call));
-            self.looks.insert(call, number);
+    fn await_cache(&mut self, asked: CacheCall, call: Option<CallId>) -> bool {
+        if let (Some(call), Some(strand)) = (call, self.strands.get_mut(asked.strand)) {
+            strand.awaits = Some(Awaited::Cache);
+            self.looks.insert(call, asked);
         }
         call.is_some()
     }

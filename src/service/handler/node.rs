@@ -13,6 +13,7 @@ use partita_kernel::{Span, Table, Time};
 
 use super::super::circuits::Circuits;
 use super::super::refreshed;
+use super::aside::CacheCall;
 use super::consumer::{Consumer, ConsumerSpec};
 use super::draws::site_draws;
 use super::group_link::GroupLink;
@@ -69,8 +70,8 @@ pub struct HandlerNode {
     pub(super) last_answered: Option<CallId>,
     /// The releases of locks, by place and by the number of the call there. No strand waits for them.
     pub(super) releases: BTreeMap<(usize, u64), (OutgoingRequest, SpanId)>,
-    /// The strands that ask caches.
-    pub(super) looks: Table<CallId, u64>,
+    /// The open calls to caches. Their strands may have ended.
+    pub(super) looks: Table<CallId, CacheCall>,
     pub(super) work: Option<Work>,
     /// The open calls to the queue.
     pub(super) takes: Table<CallId, QueueCall>,
@@ -274,7 +275,8 @@ impl HandlerNode {
                         cx.take_back(computation);
                     }
                 }
-                Awaited::Cache(call) => drop(self.looks.remove(call)),
+                // Its answer may still bring a lease, which has to be returned.
+                Awaited::Cache => {}
                 Awaited::Call(place, call) => {
                     if self.calling[place].remove(call).is_some() {
                         let mut draws = site_draws(&self.program.calls, place, job.terms.idempotency, cx);
@@ -349,8 +351,8 @@ impl Node for HandlerNode {
         if self.take_heartbeat_result(call, result, cx) {
             return;
         }
-        if let Some(strand) = self.looks.remove(call) {
-            self.take_cached(strand, result, cx);
+        if let Some(asked) = self.looks.remove(call) {
+            self.take_cached((call, asked), result, cx);
             return self.admit_waiting(cx);
         }
         let Some((place, ticket)) = self.asked.remove(call) else { return };

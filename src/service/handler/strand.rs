@@ -2,7 +2,7 @@
 
 use partita_call::{FailureKind, Feedback, Reason};
 use partita_host::{
-    Activity, CallId, CausalContext, ComputationId, Context, MergedInsert, NotDone, Reply, Request, Terms, Value,
+    Activity, CausalContext, ComputationId, Context, MergedInsert, NotDone, Reply, Request, Terms, Value,
 };
 use partita_kernel::{Draw, Purpose};
 
@@ -91,7 +91,7 @@ pub(super) enum Awaited {
     /// A call, by the number of the place and of the call there.
     Call(usize, u64),
     /// The answer of a cache.
-    Cache(CallId),
+    Cache,
 }
 
 /// What a request was answered with so far.
