@@ -306,3 +306,61 @@ fn an_outage_is_explained_by_the_node_that_is_missing() {
         assert!(run.checks[0].explanation.contains(expected), "{}", run.checks[0].explanation);
     }
 }
+
+/// The client appends ten elements, one a second from 0 s on, and `db-0` is down for 100 ms from `at`.
+fn restarted(settings: &Json, at: &str, disk_keeps: &str) -> Json {
+    let mut file = file(settings);
+    file["duration"] = json!("10s");
+    let append =
+        |n: u64| json!({ "number": n, "at": format!("{}ms", n * 1_000 + 100), "append": { "key": 0, "element": n } });
+    file["clients"]["c"] =
+        json!({ "calls": "db", "operations": { "script": (0..10).map(append).collect::<Vec<_>>() } });
+    file["faults"] = json!([{ "crash": { "where": ["db-0"], "at": at, "for": "100ms", "disk_keeps": disk_keeps } }]);
+    file["hypothesis"]["always"] = json!(["lost_writes", "convergence"]);
+    file
+}
+
+#[test]
+fn replicas_lose_their_data_with_a_primary_that_returns_empty() {
+    let synchronous = json!({ "wait_for": { "replicas": 2 } });
+    for settings in [json!({}), synchronous, json!({ "failover": { "after": "3s", "fence": true } })] {
+        // Later writes fill more positions than were lost, as many, or none.
+        for (at, earlier) in [("1500ms", 2), ("4500ms", 5), ("9500ms", 10)] {
+            let run = run(&restarted(&settings, at, "wiped"));
+            assert_eq!(acknowledged(&run).len(), 10, "{settings}, {at}");
+            assert_eq!((count(&run, "lost_writes"), count(&run, "discarded_entries")), (earlier, 2 * earlier));
+            // Without a later write, no node has an object to compare.
+            let converged = if earlier < 10 { Verdict::Holds } else { Verdict::Inconclusive };
+            assert_eq!(check(&run, "convergence").verdict, converged, "{settings}, {at}");
+            let explanation = &check(&run, "lost_writes").explanation;
+            assert!(explanation.contains("db-0 acknowledged it, restarted without it"), "{explanation}");
+        }
+        let intact = run(&restarted(&settings, "4500ms", "nothing"));
+        assert_eq!((intact.verdict, count(&intact, "discarded_entries")), (Verdict::Holds, 0), "{settings}");
+    }
+}
+
+#[test]
+fn a_replica_that_was_away_does_not_splice_the_logs() {
+    // When `db-2` returns, its log of 3 entries is shorter than the primary's new one, as long, or longer.
+    for back in ["5s", "3s", "2s"] {
+        let mut file = restarted(&json!({}), "2600ms", "wiped");
+        let away = json!({ "crash": { "where": ["db-2"], "at": "2500ms", "for": back } });
+        file["faults"].as_array_mut().expect("faults").push(away);
+        let run = run(&file);
+        assert_eq!((count(&run, "lost_writes"), count(&run, "discarded_entries")), (3, 6), "{back}");
+        assert_eq!(check(&run, "convergence").verdict, Verdict::Holds, "{back}");
+    }
+}
+
+#[test]
+fn overwritten_writes_that_a_disk_has_lost_are_counted() {
+    // The 40 writes of the first two seconds go to the same register as the later ones.
+    let mut file = file(&json!({ "replicas": 1 }));
+    file["faults"] =
+        json!([{ "crash": { "where": ["db-0"], "at": "1975ms", "for": "10ms", "disk_keeps": "wiped" } }]);
+    let run = run(&file);
+    let earlier = acknowledged(&run).iter().filter(|(at, _)| *at < 1_975.0).count() as u64;
+    assert!((39..=40).contains(&earlier));
+    assert_eq!(count(&run, "lost_writes"), earlier);
+}

@@ -39,7 +39,7 @@ pub struct DiscardedWrite {
     pub request: Request,
     /// The primary, and its epoch.
     pub acknowledged_by: (NodeId, u64),
-    /// The next primary in the latest log, and its epoch.
+    /// The next primary in the latest log, and its epoch. They equal `acknowledged_by` if that primary restarted without the write.
     pub successor: (NodeId, u64),
     /// Whether the latest log has an equal request, such as a retry.
     pub has_copy: bool,

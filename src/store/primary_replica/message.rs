@@ -1,16 +1,36 @@
 //! The messages between the nodes of `primary_replica`.
 
+use std::fmt;
+use std::hash::{Hash, Hasher};
+
 use partita_host::Message;
 
 use super::entry::{SharedEntry, WalPosition};
 use super::settings::ReplicationStage;
+use super::wal::LogPrefix;
+
+/// A field of a message, with a detail that traces and digests leave out. A run in which the detail has no effect keeps its digest.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct Detailed<T, D>(pub(super) T, pub(super) D);
+
+impl<T: fmt::Debug, D> fmt::Debug for Detailed<T, D> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(f)
+    }
+}
+
+impl<T: Hash, D> Hash for Detailed<T, D> {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.0.hash(state);
+    }
+}
 
 /// A part of the primary's log. Without entries it is a heartbeat.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Shipment {
     pub(super) epoch: u64,
-    /// The position before the entries.
-    pub(super) previous: WalPosition,
+    /// The position before the entries, and the primary's log up to there.
+    pub(super) previous: Detailed<WalPosition, LogPrefix>,
     pub(super) entries: Vec<SharedEntry>,
     /// The primary's monotonic clock. Replicas only echo it.
     pub(super) sent_at: u64,
@@ -56,7 +76,8 @@ pub enum ReplicationMessage {
     Progress {
         epoch: u64,
         sent_at: u64,
-        progress: ReplicaProgress,
+        /// With a prefix of the replica's log, which the primary must have too.
+        progress: Detailed<ReplicaProgress, LogPrefix>,
     },
     /// The answer to a probe that does not fit. The logs agree at most up to `last`.
     Missing {
@@ -82,6 +103,12 @@ pub enum ReplicationMessage {
     Vote {
         epoch: u64,
     },
+    /// The primary lacks `lost`. A replica that has it goes back to `kept`, or to an empty log if it differs there too.
+    Resynchronise {
+        epoch: u64,
+        lost: LogPrefix,
+        kept: LogPrefix,
+    },
 }
 
 impl Message for ReplicationMessage {
@@ -96,6 +123,7 @@ impl Message for ReplicationMessage {
             Self::Opinion { .. } => "opinion",
             Self::RequestVote { .. } => "request_vote",
             Self::Vote { .. } => "vote",
+            Self::Resynchronise { .. } => "resynchronise",
         }
     }
 

@@ -27,7 +27,7 @@ use partita_host::{
 
 use failover::Suspicion;
 use machine::Tables;
-use message::ReplicationMessage as Message;
+use message::{Detailed, ReplicationMessage as Message};
 use primary::Primacy;
 use replica::Upstream;
 pub use settings::{FailoverRule, PrimaryReplica, PrimaryReplicaSafeguard, ReplicationStage, ReplicationWait};
@@ -111,10 +111,15 @@ impl Node for PrimaryReplicaNode {
         match *message {
             _ if matches!(self.role, NodeRole::Recovering) => {}
             Message::Ship(ref shipment) => self.take_shipment(from, shipment, cx),
-            Message::Progress { epoch, sent_at, progress } if epoch == own => {
+            Message::Progress { epoch, sent_at, progress: Detailed(progress, prefix) } if epoch == own => {
                 self.note_contact(from, sent_at, cx);
                 if let NodeRole::Primary(primacy) = &mut self.role {
-                    primacy.shipper.note_progress(from, progress, &self.wal, cx);
+                    if self.wal.begins_with(prefix) {
+                        primacy.shipper.note_progress(from, progress, &self.wal, cx);
+                    } else {
+                        let kept = self.wal.prefix(primacy.inherited);
+                        cx.send(from, Message::Resynchronise { epoch, lost: prefix, kept });
+                    }
                     self.advance(cx);
                 }
             }
@@ -124,6 +129,9 @@ impl Node for PrimaryReplicaNode {
                     primacy.shipper.rewind(from, (sent_at, last), &self.wal, cx);
                     self.advance(cx);
                 }
+            }
+            Message::Resynchronise { epoch, lost, kept } if epoch == own => {
+                self.resynchronise(from, (lost, kept), cx)
             }
             Message::NewerEpoch { epoch } | Message::Opinion { epoch, .. } if epoch > own => {
                 self.follow(epoch, None, cx);
@@ -136,6 +144,7 @@ impl Node for PrimaryReplicaNode {
             Message::Vote { epoch } if epoch == own => self.count_vote(from, cx),
             Message::Progress { .. }
             | Message::Missing { .. }
+            | Message::Resynchronise { .. }
             | Message::NewerEpoch { .. }
             | Message::Vote { .. } => {}
         }

@@ -1,4 +1,4 @@
-//! An observer of the primaries: the order of the writes, the acknowledged ones that a failover has discarded, and the invariants.
+//! An observer of the primaries: the order of the writes, the acknowledged ones that the latest primary lacks, and the invariants.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -7,69 +7,91 @@ use partita_host::{Breach, DiscardedWrite, NodeId, Request, Watch};
 use partita_kernel::stable_hash;
 
 use super::entry::{SharedEntry, WalContent};
+use super::wal::{LogPrefix, Wal};
 use super::{NodeRole, PrimaryReplicaNode};
 
-/// The log of the latest epoch, and what the primaries of all epochs have acknowledged.
+/// The epoch of a primary, and the incarnation of its process. A restart begins a new tenure, because the disk may have lost entries.
+type Tenure = (u64, u64);
+
+/// The log of the latest primary, and what all primaries have acknowledged.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LatestLog {
-    /// The latest epoch whose primary has begun to answer.
-    epoch: u64,
-    /// The durable log of that primary.
-    log: Vec<SharedEntry>,
+    /// The latest tenure whose primary has begun to answer.
+    latest: Tenure,
+    /// The durable log of that primary, each entry with the prefix that it ends.
+    log: Vec<(LogPrefix, SharedEntry)>,
     /// The index up to which it has answered.
     answered: usize,
     /// The first replica of the service.
     first: u32,
-    primaries: BTreeMap<u64, EpochAnswers>,
+    primaries: BTreeMap<Tenure, TenureAnswers>,
 }
 
-/// The entries that the primary of one epoch has answered.
+/// The entries that the primary of one tenure has answered.
 #[derive(Clone, Debug)]
-struct EpochAnswers {
+struct TenureAnswers {
     node: NodeId,
-    /// The index of the last one.
-    seen: u64,
-    /// Each with its place in the log, from 0.
-    entries: Vec<(usize, SharedEntry)>,
+    /// The end of its log at the beginning of the tenure.
+    inherited: u64,
+    /// They follow the inherited ones, each with the prefix that it ends.
+    entries: Vec<(LogPrefix, SharedEntry)>,
+}
+
+/// Returns the entries after one index, up to and including another, each with the prefix that it ends.
+fn with_prefixes(wal: &Wal, after: u64, upto: u64) -> impl Iterator<Item = (LogPrefix, SharedEntry)> {
+    (after + 1..).map(|index| wal.prefix(index)).zip(wal.between(after, upto).iter().cloned())
 }
 
 impl LatestLog {
-    /// Returns the acknowledged entries that the latest log lacks, each with its primary.
-    fn missing(&self) -> impl Iterator<Item = (NodeId, &SharedEntry)> {
-        self.primaries.range(..self.epoch).flat_map(move |(_, EpochAnswers { node, entries, .. })| {
-            let is_kept = |(place, entry): &(usize, SharedEntry)| {
-                self.log.get(*place).is_some_and(|kept| kept.epoch == entry.epoch)
+    /// Returns the acknowledged entries that the latest log lacks, each with its tenure and its index.
+    fn missing(&self) -> impl Iterator<Item = (Tenure, u64, &SharedEntry)> {
+        self.primaries.range(..self.latest).flat_map(move |(&tenure, TenureAnswers { entries, .. })| {
+            let is_kept = |(prefix, _): &(LogPrefix, SharedEntry)| {
+                self.log.get(prefix.index as usize - 1).is_some_and(|(kept, _)| kept == prefix)
             };
-            entries[entries.partition_point(is_kept)..].iter().map(|(_, entry)| (*node, entry))
+            entries[entries.partition_point(is_kept)..]
+                .iter()
+                .map(move |(prefix, entry)| (tenure, prefix.index, entry))
         })
+    }
+
+    /// Returns the primary that went on without a missing entry, and its epoch. It is the same one if it restarted without the entry.
+    fn successor(&self, tenure @ (epoch, _): Tenure, index: u64) -> (NodeId, u64) {
+        let mut restarts = self.primaries.range(tenure..(epoch + 1, 0)).skip(1);
+        if let Some((_, restarted)) = restarts.find(|(_, later)| later.inherited < index) {
+            return (restarted.node, epoch);
+        }
+        let next = self.log.get(self.log.partition_point(|(_, kept)| kept.epoch <= epoch));
+        match next.map(|(_, entry)| (&entry.content, entry.epoch)) {
+            Some((WalContent::Promotion(replica), epoch)) => (NodeId(self.first + replica), epoch),
+            _ => (self.primaries[&self.latest].node, self.latest.0),
+        }
     }
 }
 
 impl Watch<PrimaryReplicaNode> for LatestLog {
     fn look(&mut self, node: NodeId, replica: &PrimaryReplicaNode) -> Vec<Breach> {
         let NodeRole::Primary(primacy) = &replica.role else { return Vec::new() };
-        let (wal, epoch) = (&replica.wal, replica.wal.epoch());
+        let (wal, tenure) = (&replica.wal, (replica.wal.epoch(), replica.birth.incarnation));
         if primacy.confirmed.is_none() || primacy.is_in_doubt {
             return Vec::new();
         }
-        let EpochAnswers { seen, entries, .. } =
-            self.primaries.entry(epoch).or_insert(EpochAnswers { node, seen: 0, entries: Vec::new() });
-        let from = primacy.inherited.max(*seen);
-        entries.extend((from as usize..).zip(wal.between(from, primacy.answered).iter().cloned()));
-        *seen = from.max(primacy.answered);
-        if epoch > self.epoch {
-            (self.epoch, self.first) = (epoch, node.0 - replica.birth.replica);
+        let begun = TenureAnswers { node, inherited: primacy.inherited, entries: Vec::new() };
+        let TenureAnswers { inherited, entries, .. } = self.primaries.entry(tenure).or_insert(begun);
+        entries.extend(with_prefixes(wal, *inherited + entries.len() as u64, primacy.answered));
+        if tenure > self.latest {
+            (self.latest, self.first) = (tenure, node.0 - replica.birth.replica);
             self.log.clear();
         }
-        if epoch == self.epoch {
-            self.log.extend_from_slice(wal.between(self.log.len() as u64, wal.synced()));
+        if tenure == self.latest {
+            self.log.extend(with_prefixes(wal, self.log.len() as u64, wal.synced()));
             self.answered = primacy.answered as usize;
         }
         Vec::new()
     }
 
     fn applied(&self) -> Cow<'_, [Request]> {
-        self.log.iter().take(self.answered).filter_map(|entry| entry.request()).collect()
+        self.log.iter().take(self.answered).filter_map(|(_, entry)| entry.request()).collect()
     }
 
     fn discarded(&self) -> Vec<DiscardedWrite> {
@@ -77,13 +99,11 @@ impl Watch<PrimaryReplicaNode> for LatestLog {
             return Vec::new();
         }
         let mut kept = BTreeSet::new();
-        kept.extend(self.log.iter().filter_map(|it| it.request()).map(|it| stable_hash(&it)));
-        let describe = |(by, entry): (NodeId, &SharedEntry)| {
-            let promotion = self.log.get(self.log.partition_point(|kept| kept.epoch <= entry.epoch))?;
-            let WalContent::Promotion(replica) = promotion.content else { return None };
-            let request = entry.request()?;
-            let (has_copy, successor) = (kept.contains(&stable_hash(&request)), NodeId(self.first + replica));
-            Some(DiscardedWrite::new(request, (by, entry.epoch), (successor, promotion.epoch), has_copy))
+        kept.extend(self.log.iter().filter_map(|(_, entry)| entry.request()).map(|it| stable_hash(&it)));
+        let describe = |(tenure, index, entry): (Tenure, u64, &SharedEntry)| {
+            let (request, by) = (entry.request()?, self.primaries[&tenure].node);
+            let has_copy = kept.contains(&stable_hash(&request));
+            Some(DiscardedWrite::new(request, (by, entry.epoch), self.successor(tenure, index), has_copy))
         };
         self.missing().filter_map(describe).collect()
     }

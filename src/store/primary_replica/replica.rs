@@ -2,6 +2,9 @@
 //!
 //! It applies what is on its disk, whether or not the primary has acknowledged it. If a new primary lacks some of its entries, it
 //! discards them and rebuilds its state from the rest of its log.
+//!
+//! A primary whose disk has lost entries returns in the same epoch, and cannot know of the loss. So each report names a prefix of the
+//! replica's log, and a primary that lacks it tells the replica to resynchronise.
 
 use std::collections::BTreeMap;
 
@@ -9,9 +12,10 @@ use partita_host::{ComputationId, NodeId};
 
 use super::entry::SharedEntry;
 use super::machine::Tables;
-use super::message::{ReplicaProgress, ReplicationMessage as Message, Shipment};
+use super::message::{Detailed, ReplicaProgress, ReplicationMessage as Message, Shipment};
 use super::settings::PrimaryReplicaSafeguard as Safeguard;
 use super::shipping::WINDOW;
+use super::wal::LogPrefix;
 use super::{Cx, DISCARDED, NodeRole, PrimaryReplicaNode, points};
 
 /// A replica's end of the stream from its primary.
@@ -43,23 +47,54 @@ impl PrimaryReplicaNode {
             self.upstream = Upstream { epoch: shipment.epoch, ..Upstream::default() };
         }
         self.upstream.sent_at = self.upstream.sent_at.max(shipment.sent_at);
-        if self.append_shipment(shipment, cx) {
+        if let Some(own) = self.rival_prefix(shipment) {
+            self.send_progress(from, own, cx);
+        } else if self.append_shipment(shipment, cx) {
             while let Some(early) = self.upstream.early.first_entry().filter(|it| *it.key() <= self.upstream.matched)
             {
                 let early = early.remove();
-                self.append_shipment(&early, cx);
+                if self.rival_prefix(&early).is_none() {
+                    self.append_shipment(&early, cx);
+                }
             }
             self.report(shipment.is_probe, cx);
         } else if shipment.is_probe {
-            let last = self.wal.last_possible_match(shipment.previous);
+            let last = self.wal.last_possible_match(shipment.previous.0);
             cx.send(from, Message::Missing { epoch: shipment.epoch, sent_at: shipment.sent_at, last });
         } else if (self.upstream.early.len() as u64) < WINDOW {
-            self.upstream.early.insert(shipment.previous.index, shipment.clone());
+            self.upstream.early.insert(shipment.previous.0.index, shipment.clone());
         }
     }
 
+    /// Returns the prefix of this log that has the same positions as the primary's but other entries, if a shipment shows one.
+    fn rival_prefix(&self, Shipment { previous, entries, .. }: &Shipment) -> Option<LogPrefix> {
+        let Detailed(position, prefix) = *previous;
+        if self.wal.position(position.index) != position {
+            return None;
+        }
+        let own = self.wal.between(position.index, u64::MAX);
+        let shared = entries.iter().zip(own).take_while(|(entry, own)| entry.epoch == own.epoch);
+        let theirs = shared.fold(prefix, |prefix, (entry, _)| prefix.with(entry));
+        Some(self.wal.prefix(theirs.index)).filter(|&own| own != theirs)
+    }
+
+    /// Discards the entries that the primary has lost, and asks for its log from there. A repeated order finds nothing to discard.
+    pub(super) fn resynchronise(&mut self, primary: NodeId, (lost, kept): (LogPrefix, LogPrefix), cx: &mut Cx<'_>) {
+        if !matches!(self.role, NodeRole::Replica) || !self.wal.begins_with(lost) {
+            return;
+        }
+        self.discard_after(if self.wal.begins_with(kept) { kept.index } else { 0 }, cx);
+        let Upstream { epoch, sent_at, .. } = self.upstream;
+        self.upstream = Upstream { epoch, sent_at, ..Upstream::default() };
+        cx.send(primary, Message::Missing { epoch, sent_at, last: self.wal.last() });
+    }
+
     /// Appends the entries of a shipment, and returns whether this log has the entry before them.
-    fn append_shipment(&mut self, Shipment { previous, entries, .. }: &Shipment, cx: &mut Cx<'_>) -> bool {
+    fn append_shipment(
+        &mut self,
+        Shipment { previous: Detailed(previous, _), entries, .. }: &Shipment,
+        cx: &mut Cx<'_>,
+    ) -> bool {
         if self.wal.position(previous.index) != *previous {
             return false;
         }
@@ -98,15 +133,29 @@ impl PrimaryReplicaNode {
     /// Tells the primary about progress that it waits for, or about any progress if it has asked.
     pub(super) fn report(&mut self, is_asked: bool, cx: &mut Cx<'_>) {
         let (NodeRole::Replica, Some(primary)) = (&self.role, self.primary) else { return };
-        let Upstream { epoch, matched, sent_at, reported, .. } = self.upstream;
-        let own = ReplicaProgress { received: matched, synced: self.wal.synced(), applied: self.tables.applied };
-        let progress = own.combine(ReplicaProgress::all(matched), u64::min);
+        let (Upstream { epoch, matched, reported, .. }, progress) = (&self.upstream, self.progress());
         let is_awaited = self.settings.wait_for.is_some_and(|wait| progress.at(wait.until) > reported.at(wait.until));
         let is_news = is_awaited || progress.applied > reported.applied;
         if is_asked || is_news && !cx.maybe(points::SKIP_REPORT.name) {
-            self.upstream.reported = progress;
-            cx.send(primary, Message::Progress { epoch, sent_at, progress });
+            // Every entry of this epoch has come from the primary, even if no shipment has shown it since this node started.
+            let last = self.wal.last();
+            let prefix = self.wal.prefix(if last.epoch == *epoch { last.index } else { *matched });
+            self.send_progress(primary, prefix, cx);
         }
+    }
+
+    fn progress(&self) -> ReplicaProgress {
+        let matched = self.upstream.matched;
+        let own = ReplicaProgress { received: matched, synced: self.wal.synced(), applied: self.tables.applied };
+        own.combine(ReplicaProgress::all(matched), u64::min)
+    }
+
+    /// Reports the progress, as far as it lies within a prefix that the primary compares with its own log.
+    fn send_progress(&mut self, primary: NodeId, prefix: LogPrefix, cx: &mut Cx<'_>) {
+        let Upstream { epoch, sent_at, .. } = self.upstream;
+        let progress = self.progress().combine(ReplicaProgress::all(prefix.index), u64::min);
+        self.upstream.reported = progress;
+        cx.send(primary, Message::Progress { epoch, sent_at, progress: Detailed(progress, prefix) });
     }
 
     /// Returns the index up to which entries may be applied. A primary hides the writes that it has not acknowledged.

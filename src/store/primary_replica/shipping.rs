@@ -1,7 +1,7 @@
 //! The primary's side of log shipping: the stream to each replica, the replicas' progress, and their lag.
 //!
 //! The primary ships an entry when it is on its own disk, as PostgreSQL does. So no replica has an entry that a restarted primary
-//! lacks. It sends without waiting for answers, and a heartbeat finds the place of a lost message.
+//! lacks, unless its disk has lost it. It sends without waiting for answers, and a heartbeat finds the place of a lost message.
 
 use std::collections::VecDeque;
 
@@ -9,7 +9,7 @@ use partita_host::NodeId;
 use partita_kernel::Span;
 
 use super::entry::WalPosition;
-use super::message::{ReplicaProgress, ReplicationMessage, Shipment};
+use super::message::{Detailed, ReplicaProgress, ReplicationMessage, Shipment};
 use super::settings::ReplicationWait;
 use super::wal::Wal;
 use super::{Cx, points};
@@ -168,7 +168,8 @@ impl ReplicaStream {
     }
 
     fn send(&mut self, wal: &Wal, upto: u64, is_probe: bool, cx: &mut Cx<'_>) {
-        let (previous, entries) = (wal.position(self.sent), wal.between(self.sent, upto).to_vec());
+        let previous = Detailed(wal.position(self.sent), wal.prefix(self.sent));
+        let entries = wal.between(self.sent, upto).to_vec();
         let shipment = Shipment { epoch: wal.epoch(), previous, entries, sent_at: cx.monotonic_now(), is_probe };
         cx.send(self.node, ReplicationMessage::Ship(shipment));
         self.sent = upto;

@@ -6,6 +6,7 @@
 use std::collections::VecDeque;
 
 use partita_host::{DiskId, DiskResult};
+use partita_kernel::stable_hash;
 
 use super::Cx;
 use super::entry::{SharedEntry, WalContent, WalEntry, WalPosition};
@@ -49,6 +50,23 @@ impl LogRecord for WalRecord {
     }
 }
 
+/// Identifies the beginning of a log, up to an index. A position does not suffice, because a primary whose disk has lost entries
+/// writes others at the same positions.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub struct LogPrefix {
+    pub(super) index: u64,
+    checksum: u64,
+}
+
+impl LogPrefix {
+    /// Returns the prefix that continues this one with an entry. The checksum covers its form on disk, so it survives a restart.
+    pub(super) fn with(self, entry: &WalEntry) -> Self {
+        let mut bytes = Vec::with_capacity(64);
+        entry.encode(&mut bytes);
+        Self { index: self.index + 1, checksum: stable_hash(&(self.checksum, bytes)) }
+    }
+}
+
 /// The meaning of a completed disk operation.
 pub(super) enum WalEvent {
     Nothing,
@@ -64,6 +82,8 @@ pub(super) struct Wal {
     file: Log<WalRecord>,
     /// The first entry has the index 1.
     entries: Vec<SharedEntry>,
+    /// The checksum of the log up to each entry.
+    checksums: Vec<u64>,
     epoch: u64,
     vote: Option<u32>,
     persists_epoch: bool,
@@ -82,6 +102,7 @@ impl Wal {
         Self {
             file: Log::new("wal", Acceptance::Durable),
             entries: Vec::new(),
+            checksums: Vec::new(),
             epoch: FIRST_EPOCH,
             vote: Some(0),
             persists_epoch,
@@ -127,6 +148,16 @@ impl Wal {
         self.position(self.entries.len() as u64)
     }
 
+    /// Returns the prefix up to an index, or the whole log if that is shorter.
+    pub(super) fn prefix(&self, index: u64) -> LogPrefix {
+        let index = index.min(self.checksums.len() as u64);
+        LogPrefix { index, checksum: index.checked_sub(1).map_or(0, |place| self.checksums[place as usize]) }
+    }
+
+    pub(super) fn begins_with(&self, prefix: LogPrefix) -> bool {
+        self.prefix(prefix.index) == prefix
+    }
+
     /// Returns the last position up to which this log may equal another one that contains `other`.
     pub(super) fn last_possible_match(&self, other: WalPosition) -> WalPosition {
         self.position(self.between(0, other.index).partition_point(|entry| entry.epoch <= other.epoch) as u64)
@@ -155,15 +186,21 @@ impl Wal {
 
     /// Appends an entry, begins to make it durable, and returns its index.
     pub(super) fn append(&mut self, entry: SharedEntry, applied: u64, cx: &mut Cx<'_>) -> u64 {
-        self.entries.push(SharedEntry::clone(&entry));
+        self.push(SharedEntry::clone(&entry));
         let index = self.entries.len() as u64;
         self.unsynced.extend(self.file.push(WalRecord::Entry { index, applied, entry }, cx).map(|it| (it, index)));
         index
     }
 
+    fn push(&mut self, entry: SharedEntry) {
+        self.checksums.push(self.prefix(u64::MAX).with(&entry).checksum);
+        self.entries.push(entry);
+    }
+
     /// Removes the entries after an index. The disk loses them with the next appended entry.
     pub(super) fn truncate(&mut self, last: u64) {
         self.entries.truncate(usize::try_from(last).unwrap_or(usize::MAX));
+        self.checksums.truncate(self.entries.len());
         self.synced = self.synced.min(last);
         self.unsynced.retain(|&(_, index)| index <= last);
     }
@@ -198,7 +235,7 @@ impl Wal {
                     (self.epoch, self.vote) = (entry.epoch, None);
                 }
                 self.truncate(index - 1);
-                self.entries.push(entry);
+                self.push(entry);
                 self.checkpoint = applied;
             }
         }

@@ -40,9 +40,17 @@ pub(crate) fn loss(loss: &WriteLoss) -> Text {
 }
 
 fn failover(Failover { old, new, promoted, is_addition }: &Failover) -> Text {
+    let subject = if *is_addition { "such an addition" } else { "it" };
+    if old == new {
+        return text!(
+            "The primary's disk lost {}: {} acknowledged it, restarted without it, and stayed the primary.",
+            subject,
+            Text::node(&old.0)
+        );
+    }
     text!(
         "A failover discarded {}: {} acknowledged it as the primary of epoch {}, and {} became the primary of epoch {}{} without it.",
-        if *is_addition { "such an addition" } else { "it" },
+        subject,
         Text::node(&old.0),
         old.1,
         Text::node(&new.0),
