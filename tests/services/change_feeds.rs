@@ -1,9 +1,10 @@
 //! Handlers that follow the changes of a store.
 
-use partita::check::{Class, Verdict};
+use partita::check::{Class, Quantity, Verdict};
+use partita::kernel::Span;
 use serde_json::{Value as Json, json};
 
-use super::{check, errors, run, traced, warnings};
+use super::{check, errors, figure, of_service, run, traced, warnings};
 
 /// The clients call the store, and a relay copies its changes to `copy`.
 fn services(store: Json) -> Json {
@@ -63,4 +64,43 @@ fn a_store_without_a_feed_is_an_error_and_a_loop_gets_a_warning() {
     assert_eq!(warnings(&services, &json!({})), ["\"relay\" may write to the store whose changes it follows"]);
     services["api"] = json!({ "raft": {} });
     assert_eq!(errors(&services, &json!({})), ["\"relay\" follows the changes of \"api\", which has no change feed"]);
+}
+
+#[test]
+fn offsets_cost_the_replicas_no_time() {
+    // 20 writes a second take 60% of a replica's time, and never wait. At 60 ms each, 120 writes need 7.2 s, and the last comes after 6 s.
+    for (apply, lag) in [("30ms", 30..45), ("60ms", 1_200..1_300)] {
+        let run = run(&services(json!({ "apply": apply })), &parts(json!([])));
+        let Some(Quantity::Time(found)) = figure(&run, "replication_lag", &of_service("api")) else {
+            panic!("no lag")
+        };
+        assert!((Span::from_millis(lag.start)..Span::from_millis(lag.end)).contains(&found), "{apply}: {found}");
+    }
+}
+
+#[test]
+fn offsets_are_not_among_the_discarded_entries() {
+    // The first primary logs 20 writes in the second in which it reaches no replica.
+    let cut = json!({ "partition": { "from": ["api-0"], "to": ["api-1", "api-2"], "at": "2025ms", "for": "1s" } });
+    let crash = json!({ "crash": { "where": ["api-0"], "at": "3025ms", "for": "2500ms" } });
+    let run = run(&services(json!({ "failover": { "after": "1500ms" } })), &parts(json!([cut, crash])));
+    assert_eq!(figure(&run, "discarded_entries", &of_service("api")), Some(Quantity::Count(20)));
+}
+
+#[test]
+fn a_mirror_gets_a_write_as_often_as_the_store_has_applied_it() {
+    let script = json!([{ "number": 0, "at": "1s", "append": { "key": 0, "element": 7 } }]);
+    let guards = json!([{ "retry": { "resend_writes": true } }, { "timeout": "100ms" }]);
+    let parts = json!({
+        "duration": "2s", "clients": { "operations": { "script": script }, "guards": guards },
+        "faults": [{ "message": { "from": "api-0", "to": "c", "kind": "reply", "nth": 1, "drop": true } }],
+        "hypothesis": { "always": [{ "same_values": { "stores": ["api", "copy"] } }, { "of": "copy", "doubled": {} }] },
+    });
+    for deduplicate in [false, true] {
+        let mut services = services(json!({ "replicas": 1, "deduplicate": deduplicate }));
+        services["copy"] = json!({ "raft": {} });
+        let run = run(&services, &parts);
+        let holds: Vec<_> = run.checks.iter().map(|check| check.verdict == Verdict::Holds).collect();
+        assert_eq!(holds, [true, deduplicate], "{:?}", run.checks);
+    }
 }

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use partita_host::{Headers, NotDone, Reply, Request, RequestId};
+use partita_host::{Headers, NotDone, Reply, Request, RequestId, Terms};
 use partita_kernel::{Span, Time};
 
 use super::entry::{LoggedWrite, SharedEntry, WalContent, WalEntry};
@@ -19,6 +19,9 @@ use crate::topic::step::TopicStep;
 /// The interval at which the primary looks at the sessions of its groups.
 const LOOK_EVERY: Span = Span::from_millis(50);
 
+/// Sets the keys of repeated writes apart from those that handlers derive for their calls.
+const REPEAT: u64 = 1 << 48;
+
 /// Returns the feed before the first entry, if any group follows it.
 pub(super) fn empty_feed(groups: Vec<Arc<str>>) -> Option<Box<TopicState>> {
     let settings =
@@ -27,14 +30,17 @@ pub(super) fn empty_feed(groups: Vec<Arc<str>>) -> Option<Box<TopicState>> {
 }
 
 impl LoggedWrite {
-    /// Returns the message for this write, once it has had an effect.
-    pub(super) fn message(&self) -> Option<TopicStep> {
+    /// Returns the message for this write, once it has had an effect. If the feed has `earlier` changes with its idempotency key,
+    /// the message gets a key of its own, because a mirror has to apply each of them.
+    pub(super) fn message(&self, earlier: u64) -> Option<TopicStep> {
         let (version, headers) = **self.origin.as_ref()?;
         let request = match self.change.request() {
             Request::CompareAndSet { key, new, .. } => Request::Write { key, value: new },
             request => request,
         };
-        Some(TopicStep::Publish(QueueItem { request, idempotency: self.idempotency, version, notify: None, headers }))
+        let terms = Terms { idempotency: self.idempotency, ..Terms::NONE };
+        let idempotency = if earlier == 0 { self.idempotency } else { terms.for_call(REPEAT + earlier).idempotency };
+        Some(TopicStep::Publish(QueueItem { request, idempotency, version, notify: None, headers }))
     }
 }
 

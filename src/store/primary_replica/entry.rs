@@ -96,6 +96,11 @@ impl WalEntry {
         if let WalContent::Write(write) = &self.content { Some(write.change.request()) } else { None }
     }
 
+    /// Whether it is the bookkeeping of a group that follows the change feed, which changes no table.
+    pub(super) const fn is_of_feed(&self) -> bool {
+        matches!(self.content, WalContent::Feed(_))
+    }
+
     /// Returns its size in a message.
     pub(super) fn size_bytes(&self) -> u32 {
         const WITHOUT_VALUES: u32 = 42;

@@ -24,6 +24,8 @@ pub(super) struct Tables {
     sessions: Option<Sessions>,
     /// The change feed, if a consumer group follows it.
     pub(super) feed: Option<Box<TopicState>>,
+    /// The number of changes in the feed for each idempotency key.
+    published: BTreeMap<IdempotencyKey, u64>,
 }
 
 impl Tables {
@@ -34,7 +36,15 @@ impl Tables {
             ledger.tombstones = Tombstones::switched_off();
         }
         let sessions = settings.deduplicate.then(|| Sessions::new(u32::MAX));
-        Self { applied: 0, objects: BTreeMap::new(), ledger, fences: Fences::default(), sessions, feed: None }
+        Self {
+            applied: 0,
+            objects: BTreeMap::new(),
+            ledger,
+            fences: Fences::default(),
+            sessions,
+            feed: None,
+            published: BTreeMap::new(),
+        }
     }
 
     pub(super) fn len(&self) -> u64 {
@@ -66,9 +76,15 @@ impl Tables {
         let reply = self.decide(write);
         if let Some(feed) = &mut self.feed
             && self.objects.get(&write.change.key).is_some_and(|&(version, _)| version == self.applied)
-            && let Some(message) = write.message().filter(|_| write.change.action.compensates().is_none())
+            && write.change.action.compensates().is_none()
         {
-            feed.apply((self.applied, 0, &message), &mut |_| {});
+            let earlier = write.idempotency.map_or(0, |key| {
+                let count = self.published.entry(key).or_default();
+                std::mem::replace(count, *count + 1)
+            });
+            if let Some(message) = write.message(earlier) {
+                feed.apply((self.applied, 0, &message), &mut |_| {});
+            }
         }
         reply
     }

@@ -112,7 +112,8 @@ impl PrimaryReplicaNode {
 
     fn discard_after(&mut self, last: u64, cx: &mut Cx<'_>) {
         cx.reached("a node discarded entries that the new primary lacks");
-        cx.count_many(DISCARDED, self.wal.last().index - last);
+        let discarded = self.wal.between(last, u64::MAX).iter().filter(|entry| !entry.is_of_feed());
+        cx.count_many(DISCARDED, discarded.count() as u64);
         self.wal.truncate(last);
         if self.tables.applied > last && self.settings.has(Safeguard::RollBack) {
             self.rebuild(last);
@@ -169,11 +170,12 @@ impl PrimaryReplicaNode {
     }
 
     /// Applies the entries that take no time, and starts on the next one that does. The primary's own writes take none, because
-    /// their work is that of the request.
+    /// their work is that of the request. Nor do the offsets of the change feed.
     pub(super) fn apply(&mut self, cx: &mut Cx<'_>) {
         while self.applying.is_none() && self.tables.applied < self.applicable() {
             let is_own = matches!(&self.role, NodeRole::Primary(primacy) if self.tables.applied >= primacy.inherited);
-            match self.settings.apply.as_ref().filter(|_| !is_own) {
+            let is_of_feed = self.wal.get(self.tables.applied + 1).is_some_and(|entry| entry.is_of_feed());
+            match self.settings.apply.as_ref().filter(|_| !is_own && !is_of_feed) {
                 Some(work) => {
                     let work = work.sample(cx.random());
                     self.applying = Some(cx.compute(work));
