@@ -175,7 +175,9 @@ fn an_upgrade_brings_its_own_probes() {
     let to = json!({ "handler": { "steps": [], "health": { "readiness": deep() } } });
     let upgrade = json!({ "rolling_upgrade": { "where": ["api-0"], "to": to, "at": "100ms", "down": "10ms" } });
     parts["faults"].as_array_mut().expect("faults").push(upgrade);
-    assert_eq!(steps_of(&traced(&services, &parts), "ready_replicas"), [(0, 1), (5_002, 0), (8_002, 1)]);
+    // The new process starts at 110 ms, and is probed at once and then every second. Each result takes 2 ms.
+    let expected = [(0, 1), (110, 0), (112, 1), (5_112, 0), (8_112, 1)];
+    assert_eq!(steps_of(&traced(&services, &parts), "ready_replicas"), expected);
 }
 
 #[test]
@@ -226,4 +228,30 @@ fn settings_that_make_no_sense_are_errors() {
     check(json!({ "readiness": probe(json!([{ "call": "q" }])) }), "\"q\" has no such operation");
     check(json!({ "readiness": probe(json!([{ "understands": 1 }])) }), "cannot have `understands`");
     check(json!({ "readiness": {}, "callers_learn_after": "2s" }), "from `health` to `scale`");
+}
+
+#[test]
+fn a_new_process_is_unready_until_it_passes_its_probe() {
+    // The crash is too short for the probes to notice. The next process starts at 2.3 s, and is first probed 4 s later.
+    let mut readiness = probe(json!([]));
+    readiness["initial_delay"] = json!("4s");
+    let mut parts = during("crash", "api-0");
+    parts["faults"][0]["crash"]["for"] = json!("100ms");
+    let run = traced(&services(2, json!({ "readiness": readiness })), &parts);
+    assert_eq!(steps_of(&run, "ready_replicas"), [(0, 2), (2_300, 1), (6_300, 2)]);
+    assert_eq!((asked(&run, "api", 4..7), asked(&run, "api", 8..9)), (vec![0, 300], vec![50, 50]));
+    // Without a readiness probe it is ready at once.
+    let run = traced(&services(2, json!({ "liveness": probe(json!([])) })), &parts);
+    assert_eq!(health_figures(&run), [2, 0, 0]);
+}
+
+#[test]
+fn an_upgrade_that_never_passes_its_probe_gets_requests_only_until_callers_learn_of_it() {
+    // It gets half of the 100 requests of one second.
+    let readiness = json!({ "period": "1s", "initial_delay": "4s", "steps": ["fail"] });
+    let broken = json!({ "handler": { "replicas": 2, "steps": ["fail"], "health": { "readiness": readiness } } });
+    let mut parts = during("crash", "api-0");
+    parts["faults"] = json!([{ "rolling_upgrade": { "where": ["api-0"], "at": "2s", "to": broken } }]);
+    let run = run(&services(2, json!({ "readiness": probe(json!([])) })), &parts);
+    assert!(unanswered(&run).abs_diff(50) <= 1, "{}", unanswered(&run));
 }

@@ -99,7 +99,7 @@ fn life_cycle_notes(scenario: &Scenario, life_cycles: &LifeCycles) -> Vec<String
     for LifeCycle { service, replicas, scaler, prober } in &life_cycles.0 {
         let name = &scenario.services[*service].name;
         notes.extend(scaler.as_ref().and_then(|scaler| scaler.note(name)));
-        let Some(prober) = prober.as_ref().filter(|prober| !prober.events().is_empty()) else { continue };
+        let Some(prober) = prober.as_ref().filter(|prober| prober.has_changed_readiness()) else { continue };
         let mut counts = replicas.ready_counts().to_vec();
         counts.dedup_by_key(|&mut (_, count)| count);
         if let [(_, first), later @ ..] = &counts[..]

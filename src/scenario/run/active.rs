@@ -207,7 +207,10 @@ impl<'a> ActiveRun<'a> {
             // Only a run that stops after each event reports this step, so reacting to it would make such a run differ.
             Step::Ran if matches!(self.stage, RunStage::Load) => return None,
             Step::Ran => {}
-            Step::Turned { .. } => self.reach.look(&self.simulation),
+            Step::Turned { .. } => {
+                self.life_cycles.notice_starts(&mut self.simulation);
+                self.reach.look(&self.simulation);
+            }
             Step::Token { class: class::CHECK, token: END_OF_RUN } => {
                 if !self.begin_final_reads() {
                     return Some(None);
@@ -227,6 +230,7 @@ impl<'a> ActiveRun<'a> {
             Step::Token { class, .. } => {
                 self.simulation.split_period();
                 self.injector.token(&mut self.simulation, class);
+                self.life_cycles.notice_starts(&mut self.simulation);
                 self.reach.look(&self.simulation);
                 self.load.follow_surges(&mut self.simulation);
                 self.follow_clients();
@@ -306,6 +310,7 @@ impl<'a> ActiveRun<'a> {
         }
         if scenario.heal != Heal::Nothing {
             self.injector.heal_all(simulation);
+            self.life_cycles.notice_starts(simulation);
         }
         self.reach.look(simulation);
         self.load.follow_surges(simulation);

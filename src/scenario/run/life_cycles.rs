@@ -46,6 +46,13 @@ impl LifeCycles {
         }
     }
 
+    /// Lets the probers look for processes that a fault or a host has just started again.
+    pub(crate) fn notice_starts(&mut self, simulation: &mut Simulation) {
+        for LifeCycle { replicas, prober, .. } in &mut self.0 {
+            prober.iter_mut().for_each(|prober| prober.notice_starts(replicas, simulation));
+        }
+    }
+
     /// Takes the results of probes, and makes those that are due. They go on until the run ends.
     pub(crate) fn probe(&mut self, simulation: &mut Simulation) {
         for LifeCycle { replicas, prober, .. } in &mut self.0 {

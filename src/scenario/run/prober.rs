@@ -70,6 +70,10 @@ pub(crate) struct Prober {
     open: BTreeMap<CallId, (ProbePlace, Time, ProbeTiming)>,
     /// When killed processes start again.
     starts: BTreeSet<(Time, usize)>,
+    /// The replicas that are getting a new process, other than after a kill.
+    replaced: BTreeSet<usize>,
+    /// Whether such a process has made a replica unready.
+    has_reset: bool,
     events: Vec<HealthEvent>,
 }
 
@@ -90,6 +94,8 @@ impl Prober {
             due: BTreeSet::new(),
             open: BTreeMap::new(),
             starts: BTreeSet::new(),
+            replaced: BTreeSet::new(),
+            has_reset: false,
             events: Vec::new(),
         };
         let count = set.in_service().count();
@@ -107,6 +113,11 @@ impl Prober {
         &self.events
     }
 
+    /// Whether a replica that was in service has become unready.
+    pub(crate) const fn has_changed_readiness(&self) -> bool {
+        self.has_reset || !self.events.is_empty()
+    }
+
     /// The times at which processes were killed.
     pub(crate) fn restarts(&self) -> impl Iterator<Item = Time> {
         self.events.iter().filter(|event| event.restart.is_some()).map(|event| event.at)
@@ -118,9 +129,37 @@ impl Prober {
         ProbeKind::BOTH.into_iter().for_each(|kind| self.plan((index, kind), simulation.now(), simulation));
     }
 
+    /// Finds the replicas whose next process is about to start. Its settings are known at the next token, which comes after the start.
+    pub(crate) fn notice_starts(&mut self, set: &ReplicaSet, simulation: &mut Simulation) {
+        if self.any_timing(ProbeKind::Readiness).is_none() {
+            return;
+        }
+        let now = simulation.now();
+        for (index, ProbedReplica { node, probes, .. }) in self.replicas.iter_mut().enumerate() {
+            let is_starting = simulation.is_up(*node) && !simulation.is_ready(*node);
+            if is_starting && !simulation.time_responsive(*node, Time::ZERO, now).is_zero() {
+                probes[ProbeKind::Readiness as usize].successes = 0;
+                if set.readiness(index) == Some(true) && self.replaced.insert(index) {
+                    simulation.schedule_token(now, class::CHECK, PROBES);
+                }
+            }
+        }
+    }
+
+    /// Makes a replica with a new process unready until that passes its readiness probe, if it has one.
+    fn reset_readiness(&mut self, index: usize, set: &mut ReplicaSet, simulation: &mut Simulation) {
+        let has_probe = ProbeKind::Readiness.timing(self.checks(index, simulation)).is_some();
+        if has_probe && set.set_readiness(index, false, simulation) {
+            simulation.note_health(self.replicas[index].node, "is unready: its new process has passed no probe yet");
+            self.has_reset = true;
+            self.admit(index, simulation);
+        }
+    }
+
     /// Takes the answers of probes, and does what is due.
     pub(crate) fn wake(&mut self, set: &mut ReplicaSet, simulation: &mut Simulation) {
         let now = simulation.now();
+        std::mem::take(&mut self.replaced).into_iter().for_each(|index| self.reset_readiness(index, set, simulation));
         let answered = self.open.keys().copied().filter(|&id| simulation.has_passed_probe(id).is_some());
         answered.collect::<Vec<_>>().into_iter().for_each(|id| self.end(id, set, simulation));
         while let Some(&(_, place)) = self.due.first().filter(|&&(at, _)| at <= now) {
