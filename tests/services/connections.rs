@@ -122,6 +122,7 @@ fn a_pool_moves_its_connections_to_the_replica_that_it_calls() {
 #[test]
 fn a_full_leader_is_the_cause_although_its_followers_redirect() {
     let mut services = pooled(1, 5, 1);
+    services["api"]["handler"]["steps"] = json!([{ "call": "db" }]);
     services["db"] =
         json!({ "raft": { "replicas": 3 }, "host": { "max_connections": 1, "work": { "read": "20ms" } } });
     let run = run(&services, &reads(&[700, 800, 801], json!([])));
@@ -152,4 +153,27 @@ fn final_reads_are_not_among_the_refused_connections() {
     let run = scenario.run(RunOptions { seed: 1, keep_trace: false }).expect("a run");
     assert!(run.final_reads > 0);
     assert_eq!(count(&run, "refused_connections"), 0);
+}
+
+#[test]
+fn a_pool_that_could_not_open_all_connections_waits_for_those_that_it_has() {
+    // Five reads take 12 ms each on two connections, whether the pool wants two or ten.
+    let run = run(&pooled(1, 10, 2), &reads(&[100; 5], json!([])));
+    assert_eq!(run.history().operations.iter().map(milliseconds).collect::<Vec<_>>(), [12.0, 12.0, 24.0, 24.0, 36.0]);
+    assert_eq!((unanswered(&run), count(&run, "most_connections"), count(&run, "refused_connections")), (0, 2, 3));
+    // Three waits of 12, 12 and 24 ms, less 2 ms for each refusal, of the 118 ms that the requests took.
+    assert!((share(&run, "share_in_connection_pool", &of_service("api")) - 42.0 / 118.0).abs() < 1e-6);
+}
+
+#[test]
+fn a_write_that_waits_in_vain_in_a_short_pool_was_not_done() {
+    // The first write holds the only connection until its timeout, which is that of the second one too.
+    let mut services = pooled(1, 10, 1);
+    services["db"]["host"]["work"] = json!({ "write": "1s" });
+    services["api"]["handler"]["steps"][0]["guards"] = json!([{ "timeout": "50ms" }]);
+    let mut parts = reads(&[], json!([]));
+    parts["clients"]["operations"] = script("write", &[100, 100]);
+    let run = run(&services, &parts);
+    let outcomes: Vec<_> = run.history().operations.iter().map(|it| (&it.outcome, milliseconds(it))).collect();
+    assert!(matches!(outcomes[..], [(Outcome::Info(_), 50.0), (Outcome::Fail(_), 50.0)]), "{outcomes:?}");
 }

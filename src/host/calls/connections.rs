@@ -59,6 +59,8 @@ pub(crate) struct OpenConnections {
     pools: BTreeMap<PoolId, BTreeMap<NodeId, PoolShare>>,
     /// The caller, the callee and the pool of each call that uses a connection.
     calls: BTreeMap<CallId, (NodeId, NodeId, Option<u32>)>,
+    /// The refused calls whose pools have busy connections to the callee, each with its caller, until that has asked.
+    short: BTreeMap<CallId, NodeId>,
     /// The caller whose requests need no connection.
     exempt: Option<NodeId>,
     /// By replica and time; kept only with the record of requests.
@@ -132,6 +134,10 @@ impl Core {
             self.connections.calls.insert(call, (caller, callee, pool.map(|pool| pool.number)));
         } else {
             self.add(callee, REFUSED_CONNECTIONS, 1);
+            let share = pool.and_then(|pool| self.connections.pools.get(&(caller, pool.number))?.get(&callee));
+            if share.is_some_and(|share| share.open > 0) {
+                self.connections.short.insert(call, caller);
+            }
             if self.spans.is_some() {
                 let found = self.connections.use_at(callee, limit);
                 self.connections.refusals.insert((callee, self.agenda.now()), found);
@@ -169,6 +175,7 @@ impl Core {
         let is_its = |(_, (caller, callee, _)): &(&CallId, &(NodeId, NodeId, _))| *caller == node || *callee == node;
         let calls: Vec<_> = self.connections.calls.iter().filter(is_its).map(|(&call, _)| call).collect();
         calls.into_iter().for_each(|call| self.disconnect(call));
+        self.connections.short.retain(|_, caller| *caller != node);
         let mut closed = Vec::new();
         for (&(caller, _), shares) in &mut self.connections.pools {
             if caller == node {
@@ -217,6 +224,11 @@ impl<N: Node> Context<'_, N> {
 }
 
 impl Internals<'_> {
+    /// Returns whether a call was refused a further connection although its pool has some to the callee. Ask once, when it has ended.
+    pub fn was_pool_short(&mut self, call: CallId) -> bool {
+        self.core.connections.short.remove(&call).is_some()
+    }
+
     /// See [`Context::use_pool`].
     pub fn use_pool(&mut self, call: CallId, number: u32, size: u32) {
         self.core.calls.get_mut(call).into_iter().for_each(|open| open.pool = Some(CallPool { number, size }));

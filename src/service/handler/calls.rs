@@ -1,13 +1,14 @@
 //! The calls of a handler to other services, through their guards.
 
-use partita_call::{CallSite, Directive, Done, FailureKind, Reason};
-use partita_host::{CausalContext, Context, Request, SpanId};
+use partita_call::{CallSite, Directive, Done, FailureKind, Reason, Ticket};
+use partita_host::{CausalContext, Context, NodeId, Request, SpanId};
 use partita_kernel::{Span, Time};
 
 use super::super::{call_site, patience_without_deadline, refreshed};
 use super::draws::site_draws;
 use super::locked::GRACE;
 use super::node::{ActiveRequest, HandlerNode, HandlerTimer};
+use super::pool::PooledAttempt;
 use super::saga::can_be_undone;
 use super::side_call::{OutgoingRequest, outgoing};
 use super::strand::{Awaited, PartialAnswer};
@@ -63,7 +64,7 @@ impl HandlerNode {
 
     /// Does what the guards of a call direct. `seen` is what the answer says that has just come.
     pub(super) fn follow(&mut self, place: usize, seen: Option<&CausalContext>, cx: &mut Context<'_, Self>) {
-        let timer = |ticket| HandlerTimer::Call(u32::try_from(place).unwrap_or(u32::MAX), ticket);
+        let timer = |ticket| HandlerTimer::of_call(place, ticket);
         if let Some(site) = &mut self.sites[place] {
             let strand = |call| self.strands.get(*self.calling[place].get(call)?);
             let of_strand = |call| Some(span_of(&self.program.calls[place], self.jobs.get(strand(call)?.job)?));
@@ -71,39 +72,12 @@ impl HandlerNode {
         }
         while let Some(directive) = self.sites[place].as_mut().and_then(CallSite::next_directive) {
             match directive {
-                Directive::Send { call, ticket, to, timeout } => {
-                    if let Some((OutgoingRequest { request, terms, .. }, span)) = self.releases.get(&(place, call)) {
-                        cx.resume(*span);
-                        self.asked
-                            .insert(cx.call_on_terms(to, request.clone(), terms.clone(), timeout), (place, ticket));
-                        continue;
-                    }
-                    let strand = self.calling[place].get(call).and_then(|&strand| self.strands.get(strand));
-                    let Some((strand, job)) = strand.and_then(|it| Some((it, self.jobs.get(it.job)?))) else {
-                        continue;
-                    };
-                    let step = &self.program.calls[place];
-                    cx.resume(span_of(step, job));
-                    let OutgoingRequest { request, terms, headers, .. } =
-                        strand.sends().map_or_else(|| outgoing(step, (place, 0), job, cx), Clone::clone);
-                    let is_undoable = step.undo.is_some() && matches!(request, Request::Add { .. });
-                    let headers = if is_undoable { headers.undoable() } else { headers };
-                    let grant = step.is_fenced.then(|| self.grant_of(strand)).flatten();
-                    let headers =
-                        grant.map_or(headers, |(token, _)| headers.with_fencing_token(token.cast_unsigned()));
-                    let id = cx.call_in_version(to, (request, step.version.unwrap_or(job.version)), terms, timeout);
-                    cx.leave_trail(id, job.trail);
-                    cx.attach_headers(id, headers);
-                    if let Some((_, Some(merge))) = strand.detour.as_deref() {
-                        cx.internals().note_merge(id, merge.clone());
-                    }
-                    if let Some(size) = self.sites[place].as_ref().and_then(CallSite::pool) {
-                        cx.internals().use_pool(id, u32::try_from(place).unwrap_or(u32::MAX), size);
-                    }
-                    self.asked.insert(id, (place, ticket));
-                }
+                Directive::Send { call, ticket, to, timeout } => self.send((place, call, ticket), to, timeout, cx),
                 Directive::Wake { ticket, after } => cx.set_timer(timer(ticket), after),
-                Directive::Forget { ticket } => cx.cancel_timer(timer(ticket)),
+                Directive::Forget { ticket } => {
+                    self.leave_pool((place, ticket), cx);
+                    cx.cancel_timer(timer(ticket));
+                }
                 Directive::Refused { figure } => cx.count(figure),
                 Directive::Waited { figure, time } => cx.spend(figure, time),
                 Directive::Finish { call, done, is_degraded } => {
@@ -121,6 +95,51 @@ impl HandlerNode {
             cx.count_many(figure, ejections);
         }
         self.circuits.show(self.sites.iter().flatten(), cx);
+    }
+
+    /// Sends an attempt of a call to a replica.
+    pub(super) fn send(
+        &mut self,
+        (place, call, ticket): (usize, u64, Ticket),
+        to: NodeId,
+        timeout: Span,
+        cx: &mut Context<'_, Self>,
+    ) {
+        if let Some((OutgoingRequest { request, terms, .. }, span)) = self.releases.get(&(place, call)) {
+            cx.resume(*span);
+            self.asked.insert(cx.call_on_terms(to, request.clone(), terms.clone(), timeout), (place, ticket));
+            return;
+        }
+        let strand = self.calling[place].get(call).and_then(|&strand| self.strands.get(strand));
+        let Some((strand, job)) = strand.and_then(|it| Some((it, self.jobs.get(it.job)?))) else {
+            return;
+        };
+        let step = &self.program.calls[place];
+        cx.resume(span_of(step, job));
+        let OutgoingRequest { request, terms, headers, .. } =
+            strand.sends().map_or_else(|| outgoing(step, (place, 0), job, cx), Clone::clone);
+        let is_undoable = step.undo.is_some() && matches!(request, Request::Add { .. });
+        let headers = if is_undoable { headers.undoable() } else { headers };
+        let grant = step.is_fenced.then(|| self.grant_of(strand)).flatten();
+        let headers = grant.map_or(headers, |(token, _)| headers.with_fencing_token(token.cast_unsigned()));
+        let id = cx.call_in_version(to, (request, step.version.unwrap_or(job.version)), terms, timeout);
+        cx.leave_trail(id, job.trail);
+        cx.attach_headers(id, headers);
+        if let Some((_, Some(merge))) = strand.detour.as_deref() {
+            cx.internals().note_merge(id, merge.clone());
+        }
+        if let Some(size) = self.sites[place].as_ref().and_then(CallSite::pool) {
+            cx.internals().use_pool(id, u32::try_from(place).unwrap_or(u32::MAX), size);
+            let until = cx.monotonic_now().saturating_add(timeout.as_nanos());
+            self.pooled.insert((place, ticket), PooledAttempt { call, to, until, waits_since: None });
+        }
+        self.asked.insert(id, (place, ticket));
+    }
+
+    /// Returns the span of the request for which a strand makes a call, while that strand runs.
+    pub(super) fn span_of_call(&self, place: usize, call: u64) -> Option<SpanId> {
+        let strand = self.strands.get(*self.calling[place].get(call)?)?;
+        Some(span_of(&self.program.calls[place], self.jobs.get(strand.job)?))
     }
 
     fn take_answer(

@@ -18,6 +18,7 @@ mod heartbeat;
 mod locked;
 mod merge;
 mod node;
+mod pool;
 mod program;
 mod saga;
 mod side_call;

@@ -18,6 +18,7 @@ use super::consumer::{Consumer, ConsumerSpec};
 use super::draws::site_draws;
 use super::group_link::GroupLink;
 use super::heartbeat::Heartbeats;
+use super::pool::PooledAttempt;
 use super::program::HandlerProgram;
 use super::saga::Saga;
 use super::side_call::OutgoingRequest;
@@ -66,6 +67,8 @@ pub struct HandlerNode {
     /// The strands that call, by place and by the number of the call there.
     pub(super) calling: Vec<Table<u64, u64>>,
     pub(super) asked: Table<CallId, (usize, Ticket)>,
+    /// The attempts that have passed the guard of a pool, by place and ticket.
+    pub(super) pooled: BTreeMap<(usize, Ticket), PooledAttempt>,
     /// The last call of a step that has ended.
     pub(super) last_answered: Option<CallId>,
     /// The releases of locks, by place and by the number of the call there. No strand waits for them.
@@ -145,6 +148,12 @@ pub enum HandlerTimer {
     Take(u64),
 }
 
+impl HandlerTimer {
+    pub(super) fn of_call(place: usize, ticket: Ticket) -> Self {
+        Self::Call(u32::try_from(place).unwrap_or(u32::MAX), ticket)
+    }
+}
+
 impl HandlerNode {
     pub(super) fn new(settings: &HandlerSpec, program: Arc<HandlerProgram>, birth: Birth) -> Self {
         Self {
@@ -165,6 +174,7 @@ impl HandlerNode {
             strands: Table::new(),
             computing: Table::new(),
             asked: Table::new(),
+            pooled: BTreeMap::new(),
             last_answered: None,
             releases: BTreeMap::new(),
             looks: Table::new(),
@@ -356,6 +366,10 @@ impl Node for HandlerNode {
             return self.admit_waiting(cx);
         }
         let Some((place, ticket)) = self.asked.remove(call) else { return };
+        let has_pool = self.sites[place].as_ref().is_some_and(|site| site.pool().is_some());
+        if has_pool && self.waits_for_connection((call, result.err()), (place, ticket), cx) {
+            return;
+        }
         self.last_answered = Some(call);
         let now = Time::from_nanos(cx.monotonic_now());
         let seen = cx.terms().seen.as_ref();
@@ -399,11 +413,13 @@ impl Node for HandlerNode {
             HandlerTimer::Job(job) => self.end_wait(job, cx),
             HandlerTimer::Call(place, ticket) => {
                 let place = place as usize;
+                let has_waited_in_vain = self.leave_pool((place, ticket), cx);
                 let now = Time::from_nanos(cx.monotonic_now());
                 let mut draws = site_draws(&self.program.calls, place, None, cx);
-                refreshed(&mut self.sites[place], cx)
-                    .into_iter()
-                    .for_each(|site| site.woken(ticket, now, &mut draws));
+                refreshed(&mut self.sites[place], cx).into_iter().for_each(|site| match has_waited_in_vain {
+                    true => site.answered(ticket, Err(CallError::Refused), now, &mut draws),
+                    false => site.woken(ticket, now, &mut draws),
+                });
                 self.follow(place, None, cx);
             }
         }

@@ -1,0 +1,75 @@
+//! Pools that could not open all their connections. The guard of a pool admits as many attempts as its size, so the callee refuses
+//! some. If the pool has connections to that replica, such an attempt waits for one of them, and is then sent again.
+
+use partita_call::{Guard, Ticket};
+use partita_host::{Activity, CallError, CallId, Context, NodeId};
+use partita_kernel::Span;
+
+use super::node::{HandlerNode, HandlerTimer};
+
+/// The figure to which the wait adds.
+const SHARE_IN_POOL: &str = "share_in_connection_pool";
+
+/// An attempt that has passed the guard of its pool. Times are on the monotonic clock.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct PooledAttempt {
+    pub(super) call: u64,
+    pub(super) to: NodeId,
+    pub(super) until: u64,
+    /// Since when it waits for a connection, if it does.
+    pub(super) waits_since: Option<u64>,
+}
+
+impl HandlerNode {
+    /// Lets an attempt wait if it was refused although its pool has connections, and returns whether it waits. Any other result frees
+    /// a connection for the oldest waiting attempt.
+    pub(super) fn waits_for_connection(
+        &mut self,
+        (id, error): (CallId, Option<CallError>),
+        (place, ticket): (usize, Ticket),
+        cx: &mut Context<'_, Self>,
+    ) -> bool {
+        let is_short = cx.internals().was_pool_short(id);
+        let now = cx.monotonic_now();
+        let attempt = self.pooled.remove(&(place, ticket));
+        let waiting = attempt.filter(|attempt| is_short && error == Some(CallError::Refused) && attempt.until > now);
+        if let Some(attempt) = waiting {
+            self.pooled.insert((place, ticket), PooledAttempt { waits_since: Some(now), ..attempt });
+            cx.set_timer(HandlerTimer::of_call(place, ticket), Span::from_nanos(attempt.until - now));
+            let began = Activity::GuardWaitBegan { guard: Guard::Pool(0).name(), callee: attempt.to };
+            cx.record(self.span_of_call(place, attempt.call).unwrap_or_default(), began);
+        }
+        // The answers of the busy connections may have overtaken the refusal.
+        if !is_short || self.asked.sorted().iter().all(|(_, (other, _))| *other != place) {
+            self.resend_oldest(place, cx);
+        }
+        waiting.is_some()
+    }
+
+    fn resend_oldest(&mut self, place: usize, cx: &mut Context<'_, Self>) {
+        let now = cx.monotonic_now();
+        let is_next = |&(&(other, _), attempt): &(&(usize, Ticket), &PooledAttempt)| {
+            let waits = attempt.waits_since.is_some() && attempt.until > now;
+            other == place && waits && self.span_of_call(place, attempt.call).is_some()
+        };
+        let Some((&(_, ticket), &PooledAttempt { call, to, until, .. })) = self.pooled.iter().find(is_next) else {
+            return;
+        };
+        self.leave_pool((place, ticket), cx);
+        cx.cancel_timer(HandlerTimer::of_call(place, ticket));
+        self.send((place, call, ticket), to, Span::from_nanos(until - now), cx);
+    }
+
+    /// Forgets an attempt, and returns whether it was waiting for a connection.
+    pub(super) fn leave_pool(&mut self, (place, ticket): (usize, Ticket), cx: &mut Context<'_, Self>) -> bool {
+        let Some(PooledAttempt { call, to, until, waits_since: Some(since) }) = self.pooled.remove(&(place, ticket))
+        else {
+            return false;
+        };
+        let now = cx.monotonic_now();
+        cx.spend(SHARE_IN_POOL, Span::from_nanos(now - since));
+        let ended = Activity::GuardWaitEnded { guard: Guard::Pool(0).name(), callee: to, timed_out: until <= now };
+        cx.record(self.span_of_call(place, call).unwrap_or_default(), ended);
+        true
+    }
+}
