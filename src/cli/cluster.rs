@@ -57,7 +57,9 @@ impl ClusterOptions {
         let Some(plan) = SweepPlan::read(folder)? else { return Ok(None) };
         let shards = self.shards.map(|shards| shards.min(header.runs())).filter(|&shards| shards != plan.shards);
         let shards = shards.map(|shards| format!("the number of shards ({}, and here {shards})", plan.shards));
-        match plan.sweep.differs(header).into_iter().chain(shards).collect::<Vec<_>>().join(", ") {
+        // Whether another version has the same runs is checked by running them.
+        let header = JournalHeader { partita: plan.sweep.partita.clone(), ..header.clone() };
+        match plan.sweep.differs(&header).into_iter().chain(shards).collect::<Vec<_>>().join(", ") {
             differs if differs.is_empty() => Ok(Some(plan)),
             differs => Err(CommandError::usage(format!(
                 "error: {} holds an unfinished plan that differs in {differs}. Finish that first, or choose another folder",

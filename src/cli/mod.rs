@@ -57,6 +57,7 @@ mod tolerate;
 mod topology;
 mod trace;
 mod validate;
+mod versions;
 mod writing;
 
 use std::ffi::OsString;

@@ -17,6 +17,7 @@ use super::lock::Lock;
 use super::many;
 use super::output::{CommandError, Output, OutputFormat};
 use super::plan::SweepPlan;
+use super::versions;
 use super::writing;
 
 /// Runs one shard of a sweep that `sweep --plan` has planned, as a job of a scheduler.
@@ -47,19 +48,14 @@ pub(super) fn shard(
         .ok_or_else(|| wrong("holds no plan: `sweep --plan --shards N --out DIR` writes one".into()))?;
     let shard =
         Shard::new(*number, plan.shards).ok_or_else(|| wrong(format!("has the shards 1 to {}", plan.shards)))?;
-    if plan.sweep.partita != env!("CARGO_PKG_VERSION") {
-        return Err(wrong(format!(
-            "was planned by Partita {}: run its shards with that version",
-            plan.sweep.partita
-        )));
-    }
     let (sweep, own) = (plan.sweep_of(registry, shard)?, plan.folder_of(*number));
     let header = JournalHeader { shard: shard.part(), ..plan.sweep.clone() };
     // A shard locks only its own folder, so that all shards and the command that waits for them can run at once.
     writing::create_folder(&own)?;
     let _lock = Lock::take(&own, MANIFEST, output)?;
-    let (mut journal, mut rows) = Journal::open(&own, &header, true, &|_, _| None)?;
     let earlier = journal::read(folder)?.map(|(_, rows)| rows).unwrap_or_default();
+    versions::check_alike(&sweep, &header, || Ok(plan.rows()?.into_iter().chain(earlier.clone()).collect()))?;
+    let (mut journal, mut rows) = Journal::open(&own, &header, true, &|_, _| None)?;
     let done: BTreeSet<u64> = earlier.into_keys().chain(rows.keys().copied()).collect();
     let (progress, mut kept) =
         (many::progress(sweep.indexes().filter(|it| !done.contains(it)).count() as u64), Ok(()));

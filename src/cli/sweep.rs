@@ -9,10 +9,10 @@ use clap::Args;
 use serde_json::json;
 
 use crate::check::{Verdict, by_number, counted};
-use crate::explore::{Detail, GridPoint, Plateau, Row, Shard, Sweep, rate};
+use crate::explore::{Detail, GridPoint, Plateau, Shard, Sweep, rate};
 use crate::kernel::{Gather, Span};
 use crate::report::{SummarySubject, coverage_story, sweep_document, sweep_text};
-use crate::scenario::{Covered, Registry, RunOptions};
+use crate::scenario::{Covered, Registry};
 
 use super::cluster::ClusterOptions;
 use super::corpus;
@@ -35,6 +35,7 @@ use super::shrink::{self, Reduced};
 use super::sweep_folder::{self, FinishedSweep};
 use super::tables::{coverage, summaries};
 use super::timed::quietly;
+use super::versions;
 use super::writing;
 
 /// Runs a scenario under many seeds and summarizes the results.
@@ -155,9 +156,11 @@ pub(super) fn sweep(
     let (mut journal, done) = opened.unzip();
     let header = journal.as_ref().map_or(header, |journal: &Journal| journal.header().clone());
     let mut rows = done.unwrap_or_default();
-    if header.partita != env!("CARGO_PKG_VERSION") {
-        check_alike(&sweep, &header, &rows)?;
-    }
+    versions::check_alike(&sweep, &header, || {
+        let mut all = plan.as_ref().map(SweepPlan::rows).transpose()?.unwrap_or_default();
+        all.extend(rows.clone());
+        Ok(all)
+    })?;
     let before = rows.len();
     let mut ended = BatchEnd::default();
     if let Some(folder) = arguments.out.as_ref().filter(|_| is_delegated && (before as u64) < sweep.len()) {
@@ -267,25 +270,6 @@ fn check_outputs(
     }
     destinations::check_all(corpus.chain(report), folder, &|name| reserved.contains(name))?;
     arguments.corpus.iter().try_for_each(|path| corpus::check_entries(path))
-}
-
-/// Refuses to go on with a sweep of another version that runs its seeds otherwise: makes the first run at each point again.
-fn check_alike(sweep: &Sweep, header: &JournalHeader, rows: &Rows) -> Result<(), CommandError> {
-    let first = |point: usize| rows.values().find(|row| row.point == point);
-    for row in (0..sweep.points.len()).filter_map(first) {
-        let options = RunOptions { seed: row.seed, keep_trace: false };
-        let (run, _) = quietly(|| sweep.points[row.point].scenario.run(options))?;
-        let now = Row::new(row.index, row.point, &run, sweep.detail);
-        let told = |row: &Row| (row.digest, row.verdict.clone(), row.failure.clone());
-        if told(&now) != told(row) {
-            return Err(CommandError::usage(format!(
-                "error: this sweep was started by Partita {}, whose run of seed {} was different: choose another \
-                 folder",
-                header.partita, row.seed
-            )));
-        }
-    }
-    Ok(())
 }
 
 /// Makes the runs that are not in `rows` yet, and puts each into the journal too.

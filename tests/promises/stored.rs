@@ -182,3 +182,13 @@ fn a_planned_sweep_is_finished_and_collected() {
         assert!(now.starts_with(collected.trim_end_matches(',')), "{collected}\n{now}");
     }
 }
+
+#[test]
+fn a_plan_is_not_continued_if_its_runs_are_different_now() {
+    let folder = copy("planned-differently", "stored-a3aadc6a");
+    let rows = "planned/shards/1/rows.jsonl";
+    folder.write(rows, folder.read(rows).replace("\"verdict\":\"holds\"", "\"verdict\":\"inconclusive\""));
+    for command in ["shard planned 2", "sweep small.json --seeds 0..4 --out planned --resume"] {
+        folder.check(command, 2, "", "this sweep was started by Partita 0.4.0, whose run of seed 0 was different");
+    }
+}
