@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use super::layout::{self, TRACE};
 use super::output::CommandError;
 use super::protection::{self, Valuable};
 use super::results_folder::ResultsFolder;
@@ -37,17 +38,25 @@ impl<'a> Destination<'a> {
         check_all([self], None, &|_| false)
     }
 
-    fn check_replaced_file(self) -> Result<(), CommandError> {
+    fn check_replaced_file(self, target: &Path) -> Result<(), CommandError> {
         let Self { flag, path, content } = self;
-        let found = Valuable::of(path);
         if content != Some(Valuable::Corpus) {
             protection::check_not_input(flag, path)?;
         }
         protection::check_not_printed_to(flag, path)?;
-        found
-            .filter(|_| found != content)
-            .map_or(Ok(()), |found| Err(protection::refusal(flag, path, found.description())))
+        match Valuable::of(path) {
+            found @ Some(_) if found == content => Ok(()),
+            Some(found) => Err(protection::refusal(flag, path, found.description())),
+            None if is_result(target) => Err(protection::refusal(flag, path, "belongs to the results in its folder")),
+            None => Ok(()),
+        }
     }
+}
+
+/// Whether a file is one of the results in its folder. A trace may be added to them later, and then be written again.
+fn is_result(target: &Path) -> bool {
+    let name = target.file_name().and_then(|name| name.to_str()).filter(|name| target.exists() && *name != TRACE);
+    target.parent().zip(name).is_some_and(|(folder, name)| layout::all_results(folder).contains(name))
 }
 
 /// Checks all output files of a command, also against each other and against the files of its `--out` folder. These are the files
@@ -77,7 +86,7 @@ pub(super) fn check_all<'a>(
             let says = format!("error: {both} would both write {}; give each output its own name", path.display());
             return Err(CommandError::usage(says));
         }
-        destination.check_replaced_file()?;
+        destination.check_replaced_file(&target)?;
     }
     Ok(())
 }

@@ -216,7 +216,7 @@ pub(super) fn sweep(
         let finished = FinishedSweep { subject, header, rows, plan, timing, wants_plots, shrinks };
         is_written = finished.write(folder, resolved::of_points(&sweep.points), output);
     }
-    if let Some(corpus) = arguments.corpus.as_ref().filter(|_| !ended.is_interrupted) {
+    if let Some(corpus) = &arguments.corpus {
         let added = corpus::add_failures(corpus, &arguments.scenario, &sweep, &rows, output);
         output.written(added);
     }

@@ -68,7 +68,7 @@ fn named<'a>(run: &'a Run, name: &str) -> Option<NamedValue<'a>> {
         return run.availability(Phase::During).map(NamedValue::AvailabilityDuringFaults);
     }
     let wanted = name.strip_suffix(" of all").unwrap_or(name).replace('_', " ");
-    let figure = run.figures.iter().find(|figure| label(figure) == wanted).map(NamedValue::Figure);
+    let figure = run.figures.iter().find(|figure| label(figure).replace('_', " ") == wanted).map(NamedValue::Figure);
     let is_named = |check: &&Check| run.details().finding(check).finding.check == name;
     figure.or_else(|| run.checks.iter().find(is_named).map(NamedValue::Check))
 }

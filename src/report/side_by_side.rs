@@ -4,11 +4,13 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
+use crate::check::finding::{Limit, Measure, Number};
 use crate::check::{Check, Figure, FigureSpec, Quantity, Subject, counted};
 use crate::scenario::{Run, Scenario};
 
 use super::audience::{shell_word, verdict, wrap};
-use super::figures::{heading, label, quantity, value, words_of};
+use super::figures::{heading, label, quantity, value, words, words_of};
+use super::findings::Printer;
 use super::json::document;
 use super::text::broke;
 use super::visible::Paint;
@@ -162,13 +164,32 @@ fn checks(runs: [&Run; 2]) -> Vec<[String; 3]> {
     let is_new = |check: &&Check| !one.checks.iter().any(|found| is_same(found, check));
     let verdict = |run: &Run, check: &Check| {
         let found = run.checks.iter().find(|found| is_same(found, check));
-        found.map_or("-".to_owned(), |found| found.verdict.to_string())
+        found.map_or("-".to_owned(), |found| verdict_in_table(run, found))
     };
     let row = |check: &Check| {
         let name = format!("{} {}: {}", check.phase, check.name, check.expected);
         [name, verdict(one, check), verdict(other, check)]
     };
     one.checks.iter().chain(other.checks.iter().filter(is_new)).map(row).collect()
+}
+
+/// Returns the verdict of a check. A refuted one comes with its value if the rounded figure in the table reads like the limit.
+fn verdict_in_table(run: &Run, check: &Check) -> String {
+    let finding = &run.details().finding(check).finding;
+    let as_figure = |measure| match measure {
+        Measure::Share(share) => Some(words(Quantity::Share(share))),
+        Measure::Duration(span) => Some(words(Quantity::Time(span))),
+        _ => None,
+    };
+    let is_hidden = |(measured, limit): &(Number, Limit)| {
+        as_figure(measured.value).is_some_and(|figure| Some(figure) == as_figure(limit.bound))
+    };
+    match finding.measured.zip(finding.limit).filter(is_hidden) {
+        Some((measured, _)) if finding.is_refuted() => {
+            format!("{} at {}", check.verdict, Printer::short(finding).rounded(measured))
+        }
+        _ => check.verdict.to_string(),
+    }
 }
 
 /// Rows of cells, each column as wide as its widest cell.

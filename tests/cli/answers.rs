@@ -49,3 +49,15 @@ fn an_answer_names_the_measured_latency_and_a_cut_has_sides() {
     assert!(printed.contains("It takes 302ms."), "{printed}");
     assert!(printed.contains("idle-0 | api-0, c"), "{printed}");
 }
+
+#[test]
+fn an_answer_names_the_figures_of_a_client_with_an_underscore() {
+    let file = json!({
+        "version": 1, "title": "Named", "duration": "1s", "only_measures": true,
+        "question": "How many?", "answer": "It serves {availability of web_users}.",
+        "services": { "a": { "single": {} } },
+        "clients": { "web_users": { "calls": "a", "arrivals": { "constant": "20/s" }, "operations": { "read": 1 } } },
+    });
+    let folder = Folder::new("answers-with-underscores");
+    folder.write("named.json", file.to_string()).check("run named.json", 0, "It serves 100%.", "");
+}

@@ -161,8 +161,11 @@ impl Out {
             _ => paths.extend([("mine", "cannot write mine"), ("missing/", "cannot write missing/")]),
         }
         if matches!(self, Report(_) | Scenario(_) | Corpus(_)) {
-            paths
-                .extend([("missing/file", "cannot write missing/file"), ("swept/rows.jsonl", "the runs of a sweep")]);
+            paths.extend([
+                ("missing/file", "cannot write missing/file"),
+                ("swept/rows.jsonl", "the runs of a sweep"),
+                ("lost/results.csv", "belongs to the results"),
+            ]);
         }
         if is_report || matches!(self, Scenario(_)) {
             paths.extend([("kept.jsonl", "is a corpus"), ("mine/../endless.json", "is an input")]);

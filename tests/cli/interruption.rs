@@ -180,3 +180,13 @@ fn partial_results_do_not_replace_whole_ones() {
         assert!(folder.read(document) == whole, "{document}");
     }
 }
+
+#[test]
+fn an_interrupted_sweep_adds_its_failures_to_the_corpus() {
+    let folder = Folder::new("interrupted-corpus");
+    folder.write("lost.json", REFUTED);
+    let rows = folder.path("out/rows.partial.jsonl");
+    let has_row = |_: &Child| std::fs::read_to_string(&rows).is_ok_and(|text| text.matches('\n').count() > 1);
+    interrupted(&folder, &format!("sweep lost.json --seeds {MANY} --jobs 1 --out out --corpus kept.jsonl"), has_row);
+    assert!(folder.read("kept.jsonl").contains("\"seed\":0,"));
+}

@@ -96,3 +96,17 @@ fn two_scenarios_that_cannot_be_are_refused() {
     }
     check("run small.json small.json --set /nowhere/x=1", "error: --set /nowhere/x=1");
 }
+
+#[test]
+fn a_refuted_value_that_rounds_to_its_limit_is_shown() {
+    let file = serde_json::json!({
+        "version": 1, "title": "Close", "duration": "1s", "network": { "latency": "0s" },
+        "services": { "api": { "handler": { "steps": [{ "wait": "100.000001ms" }] } } },
+        "clients": { "c": { "calls": "api", "arrivals": { "constant": "200/s" }, "operations": { "read": 1 } } },
+        "hypothesis": { "always": [{ "latency": { "quantile": 0.5, "at_most": "100ms" } }] },
+    });
+    let folder = Folder::new("compare-hidden-limit");
+    folder.write("close.json", file.to_string());
+    let command = "compare close.json --set-b /services/api/handler/steps/0/wait=\"90ms\"";
+    folder.check(command, 1, "refuted at 100.000001ms  holds", "");
+}
