@@ -21,7 +21,7 @@ pub(super) fn carried_over(
     rows: Rows,
 ) -> Option<Rows> {
     let is_whole = |it: &JournalHeader| it.shard.is_none() && it.until.is_none();
-    let is_alike = (&found.partita, &found.varied, found.detail) == (&header.partita, &header.varied, header.detail);
+    let is_alike = (&found.varied, found.detail) == (&header.varied, header.detail);
     let has_seeds = header.seeds.0 <= found.seeds.0 && found.seeds.1 <= header.seeds.1;
     let by_values: BTreeMap<_, usize> = header.values.iter().zip(0..).collect();
     let places: Vec<usize> =

@@ -194,6 +194,8 @@ impl Journal {
                 };
                 let differs = found.differs(if is_same_version { &header } else { &as_found });
                 if !differs.is_empty() {
+                    // The sweep keeps the version that made its first runs, so that the caller compares them with this version's.
+                    header.partita.clone_from(&found.partita);
                     grown(&found, rows).ok_or_else(|| {
                         let partial = folder.join(PARTIAL_ROWS);
                         let give_up = format!(", or delete {} to return to its last finished state", partial.display());

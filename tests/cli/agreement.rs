@@ -82,7 +82,7 @@ fn a_run_says_one_number_everywhere() {
     let said = percentage(&story, "availability ");
     assert!((0.0..0.001).contains(&(availability * 1e2 - said)), "{said}");
     assert_eq!(percentage(&summary, "availability "), said);
-    assert!(folder.read("page.html").contains(&format!("[\"availability\",\"{said}%\"]")));
+    assert!(folder.read("page.html").contains(&format!("\"label\":\"availability\",\"text\":\"{said}%\"")));
     assert_eq!(document["latency_ns"]["p50"].to_string(), cell(results, "latency_p50_ns"));
     assert!(measured(&requests, "latency_ns").iter().any(|latency| latency == cell(results, "latency_p50_ns")));
 }

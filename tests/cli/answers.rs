@@ -23,14 +23,18 @@ fn a_changed_run_has_no_written_answer() {
         let stored = folder.run("run o", 0).stdout;
         let shown = [printed, stored, folder.read("o/scenario.json")].map(|text| text.contains(ANSWER));
         assert_eq!(shown, [is_shown; 3], "{options}");
-        assert_eq!(folder.read("page.html").contains(&format!("\"answer\":\"{ANSWER}\"")), is_shown, "{options}");
+        assert_eq!(
+            folder.read("page.html").contains(&format!("\"answer\":{{\"lead\":\"{ANSWER}\"")),
+            is_shown,
+            "{options}"
+        );
     }
     for (options, is_kept) in [("", true), ("--set /duration=\"2s\"", false)] {
         folder.run(&format!("sweep asked.json --seeds 0..2 {options} --out swept-{is_kept}"), 0);
         assert_eq!(folder.read(&format!("swept-{is_kept}/scenario.json")).contains(ANSWER), is_kept);
     }
     folder.run("compare asked.json --set-b /duration=\"2s\" --report both.html", 0);
-    assert_eq!(folder.read("both.html").matches(&format!("\"answer\":\"{ANSWER}\"")).count(), 1);
+    assert_eq!(folder.read("both.html").matches(&format!("\"answer\":{{\"lead\":\"{ANSWER}\"")).count(), 1);
 }
 
 #[test]

@@ -83,6 +83,14 @@ fn a_sweep_of_another_version_goes_on_if_its_runs_are_the_same() {
     let says = "error: this sweep was started by Partita 0.0.1, whose run of seed 3 was different";
     folder.check(&format!("{sweep} other --resume"), 2, "", says);
     folder.check("sweep small.json --seeds 3..8 --out same --resume", 2, "", "it differs in the seeds");
+
+    // With the same resolved scenario it can also grow, unless its runs differ.
+    let older = text.replacen(env!("CARGO_PKG_VERSION"), "0.0.1", 1);
+    folder.write("grown/rows.jsonl", &older).write("changed/rows.jsonl", &older);
+    folder.run("sweep small.json --seeds 3..8 --out grown --resume", 0);
+    assert_eq!(folder.read("grown/results.csv").lines().count(), 1 + 5);
+    folder.write("changed/rows.jsonl", tampered(&folder, "changed/rows.jsonl", 0, |row| row["digest"] = json!(7)));
+    folder.check("sweep small.json --seeds 3..8 --out changed --resume", 2, "", says);
 }
 
 #[test]
