@@ -11,8 +11,8 @@ use indicatif::{ProgressBar, ProgressStyle};
 
 use crate::explore::{Discord, Row, Sweep, SweepError};
 
-use super::discord::{self, Discordant};
 use super::ending::interrupted;
+use super::nondeterminism::{self, DivergentRuns};
 use super::output::{CommandError, Output, OutputFormat};
 use super::timed::quietly;
 
@@ -126,9 +126,9 @@ pub(super) fn stopped(
         SweepError::Nondeterministic(discord) => {
             let Discord { point, runs: [one, other], difference, .. } = &**discord;
             let (name, changes) = origin(*point);
-            let again = discord::again(&output.program, &name, one.seed, &changes);
-            let discordant = Discordant { name: &name, changes: &changes, runs: [one, other], found: difference };
-            Ok(discord::report(discordant, Some(&again), format, output))
+            let again = nondeterminism::again(&output.program, &name, one.seed, &changes);
+            let divergent = DivergentRuns { name: &name, changes: &changes, runs: [one, other], found: difference };
+            Ok(nondeterminism::report(divergent, Some(&again), format, output))
         }
     }
 }

@@ -19,11 +19,11 @@ use crate::scenario::{Registry, Run, RunOptions, Scenario, scripted};
 
 use super::compare;
 use super::destinations::{self, Destination};
-use super::discord::{self, Discordant};
 use super::ending::{INTERRUPTED, interrupted};
 use super::files::{self, Chosen};
 use super::journal;
 use super::layout::{HISTORY, HISTORY_EDN, Layout, MANIFEST, OBJECTS, RESOLVED, RESULTS, TIMING, TRACE};
+use super::nondeterminism::{self, DivergentRuns};
 use super::output::{CommandError, Output, OutputFormat};
 use super::paired::Compared;
 use super::progress::{how_far, watched, watched_recording};
@@ -109,8 +109,8 @@ pub(super) fn run(
             run.verdict = Verdict::Nondeterministic;
             files.write(&run, None, false, output);
             let (name, changes) = (&arguments.chosen.scenario, &arguments.chosen.changes);
-            let discordant = Discordant { name, changes, runs: [&run, &second], found: &found };
-            return Ok(discord::report(discordant, None, arguments.format, output));
+            let divergent = DivergentRuns { name, changes, runs: [&run, &second], found: &found };
+            return Ok(nondeterminism::report(divergent, None, arguments.format, output));
         }
         output.hint("the second run agreed in digest, verdict, history, metrics and final state");
         return Ok(finish(files, &run, None, output));

@@ -9,9 +9,9 @@ use crate::check::{Verdict, by_number, counted};
 use crate::explore::Row;
 use crate::report::integer;
 
-use super::discord;
 use super::journal::{self, JournalHeader};
 use super::many::Rows;
+use super::nondeterminism;
 use super::output::{CommandError, Output, OutputFormat};
 use super::plan::{MOST_SHARDS, SweepPlan, ranges};
 
@@ -124,7 +124,7 @@ impl Contradiction {
                 output.say(&format!("{document:#}\n"));
             }
             OutputFormat::Human => {
-                let again = discord::again(&output.program, &header.scenario, first.seed, &changes);
+                let again = nondeterminism::again(&output.program, &header.scenario, first.seed, &changes);
                 let [digest, another] = digests;
                 output.say(&format!(
                     "NONDETERMINISTIC\n\nThe run of seed {} is not the same in two folders:\n  {}: {}, digest {digest}\n  {}: {}, \

@@ -9,22 +9,27 @@ use crate::scenario::Run;
 
 use super::output::{Output, OutputFormat};
 
-/// Which runs those are.
+/// Two runs of one scenario and seed that differ.
 #[derive(Clone, Copy)]
-pub(super) struct Discordant<'a> {
-    /// What the scenario is called.
+pub(super) struct DivergentRuns<'a> {
+    /// The name of the scenario.
     pub(super) name: &'a str,
-    /// What it was changed by: `/pointer=JSON`.
+    /// The overrides of the scenario, as `/pointer=JSON`.
     pub(super) changes: &'a [String],
-    /// Both, with their traces; the verdict of the first says that it is nondeterministic.
+    /// Both runs, with their traces. The first has the verdict "nondeterministic".
     pub(super) runs: [&'a Run; 2],
     pub(super) found: &'a Difference,
 }
 
-/// Shows the first event that differs, with what led to it in both runs; answers the exit code. `again` is the command that
-/// makes the two runs once more, where it is another than the one that was typed.
-pub(super) fn report(of: Discordant<'_>, again: Option<&str>, format: OutputFormat, output: &mut Output<'_>) -> u8 {
-    let Discordant { name, changes, runs: [one, other], found } = of;
+/// Prints the first event that differs with its causes in both runs, and returns the exit code. `again` is the command that repeats
+/// both runs, if the user typed another one.
+pub(super) fn report(
+    of: DivergentRuns<'_>,
+    again: Option<&str>,
+    format: OutputFormat,
+    output: &mut Output<'_>,
+) -> u8 {
+    let DivergentRuns { name, changes, runs: [one, other], found } = of;
     let trace = |run: &Run| TraceFile::of(name, run);
     let parts = trace(one).zip(trace(other)).and_then(|(one, other)| difference(&one, &other)).unwrap_or_default();
     match format {
@@ -48,7 +53,7 @@ pub(super) fn report(of: Discordant<'_>, again: Option<&str>, format: OutputForm
     Verdict::Nondeterministic.exit_code()
 }
 
-/// The command that makes both runs again and compares them.
+/// Returns the command that repeats both runs and compares them.
 pub(super) fn again(program: &str, name: &str, seed: u64, changes: &[String]) -> String {
     let seed = seed.to_string();
     let changes = changes.iter().flat_map(|change| ["--set", change]);
