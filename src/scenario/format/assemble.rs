@@ -30,7 +30,7 @@ use crate::reader::document::Document;
 use crate::reader::input::Spanned;
 use crate::reader::problem::{Problem, Problems};
 
-/// A scenario as it stands in its file, and what the file says of other values than those.
+/// A scenario with the values written in its file, plus the alternative values in the file's sweep, swarm and controls.
 pub(crate) struct Base {
     pub(crate) scenario: Scenario,
     pub(crate) grid: Option<WrittenGrid>,
@@ -39,7 +39,7 @@ pub(crate) struct Base {
 }
 
 impl Scenario {
-    /// The scenario as it stands, and what its file says of other values, unchecked.
+    /// Reads the scenario with the values written in its file. The sweep, swarm variations and controls are returned unchecked.
     pub(crate) fn read_base(document: &Document, registry: &Registry) -> Result<Base, Problems> {
         let mut problems = document.problems();
         let (expanded, unused) = parameters::expand(document, &mut problems).unzip();
@@ -52,7 +52,7 @@ impl Scenario {
             let grid = reading.value.grid.take();
             let vary = std::mem::take(&mut reading.value.breaks.chaos.vary);
             let controls = std::mem::take(&mut reading.value.controls);
-            // A resolved scenario is one run.
+            // A resolved scenario describes a single run, so it has no parameters, sweep or controls.
             if let Some(resolved) = reading.resolved.as_object_mut() {
                 for field in parameters::FIELDS.into_iter().chain(["sweep", "controls"]) {
                     resolved.shift_remove(field);
@@ -69,7 +69,7 @@ impl Scenario {
     }
 }
 
-/// Gives names their meaning.
+/// Builds the scenario from the parsed file and resolves the names in it.
 fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems: &mut Problems) -> Scenario {
     let name = |zone: &Spanned<String>| zone.value.clone();
     let zones = written.hosts.as_ref().map(|hosts| hosts.zones.iter().map(name).collect());
@@ -205,7 +205,8 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
     scenario
 }
 
-/// Finds roles that no service has. Where no kind declares any, only a run shows which are taken on.
+/// Reports roles that no service declares. If no kind declares any roles, nothing is checked: only a run shows which roles
+/// replicas take.
 fn roles(
     named: &[Spanned<String>],
     services: Option<&[(Spanned<String>, Option<WrittenService>)]>,
@@ -219,7 +220,7 @@ fn roles(
     }
 }
 
-/// Zones by service.
+/// Resolves the zone names in the placement of each service.
 fn placement<'a>(
     written: &'a [(Spanned<String>, Vec<Spanned<String>>)],
     services: &[(Spanned<String>, Option<WrittenService>)],
@@ -314,7 +315,7 @@ fn clients(
     clients
 }
 
-/// The replica of this name of the service that a client calls.
+/// Resolves a replica name, and reports a problem if the node does not belong to the service that the client calls.
 fn replica(
     name: &Spanned<String>,
     client: &WrittenClient,

@@ -9,7 +9,7 @@ use crate::reader::input::{
     Fields, Shape, boolean, count, either, named, number, object, one_of, positive_duration, ratio, remarking,
 };
 
-/// The choice of replicas.
+/// Reads the load balancing settings, which decide how a caller chooses a replica.
 pub(crate) fn balance() -> Shape<BalanceSpec> {
     named("balance", || {
         let rules = || {

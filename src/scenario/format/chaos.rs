@@ -1,9 +1,10 @@
-//! Presets with faults of many families: `chaos` uses all that a service tolerates, `swarm` draws some of them.
+//! Presets with faults of many families: `chaos` uses every family that a service tolerates, `swarm` a random subset.
 //!
 //! Swarm testing: Groce, Zhang, Eide, Chen and Regehr, Swarm Testing, ISSTA 2012. A configuration without some
 //! features finds bugs that one with all of them hides, because faults also suppress each other.
 //!
-//! Both write nemeses as JSON, which are read like those of a file. The entry of each family in `faults/` has its templates.
+//! Both presets generate nemeses as JSON, which is then read like the nemeses of a scenario file. Each family's entry in
+//! `faults/` holds its templates.
 
 mod page;
 mod settings;
@@ -31,22 +32,22 @@ use crate::reader::problem::Problems;
 pub use page::chaos_page;
 pub(crate) use settings::{WrittenChaos, chaos};
 
-/// The chaos of a run.
+/// The nemeses and points that chaos generates for one run.
 pub(crate) struct DrawnChaos {
     /// The nemeses.
     pub(crate) generators: Vec<Generator>,
-    /// The points that it switches on, without those of the file.
+    /// The points that chaos switches on, excluding those that the file sets.
     pub(crate) points: Vec<Switch>,
-    /// For each service the other settings in faults, those of the file first.
+    /// For each service, the alternative settings that faults apply. The settings from the file's faults come first.
     pub(crate) others: Vec<Vec<Arc<dyn Deployable>>>,
-    /// Its description.
+    /// A readable summary of the generated nemeses and points.
     pub(crate) description: String,
 }
 
-/// The nemesis to which all of these faults belong.
+/// The name of the nemesis to which all chaos faults belong.
 pub(crate) const CHAOS: &str = "chaos";
 
-/// The order in which runs list the faults of chaos. New templates follow.
+/// The order in which runs list chaos faults, by template name. Templates that are not named here come last.
 const ORDER: &str = "crash power restart pause split one-way drift step clog swizzle loss copies slow calls offset strobe \
                      no-time sure gray disk-errors sync-errors disk-full disk-slow disk-stall rot astray panic memory \
                      settings halves split-one groups bridge ring cut-off flaps bursts reorder corrupt narrow refusals \
@@ -90,7 +91,7 @@ fn subject<'a>(service: &'a ServiceSpec, scenario: &'a Scenario) -> ChaosTarget<
     }
 }
 
-/// The source of the numbers of a template.
+/// Supplies a template's numbers: either the fixed values of an intensity level, or random values up to that level.
 enum Dial {
     Fixed(Intensity),
     Drawn(Box<Stream>, Intensity),
@@ -106,13 +107,14 @@ impl Dial {
 }
 
 const SWARM: Purpose = Purpose::new("swarm");
-/// Points are drawn apart from families: neither shifts the other.
+/// Points use different random streams from fault families, so that neither changes the other's draws.
 const SWARM_POINTS: Purpose = Purpose::new("swarm points");
 
-/// The passes of a point in a thousand that take it.
+/// How often a point is taken, per thousand passes, at each intensity level.
 const PERMILLE: Knob = [1, 10, 100];
 
-/// A part of the run without faults of chaos: a tenth before, for the steady state, and two after, to recover in.
+/// The measured time is divided into this many parts. The first part has no chaos faults, to show the steady state, and
+/// neither do the last two, so that the system can recover.
 const PARTS: u64 = 10;
 
 impl Chaos {
@@ -128,7 +130,7 @@ impl Chaos {
         }
     }
 
-    /// The chaos of a run with this seed.
+    /// Generates the nemeses and points for a run with this seed.
     ///
     /// # Errors
     /// If a nemesis is invalid, because of a bug in a template or a wrong tolerance of a kind.
@@ -146,7 +148,7 @@ impl Chaos {
             layout.add_service(&service.name, &service.placement);
             layout.set_kind(&service.name, &service.what);
             for other in &service.others {
-                // The reader of the file has accepted them.
+                // These settings were already validated when the file was read.
                 drop(layout.add_settings(&service.name, other));
             }
             let subject = subject(service, scenario);
@@ -203,8 +205,8 @@ impl Chaos {
 }
 
 impl Chaos {
-    /// The points of the services' kinds, switched on while there is chaos.
-    /// They end with it: a store that keeps giving up leadership never settles.
+    /// Switches on the points of the services' kinds for the duration of the chaos. The points must end with the chaos,
+    /// because a store that keeps giving up leadership never settles.
     fn points(self, streams: &mut Streams, scenario: &Scenario, start: Span, stop: Span) -> Vec<Switch> {
         let known = points::all(scenario.services.iter().map(|service| service.what.rare_points()));
         let names = known.iter().map(|point| point.name);
@@ -223,7 +225,7 @@ fn points_in_words(points: &[Switch]) -> Option<String> {
     (!each.is_empty()).then(|| format!("points {}", each.join(", ")))
 }
 
-/// Reads nemeses as if they stood in the scenario's file.
+/// Reads generated nemeses as if they were written in the scenario's file.
 fn read(written: &Value, scenario: &Scenario, layout: &mut Layout) -> Result<Vec<Generator>, Problems> {
     let document = Document::without_text(written);
     let mut problems = document.problems();

@@ -164,7 +164,8 @@ pub(crate) fn client() -> Shape<WrittenClient> {
     })
 }
 
-/// Guards and the settings that they replace do not go together.
+/// Combines a client's guards and load balancing. Rejects `balance` without guards, and guards together with the retry
+/// settings that they replace.
 fn guarded(
     fields: &mut Fields<'_>,
     guards: Option<Arc<[Guard]>>,
@@ -264,7 +265,7 @@ fn workload(
     Some((Workload::Generated(generated), Vec::new()))
 }
 
-/// What makes operations start, before it is known how many sessions there are.
+/// An arrival process as written, before it is combined with the client's `sessions` field.
 #[derive(Clone, Debug)]
 enum ArrivalProcess {
     Open(Rate, Spacing),
@@ -341,10 +342,10 @@ pub(crate) fn keys() -> Vec<Kind<Keys>> {
     ]
 }
 
-/// More replicas than any service has.
+/// The upper limit for a requested number of answers. No service has more replicas.
 const MOST_ANSWERS: u32 = 1_001;
 
-/// How many replicas are to answer reads and writes.
+/// Reads how many replicas must answer a read and a write.
 fn answers(fields: &mut Fields<'_>) -> Option<Answers> {
     let read = fields.maybe("read", "The number of replicas that have to answer a read.", count(1..=MOST_ANSWERS));
     let write = fields.maybe("write", "The number of replicas that have to answer a write.", count(1..=MOST_ANSWERS));

@@ -9,7 +9,7 @@ use crate::reader::problem::{Place, Problem};
 use crate::reader::range::Range;
 use crate::reader::tree::{Tree, TreeValue, list_index};
 
-/// A control as it stands in a file.
+/// A control as written in a scenario file.
 pub(crate) struct WrittenControl {
     title: Spanned<String>,
     at: Vec<Spanned<String>>,
@@ -18,14 +18,14 @@ pub(crate) struct WrittenControl {
 
 pub(crate) type WrittenControls = Vec<WrittenControl>;
 
-/// What a control can set. Values without a label are their own.
+/// The values that a control can set. A value without a label serves as its own label.
 enum ControlValues {
     Values(Vec<(Option<String>, Spanned<Value>)>),
     Range(Spanned<Value>, Spanned<Value>, Range),
     Switch(Spanned<Value>),
 }
 
-/// What no control sets: it makes no other run, or, as the seed, is chosen beside the controls.
+/// The fields that no control may set. They either do not change the run or, like the seed, are chosen separately.
 const FIXED: [&str; 4] = ["controls", "seed", "sweep", "version"];
 
 pub(crate) fn controls() -> Shape<WrittenControls> {
@@ -91,14 +91,14 @@ fn pointer(text: String) -> Result<String, String> {
     }
 }
 
-/// The values that show whether a file accepts all of a control, and where they are written.
+/// The values to try when validating a control (every choice, or both ends of a slider or switch), with their source locations.
 type Extremes = Vec<(Place, Value)>;
 
-/// Values, perhaps with labels.
+/// Values with optional labels.
 type Labelled = Vec<(Option<String>, Value)>;
 
 impl WrittenControl {
-    /// The control in a file that reads to `resolved`, with its ends.
+    /// Builds the control and returns it with the extreme values to validate. `resolved` is the file with its defaults filled in.
     pub(crate) fn control(self, file: &Tree, resolved: &Value) -> Result<(Control, Extremes), Problem> {
         let Self { title, mut at, options } = self;
         let mut place = None;
@@ -114,7 +114,7 @@ impl WrittenControl {
         };
         let found = |pointer: &str| match file.pointer(pointer) {
             Some(tree) => tree.to_value(),
-            // The default, unless it matters whether something is written.
+            // Use the field's default, unless the control can remove the field, in which case its absence matters.
             None => resolved.pointer(pointer).filter(|_| !takes_away).cloned().unwrap_or_default(),
         };
         let here = found(&at[0].value);
@@ -145,7 +145,8 @@ impl WrittenControl {
 }
 
 impl ControlValues {
-    /// All settings, among them what the file has, and the ends. A switch of an element sets the list in which the element has a place.
+    /// Returns the control's kind, all its settings including the file's current value, and the extreme values to validate.
+    /// A switch for a list element sets the whole list; `place` is the element's index.
     fn settings(self, here: &Value, place: Option<usize>) -> Result<(ControlKind, Labelled, Extremes), Problem> {
         Ok(match self {
             Self::Values(values) => {
@@ -184,14 +185,15 @@ impl ControlValues {
     }
 }
 
-/// The list that a pointer leads into, if it is one, and the index there.
+/// If the pointer addresses a list element, returns the pointer to the list and the element's index.
 fn in_list(file: &Tree, pointer: &str) -> Option<(String, usize)> {
     let (list, last) = pointer.rsplit_once('/')?;
     let TreeValue::List(items) = &file.pointer(list)?.node else { return None };
     Some((list.to_owned(), list_index(last).map_or(items.len(), |index| index.min(items.len()))))
 }
 
-/// A list without an element and with it: the one that it has, wherever that stands, or else this one at its place.
+/// Returns the list without and with the element. If the list already has a matching element, at any index, that one is
+/// used; otherwise `element` is inserted at `place`.
 fn without_and_with(list: &[Value], place: usize, element: Value) -> [Value; 2] {
     let kind = |element: &Value| element.as_object().and_then(|it| it.keys().find(|key| *key != "note").cloned());
     let is_it = |other: &Value| match element.get("id") {
@@ -208,7 +210,7 @@ fn without_and_with(list: &[Value], place: usize, element: Value) -> [Value; 2] 
     if found.is_some() { [changed, list] } else { [list, changed] }
 }
 
-/// A value without a label.
+/// Returns the display text for a value that has no label.
 fn said(value: &Value) -> String {
     match value {
         Value::Null => "none".to_owned(),
@@ -238,7 +240,7 @@ mod tests {
         Scenario::read(document, &Registry::standard()).map_err(|problems| problems.to_string())
     }
 
-    /// The settings of a control, `*` before what the file has.
+    /// Formats the settings of a control, and marks the file's current value with `*`.
     fn settings(control: &Control) -> String {
         let shown = |(place, Setting { label, json }): (usize, &Setting)| {
             format!("{}{label}={json}", if place == control.now { "*" } else { "" })
@@ -269,7 +271,7 @@ mod tests {
             ControlKind::Slider,
             "*0.1=0.1 0.2=0.2 0.3=0.3 0.4=0.4",
         );
-        // A default counts as what the file has.
+        // A default counts as the file's current value.
         check(r#"{ "at": "/settle", "from": "1s", "to": "2s" }"#, ControlKind::Slider, r#"*1s="1s" 2s="2s""#);
         check(
             r#"{ "at": "/network/duplication", "values": [null, 0.1] }"#,
@@ -290,7 +292,7 @@ mod tests {
         let mut turn = |control: usize, expected: &[&str]| {
             let controls = read(&file).unwrap_or_else(|says| panic!("{says}")).controls;
             let changed = file.set_all(controls[control].changes(1 - controls[control].now)).expect("it fits");
-            // It is a file like any other.
+            // The changed text must parse like any other scenario file.
             file = Document::parse("a.json", changed.source().text.as_bytes()).expect("JSON");
             let faults = file.tree().pointer("/faults").map(Tree::to_value).unwrap_or_default().to_string();
             let hit: Vec<_> = faults.split("store-").skip(1).map(|rest| &rest[..1]).collect();

@@ -53,7 +53,7 @@ fn said(sampler: Result<Sampler, SamplerError>) -> Result<Sampler, String> {
     sampler.map_err(|error| error.to_string())
 }
 
-/// The sampler, or its objection reported at `field`.
+/// Returns the sampler, or reports its error at `field`.
 fn accept(fields: &mut Fields<'_>, field: &str, sampler: Result<Sampler, SamplerError>) -> Option<Sampler> {
     sampler.map_err(|error| fields.refuse(field, error.to_string())).ok()
 }
@@ -119,6 +119,6 @@ fn part(fields: &mut Fields<'_>) -> Option<(u64, Sampler)> {
 
 /// A weight as an integer, so that comparing weights is exact everywhere.
 pub(crate) fn weight_ppb(weight: f64) -> u64 {
-    // At most 10^6 * 10^9, far below 2^53: multiplication and rounding are exact enough and the same everywhere.
+    // The product is at most 10^6 * 10^9, far below 2^53, so multiplying and rounding are precise enough and portable.
     (weight * BILLION as f64).round() as u64
 }

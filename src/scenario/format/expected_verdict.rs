@@ -5,7 +5,7 @@ use partita_check::Class;
 use crate::model::expected_verdict::ExpectedVerdict;
 use crate::reader::input::{Fields, either, object, one_of};
 
-/// Reads the field. It has no default in the resolved scenario, so that files without it keep their hashes.
+/// Reads `expected_verdict`. Its default is left out of the resolved scenario, so that files without the field keep their hashes.
 pub(crate) fn read_expected_verdict(fields: &mut Fields<'_>) -> ExpectedVerdict {
     let verdicts = one_of([
         ("holds", ExpectedVerdict::Holds),

@@ -23,7 +23,7 @@ pub(crate) use entry::{FamilyEntry, Harm, Timed, Timing};
 pub(crate) use explicit::explicit;
 pub(crate) use names::{Names, Unresolved};
 
-/// One fault as written: names are still names.
+/// A fault as written, with its names not yet resolved.
 #[derive(Clone)]
 pub(crate) struct WrittenFault {
     id: Option<Spanned<String>>,
@@ -36,14 +36,14 @@ pub(crate) struct WrittenFault {
     place: Place,
 }
 
-/// The families in the order of the schema: all of them, or those that a nemesis can make.
+/// Returns the fault families in schema order: all of them, or only those that a nemesis can generate.
 pub(crate) fn entries(timing: Timing) -> impl Iterator<Item = &'static FamilyEntry> {
     let of_nodes = [nodes::ENTRIES, links::ENTRIES, replicas::ENTRIES, staged::ENTRIES, settings::ENTRIES];
     let all = partition::ENTRIES.iter().chain(of_nodes.into_iter().flatten());
     all.filter(move |entry| timing == Timing::Own || entry.family.name != links::MESSAGE)
 }
 
-/// The harm of the family with this name.
+/// Returns how faults of the named family affect callers.
 pub(crate) fn harm(family: &str) -> Option<Harm> {
     entries(Timing::Own).find(|entry| entry.family.name == family).map(|entry| entry.harm)
 }
@@ -83,7 +83,7 @@ pub(crate) fn faults(services: Services) -> Shape<Vec<Option<WrittenFault>>> {
     list(fault.lenient())
 }
 
-/// Whether a scenario file can have this fault. Its targets are not checked, since they depend on the rest of the file.
+/// Whether this JSON is a valid fault for a scenario file. Its targets are not checked, since they depend on the rest of the file.
 pub fn is_fault(fault: &serde_json::Value) -> bool {
     let document = Document::from_value("fault", &serde_json::json!([fault]));
     document.is_ok_and(|document| {
@@ -102,8 +102,8 @@ pub(crate) fn keep(fields: &mut Fields<'_>) -> Option<Option<Spanned<Keep>>> {
     )
 }
 
-/// The plan of the written faults. Unknown names, ids that are taken, and ids of faults that one of the `nemeses` may make are
-/// problems.
+/// Builds the fault plan from the written faults. Reports unknown names, duplicate ids, and ids that could collide with
+/// those of the faults that one of the `nemeses` generates.
 pub(crate) fn plan(written: &[WrittenFault], nemeses: &[&str], layout: &mut Layout, problems: &mut Problems) -> Plan {
     let mut ids = std::collections::BTreeSet::new();
     let mut faults = Vec::new();
@@ -156,7 +156,7 @@ pub(crate) fn plan(written: &[WrittenFault], nemeses: &[&str], layout: &mut Layo
     Plan { faults }
 }
 
-/// Reports problems between the fields of a fault.
+/// Reports inconsistencies between the fields of a fault.
 pub(crate) fn check(fault: &Fault, place: &Place, layout: &Layout, problems: &mut Problems) {
     if let (true, Err(mistake)) = (layout.is_whole(), partita_fault::check(fault, layout)) {
         problems.add(Problem::new(place, mistake.to_string()));
@@ -172,7 +172,7 @@ pub(crate) fn check(fault: &Fault, place: &Place, layout: &Layout, problems: &mu
     }
 }
 
-/// The budget of a fault. One that takes no node out cannot have one.
+/// Returns a fault's `keep` budget. Reports a problem if the fault has a budget but neither stops nor cuts off any node.
 pub(crate) fn budget(keep: Option<&Spanned<Keep>>, what: &Effect, problems: &mut Problems) -> Option<Keep> {
     let keep = keep?;
     if !what.takes_out() {
@@ -185,7 +185,7 @@ pub(crate) fn budget(keep: Option<&Spanned<Keep>>, what: &Effect, problems: &mut
     Some(keep.value)
 }
 
-/// Whether an id is used, by an earlier fault or by one that names itself so.
+/// Whether an id is already assigned to an earlier fault, or is the explicit id of any fault in the file.
 fn taken(written: &[WrittenFault], ids: &std::collections::BTreeSet<String>, id: &str) -> bool {
     ids.contains(id) || written.iter().filter_map(|fault| fault.id.as_ref()).any(|named| named.value == id)
 }

@@ -41,7 +41,7 @@ impl Scenario {
         for control in controls {
             match control.tried(document, registry, &scenario.resolved) {
                 Ok(control) => scenario.controls.push(control),
-                // A file that was changed from outside may have lost the place of a control.
+                // An external change to the file may have removed the value that a control points to.
                 Err(_) if document.is_changed() => {}
                 Err(problem) => {
                     let help = problem.help.clone().unwrap_or_else(|| "the control is ignored".to_owned());

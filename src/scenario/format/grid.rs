@@ -8,7 +8,7 @@ use crate::reader::input::{
 };
 use crate::reader::range::Range;
 
-/// A grid as it stands in a file.
+/// A sweep grid as written in a scenario file.
 pub(crate) struct WrittenGrid {
     pub(crate) dimensions: Vec<(Spanned<String>, Vec<Spanned<Value>>)>,
     repeat: u64,
@@ -17,7 +17,7 @@ pub(crate) struct WrittenGrid {
     pub(crate) plotted: Vec<String>,
 }
 
-/// More runs of each point are a mistake.
+/// The maximum number of runs for each grid point. A larger number is assumed to be a mistake.
 const MOST_REPEATS: u64 = 1 << 32;
 
 pub(crate) fn grid() -> Shape<WrittenGrid> {
@@ -50,10 +50,10 @@ fn range(fields: &mut Fields<'_>) -> Option<Vec<Spanned<Value>>> {
     Some(values.into_iter().map(|value| Spanned { value, place: place.clone() }).collect())
 }
 
-/// Returns the values from one to another in equal steps, in the notation of the file.
+/// Returns the values from `from` to `to` in equal steps, in the notation of the file.
 ///
 /// # Errors
-/// Says why these are no range.
+/// If the arguments do not form a range; the message explains why.
 #[doc(hidden)]
 pub fn range_values(from: &Value, to: &Value, step: &Value) -> Result<Vec<Value>, String> {
     Range::in_steps(from, to, step)

@@ -133,7 +133,7 @@ fn backoff(fields: &mut Fields<'_>) -> Option<Backoff> {
     Some(Backoff { initial, max, growth_ppb: weight_ppb(growth?), jitter: jitter? })
 }
 
-/// A share, or more of it.
+/// Reads a retry budget, written either as a plain share or as an object with further settings.
 fn budget(fields: &mut Fields<'_>) -> Option<Option<RetryBudget>> {
     let in_full = object(|fields| {
         let share = fields.optional("share", "The share of the requests that may be retried.", ratio(), 0.2);
@@ -254,7 +254,7 @@ fn bulkhead(fields: &mut Fields<'_>) -> Option<Bulkhead> {
     Some(Bulkhead { max_concurrent: max_concurrent?, max_waiting: max_waiting?, ..line })
 }
 
-/// The rules for those who wait: fields of bulkheads and of handlers.
+/// Reads the queueing rules for waiting requests. Bulkheads and handlers share these fields.
 pub(crate) fn line(fields: &mut Fields<'_>) -> Option<Bulkhead> {
     let max_wait = fields.maybe(
         "max_wait",

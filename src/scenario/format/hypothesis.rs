@@ -37,12 +37,12 @@ impl Hypothesis {
 
 #[derive(Clone)]
 enum WrittenExpectation {
-    /// One for the public list, and the role that it names.
+    /// An expectation for the public list `Hypothesis::expectations`, and the role that it names, if any.
     Variant(Expectation, Option<Spanned<String>>),
     Described(Descriptor),
 }
 
-/// An expectation, and what it is about.
+/// An expectation, and the subject that it applies to.
 type WrittenClause = (WrittenExpectation, ClauseSubject);
 
 pub(crate) fn hypothesis(added: AddedExpectations) -> Shape<Hypothesis> {
@@ -99,7 +99,7 @@ fn expectation(added: &[Kind<Descriptor>]) -> Shape<WrittenClause> {
              latency and load, a client. By default all clients, and the services that they call.",
             name().spanned(),
         );
-        // A program may have added an expectation of this name.
+        // A program may have registered an expectation named `endpoint`, which then takes precedence over this field.
         let endpoint = match kinds.iter().any(|kind| kind.name == "endpoint") {
             true => Some(None),
             false => fields.maybe(

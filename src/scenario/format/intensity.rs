@@ -10,12 +10,12 @@ use crate::reader::units::duration;
 /// The calm, the realistic and the harsh value of a number.
 pub(crate) type Knob = [u64; 3];
 
-/// A use of a family by `chaos` and `swarm`.
+/// Describes one way in which `chaos` and `swarm` use a fault family.
 #[derive(Clone, Copy)]
 pub(crate) struct FaultTemplate {
-    /// Its name, a part of the names of its nemeses.
+    /// The template's name, which is part of the names of its nemeses.
     pub(crate) name: &'static str,
-    /// Whether a service tolerates it.
+    /// Whether a service tolerates the template's faults.
     pub(crate) tolerated: fn(&ChaosTarget<'_>) -> bool,
     /// The mean number of faults in a run.
     pub(crate) faults: Knob,
@@ -23,15 +23,15 @@ pub(crate) struct FaultTemplate {
     pub(crate) lasts_ms: Option<Knob>,
     /// The strength of a fault, with its unit.
     pub(crate) strength: Option<(Knob, &'static str)>,
-    /// When it spares a majority of the service.
+    /// When the template's faults spare a majority of the service's replicas.
     pub(crate) keeps: Keeps,
-    /// Whether its faults do not overlap, because their factors would multiply.
+    /// Whether the template's faults must not overlap, because their factors would multiply.
     pub(crate) one_at_a_time: bool,
-    /// The fields of a fault, for a service and a strength.
+    /// Builds the fields of a fault for a service and a strength.
     pub(crate) settings: fn(&ChaosTarget<'_>, u64) -> Value,
 }
 
-/// A template with the most frequent numbers, which takes no node out.
+/// Builds a template with the most common values. It has no fault budget, as suits faults that take no node out.
 pub(crate) const fn template(
     name: &'static str,
     tolerated: fn(&ChaosTarget<'_>) -> bool,
@@ -52,11 +52,11 @@ pub(crate) const fn template(
 /// When a template spares a majority of a service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Keeps {
-    /// Unless the chaos is harsh and the service tolerates a crash of all replicas.
+    /// A majority is spared unless the chaos is harsh and the service tolerates a crash of all replicas.
     AsTolerated,
-    /// Unless the chaos is harsh.
+    /// A majority is spared unless the chaos is harsh.
     UnlessHarsh,
-    /// Never: it takes no node out.
+    /// No budget is needed, because the faults take no node out.
     Needless,
 }
 
@@ -69,24 +69,24 @@ pub(crate) struct ChaosTarget<'a> {
     /// Whether its wall clocks report a bound on their error.
     pub(crate) claims_errors: bool,
     pub(crate) reads_wall_clock: bool,
-    /// In each shard.
+    /// The number of replicas in each shard.
     pub(crate) replicas: u32,
     /// The memory in bytes that a replica needs for the clients' objects, if its kind states it.
     pub(crate) memory: Option<u64>,
     /// The replicas of each zone, if there are several zones.
     pub(crate) zones: Vec<Vec<String>>,
-    /// The clients that call it.
+    /// The clients that call the service.
     pub(crate) clients: Vec<&'a str>,
-    /// Whether it calls other services.
+    /// Whether the service calls other services.
     pub(crate) is_in_front: bool,
-    /// The name of its kind.
+    /// The name of the service's kind.
     pub(crate) kind: &'a str,
-    /// Its settings in the file, with all defaults.
+    /// The service's settings from the file, with all defaults filled in.
     pub(crate) written: &'a Value,
 }
 
 impl ChaosTarget<'_> {
-    /// The switches of its steps, in the order of the file.
+    /// Returns the names of the switches in the service's steps, in file order.
     pub(crate) fn switches(&self) -> Vec<&str> {
         fn gather<'v>(value: &'v Value, found: &mut Vec<&'v str>) {
             match value {
@@ -111,7 +111,7 @@ impl ChaosTarget<'_> {
         json!({ "all": { "of": self.name } })
     }
 
-    /// Its settings with longer timings, as far as these may differ between replicas.
+    /// Returns the service's settings with each timing that may differ between replicas multiplied by `times`.
     pub(crate) fn slower(&self, times: u64) -> Value {
         let mut settings = self.written[self.kind].clone();
         for name in self.tolerance.timings {
@@ -141,7 +141,7 @@ pub(crate) const fn messages(of: &ChaosTarget<'_>) -> bool {
     of.tolerance.messages
 }
 
-/// Faults of messages among replicas, which need more than one.
+/// Whether the service tolerates faults of messages between replicas, and has more than one replica.
 pub(crate) const fn among(of: &ChaosTarget<'_>) -> bool {
     messages(of) && of.replicas > 1
 }

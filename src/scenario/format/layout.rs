@@ -18,16 +18,16 @@ use crate::reader::problem::{Problem, Problems};
 /// The nodes of a scenario: services in the order of the file, then clients.
 #[derive(Clone, Default)]
 pub(crate) struct Layout {
-    /// `None` if they could not be read: then any name may be one of theirs.
+    /// The zone names, or `None` if they could not be read, in which case no zone name is reported as unknown.
     zones: Option<Vec<String>>,
     services: BTreeMap<String, Range<u32>>,
-    /// What each service is, and the other settings that faults bring it.
+    /// For each service, its own settings followed by the alternative settings that faults apply.
     settings: BTreeMap<String, Vec<Arc<dyn Deployable>>>,
-    /// The machines that faults bring, by service and number of settings.
+    /// The machine upgrades that faults apply, by service name and settings index.
     upgrades: BTreeMap<(String, u32), MachineUpgrade>,
     nodes: BTreeMap<String, NodeId>,
     zone_of: Vec<ZoneId>,
-    /// Services of which the number of replicas could not be read.
+    /// The services whose number of replicas could not be read.
     broken: Vec<String>,
     /// Whether there may be services and clients that could not be read.
     is_incomplete: bool,
@@ -35,7 +35,7 @@ pub(crate) struct Layout {
 }
 
 impl Layout {
-    /// A layout of these zones; without any there is one, which has no name.
+    /// Creates a layout with these zones. An empty list means a single unnamed zone.
     pub(crate) fn new(zones: Option<Vec<String>>, duration: Span) -> Self {
         Self { zones, duration, ..Self::default() }
     }
@@ -45,25 +45,25 @@ impl Layout {
         self.is_incomplete = true;
     }
 
-    /// The names of the zones; the one without a name counts where there is no other.
+    /// Returns the zone names, or a single empty name if no zones are declared.
     pub(crate) fn zone_names(&self) -> Vec<String> {
         self.zones.clone().filter(|zones| !zones.is_empty()).unwrap_or_else(|| vec![String::new()])
     }
 
-    /// Adds a service of which the number of replicas could not be read.
+    /// Adds a service whose number of replicas could not be read.
     pub(crate) fn add_broken_service(&mut self, name: &str) {
         self.services.insert(name.to_owned(), 0..0);
         self.broken.push(name.to_owned());
     }
 
-    /// Whether a node of this name may be among those that could not be read.
+    /// Whether this name may belong to a replica or client whose definition could not be read.
     fn may_be_broken(&self, node: &str) -> bool {
         let is_replica_of =
             |service: &String| node.strip_prefix(service.as_str()).is_some_and(|n| n.starts_with('-'));
         self.is_incomplete || self.broken.iter().any(is_replica_of)
     }
 
-    /// Adds a service with its replicas' zones; answers `false` if one of the names is taken.
+    /// Adds a service with its replicas' zones. Returns `false` if the name of the service or of a replica is taken.
     pub(crate) fn add_service(&mut self, name: &str, placement: &[ZoneId]) -> bool {
         let first = self.count();
         let mut is_new = !self.services.contains_key(name);
@@ -74,12 +74,13 @@ impl Layout {
         is_new
     }
 
-    /// Says what a service is.
+    /// Records a service's kind and initial settings.
     pub(crate) fn set_kind(&mut self, service: &str, what: &Arc<dyn Deployable>) {
         self.settings.insert(service.to_owned(), vec![Arc::clone(what)]);
     }
 
-    /// Adds other settings of a service, and answers the number by which its replicas know them; or why they do not fit.
+    /// Adds alternative settings for a service. Returns the index by which its replicas refer to the settings, or the
+    /// reason why the settings do not fit the service.
     pub(crate) fn add_settings(&mut self, service: &str, other: &Arc<dyn Deployable>) -> Result<u32, String> {
         let Some(settings) = self.settings.get_mut(service) else { return Ok(0) };
         if !other.is_like(&*settings[0]) {
@@ -102,7 +103,7 @@ impl Layout {
         Ok(u32::try_from(settings.len() - 1).unwrap_or(u32::MAX))
     }
 
-    /// Adds other settings of a service, or of its machines, or of both, and returns their number; or why they do not fit.
+    /// Adds alternative settings for a service, its machines, or both. Returns their index, or the reason why they do not fit.
     pub(crate) fn add_upgrade(
         &mut self,
         service: &str,
@@ -115,13 +116,13 @@ impl Layout {
         Ok(number)
     }
 
-    /// The machine that comes with each of the other settings of a service.
+    /// Returns the machine upgrade for each of a service's alternative settings.
     pub(crate) fn upgrades(&self, service: &str) -> Vec<MachineUpgrade> {
         let upgrade = |(number, _)| self.upgrades.get(&(service.to_owned(), number)).cloned().unwrap_or_default();
         (1..).zip(self.other_settings(service)).map(upgrade).collect()
     }
 
-    /// The other settings of a service, in the order of their numbers, from 1.
+    /// Returns a service's alternative settings in the order of their indices, which start at 1.
     pub(crate) fn other_settings(&self, service: &str) -> &[Arc<dyn Deployable>] {
         self.settings.get(service).map_or(&[], |settings| &settings[1..])
     }
@@ -132,7 +133,7 @@ impl Layout {
         owner.map(|(name, _)| name.clone())
     }
 
-    /// Whether all of it could be read, so that what does not fit it is wrong.
+    /// Whether all zones, services and clients could be read. Only then is a mismatch with the layout certain to be an error.
     pub(crate) const fn is_whole(&self) -> bool {
         self.zones.is_some() && self.broken.is_empty() && !self.is_incomplete
     }
@@ -142,7 +143,7 @@ impl Layout {
         self.nodes.get(name).is_some_and(|&node| self.service_of(node).is_none())
     }
 
-    /// Every node that a selector might mean.
+    /// Returns every node that a selector might select.
     pub(crate) fn meant_by(&self, selector: &Selector) -> Vec<NodeId> {
         match selector {
             Selector::Nodes(nodes) => nodes.clone(),
@@ -150,7 +151,7 @@ impl Layout {
         }
     }
 
-    /// Adds a client; answers `false` if the name is taken.
+    /// Adds a client or replica. Returns `false` if the name is taken.
     pub(crate) fn add_node(&mut self, name: String, zone: ZoneId) -> bool {
         let node = NodeId(self.count());
         self.zone_of.push(zone);
@@ -161,7 +162,7 @@ impl Layout {
         u32::try_from(self.zone_of.len()).unwrap_or(u32::MAX)
     }
 
-    /// The node of this name, or a problem.
+    /// Looks up a node by name, and reports an unknown name as a problem.
     pub(crate) fn node(&self, name: &Spanned<String>, problems: &mut Problems) -> Option<NodeId> {
         let found = self.nodes.get(&name.value).copied();
         if found.is_none() && !self.may_be_broken(&name.value) {
@@ -171,7 +172,7 @@ impl Layout {
         found
     }
 
-    /// The replicas of the service of this name, or a problem.
+    /// Looks up a service's replicas by the service's name, and reports an unknown name as a problem.
     pub(crate) fn service(&self, name: &Spanned<String>, problems: &mut Problems) -> Option<Vec<NodeId>> {
         let found = self.services.get(&name.value).cloned();
         if found.is_none() && !self.is_incomplete {
@@ -181,7 +182,7 @@ impl Layout {
         found.map(|range| range.map(NodeId).collect())
     }
 
-    /// The name by which a simulation knows a service or shard. An unknown one is a problem.
+    /// Returns the name that the simulation uses for a service or shard. An unknown service or shard is reported as a problem.
     pub(crate) fn group(&self, written: &WrittenGroup, problems: &mut Problems) -> String {
         self.service(&written.service, problems);
         match self.settings.get(&written.service.value) {
@@ -190,7 +191,7 @@ impl Layout {
         }
     }
 
-    /// The zone of this name, or a problem.
+    /// Looks up a zone by name, and reports an unknown name as a problem.
     pub(crate) fn zone(&self, name: &Spanned<String>, problems: &mut Problems) -> Option<ZoneId> {
         let zones = self.zones.as_ref()?;
         let found = zones.iter().position(|zone| *zone == name.value);

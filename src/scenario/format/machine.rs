@@ -1,4 +1,4 @@
-//! The `host` of a service: the machines of its replicas, and the upgrades that faults bring.
+//! The `host` of a service: the machines of its replicas, and the upgrades that faults apply to them.
 
 use partita_check::BILLION;
 use partita_host::{ClockSync, DiskTiming, Drift, HostSettings, MachineSize, RequestCosts};
@@ -67,7 +67,7 @@ pub(crate) fn upgraded_machine() -> Shape<MachineSize> {
     object(|fields| machine_size(fields, false))
 }
 
-/// Reads the settings that an upgrade can change. Without `has_defaults`, one that is left out stays unset.
+/// Reads the settings that an upgrade can change. If `has_defaults` is false, an omitted setting stays unset.
 fn machine_size(fields: &mut Fields<'_>, has_defaults: bool) -> Option<MachineSize> {
     let cores = setting(
         fields,
@@ -171,7 +171,7 @@ fn request_costs(fields: &mut Fields<'_>) -> Option<RequestCosts> {
     Some(costs.into_iter().collect::<Option<Vec<_>>>()?.into_iter().flatten().collect())
 }
 
-/// How clocks are kept right, and how long a difference that is to be stepped has to last.
+/// Reads the clock synchronization settings and the stepout: how long a large offset must persist before the clock is stepped.
 fn clock_sync(fields: &mut Fields<'_>) -> Option<(ClockSync, Span)> {
     let poll = fields.optional(
         "poll",

@@ -17,7 +17,7 @@ use crate::model::registry::Services;
 use crate::reader::input::{Fields, Kind, Shape, Spanned, duration, map, object};
 use crate::reader::problem::{Place, Problem, Problems};
 
-/// A nemesis as written: names are still names.
+/// A nemesis as written, with its names not yet resolved.
 pub(crate) struct WrittenNemesis {
     what: Unresolved<Effect>,
     every: Sampler,
@@ -71,7 +71,8 @@ fn nemesis(fields: &mut Fields<'_>, families: &[Kind<Timed>]) -> Option<WrittenN
     })
 }
 
-/// The nemeses with their names resolved. `resolved` has their fields with all defaults; `seed` is used to try them, if given.
+/// Resolves the names in the nemeses and builds their generators. `resolved` holds their fields with all defaults. If
+/// `seed` is given, each nemesis is validated by drawing its faults with that seed.
 pub(crate) fn generators(
     written: &[(Spanned<String>, Option<WrittenNemesis>)],
     resolved: &Value,
@@ -140,7 +141,7 @@ pub(crate) fn generators(
     generators
 }
 
-/// Reports problems of the faults that a nemesis would make.
+/// Reports problems with the faults that a nemesis would generate.
 fn check_made(nemesis: &Nemesis, seed: Option<u64>, place: &Place, layout: &Layout, problems: &mut Problems) {
     let lasts = nemesis.lasts.as_ref().map(|_| Span::from_nanos(1));
     let fault =
@@ -151,7 +152,7 @@ fn check_made(nemesis: &Nemesis, seed: Option<u64>, place: &Place, layout: &Layo
     }
 }
 
-/// The greatest length of an effect that ends by itself.
+/// Returns the maximum duration of an effect that ends by itself.
 fn takes(what: &Effect, layout: &Layout) -> Option<Span> {
     match (what.profile().ends, what) {
         (FaultEnd::After(span), _) => Some(span),
@@ -200,12 +201,12 @@ fn queue_surges(generators: &[Generator], drawn: &mut [Vec<Fault>]) {
 }
 
 impl Generator {
-    /// Lets its faults report another nemesis. At least one fault of a nemesis has to touch something.
+    /// Attributes the generator's faults to the nemesis `group`. At least one fault of each nemesis must have an effect.
     pub(crate) fn belongs_to(&mut self, group: &str) {
         group.clone_into(&mut self.group);
     }
 
-    /// Limits the end of its faults. Those that end by themselves start early enough.
+    /// Makes the generator's faults end by `end`. Faults that end by themselves must start early enough to finish by then.
     pub(crate) fn is_over_by(&mut self, end: Time, layout: &Layout) {
         self.over_by = end;
         if let Some(takes) = takes(&self.nemesis.what, layout) {
@@ -214,7 +215,7 @@ impl Generator {
         }
     }
 
-    /// Assigns one of its faults to its group, and ends it in time.
+    /// Assigns a generated fault to the generator's group, and shortens the fault so that it ends by `over_by`.
     fn adopt(&self, fault: &mut Fault) {
         fault.nemesis = Some(self.group.clone());
         if let (Some(lasts), Some(start)) = (&mut fault.lasts, fault.start.instant()) {
@@ -222,7 +223,7 @@ impl Generator {
         }
     }
 
-    /// One of its faults as an entry of `faults`.
+    /// Converts a generated fault to an entry of the scenario's `faults` list.
     pub(crate) fn entry(&self, fault: &Fault) -> Value {
         let mut settings = self.settings.clone();
         settings["at"] = json!(fault.start.instant().map(|at| at.to_string()));

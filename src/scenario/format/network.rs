@@ -8,11 +8,11 @@ use crate::reader::input::{
     Fields, Shape, Spanned, bandwidth, boolean, duration, list, map, name, non_empty_list, object, ratio,
 };
 
-/// Where things are.
+/// The zones of a scenario, and the placement of services in them.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Hosts {
     pub(crate) zones: Vec<Spanned<String>>,
-    /// Zones by service; replica `n` lives in the `n`-th, starting again when there are more replicas.
+    /// The zones of each service. Replica `n` is in the `n`-th zone, wrapping around if there are more replicas than zones.
     pub(crate) placement: Vec<(Spanned<String>, Vec<Spanned<String>>)>,
 }
 
@@ -43,7 +43,7 @@ pub(crate) fn empty() -> serde_json::Value {
     serde_json::json!({})
 }
 
-/// How links behave: what is not said here is as in the settings that this refines.
+/// Overrides of link settings. A field that is not set keeps the value of the base link.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct LinkChanges {
     latency: Option<Sampler>,
@@ -125,9 +125,9 @@ fn changes(fields: &mut Fields<'_>) -> Option<LinkChanges> {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct NetworkSpec {
     pub(crate) base: LinkChanges,
-    /// Both directions between two zones, or within one if it is named twice.
+    /// Overrides for both directions between two zones, or for the links within a zone that is named twice.
     pub(crate) between: Vec<([Spanned<String>; 2], LinkChanges)>,
-    /// One link in one direction, by the names of its nodes.
+    /// Overrides for single links in one direction, identified by the names of their nodes.
     pub(crate) links: Vec<(Spanned<String>, Spanned<String>, LinkChanges)>,
 }
 

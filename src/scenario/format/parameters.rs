@@ -13,7 +13,7 @@ use crate::reader::tree::{Member, Tree, TreeValue};
 /// The fields that declare parameters.
 pub(crate) const FIELDS: [&str; 3] = ["parameters", "variants", "variant"];
 
-/// The other fields in which nothing is replaced.
+/// The other top-level fields in which parameters are not substituted.
 pub(crate) const VERBATIM: [&str; 8] =
     ["$schema", "title", "story", "question", "answer", "note", "sweep", "controls"];
 
@@ -45,7 +45,8 @@ fn place_of(pointer: &str, member: &Member) -> Place {
     Place { pointer: pointer.to_owned(), span: 0..0 }.child(&member.key, member.key_span.clone())
 }
 
-/// Returns the tree of a document with its parameters and files in their places, and the warnings; `None` if it has neither.
+/// Returns the document's tree with parameters and included files substituted, and warnings about unused parameters.
+/// Returns `None` if the document has neither parameters nor included files.
 pub(crate) fn expand(document: &Document, problems: &mut Problems) -> Option<(Tree, Vec<Problem>)> {
     let root = document.tree();
     if FIELDS.iter().all(|field| root.get(field).is_none()) && document.included().is_empty() {
@@ -69,7 +70,7 @@ pub(crate) fn expand(document: &Document, problems: &mut Problems) -> Option<(Tr
     Some((tree, unused))
 }
 
-/// Returns the value of each parameter, which is that of the chosen variant if it has one.
+/// Returns the value of each parameter. A value in the chosen variant overrides the declared value.
 fn values<'t>(root: &'t Tree, problems: &mut Problems) -> BTreeMap<&'t str, &'t Tree> {
     let (declared, variants) = (members(root.get("parameters")), members(root.get("variants")));
     let mut values = BTreeMap::new();
@@ -111,7 +112,7 @@ fn values<'t>(root: &'t Tree, problems: &mut Problems) -> BTreeMap<&'t str, &'t 
 struct Expansion<'t, 'p> {
     values: BTreeMap<&'t str, &'t Tree>,
     used: BTreeSet<String>,
-    /// The size of what has been put in so far.
+    /// The total size of the values substituted so far.
     added: usize,
     problems: &'p mut Problems,
 }
@@ -226,10 +227,11 @@ fn include_schedules(root: &mut Tree, document: &Document, problems: &mut Proble
 }
 
 impl Document {
-    /// Refuses to vary a parameter that the file does not declare, or that a variant to be run sets too. Other pointers pass.
+    /// Rejects varying a parameter that the file does not declare, or that is also set by a variant that will run. Pointers
+    /// to anything other than a parameter are accepted.
     ///
     /// # Errors
-    /// Says why a value at this pointer would have no effect.
+    /// If a value at this pointer would have no effect; the message explains why.
     #[doc(hidden)]
     pub fn check_parameter(&self, pointer: &str, runs_all_variants: bool) -> Result<(), String> {
         let Some(name) = pointer.strip_prefix("/parameters/").filter(|name| !name.contains('/')) else {
@@ -258,7 +260,8 @@ impl Document {
         }
     }
 
-    /// Returns the names of the files that its schedules of rates name, and of the CSV files that its other values may bring there.
+    /// Returns the names of the files that the document's rate schedules refer to, and of the CSV files that its sweep,
+    /// variants or controls may substitute for them.
     #[doc(hidden)]
     #[must_use]
     pub fn schedule_files(&self) -> BTreeSet<String> {

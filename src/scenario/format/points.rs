@@ -12,7 +12,7 @@ use crate::model::registry::Registry;
 use crate::reader::input::{Shape, Spanned, boolean, duration, either, named, object, point_names, ratio};
 use crate::reader::problem::{Problem, Problems};
 
-/// What a file says of one.
+/// The settings of a point as written in a scenario file.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct WrittenPoint {
     ppb: u64,
@@ -21,7 +21,7 @@ pub(crate) struct WrittenPoint {
     may_miss: bool,
 }
 
-/// Points by name, each with a ratio or more. Editors are told of those that are `known`.
+/// Reads points by name, each with a plain ratio or an object of settings. The schema suggests the `known` points to editors.
 pub(crate) fn points(known: &[RarePoint]) -> Shape<Vec<(Spanned<String>, WrittenPoint)>> {
     let plain = ratio().map(|ppb| WrittenPoint { ppb, start: Span::ZERO, stop: None, may_miss: false });
     let settings = object(|fields| {
@@ -52,8 +52,8 @@ pub(crate) fn all<'a>(of_kinds: impl IntoIterator<Item = &'a [RarePoint]>) -> Ve
     by_name.into_values().collect()
 }
 
-/// Gives what is written its meaning: a name has to be declared, if every kind of service declares its points. `services` are
-/// none if some are not known.
+/// Converts the written points to switches. If the kind of every service declares points, undeclared names are reported.
+/// `services` is `None` if some services could not be read.
 pub(crate) fn switches(
     written: &[(Spanned<String>, WrittenPoint)],
     services: Option<&[&dyn Deployable]>,

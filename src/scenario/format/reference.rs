@@ -21,7 +21,7 @@ parts work together, and the [units](scenario-format.md#values).
 - A field that is not required and has no default may be left out. Every object also accepts `note`, a comment without effect.
 ";
 
-/// An object with more rows has a table of its own.
+/// The maximum number of rows for a nested object. A larger object gets a table of its own.
 const MOST_ROWS: usize = 10;
 
 /// Generates the Markdown of `docs/scenario-reference.md` for the kinds of service in this registry.
@@ -40,7 +40,7 @@ pub fn reference_page(registry: &Registry) -> String {
     page
 }
 
-/// The definition of a service's other settings, which are those of a service.
+/// The name of the schema definition for a service's replacement settings, which have the same fields as a service.
 const SETTINGS: &str = "settings";
 
 /// A field of an object, and whether it is required.
@@ -51,10 +51,10 @@ type FieldsByName<'a> = BTreeMap<&'a str, Field<'a>>;
 
 /// An object with fields, somewhere inside a value.
 struct NestedObject<'a> {
-    /// How the path to its fields goes on from the value: `[]` within a list.
+    /// The path from the enclosing value to the object's fields, such as `[]` for an object in a list.
     suffix: String,
     object: &'a Value,
-    /// The texts that may stand for it.
+    /// The strings that may be written instead of the object.
     words: Vec<&'a str>,
 }
 
@@ -67,7 +67,7 @@ impl<'a> NestedObject<'a> {
         fields.filter(|(name, _)| *name != "note")
     }
 
-    /// Whether this field says of which kind the object is.
+    /// Whether this field selects the object's kind.
     fn is_kind(&self, name: &str) -> bool {
         let kinds = self.object["oneOf"].as_array().into_iter().flatten();
         kinds.into_iter().any(|kind| kind["required"][0] == name)
@@ -88,7 +88,7 @@ impl<'a> NestedObject<'a> {
         found.into_iter().filter(|(.., count)| *count > 2).map(|(name, field, _)| (name, field)).gather()
     }
 
-    /// How many rows its fields take, without those that are known.
+    /// Counts the table rows that the object's fields need, excluding the `known` fields.
     fn rows(&self, known: &FieldsByName<'_>) -> usize {
         let shared = self.shared();
         let mut known_within = known.clone();
@@ -99,11 +99,11 @@ impl<'a> NestedObject<'a> {
     }
 }
 
-/// The object with fields that a value is or has in it.
+/// Returns the object with fields that a schema describes, either directly or inside a list, a map or an alternative.
 fn inner(schema: &Value) -> Option<NestedObject<'_>> {
     if let Some(choices) = schema["anyOf"].as_array() {
         let words = choices.iter().flat_map(|choice| choice["enum"].as_array().into_iter().flatten());
-        // Of two notations the one with more fields has those of the other: see links.
+        // Of two notations, the one with more fields includes the other's fields, as in the schema of `links`.
         let found = choices.iter().filter_map(inner).max_by_key(|found| found.fields().count())?;
         return Some(NestedObject { words: words.filter_map(Value::as_str).collect(), ..found });
     }
@@ -120,12 +120,12 @@ fn inner(schema: &Value) -> Option<NestedObject<'_>> {
     found.fields().next().is_some().then_some(found)
 }
 
-/// What a value is, in a few words.
+/// Describes the type of a value in a few words.
 fn words(schema: &Value) -> String {
     noun_phrase(schema, "")
 }
 
-/// The same with an ending for its noun. Alternatives stay in the singular.
+/// Describes the type of a value, with `ending` (such as a plural "s") appended to the noun. Alternatives stay in the singular.
 fn noun_phrase(schema: &Value, ending: &str) -> String {
     if let Some(name) = schema["$ref"].as_str().and_then(|path| path.strip_prefix("#/$defs/")) {
         let (noun, title) = if name == SETTINGS { ("service", "services") } else { (name, name) };
@@ -135,7 +135,7 @@ fn noun_phrase(schema: &Value, ending: &str) -> String {
         return format!("{title}{ending}");
     }
     if let Some(choices) = schema["anyOf"].as_array() {
-        // The names of kinds follow in rows of their own.
+        // Omit the names of kinds here, because each kind gets a row of its own.
         let kinds = choices.iter().find(|choice| choice["oneOf"].is_array());
         let is_of_kinds = |choice: &&Value| {
             let mut names = choice["enum"].as_array().into_iter().flatten().filter_map(Value::as_str).peekable();
@@ -167,7 +167,7 @@ fn noun_phrase(schema: &Value, ending: &str) -> String {
     }
 }
 
-/// Several values of one schema, in a few words.
+/// Describes the type of a value in the plural.
 fn several(schema: &Value) -> String {
     noun_phrase(schema, "s")
 }
@@ -182,10 +182,10 @@ fn range(noun: &str, schema: &Value) -> String {
     }
 }
 
-/// Bounds from here on are those of the type that holds the number.
+/// Bounds of this magnitude or more are only the limits of the integer type, so they are not printed.
 const MOST: f64 = (1_u64 << 62) as f64;
 
-/// A bound as people write it: 10^9, 2^32 - 1.
+/// Formats a bound readably, such as 10^9 or 2^32 - 1.
 fn number(bound: f64) -> String {
     let whole = bound as u64;
     if bound < 1e6 || bound.fract() != 0.0 {
@@ -204,19 +204,19 @@ fn link(text: &str, title: &str) -> String {
     format!("[{text}](#{})", kept.collect::<String>().to_lowercase().replace(' ', "-"))
 }
 
-/// The title of the table that a field has of its own.
+/// Returns the title for a field that gets a table of its own.
 fn title(of: &str, field: &str) -> String {
     if of.is_empty() { field.to_owned() } else { format!("{of}: {field}") }
 }
 
-/// An object's table with its heading, and those of the large objects in it.
+/// Writes an object's heading and table, followed by the sections for the large objects nested in it.
 fn section(page: &mut String, name: &str, found: &NestedObject<'_>) {
     let _ = write!(page, "\n## {}\n", if name.is_empty() { "Top level" } else { name });
     table(page, name, found);
 }
 
 fn table(page: &mut String, name: &str, found: &NestedObject<'_>) {
-    // A nemesis has the families of faults, which need no second table.
+    // A nemesis accepts the fault families that the table of faults already lists, so they are not repeated.
     let without_kinds = without_kinds(found.object);
     let is_nemesis = name == "nemesis";
     let found = if is_nemesis {
@@ -249,12 +249,12 @@ fn without_kinds(object: &Value) -> Value {
 struct ReferenceTable<'a, 'b> {
     name: &'b str,
     text: String,
-    /// What gets a table of its own, with its title.
+    /// The nested objects that get tables of their own, with their titles.
     apart: Vec<(String, NestedObject<'a>)>,
 }
 
 impl<'a> ReferenceTable<'a, '_> {
-    /// The rows of an object's fields, but for those that are known from the objects around it.
+    /// Writes the rows for an object's fields, except for the `known` fields that enclosing objects already list.
     fn rows(&mut self, found: &NestedObject<'a>, path: &str, known: &FieldsByName<'a>) {
         let is_known = |name: &str, field: &Field<'_>| known.get(name) == Some(field);
         let mut known_within = known.clone();
@@ -273,10 +273,10 @@ impl<'a> ReferenceTable<'a, '_> {
         }
     }
 
-    /// The row of one field, and those of the object that it is or has in it. `word` is the text that may stand for it.
+    /// Writes the row for a field, and the rows for any object nested in it. `word` is the string that may be written instead.
     fn row(&mut self, path: &str, (schema, is_required): Field<'a>, known: &FieldsByName<'a>, word: &str) {
         let found = inner(schema);
-        // The parts of a file and the kinds of service are looked up by their names.
+        // Readers look up top-level parts and kinds of service by name, so these always get tables of their own.
         let most = if ["", "services"].contains(&self.name) { 0 } else { MOST_ROWS };
         let is_apart = found.as_ref().is_some_and(|found| found.rows(known) > most);
         let title = title(self.name, path);

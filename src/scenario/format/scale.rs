@@ -6,7 +6,7 @@ use crate::reader::input::{Fields, count, duration, kind, positive_duration, rat
 use crate::reader::problem::{Place, Problem, Problems};
 
 impl ScaleSpec {
-    /// Finds settings that make no sense for a service.
+    /// Reports scaling settings that are invalid for this service.
     pub(crate) fn check(&self, place: &Place, (name, what): (&str, &dyn Deployable), problems: &mut Problems) {
         let says = if !what.scales() {
             format!(

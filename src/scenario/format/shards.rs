@@ -9,7 +9,7 @@ use crate::reader::input::{Fields, count, object};
 /// The largest number of replicas of all shards together.
 const MOST_REPLICAS: u32 = 1_001;
 
-/// Reads `shards`, and returns the service with them.
+/// Reads `shards`, and returns the service split into that many shards, or unchanged if the field is absent.
 pub(crate) fn in_shards(fields: &mut Fields<'_>, what: Option<Arc<dyn Deployable>>) -> Option<Arc<dyn Deployable>> {
     let shards = fields.maybe(
         "shards",

@@ -9,7 +9,7 @@ use crate::model::shards::WrittenGroup;
 use crate::reader::input::{Fields, Kind, Shape, count, duration, either, kind, named, object, text};
 use crate::reader::problem::Problems;
 
-/// The start of a fault as written: names are still names.
+/// The start of a fault as written, with its names not yet resolved.
 #[derive(Clone, Debug)]
 pub(crate) enum Begins {
     At(Time),
@@ -104,7 +104,7 @@ fn at_replica(fields: &mut Fields<'_>, sign: impl FnOnce(&mut Fields<'_>) -> Opt
 }
 
 impl Begins {
-    /// With its service resolved; an unknown one is a problem. Nothing is triggered when operations start no more.
+    /// Resolves the trigger's service, and reports an unknown name as a problem. A trigger cannot fire after the load has ended.
     pub(crate) fn resolve(&self, layout: &Layout, problems: &mut Problems) -> Start {
         match self {
             Self::At(at) => Start::At(*at),

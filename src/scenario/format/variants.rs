@@ -1,4 +1,4 @@
-//! Variants of a scenario file with other values: those of its grid, tried one by one, and those that a seed draws.
+//! Variants of a scenario file with other values: the values of its grid, validated one by one, and the values drawn from a seed.
 
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -18,8 +18,7 @@ use crate::reader::problem::{Place, Problem, Problems, quoted};
 use crate::reader::tree::escaped;
 
 impl WrittenGrid {
-    /// Tries each value by itself.
-    /// Combinations are read when the sweep begins.
+    /// Validates each variant and grid value on its own. Combinations of values are not read until the sweep begins.
     pub(crate) fn check(&self, document: &Document, registry: &Registry, problems: &mut Problems) {
         let says_of =
             |found: Problems| found.iter().map(|problem| problem.says.as_str()).collect::<Vec<_>>().join("; ");
@@ -55,7 +54,8 @@ impl WrittenGrid {
 }
 
 impl WrittenControl {
-    /// The control, after each of its ends was tried by itself; in a document that was changed only its place.
+    /// Builds the control after validating each of its extreme values on its own. If the document was changed, this checks
+    /// only that the control's pointers can still be set.
     pub(crate) fn tried(
         self,
         document: &Document,
@@ -79,7 +79,7 @@ impl WrittenControl {
 
 const DRAWN: Purpose = Purpose::new("vary");
 
-/// What cannot be drawn, since the drawing depends on it.
+/// The fields that a swarm cannot vary, because drawing the values depends on them.
 const FIXED: [&str; 7] = ["/seed", "/swarm", "/sweep", "/version", "/parameters", "/variants", "/variant"];
 
 fn is_within(pointer: &str, part: &str) -> bool {
@@ -87,7 +87,7 @@ fn is_within(pointer: &str, part: &str) -> bool {
 }
 
 impl Varied {
-    /// What is varied in a file, which is right as it stands. Each value alone has to be right, too.
+    /// Records the values that a swarm varies in a file that is valid as written. Each value must also be valid on its own.
     pub(crate) fn new(
         document: &Document,
         registry: &Registry,
@@ -108,10 +108,10 @@ impl Varied {
         Self(Arc::new(VariedFile { document: document.clone(), registry: registry.clone(), vary }))
     }
 
-    /// The scenario of a seed, and what it has drawn, in words.
+    /// Returns the scenario for a seed, and a description of the drawn values.
     ///
     /// # Errors
-    /// If values that fit alone do not fit together.
+    /// If values that are valid on their own conflict with each other.
     pub(crate) fn draw(&self, seed: u64) -> Result<(Scenario, String), String> {
         let VariedFile { document, registry, vary } = &*self.0;
         let mut streams = Streams::new(seed);

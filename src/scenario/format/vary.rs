@@ -10,7 +10,7 @@ pub(crate) fn vary() -> Shape<WrittenVariation> {
     by_pointer(either(non_empty_list(anything()).map(VariedValues::Choices), object(range).map(VariedValues::Range)))
 }
 
-/// How many decimal places more than its ends a drawn number has.
+/// The number of decimal places that a drawn number has beyond those of its range's bounds.
 const FINER: usize = 3;
 
 fn range(fields: &mut Fields<'_>) -> Option<Range> {
@@ -91,7 +91,7 @@ mod tests {
             let write = drawn["clients"]["c"]["operations"]["write"].as_f64().expect("a number");
             assert!((0.1..=10.0).contains(&write) && write.to_string().len() <= 7, "{write}");
         }
-        // The deviation of 600 draws of a third is 12, of one half 12.
+        // Over 600 draws, the standard deviation of a count is about 12, for a probability of either one third or one half.
         assert_eq!(replicas.keys().copied().collect::<Vec<_>>(), [3, 5, 7]);
         assert!(replicas.values().all(|count| count.abs_diff(200) < 60), "{replicas:?}");
         assert!(decades[&0].abs_diff(300) < 60, "half of them are below a second: {decades:?}");
@@ -148,7 +148,7 @@ mod tests {
         check(r#"{ "/clients/c/timeout": { "from": true, "to": "1s" } }"#, "true is not a number");
         check(r#"{ "/clients/c/timeout": { "from": "5", "to": "7" } }"#, "\"5\" is not a number");
         check(r#"{ "/swarm/level": ["calm"] }"#, "/swarm cannot be drawn");
-        // Three replicas and n = 4 fit alone, not together.
+        // Three replicas and n = 4 are each valid alone, but not together.
         let scenario =
             read(r#"{ "/services/store/quorum/replicas": [3], "/services/store/quorum/n": [4] }"#).expect("alone");
         let error = scenario.run(RunOptions { seed: 1, keep_trace: false }).map(|_| ()).expect_err("not together");

@@ -64,7 +64,7 @@ pub(crate) struct WrittenFile {
     pub(crate) controls: WrittenControls,
 }
 
-/// What breaks, as written.
+/// The parts of a file that inject faults, as written.
 pub(crate) struct Breaks {
     pub(crate) faults: Vec<WrittenFault>,
     pub(crate) nemeses: Vec<(Spanned<String>, Option<WrittenNemesis>)>,
@@ -96,7 +96,7 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
              `guards`, or they keep to the replicas that they know.",
             object(scale).spanned(),
         );
-        // A program may have added a kind of this name.
+        // A program may have registered a kind named `shards`, which then takes precedence over this field.
         let what = if of_services.iter().any(|kind| kind.name == "shards") { what } else { in_shards(fields, what) };
         Some((what?, host?, OperatingRules { team: team?, callers: callers?, scale: scale? }))
     });
@@ -180,7 +180,7 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
         let says = format!("\"{}\" can be judged only after faults have healed", clause.what.name);
         fields.refuse("heal", says);
     }
-    // These two are only checked.
+    // `$schema` and `version` are only validated; their values are not used.
     drop((schema, version));
     Some(WrittenFile {
         title: title.unwrap_or_default(),

@@ -64,7 +64,7 @@ From the sources of TigerBeetle (`vopr.zig`, 2026-07) and FoundationDB (`RandomC
 | end | everything or a random core heals; every client completes an operation on each of its objects | a core heals; every request is answered | a quiet database within a time |
 "#;
 
-/// A service that tolerates everything: it shows what a family does.
+/// An example service that tolerates every fault, used to show what each family does.
 pub(super) fn example(written: &Value) -> ChaosTarget<'_> {
     ChaosTarget {
         name: "store",

@@ -13,11 +13,11 @@ use crate::reader::input::{Fields, Shape, either, object, one_of};
 #[derive(Default)]
 pub(crate) struct WrittenChaos {
     pub(crate) chaos: Option<Chaos>,
-    /// The other values that the seed draws.
+    /// The values of the file, other than faults, that a swarm draws from the seed.
     pub(crate) vary: WrittenVariation,
 }
 
-/// The fields `chaos` and `swarm`, of which a scenario has one at most.
+/// Reads the fields `chaos` and `swarm`. A scenario may have at most one of them.
 pub(crate) fn chaos(fields: &mut Fields<'_>) -> WrittenChaos {
     let preset = fields.maybe("chaos", "Every family of faults that the services tolerate, at this level.", level());
     let doc = "A random subset of these families, each with a random intensity up to this level, and other values \

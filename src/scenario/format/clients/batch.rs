@@ -10,7 +10,8 @@ use crate::reader::input::{Fields, count, duration};
 /// The key of this arrival process in a scenario file.
 pub(crate) const BATCH: &str = "batch";
 
-/// The most items of a job. They may all fail at one instant, which must stay below the default limit of events there.
+/// The maximum number of items in a job. All items may fail at the same instant, so this must stay below the default limit
+/// on events at one instant.
 const MOST_ITEMS: u64 = 500_000;
 
 pub(super) fn batch(fields: &mut Fields<'_>) -> Option<BatchJob> {

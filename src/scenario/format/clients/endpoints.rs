@@ -25,7 +25,7 @@ pub(super) fn weights_by_endpoint() -> Shape<WeightsByEndpoint> {
 }
 
 impl ClientEndpoints {
-    /// Returns the operations of a client, from whichever of the two fields it has, and their endpoints.
+    /// Returns a client's operations, from either `operations` or `endpoints`, and the endpoints of those operations.
     pub(super) fn read(
         fields: &mut Fields<'_>,
         operations: Option<Operations>,

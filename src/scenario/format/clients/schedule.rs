@@ -34,7 +34,7 @@ pub(super) fn schedule(fields: &mut Fields<'_>) -> Option<(RateSchedule, Spacing
             None => return Some((RateSchedule::new(&rates, is_linear?), spacing?)),
             Some(pair) => ("rates", format!("the instants must ascend, but {} follows {}", pair[1].0, pair[0].0)),
         },
-        // The rates of a file that was read have taken its place by now.
+        // If the file had been loaded, `file` would already have been replaced by `rates`.
         (None, Some(_)) => ("file", "only the command line reads files: write the values as \"rates\"".to_owned()),
         _ => ("", "a schedule has either \"rates\" or a \"file\"".to_owned()),
     };

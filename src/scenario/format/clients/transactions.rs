@@ -6,7 +6,7 @@ use partita_load::{Objects, Transactions};
 
 use crate::reader::input::{Fields, Kind, Shape, count, either, integer, kind, object, one_of, ratio};
 
-/// What transactions consist of that are drawn.
+/// Reads the settings for randomly generated transactions.
 pub(super) fn transactions(fields: &mut Fields<'_>) -> Option<Transactions> {
     let default = Transactions::default();
     let least = fields.optional(

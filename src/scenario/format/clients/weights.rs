@@ -10,11 +10,11 @@ pub(super) type Listed = (ScriptedOperation, Option<Spanned<String>>, Option<Spa
 
 pub(super) type Weights = Vec<(MixEntry, u64)>;
 
-/// Weights, or a script.
+/// A client's operations: their weights, or a script.
 pub(super) type Operations = (Weights, Option<Vec<Listed>>);
 
 const LARGEST_WEIGHT: f64 = 1e6;
-/// In bytes. The estimate of a run's memory assumes small requests.
+/// The maximum size of a custom request's body, in bytes. The estimate of a run's memory assumes small requests.
 const LONGEST_BODY: usize = 256;
 
 pub(super) fn weights(fields: &mut Fields<'_>) -> Option<Weights> {

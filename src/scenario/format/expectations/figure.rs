@@ -46,7 +46,7 @@ fn read(fields: &mut Fields<'_>) -> Option<FigureBounds> {
     None
 }
 
-/// Compares two amounts, unless only one is a duration.
+/// Compares two amounts. Returns `None` if only one of them is a duration.
 fn compare(one: Amount, other: Amount) -> Option<Ordering> {
     match (one, other) {
         (Amount::Duration(one), Amount::Duration(other)) => Some(one.cmp(&other)),
@@ -92,11 +92,11 @@ impl FigureValue {
         })
     }
 
-    /// Compares it with a bound; `None` if the unit of the bound does not fit.
+    /// Compares the figure with a bound. Returns `None` if the bound's unit does not fit the figure.
     fn compare(self, bound: Amount) -> Option<Ordering> {
         let fits = match (self, bound) {
             (Self::Count(_), Amount::Number(number)) => number.is_multiple_of(BILLION.into()),
-            // A bound of 80 for 80% would always hold.
+            // Reject plain numbers above 1: a bound of 80, written for 80%, would always hold.
             (Self::Share(_), Amount::Number(number)) => number <= BILLION.into(),
             (Self::Ratio(_), Amount::Number(_))
             | (Self::Ratio(_) | Self::Share(_), Amount::Percentage(_))
@@ -125,7 +125,7 @@ impl FigureValue {
         }
     }
 
-    /// Returns what it is, and how to write a bound for it.
+    /// Returns a description of the figure's unit, and an example of a bound in that unit.
     const fn unit(self) -> (&'static str, &'static str) {
         match self {
             Self::Count(_) => ("a count", "a whole number such as 3"),
@@ -190,7 +190,7 @@ impl FigureBounds {
         finding.measuring(measured)
     }
 
-    /// Explains that the subject has no such figure, and what may be meant.
+    /// Explains that the subject has no such figure, and suggests the figure or subject that the user may have meant.
     fn why_missing(&self, observations: &Observations<'_>) -> Text {
         let (name, subject) = (self.name.as_str(), &observations.subject);
         let all = || observations.all_figures().filter(|(of, ..)| !matches!(of, Subject::ClientDuringFaults(_)));

@@ -9,7 +9,8 @@ use crate::reader::input::{
     positive_duration, ratio, service_name, text,
 };
 
-/// How many replicas may be in a role together. The role comes with its place, for a later check of its name.
+/// The expectation that limits how many replicas share a role. The role's name is returned with its source location, so
+/// that it can be checked later.
 pub(crate) fn in_role() -> Kind<(Expectation, Spanned<String>)> {
     kind(
         "in_role",
@@ -37,7 +38,7 @@ pub(crate) fn in_role() -> Kind<(Expectation, Spanned<String>)> {
     )
 }
 
-/// All but [`in_role`].
+/// All standard expectations except [`in_role`].
 pub(crate) fn standard() -> Vec<Kind<Expectation>> {
     vec![
         kind(
@@ -276,7 +277,7 @@ fn consistency_kinds() -> Vec<Kind<Expectation>> {
     ]
 }
 
-/// What is asked of objects that need not be linearizable, and of who leads.
+/// The expectations for objects that need not be linearizable (queues, counters, locks, ids), and for leadership.
 fn contract_kinds() -> Vec<Kind<Expectation>> {
     vec![
         kind(
@@ -328,7 +329,7 @@ fn contract_kinds() -> Vec<Kind<Expectation>> {
     ]
 }
 
-/// Isolation levels of transactions, the usual ones by their own names.
+/// The isolation levels of transactions. The common levels are also expectations under their own names.
 fn isolation_kinds() -> Vec<Kind<Expectation>> {
     let usual = |name: &str, doc: &str, isolation, order| {
         bare(name, doc, Expectation::Isolation { at_least: Level { isolation, order } })
@@ -361,7 +362,8 @@ fn isolation_kinds() -> Vec<Kind<Expectation>> {
     ]
 }
 
-/// What can be asked of transactions. What registers have a model for has one name, with or without transactions.
+/// The isolation levels that can be required of transactions. A level that is also a consistency model for registers maps
+/// to the same expectation, with or without transactions.
 fn isolation_levels() -> impl Iterator<Item = (String, Expectation)> {
     Criterion::all().map(|criterion| {
         let expectation = match criterion {

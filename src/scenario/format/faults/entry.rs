@@ -14,13 +14,13 @@ use super::names::{Names, Timetable, Turn, Unresolved, Where, links, selector};
 
 /// A family of faults.
 pub(crate) struct FamilyEntry {
-    /// Its name, and the descriptions of its fields.
+    /// The family's name, and the descriptions of its fields.
     pub(crate) family: &'static Family,
-    /// Its part in explanations of refuted availability and latency.
+    /// How the family's faults affect callers. Used to explain refuted availability and latency expectations.
     pub(super) harm: Harm,
-    /// The reader of its fields, which asks for all of them before it uses any.
+    /// Reads the family's fields. The function must ask for all fields before it uses any of them.
     pub(super) read: fn(&mut FaultFields<'_, '_>) -> Option<Timed>,
-    /// Its use by `chaos` and `swarm`.
+    /// The templates with which `chaos` and `swarm` use the family.
     pub(crate) chaos: &'static [FaultTemplate],
 }
 
@@ -33,26 +33,26 @@ pub(crate) type Timed = (Unresolved<Effect>, When);
 /// The source of a fault's start and length.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Timing {
-    /// The fault itself.
+    /// The fault has its own fields for its start and length.
     Own,
-    /// The nemesis that makes it.
+    /// The nemesis that generates the fault sets its start and length.
     Nemesis,
 }
 
 /// The effect of a fault on the callers of its targets.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Harm {
-    /// The process is gone for a while.
+    /// The process is down for a while.
     Kills,
-    /// It does nothing for a while.
+    /// The target makes no progress for a while.
     Halts,
-    /// Nothing gets through.
+    /// No messages get through.
     Cuts,
-    /// Some calls break off.
+    /// Some calls are aborted.
     Breaks,
     /// Some messages get lost.
     Loses,
-    /// Clients ask for more.
+    /// Clients send more requests.
     Loads,
     /// Everything else: work or messages take longer, or fail.
     Slows,
@@ -73,7 +73,7 @@ pub(super) struct FaultFields<'a, 'b> {
     fields: &'a mut Fields<'b>,
     family: &'static Family,
     timing: Timing,
-    /// The kinds of service, for faults that bring other settings.
+    /// The kinds of service, for faults that replace a service's settings.
     pub(super) services: &'a Services,
 }
 
@@ -157,13 +157,13 @@ impl FaultFields<'_, '_> {
         Some((at?, lasts?))
     }
 
-    /// A fault with one effect on each of some nodes.
+    /// Reads a fault that applies the same effect to each selected node.
     pub(super) fn on_nodes(&mut self, what: impl FnOnce(&mut Self) -> Option<NodeEffect>) -> Option<Timed> {
         let (targets, what, when) = (self.nodes(), what(self), self.when());
         Some((on_nodes(targets?, what?), when?))
     }
 
-    /// A fault with one effect on each of some links.
+    /// Reads a fault that applies the same effect to each selected link.
     pub(super) fn on_links(&mut self, what: impl FnOnce(&mut Self) -> Option<LinkFault>) -> Option<Timed> {
         let (links, what, when) = (self.links(), what(self), self.when());
         let (links, what) = (links?, what?);
@@ -174,7 +174,7 @@ impl FaultFields<'_, '_> {
     }
 }
 
-/// One effect on each of some nodes.
+/// Builds an effect that applies `what` to each target node.
 pub(super) fn on_nodes(targets: Where, what: NodeEffect) -> Unresolved<Effect> {
     Unresolved::new(move |names| Effect::Nodes { whom: names.targets(&targets, what), what })
 }

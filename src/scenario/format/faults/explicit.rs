@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use partita_fault::{Effect, Group, LinkEffect, LinkSelector, PartitionShape, Selector, Stage, Stages, Swizzle};
 use partita_host::NodeId;
 
-/// The fields that replace those of the file; `None` removes a field.
+/// Returns the fields that name a started fault's actual targets. They replace the file's fields; `None` removes a field.
 pub(crate) fn explicit(effect: &Effect, name: &dyn Fn(NodeId) -> String) -> Vec<(&'static str, Option<Value>)> {
     let list = |selector: &Selector| match selector {
         Selector::Nodes(nodes) => json!(nodes.iter().map(|&node| name(node)).collect::<Vec<_>>()),
@@ -16,7 +16,7 @@ pub(crate) fn explicit(effect: &Effect, name: &dyn Fn(NodeId) -> String) -> Vec<
         Group::Of(selector) => list(selector),
         Group::Rest => json!("rest"),
     };
-    // A list with a null value would say less than the file does.
+    // If any part is unresolved, keep the file's field: a list that contains null would be less informative.
     let whole = |parts: Vec<Value>| if parts.contains(&Value::Null) { Value::Null } else { parts.into() };
     let pairs = |links: &LinkSelector| {
         let LinkSelector::Pairs(pairs) = links else { return Value::Null };

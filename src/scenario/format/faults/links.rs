@@ -209,15 +209,16 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     FamilyEntry { family: family(MESSAGE), harm: Harm::Loses, read: message, chaos: &[] },
 ];
 
-/// The family of faults of one message. No nemesis makes them, since they count from the start of the run.
+/// The family of faults that hit a single message. Nemeses cannot generate these faults, because the message is identified
+/// by counting from the start of the run.
 pub(super) const MESSAGE: &str = "message";
 
-/// Messages among the replicas.
+/// Builds a template for faults of the messages between a service's replicas.
 const fn within(name: &'static str, settings: fn(&ChaosTarget<'_>, u64) -> Value) -> FaultTemplate {
     FaultTemplate { faults: [1, 4, 12], ..template(name, among, settings) }
 }
 
-/// Calls to the replicas.
+/// Builds a template for faults of the calls to a service's replicas.
 const fn of_calls(
     name: &'static str,
     unit: &'static str,
@@ -305,7 +306,7 @@ fn known(place: OldPlace) -> Unresolved<OldPlace> {
     Unresolved::new(move |_| place)
 }
 
-/// The node of this name. An unknown name makes the file invalid, so its value does not matter.
+/// Resolves a node name. An unknown name makes the file invalid, so the placeholder returned for it does not matter.
 fn node(name: &Spanned<String>, names: &mut Names<'_>) -> NodeId {
     names.node(name).unwrap_or(NodeId(0))
 }

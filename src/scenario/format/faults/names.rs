@@ -1,4 +1,4 @@
-//! The targets of a fault as written: by names, which are resolved when the whole file is read.
+//! The targets of a fault as written. They are names, which are resolved after the whole file has been read.
 
 use std::sync::Arc;
 
@@ -12,13 +12,13 @@ use partita_fault::{Group, LinkSelector, NodeEffect, Selector, Stage, Targets, W
 use partita_host::NodeId;
 use partita_kernel::Span;
 
-/// Resolves names; unknown ones are problems.
+/// Resolves names, and reports unknown names as problems.
 pub(crate) struct Names<'a> {
     pub(crate) layout: &'a mut Layout,
     pub(crate) problems: &'a mut Problems,
 }
 
-/// A value that is written with names.
+/// A value that contains names which are not yet resolved.
 pub(crate) struct Unresolved<T>(Arc<dyn Fn(&mut Names<'_>) -> T + Send + Sync>);
 
 impl<T> Clone for Unresolved<T> {
@@ -32,7 +32,7 @@ impl<T> Unresolved<T> {
         Self(Arc::new(resolve))
     }
 
-    /// The value. Unknown names are problems.
+    /// Resolves the names and returns the value. Unknown names are reported as problems.
     pub(crate) fn resolve(&self, names: &mut Names<'_>) -> T {
         (self.0)(names)
     }
@@ -63,7 +63,7 @@ impl Names<'_> {
         }
     }
 
-    /// The targets of an effect on nodes. A client that it cannot hit is a problem if it is named.
+    /// Resolves the targets of a node effect. Reports a problem if a node is named explicitly but the effect cannot apply to it.
     pub(super) fn targets(&mut self, written: &Where, what: NodeEffect) -> Selector {
         let selector = self.nodes(written);
         match (written, selector) {
@@ -170,7 +170,7 @@ pub(super) fn links() -> Shape<Unresolved<LinkSelector>> {
     })
 }
 
-/// Senders and receivers; `None` is every node.
+/// The senders and receivers of links. `None` means every node.
 type Pair = (Option<Where>, Option<Where>);
 
 fn pair(fields: &mut Fields<'_>) -> Option<Pair> {

@@ -162,7 +162,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
 ];
 
-/// Faults of clients.
+/// Builds a template for faults that hit a service's clients.
 const fn of_clients(name: &'static str) -> FaultTemplate {
     FaultTemplate {
         lasts_ms: Some([50, 300, 2_000]),
@@ -170,7 +170,7 @@ const fn of_clients(name: &'static str) -> FaultTemplate {
     }
 }
 
-/// A crash that ends by itself.
+/// Builds a template for a crash that ends by itself, and therefore has no length.
 const fn at_once(
     name: &'static str,
     tolerated: fn(&ChaosTarget<'_>) -> bool,
@@ -188,10 +188,10 @@ fn loses_disks(of: &ChaosTarget<'_>) -> bool {
     crashes(of) && damage(of)
 }
 
-/// Parts per billion.
+/// One part per million, in parts per billion.
 const PPM: u64 = 1_000;
 
-/// The shift of a wall clock.
+/// Reads the shift of a wall clock, in nanoseconds. A shift of zero is rejected.
 pub(super) fn shift(fault: &mut FaultFields<'_, '_>) -> Option<i64> {
     match fault.required("by", signed_duration())? {
         0 => fault.refuse("by", "shifting a clock by zero has no effect"),
@@ -199,7 +199,7 @@ pub(super) fn shift(fault: &mut FaultFields<'_, '_>) -> Option<i64> {
     }
 }
 
-/// The end of a process.
+/// Reads the settings of a crash: whether it is silent, and which data the disk keeps.
 pub(super) fn death(fault: &mut FaultFields<'_, '_>) -> Option<CrashSettings> {
     let silent = fault.optional("silent", boolean(), false);
     let keeps = named("disk_keeps", || either(one_of(KEEPS), object(backup)));

@@ -40,7 +40,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[FamilyEntry {
     ],
 }];
 
-/// A split of a service with three replicas or more.
+/// Builds a template for a partition of a service with three or more replicas.
 const fn split(name: &'static str, settings: fn(&ChaosTarget<'_>, u64) -> Value) -> FaultTemplate {
     let tolerated: fn(&ChaosTarget<'_>) -> bool = |of| partitions(of) && of.replicas > 2;
     FaultTemplate {
@@ -56,7 +56,7 @@ fn partition(fault: &mut FaultFields<'_, '_>) -> Option<Timed> {
     let to = fault.maybe("to", side());
     let links = fault.maybe("links", links());
     let pattern = fault.maybe("pattern", object(|fields| fields.kind("pattern", patterns())));
-    // Not "at", which is an instant everywhere in the file.
+    // This field is named "cut" rather than "at", because "at" means an instant everywhere else in the file.
     let cuts = one_of([("send_and_arrival", CutAt::SendAndArrival), ("send", CutAt::Send)]);
     let cut_at = fault.optional("cut", cuts, "send_and_arrival");
     let when = fault.when();

@@ -102,7 +102,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
                 Some(NodeEffect::Switch { switch: SwitchId::new(&switch?), is_on: is_on? })
             })
         },
-        // Of several switches the first one: the others can have nemeses of their own.
+        // Chaos uses only a service's first switch. The other switches can have nemeses of their own.
         chaos: &[template(
             "switch",
             |of| !of.switches().is_empty(),
@@ -192,7 +192,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
 ];
 
-/// Faults of disks; `unit` says what `percent` is a share of.
+/// Builds a template for disk faults. `unit` says what `percent` is a share of.
 const fn of_disks(
     name: &'static str,
     tolerated: fn(&ChaosTarget<'_>) -> bool,
@@ -206,7 +206,7 @@ const fn of_disks(
     }
 }
 
-/// Whether a service tolerates failing disks: they can end any number of its processes.
+/// Whether a service tolerates disk failures, which can crash any number of its processes.
 fn fails(of: &ChaosTarget<'_>) -> bool {
     of.tolerance.crashes == Crashes::All
 }
@@ -222,12 +222,12 @@ fn share(fault: &mut FaultFields<'_, '_>) -> Option<u64> {
     fault.optional("share", ratio(), 1)
 }
 
-/// A factor of time, in billionths.
+/// Reads a multiplier of at least 1, and converts it to billionths.
 pub(super) fn factor() -> Shape<u64> {
     number(1.0..=1e6).map(weight_ppb)
 }
 
-/// The factor without an effect.
+/// A factor of 1, in billionths, which has no effect.
 pub(super) const NO_LONGER: u64 = 1_000_000_000;
 
 fn slow(fault: &mut FaultFields<'_, '_>) -> Option<NodeEffect> {

@@ -1,4 +1,4 @@
-//! Faults that replace the settings of a service: a wrong configuration, and the parts that it shares with an upgrade.
+//! Faults that replace a service's settings: `wrong_settings`, and the code that it shares with `rolling_upgrade`.
 
 use std::sync::Arc;
 
@@ -24,7 +24,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[FamilyEntry {
         let when = fault.when();
         let (targets, to) = (targets?, to?);
         let wrong = Unresolved::new(move |names| {
-            // The targets do not depend on the number of the settings.
+            // The targets do not depend on the index of the settings, so 0 serves as a placeholder.
             let selector = names.targets(&targets, NodeEffect::Settings { settings: 0 });
             let nodes = names.layout.meant_by(&selector);
             Effect::Nodes { whom: selector, what: NodeEffect::Settings { settings: number(&nodes, &to, names) } }
@@ -69,7 +69,8 @@ pub(super) fn other_settings(fault: &mut FaultFields<'_, '_>) -> Option<Spanned<
     fault.required("to", other.spanned())
 }
 
-/// The number of these settings for these nodes, which have to be replicas of one service of the same kind.
+/// Registers the replacement settings and returns their index. The nodes must be replicas of a single service, and the
+/// settings must be for that kind of service.
 pub(super) fn number(nodes: &[NodeId], to: &Spanned<Replacement>, names: &mut Names<'_>) -> u32 {
     let mut services: Vec<_> = nodes.iter().filter_map(|&node| names.layout.service_of(node)).collect();
     services.dedup();
@@ -78,7 +79,7 @@ pub(super) fn number(nodes: &[NodeId], to: &Spanned<Replacement>, names: &mut Na
             let added = names.layout.add_upgrade(service, to.value.kind.as_ref(), to.value.host.clone());
             added.map_err(|why| format!("\"{service}\" {why}"))
         }
-        // Unknown names are already problems.
+        // Unknown names have already been reported.
         [] => Ok(0),
         _ => Err("settings belong to one service, but this fault hits several".to_owned()),
     };

@@ -145,7 +145,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     },
 ];
 
-/// A fault whose turns fill its length.
+/// Reads a staged fault whose turns are spread over its required length.
 fn staged(
     fault: &mut FaultFields<'_, '_>,
     program: impl FnOnce(&mut FaultFields<'_, '_>) -> Option<Program>,

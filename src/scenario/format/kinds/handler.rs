@@ -54,7 +54,7 @@ pub(super) fn handler(fields: &mut Fields<'_>) -> Option<HandlerSpec> {
         }
         return with_guards(guards?);
     };
-    // What a worker has at once is limited already.
+    // A worker needs no such warning, because `at_once` already limits the number of messages that it holds.
     if !is_worker && max_waiting.is_none() && line.max_wait.is_none() && line.codel.is_none() {
         fields.check(|place, problems| {
             let says = "requests wait at the entry without a limit, for as long as their callers do";

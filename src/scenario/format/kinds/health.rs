@@ -6,7 +6,7 @@ use partita_store::{HealthChecks, ProbeTiming};
 use super::steps::steps;
 use crate::reader::input::{Fields, count, duration, object, one_of, positive_duration};
 
-/// The largest threshold.
+/// The maximum value of a probe's success or failure threshold.
 const MOST_IN_A_ROW: u32 = 1_000;
 
 pub(super) fn health(fields: &mut Fields<'_>) -> Option<HealthSpec> {
@@ -106,7 +106,7 @@ fn probe(fields: &mut Fields<'_>) -> Option<(ProbeTiming, Vec<StepSpec>)> {
     Some((timing, steps))
 }
 
-/// The name of the step or of its setting that makes sense only for a request.
+/// If the step makes sense only for a request and not for a probe, returns the name of the offending step or setting.
 fn unfit_for_probe(step: &StepSpec) -> Option<&'static str> {
     match step {
         StepSpec::Call(call) if call.cache.is_some() => Some("cache"),

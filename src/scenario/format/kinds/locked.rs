@@ -60,7 +60,7 @@ pub(super) fn critical_section(fields: &mut Fields<'_>) -> Option<(Option<bool>,
     Some((inserts?, fencing?))
 }
 
-/// Refuses a call with `fencing` that is under no lock.
+/// Rejects a call that has `fencing` but is not inside a `locked` step.
 pub(super) fn check_fencing(fields: &mut Fields<'_>, steps: &[StepSpec]) {
     let Some(call) = StepSpec::fenced_without_lock(steps) else { return };
     fields.check(|place, problems| {

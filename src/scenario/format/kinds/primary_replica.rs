@@ -16,7 +16,7 @@ use crate::reader::input::{Fields, boolean, count, object, one_of, positive_dura
 pub(super) const REPLICAS: RangeInclusive<u32> = 1..=50;
 pub(super) const USUAL_REPLICAS: u32 = 3;
 
-/// The time between heartbeats, unless a failover needs more of them.
+/// The default time between heartbeats. It is shortened if failover needs more frequent heartbeats.
 const HEARTBEAT: Span = Span::from_millis(100);
 
 /// Returns the settings. [`deployed`] sets the number of replicas.

@@ -12,7 +12,7 @@ use crate::reader::problem::Problem;
 /// The largest number of requests for one side call.
 const MOST_TIMES: u32 = 1_000;
 
-/// The side call of a step, if it is one, and the first field that says so.
+/// A step's side call, if the step is one, and the name of the first field that makes it a side call.
 pub(super) struct WrittenSideCall {
     pub(super) call: Option<SideCall>,
     pub(super) field: &'static str,

@@ -53,7 +53,7 @@ fn read(fields: &mut Fields<'_>) -> Option<MessageSource> {
          clears this memory.",
         positive_duration(),
     );
-    // The defaults of a group stay out of the resolved scenario of a worker.
+    // A queue worker does not read the consumer group fields, so that their defaults stay out of its resolved scenario.
     let follows_changes = matches!(changes, Some(Some(_)));
     let has_group = topic != Some(None) || changes != Some(None);
     let heartbeat = heartbeat(fields, acknowledges_before);
@@ -107,7 +107,7 @@ fn limited_heartbeat(fields: &mut Fields<'_>) -> Option<HeartbeatSpec> {
     Some(HeartbeatSpec { every: every?, for_at_most: for_at_most? })
 }
 
-/// Refuses the settings of a group's member.
+/// Rejects consumer group settings on a handler that is not in a group.
 fn no_consumer(fields: &mut Fields<'_>) -> Option<Option<ConsumerSpec>> {
     let mut names = vec!["group", "batch", "commit_every", "max_poll", "session_timeout", "on_failure"];
     names.retain(|name| fields.maybe(name, "", anything()) != Some(None));
@@ -117,10 +117,11 @@ fn no_consumer(fields: &mut Fields<'_>) -> Option<Option<ConsumerSpec>> {
     names.is_empty().then_some(None)
 }
 
-/// The coordinator looks at its sessions every 50 ms, and a member needs several requests in each.
+/// The minimum session timeout. The coordinator checks sessions every 50 ms, and a member needs several requests per
+/// session timeout.
 const SHORTEST_SESSION: Span = Span::from_millis(500);
 
-/// Reads the settings of a group's member. The defaults are those of Kafka.
+/// Reads the settings of a consumer group member. The defaults are those of Kafka.
 fn consumer(fields: &mut Fields<'_>, commits_first: Option<bool>, follows_changes: bool) -> Option<ConsumerSpec> {
     let group = fields.maybe(
         "group",

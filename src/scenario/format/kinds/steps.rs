@@ -20,7 +20,7 @@ use crate::reader::input::{
     positive_duration, ratio, service_name, untagged,
 };
 
-/// How long a cache beside a service is waited for: the default of mcrouter.
+/// The default timeout for a look-aside cache, which is the same as mcrouter's.
 const ASIDE: Span = Span::from_secs(1);
 
 fn aside(fields: &mut Fields<'_>) -> Option<Aside> {

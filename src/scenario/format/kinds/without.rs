@@ -10,7 +10,7 @@ use partita_store::Protocol;
 use crate::model::deployable::{Deployable, Extended};
 use crate::reader::input::{Fields, Shape, list, one_of};
 
-/// The safeguards that are taken away. `doc` says what each does.
+/// Reads the set of safeguards to remove. `doc` describes each safeguard.
 pub(super) fn without<S, const N: usize>(
     fields: &mut Fields<'_>,
     doc: &str,
@@ -23,7 +23,7 @@ where
     fields.optional("without", doc, shape, serde_json::json!([]))
 }
 
-/// As [`without`], for a store that has compensations. Also returns whether it keeps their tombstones.
+/// Like [`without`], for a store that supports compensations. Also returns whether the store keeps their tombstones.
 pub(super) fn without_or_tombstones<S>(
     fields: &mut Fields<'_>,
     doc: &str,
@@ -40,7 +40,7 @@ where
     Some((taken.iter().copied().flatten().gather(), !taken.contains(&None)))
 }
 
-/// Deploys such a store. `forgetful` builds a replica without tombstones.
+/// Deploys a store that supports compensations. `forgetful` builds a replica without tombstones.
 pub(super) fn deployed<P: Protocol>(
     (protocol, keeps_tombstones): (P, bool),
     replicas: u32,
