@@ -1,4 +1,4 @@
-//! The check that fencing tokens reach only stores that heed them.
+//! Checks that fencing tokens reach only stores that enforce them.
 
 use crate::model::scenario::Scenario;
 use crate::reader::problem::{Place, Problem, Problems, quoted};

@@ -23,7 +23,7 @@ impl<'a> Flow<'a> {
         Self { written, known: known.gather() }
     }
 
-    /// Whether there is such a service, and its declaration passes a test.
+    /// Whether the service exists and its declaration passes `test`.
     fn is(&self, service: &str, test: fn(&Declaration) -> bool) -> bool {
         self.known.get(service).is_some_and(|(what, ..)| test(what.declaration()))
     }
@@ -34,7 +34,7 @@ impl<'a> Flow<'a> {
         self.known.iter().filter(is_worker).map(|(name, _)| *name).collect::<Vec<_>>().into_iter()
     }
 
-    /// Returns the service on the way of a probe's request that does not have this operation.
+    /// Returns the service on the path of a probe's request that does not support the request's operation, if any.
     fn refuses(&self, service: &str, request: &Request, visited: &mut BTreeSet<String>) -> Option<&'a str> {
         let (&name, (what, ..)) = self.known.get_key_value(service).filter(|_| visited.insert(service.to_owned()))?;
         if !what.understands(request) {
@@ -43,11 +43,11 @@ impl<'a> Flow<'a> {
         what.needs_at_first(request).iter().find_map(|next| self.refuses(&next.service, request, visited))
     }
 
-    /// Requests that go round for ever are a problem, those that may do so a warning.
+    /// Finds call cycles. A cycle that requests can never leave is an error, and a cycle that they may enter is a warning.
     pub(crate) fn find_circles(&self, problems: &mut Problems, warnings: &mut Problems) {
         let (key, value) = (Key(0), Held::Int(1));
         let certain = [Request::Read { key }, Request::Write { key, value }].into_iter().flat_map(|request| {
-            // Those of other kinds may depend on more than that.
+            // Only routers count here, because the calls of other kinds may depend on more than the request.
             let routers = self.known.iter().filter(|(_, (what, ..))| what.declaration().is_router());
             let needed = routers.flat_map(|(name, (what, ..))| {
                 what.needs_at_first(&request).into_iter().map(|needed| (*name, needed.service))
@@ -61,7 +61,8 @@ impl<'a> Flow<'a> {
             let follows_changes = what.declaration().follows_changes();
             let queue = what.takes_from().filter(|queue| follows_changes || self.is(queue, Declaration::is_queue));
             let mut called: Vec<_> = what.calls().into_iter().map(|call| call.service).collect();
-            // To take a message is no request that goes on from there; the message comes to the worker.
+            // Polling a queue passes no request on to it. The message flows from the queue to the worker, so the edge is
+            // reversed.
             if let Some(place) = called.iter().rposition(|called| queue.as_ref() == Some(called)) {
                 called.remove(place);
             }
@@ -95,11 +96,12 @@ impl<'a> Flow<'a> {
         }
     }
 
-    /// Queues without workers, workers without a queue, and workers that make the replies of their queue false.
+    /// Warns about queues without workers, workers without a queue, and workers that acknowledge before the work although their
+    /// queue reports completion.
     pub(crate) fn find_idle(&self, warnings: &mut Problems) {
         for (service, deployed) in self.written {
             let (name, Some((what, ..))) = (&service.value, deployed) else { continue };
-            // Dead letters often only wait for a person.
+            // A dead-letter queue often has no workers, because a person inspects its messages.
             let holds_dead_letters = self.known.keys().any(|queue| self.dead_letters_to(queue) == Some(name));
             if what.declaration().is_queue() && !holds_dead_letters && self.workers(name).next().is_none() {
                 let name = quoted(name);
@@ -137,7 +139,7 @@ impl<'a> Flow<'a> {
         self.known.get(queue)?.0.declaration().dead_letters_to()
     }
 
-    /// Dead letters that go to something other than a queue that captures them at once, or that return to their own queue.
+    /// Reports dead letters whose destination is not a queue that acknowledges them at once, or that return to their own queue.
     pub(crate) fn find_wrong_dead_letters(&self, problems: &mut Problems) {
         for (service, _) in self.written {
             let Some(to) = self.dead_letters_to(&service.value) else { continue };
@@ -156,7 +158,7 @@ impl<'a> Flow<'a> {
         }
     }
 
-    /// Health probes that can never pass, because a service on their way has no reads.
+    /// Reports health probes that can never pass, because a service on their path does not support reads.
     pub(crate) fn find_refused_probes(&self, problems: &mut Problems) {
         for (service, deployed) in self.written {
             for call in deployed.iter().flat_map(|(what, ..)| what.declaration().probe_calls()) {
@@ -172,7 +174,7 @@ impl<'a> Flow<'a> {
         }
     }
 
-    /// Calls with a cache that is none, or that stands in front of its store.
+    /// Reports calls whose `cache` names a service that is not a cache, or a cache that stands in front of its own store.
     pub(crate) fn find_wrong_caches(&self, problems: &mut Problems) {
         for (service, deployed) in self.written {
             let Some((what, ..)) = deployed else { continue };

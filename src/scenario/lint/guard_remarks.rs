@@ -1,10 +1,11 @@
-//! Warnings about guards and balancing: settings that have no effect in their combination, and orders that hardly any system wants.
+//! Warnings about guards and load balancing: settings that have no effect when combined, and guard orders that are rarely
+//! intended.
 
 use partita_call::{
     Balance, BalanceBy, Bulkhead, FailureKind, Failures, Guard, Hedge, HedgeAfter, OutlierDetection, Retry,
 };
 
-/// What is wrong, and how to correct it.
+/// The description of a problem, and advice on how to correct it.
 type Remark = (&'static str, &'static str);
 
 /// The remarks on the guards of a call.
@@ -124,7 +125,7 @@ fn is_only_rejected(failures: Failures) -> bool {
     FailureKind::ALL.into_iter().all(|kind| failures.contains(kind) == (kind == FailureKind::Rejected))
 }
 
-/// The remark on the waiting line of a bulkhead or of a handler.
+/// Returns the warning, if any, about the wait queue of a bulkhead or a handler.
 pub(crate) fn of_line(line: &Bulkhead) -> Option<Remark> {
     if line.max_waiting == 0 && line.max_wait.is_some() {
         Some(("nothing waits here, so `max_wait` has no effect", "set `max_waiting` above 0"))

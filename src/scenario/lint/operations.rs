@@ -1,4 +1,4 @@
-//! Checks that each request finds its operation and its endpoint at every service that it may reach.
+//! Checks that every service that a request may reach supports the request's operation and endpoint.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +11,8 @@ use crate::model::paths::{FollowedSettings, Visit};
 use crate::model::scenario::{ClientSpec, Scenario};
 use crate::reader::problem::{Place, Problem, Problems, listed, quoted};
 
-/// Follows the requests of each client, which `places` locates in the file. Returns the warnings.
+/// Checks the requests of each client along their paths, and returns the warnings. `places` has the location of each client in
+/// the file.
 pub(crate) fn check_requests(scenario: &Scenario, places: &[&Place], problems: &mut Problems) -> Vec<Problem> {
     let mut check = RequestCheck { scenario, problems, warnings: Vec::new(), said: BTreeSet::new() };
     for (client, place) in scenario.clients.iter().zip(places) {
@@ -36,7 +37,7 @@ pub(crate) fn check_requests(scenario: &Scenario, places: &[&Place], problems: &
             let place = call.written_at.as_deref().and_then(|place| place.downcast_ref());
             let (Some(callee), Some(place)) = (scenario.routes.place(&call.service), place) else { continue };
             let visits = scenario.visits(callee, &call.asked, CallSelection::Possible, FollowedSettings::AtStart);
-            // A probe leaves out writes, and without an endpoint every `by_endpoint`.
+            // A probe skips writes. Without an endpoint, it also skips every `by_endpoint` step.
             let checked =
                 visits.iter().filter(|visit| visit.asked.request.is_read() && visit.asked.endpoint.is_some());
             checked.for_each(|visit| check.branches(&who, place, visit));
@@ -45,7 +46,8 @@ pub(crate) fn check_requests(scenario: &Scenario, places: &[&Place], problems: &
     check.warnings
 }
 
-/// Finds comparisons of services that are no stores, and `agree` for stores that get only writes of registers or counters.
+/// Reports comparisons of services that are not stores, and uses of `agree` for stores that get only writes to registers or
+/// counters.
 pub(crate) fn check_comparisons(scenario: &Scenario, problems: &mut Problems) {
     for clause in scenario.hypothesis.clauses() {
         let JudgedBy::Stores(comparison) = &clause.what.judged_by else { continue };
@@ -114,8 +116,8 @@ impl RequestCheck<'_> {
         }
     }
 
-    /// Finds a service that lacks the operation of a request. That is an error only for generated requests, because files in which
-    /// a client asks for it have always been valid.
+    /// Reports a service that does not support the operation of a request. This is an error for generated requests, but only a
+    /// warning for a client's own requests, because files with such clients have always been valid.
     fn operation(&mut self, client: &ClientSpec, place: &Place, operation: &RoutedRequest, visit: &Visit) {
         let (what, request) = (&self.scenario.services[visit.service].what, &visit.asked.request);
         if let (Request::Undo { write, .. }, Some((_, written_at))) = (request, &visit.generated_by) {

@@ -7,7 +7,8 @@ use crate::reader::input::Spanned;
 use crate::reader::problem::{Problem, quoted};
 
 impl Scenario {
-    /// Returns each preference for replicas: the name of its client or service, the service that is called, and the preference.
+    /// Returns each read preference other than the primary, with the name of the calling client or service and the index of the
+    /// called service.
     fn read_preferences(&self) -> impl Iterator<Item = (&str, usize, ReadPreference)> {
         let of_clients = self.clients.iter().map(|it| (it.name.as_str(), it.service, it.written.reads));
         let of_calls = self.services.iter().flat_map(move |service| {
@@ -29,7 +30,7 @@ impl Scenario {
             && self.read_preferences().any(|(_, callee, _)| self.routes.behind(callee).contains(&store))
     }
 
-    /// Warns of the preferences that reach no store with a primary. `names` are those of the services and clients.
+    /// Warns about read preferences that reach no store with a primary. `names` has the names of the services and clients.
     pub(crate) fn warn_of_idle_read_preferences<'a>(&mut self, names: impl Iterator<Item = &'a Spanned<String>>) {
         let is_honoured = |callee: usize| self.routes.behind(callee).iter().any(|&it| self.has_reads_at_replicas(it));
         let mut warnings = Vec::new();

@@ -12,7 +12,8 @@ use partita_load::Workload;
 use partita_store::CallSelection;
 use std::collections::BTreeSet;
 
-/// Finds the requests of clients that reach a service with shards and belong to several shards or to none. `places` locates the clients.
+/// Reports client requests that reach a sharded service and belong to several shards or to none. `places` has the location of
+/// each client in the file.
 pub(crate) fn check_routing(scenario: &Scenario, places: &[&Place], problems: &mut Problems) {
     if scenario.services.iter().all(|service| service.what.shards().is_none()) {
         return;
@@ -63,7 +64,7 @@ fn crossing(client: &ClientSpec, count: u32) -> Option<String> {
     }
 }
 
-/// Finds expectations of shards that do not exist, or that they cannot be about.
+/// Reports expectations that name a shard that does not exist, or that cannot be judged for one shard.
 pub(crate) fn check_expectations(scenario: &Scenario, problems: &mut Problems) {
     for Clause { subject, shard, what, .. } in scenario.hypothesis.clauses() {
         let Some(shard) = shard else { continue };

@@ -1,4 +1,4 @@
-//! Checks that the clients, services and endpoints that expectations name exist, and suit these expectations.
+//! Checks that the clients, services and endpoints named by expectations exist and are valid subjects for these expectations.
 
 use crate::model::descriptor::{PerEndpoint, Scope};
 use crate::model::hypothesis::{Clause, Hypothesis};
@@ -6,7 +6,7 @@ use crate::reader::input::Spanned;
 use crate::reader::problem::{Problem, Problems};
 
 impl Hypothesis {
-    /// Finds expectations of clients and services that do not exist, or that they cannot be about.
+    /// Reports expectations that name a client or service that does not exist, or a subject that they cannot apply to.
     pub(crate) fn check_subjects(&self, services: &[&str], clients: &[&str], problems: &mut Problems) {
         for Clause { subject, endpoint, what, .. } in self.clauses() {
             let is_of_client = subject.as_ref().is_some_and(|name| clients.contains(&name.value.as_str()));
@@ -37,7 +37,7 @@ impl Hypothesis {
         }
     }
 
-    /// Finds expectations of endpoints that are not among these.
+    /// Reports expectations that name an endpoint that is not in `known`.
     pub(crate) fn check_endpoints(&self, known: &[&str], problems: &mut Problems) {
         for Spanned { value, place } in self.clauses().iter().filter_map(|clause| clause.endpoint.as_ref()) {
             if known.is_empty() {

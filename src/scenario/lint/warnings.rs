@@ -1,5 +1,5 @@
-//! Warnings about valid but possibly unintended settings: zones that follow from the order of keys, chaos without a target, a load
-//! that needs gigabytes.
+//! Warnings about valid but possibly unintended settings, such as zones that depend on the order of keys, chaos without a target,
+//! or a load that needs gigabytes of memory.
 
 use std::collections::BTreeSet;
 
@@ -16,8 +16,8 @@ use crate::model::service::WrittenService;
 use crate::reader::input::Spanned;
 use crate::reader::problem::{Problem, Problems, quoted};
 
-/// Services and clients without a zone of their own, where there are several: they live in the first one, which depends on the
-/// order of the keys. `resolved` says where from now on.
+/// Warns about services and clients without a zone in a scenario with several zones. They are placed in the first zone, which
+/// depends on the order of the keys, so this function also records the placement in `resolved`.
 pub(crate) fn without_zones<'a>(
     zones: &[String],
     services: impl Iterator<Item = &'a Spanned<String>>,
@@ -42,7 +42,7 @@ pub(crate) fn without_zones<'a>(
     }
 }
 
-/// Callers that prefer their zone in a scenario with only one.
+/// Warns about callers that prefer their own zone in a scenario with only one zone.
 pub(crate) fn preferring_the_only_zone(
     services: &[(Spanned<String>, Option<WrittenService>)],
     clients: &[(Spanned<String>, Option<WrittenClient>)],
@@ -59,7 +59,7 @@ pub(crate) fn preferring_the_only_zone(
     }
 }
 
-/// Workers whose first heartbeat comes when their message is visible again.
+/// Warns about workers whose first heartbeat is not due before the visibility timeout of their message expires.
 pub(crate) fn late_heartbeats(services: &[(Spanned<String>, Option<WrittenService>)], warnings: &mut Problems) {
     let declarations = || services.iter().filter_map(|(name, it)| Some((name, it.as_ref()?.0.declaration())));
     for (worker, declaration) in declarations() {
@@ -76,7 +76,7 @@ pub(crate) fn late_heartbeats(services: &[(Spanned<String>, Option<WrittenServic
     }
 }
 
-/// An expectation of `completion_time` that has no batch job to judge.
+/// Warns about a `completion_time` expectation that has no batch job to judge.
 pub(crate) fn without_batch<'a>(scenario: &mut Scenario, mut clients: impl Iterator<Item = &'a Spanned<String>>) {
     let first = clients.next();
     for clause in scenario.hypothesis.clauses().iter().filter(|clause| clause.what.name == COMPLETION_TIME) {
@@ -90,7 +90,7 @@ pub(crate) fn without_batch<'a>(scenario: &mut Scenario, mut clients: impl Itera
     }
 }
 
-/// Clients whose `timeout` cuts off more than a thousandth of their `patience`.
+/// Warns about clients whose `timeout` is shorter than more than a thousandth of the values drawn for their `patience`.
 pub(crate) fn cut_patience(clients: &[(Spanned<String>, Option<WrittenClient>)], warnings: &mut Problems) {
     for (name, client) in clients {
         let Some(WrittenClient { patience: Some(patience), timeout, .. }) = client else { continue };
@@ -102,7 +102,7 @@ pub(crate) fn cut_patience(clients: &[(Spanned<String>, Option<WrittenClient>)],
     }
 }
 
-/// Services that chaos leaves alone, because their kinds say that they tolerate nothing.
+/// Warns about services that chaos skips because their kinds declare that they tolerate no faults.
 pub(crate) fn spared_by_chaos(services: &[(Spanned<String>, Option<WrittenService>)], warnings: &mut Problems) {
     let tolerates_nothing = |deployed: &WrittenService| deployed.0.tolerates() == Tolerance::NOTHING;
     for (service, _) in services.iter().filter(|(_, deployed)| deployed.as_ref().is_some_and(tolerates_nothing)) {
@@ -121,7 +121,7 @@ pub(crate) fn large_load<'a>(scenario: &mut Scenario, mut clients: impl Iterator
     }
 }
 
-/// Warnings as sentences, each once.
+/// Formats the warnings as sentences, without duplicates.
 pub(crate) fn sentences(warnings: &Problems) -> impl Iterator<Item = String> {
     let mut said = BTreeSet::new();
     warnings.iter().filter(move |warning| said.insert(&warning.says)).map(|warning| {
@@ -140,7 +140,7 @@ mod tests {
         Scenario::read(&document, &Registry::standard()).unwrap_or_else(|problems| panic!("{problems}"))
     }
 
-    /// Two offices, a server room, and people who are said to be in none of them.
+    /// Returns a scenario with two zones, in which the service "mail" and the client "staff" are not assigned to either zone.
     fn offices(first: &str, second: &str) -> Value {
         json!({
             "version": 1, "title": "Offices", "duration": "1s",
@@ -164,7 +164,7 @@ mod tests {
             let run = |scenario: &Scenario| scenario.run(RunOptions { seed: 1, keep_trace: false }).expect("a run");
             let one = run(&scenario);
             assert!(expected.iter().all(|note| one.notes.contains(note)), "{:?}", one.notes);
-            // Written out, it no longer depends on the order of the zones.
+            // The resolved file has explicit placements, so the run no longer depends on the order of the zones.
             let mut resolved = one.resolved.clone();
             resolved["hosts"]["zones"] = json!({ second: {}, first: {} });
             let again = read(&resolved);

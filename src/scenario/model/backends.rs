@@ -1,4 +1,4 @@
-//! The stores behind the services of a scenario, and what follows from them for checks and exports.
+//! The stores behind the services of a scenario, and the properties that checks and exports derive from them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -53,7 +53,8 @@ impl Scenario {
         Some((self.routes.place(declaration.takes_from()?)?, declaration.group()?))
     }
 
-    /// Returns the source of a service that alone gets the messages of its group, and no requests. It is judged by these messages.
+    /// Returns the source of a service that is the only member of its consumer group and receives no requests. Such a service is
+    /// judged by the messages from its source.
     pub(crate) fn only_source(&self, service: usize) -> Option<usize> {
         let subscription = self.subscription(service)?;
         let name = &self.services[service].name;
@@ -91,16 +92,16 @@ impl Scenario {
         }
     }
 
-    /// Whether requests that do not pass through a service may reach a store from which it has its answers. Side calls and
-    /// other endpoints count as such requests.
+    /// Whether requests that bypass a service may reach a store that provides its answers. Side calls and other endpoints count
+    /// as such requests.
     pub(crate) fn shares_stores(&self, service: usize) -> bool {
         let reached = self.routes.bypassing(service, &self.called());
         let is_shared = |store: &usize| reached.contains(store) || self.routes_by_request();
         !self.routes.is_store(service) && self.routes.answering_stores(service).iter().any(is_shared)
     }
 
-    /// Whether the operations of clients do not tell what their stores got: in an application, or if a handler that follows changes
-    /// writes to such a store.
+    /// Whether the clients' history may omit requests that their stores received. This is the case if the scenario has side calls
+    /// or endpoints, or if a handler that follows a change feed writes to one of these stores.
     #[doc(hidden)]
     #[must_use]
     pub fn has_partial_history(&self) -> bool {
@@ -132,8 +133,8 @@ impl Scenario {
                 || self.hypothesis.expectations.iter().any(looks_behind))
     }
 
-    /// For each client of a run's history, the names of the service that it calls and of the store that has its objects. Stores
-    /// that are behind one service have one name together, `a+b`. A service without a store stands for itself.
+    /// Returns, for each client in a run's history, the names of the service that it calls and of the store that holds its
+    /// objects. Stores behind the same service share one name, such as `a+b`. A service without a store counts as its own store.
     #[doc(hidden)]
     pub fn stores_of_clients(&self) -> Vec<(&str, String)> {
         let called = self.called();

@@ -18,10 +18,10 @@ pub(crate) struct WrittenClient {
     pub(crate) prefer: Option<Spanned<String>>,
     pub(crate) workload: Workload,
     pub(crate) batch: Option<BatchJob>,
-    /// If there is one, the workload has the rate 1/s.
+    /// The schedule of the arrival rate. With a schedule, the workload's own rate is 1/s.
     pub(crate) schedule: Option<Arc<RateSchedule>>,
     pub(crate) patience: Option<Sampler>,
-    /// The first target of each operation of its script, if it names one.
+    /// For each operation of the client's script, the first target, if the operation names one.
     pub(crate) asks: Vec<Option<Spanned<String>>>,
     pub(crate) endpoints: ClientEndpoints,
     pub(crate) timeout: Span,
@@ -46,7 +46,7 @@ pub(crate) struct BatchJob {
 /// The endpoints of a client; empty if its requests have none.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ClientEndpoints {
-    /// Each endpoint once, at its first mention.
+    /// The distinct endpoint names, each located at its first mention.
     pub(crate) names: Vec<Spanned<String>>,
     /// The endpoint of each weight.
     pub(crate) of_weights: Vec<EndpointId>,

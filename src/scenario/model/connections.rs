@@ -14,11 +14,12 @@ pub(crate) struct Connections<'a> {
     pub(crate) replicas: &'a [Vec<NodeId>],
     /// The nodes that a node can talk to, itself included unless it is down.
     pub(crate) reachable: &'a dyn Fn(NodeId) -> NodeSet,
-    /// Whether all replicas have just started, and remember nothing.
+    /// Whether all replicas have just started and have no state yet.
     pub(crate) at_first: bool,
 }
 
-/// Whether a replica serves: by whether the request is a read, its endpoint, and whether it may have any key.
+/// A cache of whether a replica can serve a request. The key is the replica, whether the request is a read, its endpoint, and
+/// whether the request stands for all keys.
 type KnownReplicas = BTreeMap<(NodeId, bool, Option<EndpointId>, bool), bool>;
 
 impl Connections<'_> {
@@ -29,7 +30,7 @@ impl Connections<'_> {
         self.serves_keys(call, (asked, self.at_first), known)
     }
 
-    /// The same for the key of the request, or for any key, which needs every shard.
+    /// Whether a caller could be served for the request's key or, with `is_any_key`, for all keys, which requires every shard.
     fn serves_keys(
         &self,
         (caller, service): (NodeId, usize),

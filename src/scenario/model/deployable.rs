@@ -29,7 +29,7 @@ pub trait Deployable: Send + Sync {
         None
     }
 
-    /// Returns the same service with this number of shards.
+    /// Returns a copy of the service with `count` shards.
     #[doc(hidden)]
     fn in_shards(&self, _count: u32) -> Option<Arc<dyn Deployable>> {
         None
@@ -40,7 +40,7 @@ pub trait Deployable: Send + Sync {
     fn routing_key(&self, request: &Request) -> Option<Key> {
         routing_key(self.model(), request)
     }
-    /// Returns it as `Any`, for downcasting.
+    /// Returns the service as `Any`, for downcasting.
     fn as_any(&self) -> &dyn Any;
     /// Whether another service is of the same kind.
     fn is_like(&self, other: &dyn Deployable) -> bool;
@@ -80,7 +80,7 @@ pub trait Deployable: Send + Sync {
     fn memory_bytes(&self, objects: u64) -> Option<u64>;
     /// Whether a replica is responsible for an object. See [`Protocol::holds`].
     fn holds(&self, key: Key, replica: NodeId, replicas: &[NodeId]) -> bool;
-    /// The same for many objects. See [`Protocol::holders`].
+    /// Returns the replicas that are responsible for each of the keys. See [`Protocol::holders`].
     fn holders(&self, keys: &[Key], replicas: &[NodeId]) -> Vec<NodeSet> {
         let holders = |&key: &Key| replicas.iter().copied().filter(|&node| self.holds(key, node, replicas)).collect();
         keys.iter().map(holders).collect()
@@ -103,7 +103,7 @@ pub trait Deployable: Send + Sync {
         let _ = request;
         Vec::new()
     }
-    /// The same when its replicas have just started. See [`Protocol::needs_at_first`].
+    /// Returns the services that a request depends on when the replicas have just started. See [`Protocol::needs_at_first`].
     fn needs_at_first(&self, request: &Request) -> Vec<Dependency> {
         self.needs(request)
     }
@@ -115,7 +115,7 @@ pub trait Deployable: Send + Sync {
     fn answers_from(&self) -> Vec<String> {
         self.passes_on_to().into_iter().collect()
     }
-    /// Returns some of its calls for a request.
+    /// Returns the selected calls that the service makes for a request.
     #[doc(hidden)]
     fn onward(&self, asked: &RoutedRequest, _: CallSelection) -> OnwardCalls {
         OnwardCalls::unchanged(asked, self.answers_from())
@@ -132,7 +132,7 @@ pub trait Deployable: Send + Sync {
     fn applies_once(&self) -> bool {
         false
     }
-    /// Whether the idempotency key of a read can matter to it.
+    /// Whether the idempotency key of a read can affect the service.
     #[doc(hidden)]
     fn recognises_reads(&self) -> bool {
         self.applies_once()
@@ -157,8 +157,8 @@ fn routing_key(model: Option<&AnyModel>, request: &Request) -> Option<Key> {
 /// Builds a replica of a protocol.
 type BuildNode<P> = Arc<dyn Fn(&P, Birth) -> <P as Protocol>::Node + Send + Sync>;
 
-/// A protocol with the settings for which its frozen type has no field. They are in its declaration, and in the function that builds
-/// its replicas.
+/// A protocol plus the settings that its frozen type has no field for. The declaration and the function that builds the replicas
+/// carry these settings.
 pub(crate) struct Extended<P: Protocol> {
     pub(crate) protocol: P,
     pub(crate) declaration: Declaration,
@@ -175,14 +175,14 @@ struct Deployment<P: Protocol> {
     protocol: Arc<P>,
     build: BuildNode<P>,
     declaration: Declaration,
-    /// In each shard.
+    /// The number of replicas in each shard.
     replicas: u32,
     shards: Option<u32>,
     model: Option<AnyModel>,
 }
 
 impl<P: Protocol> Deployment<P> {
-    /// Returns those of all `replicas` that are in the shard of one of them.
+    /// Returns the members of `replicas` that are in the same shard as `replica`.
     fn shard_of<'r>(&self, replica: NodeId, replicas: &'r [NodeId]) -> &'r [NodeId] {
         let shard = |_| replicas.chunks(self.replicas as usize).find(|shard| shard.contains(&replica));
         self.shards.and_then(shard).unwrap_or(replicas)
@@ -369,7 +369,7 @@ impl<P: Protocol> Deployable for Deployment<P> {
     }
 }
 
-/// A service with this number of `replicas`, or the reason why the number is invalid.
+/// Returns a service with this number of `replicas`, or the reason why the number is invalid.
 pub(crate) fn deploy<P: Protocol>(
     protocol: P,
     replicas: u32,

@@ -9,10 +9,10 @@ use partita_kernel::Span;
 use crate::model::observations::Judge;
 use crate::reader::input::Spanned;
 
-/// An expectation with its settings: all that reading a file, setting up a run and judging it need to know.
+/// An expectation with its settings. It has all the information needed to read a file, set up a run and judge that run.
 #[derive(Clone, Debug)]
 pub(crate) struct Descriptor {
-    /// Its key in scenario files, and the name of its checks.
+    /// The expectation's key in scenario files, which is also the name of its checks.
     pub(crate) name: String,
     pub(crate) scope: Scope,
     /// Whether it can be judged for a phase, and not only for the whole run.
@@ -25,7 +25,7 @@ pub(crate) struct Descriptor {
 /// The subjects that the field `of` may name.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Scope {
-    /// Nothing: it always applies to all clients.
+    /// `of` is not allowed, because the expectation always applies to all clients.
     AllClients,
     Service,
     ServiceOrClient,
@@ -51,7 +51,7 @@ pub(crate) struct Needs {
     pub(crate) order: bool,
     /// The state after all faults have healed.
     pub(crate) healing: bool,
-    /// Probes by the clients after that, which get this much time.
+    /// The time limit of the liveness probes that clients send after all faults have healed.
     pub(crate) probes: Option<Span>,
 }
 
@@ -60,9 +60,9 @@ pub(crate) struct Needs {
 pub(crate) enum JudgedBy {
     /// The history and final state of each service.
     EachService(Expectation),
-    /// The reads of some callers, and the writes to this service, by default the store behind them.
+    /// The reads of the selected callers, and the writes to the named service, which defaults to the store behind the callers.
     AgainstStore(Expectation, Option<String>),
-    /// The service that callers got, and the load that they caused.
+    /// The quality of service that callers received, and the load that they caused.
     Callers(Expectation),
     /// The [`Observations`](super::observations::Observations) of the run.
     Observations(Arc<dyn Judge>),
@@ -80,7 +80,8 @@ pub(crate) struct StoreComparison {
 }
 
 impl Descriptor {
-    /// An expectation of a client, a service or all clients in any phase, which a judge decides from the observations of the run.
+    /// Creates an expectation that `judge` decides from the observations of the run. It can apply to a client, a service or all
+    /// clients, in any phase.
     pub(crate) fn new(name: &str, judge: impl Judge) -> Self {
         Self {
             name: name.to_owned(),
@@ -94,7 +95,7 @@ impl Descriptor {
 }
 
 impl Needs {
-    /// Returns what two expectations need together.
+    /// Returns the combined needs of two expectations.
     pub(crate) fn and(self, other: Self) -> Self {
         Self {
             load: self.load || other.load,

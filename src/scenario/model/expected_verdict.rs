@@ -11,7 +11,7 @@ pub enum ExpectedVerdict {
     /// The hypothesis holds.
     #[default]
     Holds,
-    /// It is refuted, with this class if one is given.
+    /// The hypothesis is refuted, with this class if one is given.
     Refuted(Option<Class>),
     /// The run is inconclusive.
     Inconclusive,

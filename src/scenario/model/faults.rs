@@ -5,7 +5,7 @@ use partita_host::NodeId;
 use partita_kernel::Time;
 use serde_json::Value;
 
-/// A nemesis, with the fields of its faults in a file.
+/// A nemesis, with the fields that its faults have in a scenario file.
 #[derive(Clone)]
 pub(crate) struct Generator {
     pub(crate) nemesis: Nemesis,
@@ -22,10 +22,10 @@ pub(crate) struct Generator {
 /// The generated faults of a scenario.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Chaos {
-    /// Every family, at a level.
+    /// Every fault family is enabled at the given intensity.
     Preset(Intensity),
-    /// Each family or not, with a probability of one half; its intensity is drawn, on a logarithmic scale, from calm up
-    /// to a level.
+    /// Each fault family is enabled with a probability of one half. Its intensity is drawn on a logarithmic scale, from calm up
+    /// to the given level.
     Swarm(Intensity),
 }
 
@@ -40,11 +40,11 @@ pub(crate) enum Intensity {
 /// The faults that heal when the load has ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) enum Heal {
-    /// Everything.
+    /// All faults heal.
     #[default]
     Everything,
-    /// A majority of every service, drawn at random, and all links; the other replicas stay down permanently.
+    /// All links and a random majority of every service heal. The other replicas stay down permanently.
     Core,
-    /// Nothing: only safety can be judged.
+    /// No fault heals, so only safety can be judged.
     Nothing,
 }

@@ -1,4 +1,4 @@
-//! For each service, the service that holds the objects for which it is asked.
+//! Finds the holder of each service: the service that stores the objects that its requests address.
 
 use std::collections::BTreeMap;
 
@@ -30,7 +30,8 @@ struct HolderSearch {
 }
 
 impl HolderSearch {
-    /// `visited` has the holders found from this start. A service that is still being searched is its own holder there.
+    /// Returns the holder of a service. `visited` contains the holders found from the current starting point; in it, a service
+    /// whose search is still in progress is its own holder.
     fn holder(&mut self, service: usize, visited: &mut BTreeMap<usize, usize>) -> usize {
         if let Some(holder) = self.settled[service].or_else(|| visited.get(&service).copied()) {
             return holder;

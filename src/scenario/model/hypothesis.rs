@@ -18,7 +18,7 @@ pub struct Hypothesis {
     pub(crate) roles: Vec<Spanned<String>>,
     /// For each of `expectations`: the client or service and the endpoint that it names.
     pub(crate) subjects: Vec<ClauseSubject>,
-    /// The other expectations, each with its place among all.
+    /// The expectations that are not in `expectations`, each with its index in the list of all expectations.
     pub(crate) others: Vec<(usize, Clause)>,
 }
 
@@ -26,7 +26,7 @@ pub struct Hypothesis {
 #[derive(Clone, Debug)]
 pub(crate) struct Clause {
     pub(crate) phase: Phase,
-    /// The client or service that it is about, if it names one.
+    /// The client or service that the expectation is about, if it names one.
     pub(crate) subject: Option<Spanned<String>>,
     pub(crate) endpoint: Option<Spanned<String>>,
     pub(crate) shard: Option<Spanned<u32>>,
@@ -37,7 +37,7 @@ pub(crate) struct Clause {
 pub(crate) type ClauseSubject = (Option<Spanned<String>>, Option<Spanned<String>>, Option<Spanned<u32>>);
 
 impl Clause {
-    /// Returns the subject as the name of the check has it after the colon, such as `shoppers/checkout`.
+    /// Returns the subject as it appears after the colon in the name of the check, such as `shoppers/checkout`.
     pub(crate) fn subject_name(&self) -> Option<String> {
         let shard = self.shard.as_ref().map(|shard| shard.value.to_string());
         let names = self.subject.iter().map(|name| &name.value).chain(&shard);

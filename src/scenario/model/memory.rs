@@ -22,17 +22,19 @@ const DEFAULT_LIMIT: u64 = if usize::BITS < 64 { 3 * GB } else { 8 * GB };
 /// A forecast of this size gets a warning, unless the file sets a limit that covers it.
 const LARGE: u64 = GB / 2;
 
-/// From a forecast of this size on, repeating a run for its causes is better than always keeping its record of requests.
+/// If the forecast is at least this large, it is better to repeat a run to find the causes of a failure than to always record its
+/// requests.
 const LONG: u64 = GB / 10;
 
 /// How to get a run below its limit.
 pub(crate) const ADVICE: &str = "lower the load or the \"duration\", or raise the limit, as in \"limits\": { \"memory\": \
                                  \"16GB\" }; many short runs of a sweep need less than one long run";
 
-/// The operations that the open loads of a run will start. Those of closed loops depend on the answers, and are not included.
+/// The expected number of operations that the open-loop loads of a run will start. Closed loops are not included, because their
+/// operation count depends on the answers.
 pub(crate) struct Forecast<'a> {
     scenario: &'a Scenario,
-    /// By client.
+    /// The number of operations of each client.
     operations: Vec<u64>,
 }
 
@@ -43,7 +45,8 @@ impl<'a> Forecast<'a> {
         Self { scenario, operations: operations.collect() }
     }
 
-    /// The memory for the operations, and for the calls that they need if no fault, guard or cache saves or repeats any.
+    /// Returns the memory for the operations and for the calls that they need, assuming that no fault, guard or cache saves or
+    /// repeats a call.
     fn bytes(&self) -> u64 {
         let Self { scenario, operations } = self;
         let of_client = |(client, &operations): (&ClientSpec, &u64)| {
@@ -57,7 +60,8 @@ impl<'a> Forecast<'a> {
         scenario.clients.iter().zip(operations).map(of_client).fold(0, u64::saturating_add)
     }
 
-    /// Returns the name of the client with the most operations, and a description of the load, if that deserves a warning.
+    /// Returns the name of the client with the most operations and a description of the load, if the load is large enough for a
+    /// warning.
     pub(crate) fn large(&self) -> Option<(&'a str, String)> {
         let bytes = self.bytes();
         let (client, &most) = self.scenario.clients.iter().zip(&self.operations).max_by_key(|(_, count)| **count)?;
@@ -113,7 +117,8 @@ fn operations(client: &ClientSpec, duration: Span, plan: &Plan) -> u64 {
     (sum + 0.5) as u64
 }
 
-/// The calls for one request to a service, including the call to that service. `known` has the services that were visited.
+/// Counts the calls for one request to a service, including the call to that service. `known` caches the counts of the visited
+/// services.
 fn calls(scenario: &Scenario, service: usize, request: &Request, known: &mut BTreeMap<usize, u64>) -> u64 {
     if let Some(&calls) = known.get(&service) {
         return calls;
@@ -127,7 +132,7 @@ fn calls(scenario: &Scenario, service: usize, request: &Request, known: &mut BTr
     sum
 }
 
-/// Explains why a run has reached its limit: the largest load, and what most of the memory was needed for.
+/// Explains why a run has reached its memory limit, by naming the largest load and the largest use of memory.
 pub(crate) fn reached(scenario: &Scenario, simulation: &Simulation, footprint: Footprint) -> Text {
     let parts = [
         (footprint.operations, "the history of operations"),
@@ -162,7 +167,7 @@ impl Scenario {
         self.memory_limit.unwrap_or(DEFAULT_LIMIT)
     }
 
-    /// Whether one of its warnings is about the memory of a run: the user needs it before that run.
+    /// Whether the scenario has a warning about the memory of a run. The user needs to see that warning before the run starts.
     #[doc(hidden)]
     pub fn has_large_load(&self) -> bool {
         Forecast::new(self, &self.plan).large().is_some()
@@ -182,12 +187,12 @@ impl Scenario {
     }
 }
 
-/// A count, in whole millions from ten million on.
+/// Formats a count. Counts of ten million or more are rounded down to whole millions.
 fn rounded(count: u64) -> String {
     if count < 10_000_000 { count.to_string() } else { format!("{} million", count / 1_000_000) }
 }
 
-/// A size with at most one decimal place, rounded down.
+/// Formats a size with at most one decimal place, rounded down.
 fn size(bytes: u64) -> String {
     let units = [(GB, "GB"), (1_000_000, "MB"), (1_000, "kB")];
     let (unit, name) = units.into_iter().find(|&(unit, _)| bytes >= unit).unwrap_or((1, "B"));

@@ -1,31 +1,31 @@
-//! The requests to a service that are about the same objects. An object is a store and a key, so endpoints that have their answers
-//! from different stores are judged apart.
+//! Groups the requests to a service by the objects that they address. An object is identified by a store and a key, so endpoints
+//! that get their answers from different stores are judged separately.
 
 use std::collections::BTreeSet;
 
 use partita_host::{EndpointId, Request};
 
-/// Some requests to a service, and the stores behind them.
+/// A subset of the requests to a service, and the stores behind these requests.
 #[derive(Clone, Default)]
 pub(crate) struct ObjectScope {
-    /// The requests by their endpoint and by whether they read; `None` for all requests.
+    /// The requests in the scope, identified by their endpoint and by whether they are reads; `None` for all requests.
     pub(crate) requests: Option<BTreeSet<(Option<EndpointId>, bool)>>,
-    /// The service that has their objects.
+    /// The service that holds the objects of these requests.
     pub(crate) holder: usize,
-    /// The stores from which they may have their answers.
+    /// The stores that may provide the answers to these requests.
     pub(crate) answering: BTreeSet<usize>,
-    /// The stores that they may reach unchanged.
+    /// The stores that these requests may reach unchanged.
     pub(crate) stores: BTreeSet<usize>,
 }
 
-/// All requests to a service that a store answers, and their parts if there are several.
+/// The scope of all requests to a service that a store answers, and its disjoint parts if there are several.
 #[derive(Clone)]
 pub(crate) struct ObjectScopes {
     pub(crate) whole: ObjectScope,
     pub(crate) parts: Vec<ObjectScope>,
 }
 
-/// Returns the message that the change feed of a store makes of a request.
+/// Returns the message that a store's change feed emits for a request, if any.
 pub(crate) fn as_change(request: &Request) -> Option<Request> {
     match request {
         Request::CompareAndSet { key, new, .. } => Some(Request::Write { key: *key, value: new.clone() }),

@@ -33,15 +33,15 @@ pub struct Observations<'a> {
     pub(crate) largest_lag: &'a dyn Fn() -> Option<(u64, &'a str)>,
 }
 
-/// The name of the expectation, and of its figure.
+/// The name of the expectation about a batch job's completion time, and of the corresponding figure.
 pub(crate) const COMPLETION_TIME: &str = "completion_time";
 
-/// What became of the items of a batch job. The warm-up counts too.
+/// The outcomes of the items of a batch job, including the items in the warm-up.
 pub(crate) struct BatchProgress<'a> {
     pub(crate) client: &'a str,
     pub(crate) items: u64,
     pub(crate) start: Time,
-    /// The end of the load, from which no item starts.
+    /// The end of the load. No item starts at or after this time.
     pub(crate) stop: Time,
     pub(crate) answered: u64,
     /// The items that ended without an answer.
@@ -96,7 +96,7 @@ pub struct Assessment {
     pub(crate) suspect: Option<Suspect>,
 }
 
-/// Where the cause of a built-in judge's refutation is to be looked for.
+/// A hint at where to look for the cause of a built-in judge's refutation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum Suspect {
     /// The items of the batch job of this client.

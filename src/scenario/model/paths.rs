@@ -14,7 +14,7 @@ use crate::model::scenario::{ClientSpec, Scenario};
 pub(crate) struct Visit {
     pub(crate) service: usize,
     pub(crate) asked: RoutedRequest,
-    /// The last call on the path that generated a request, if any did: its service, and its place in the file.
+    /// The last call on the path that generated a request, if any: the calling service and the call's location in the file.
     pub(crate) generated_by: Option<(usize, Provenance)>,
 }
 
@@ -22,7 +22,7 @@ pub(crate) struct Visit {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum FollowedSettings {
     AtStart,
-    /// Also those that faults bring.
+    /// The initial settings and the settings that faults introduce.
     All,
 }
 
@@ -62,8 +62,8 @@ impl ClientSpec {
 }
 
 impl Scenario {
-    /// Returns the arrivals that the selected calls lead to from a request to a service, with the first one. Queues pass requests on
-    /// to their workers, unless only needed calls are selected.
+    /// Returns the visits that result from a request to a service when the selected calls are followed, including the visit to
+    /// that service. Queues pass requests on to their workers, unless only needed calls are selected.
     pub(crate) fn visits(
         &self,
         service: usize,
@@ -130,7 +130,7 @@ impl Scenario {
         visits
     }
 
-    /// Returns the arrivals that the requests of all clients may lead to.
+    /// Returns all visits that the requests of the clients may lead to.
     pub(crate) fn possible_visits(&self) -> Vec<Visit> {
         let mut visits = Vec::new();
         for client in &self.clients {
@@ -141,7 +141,7 @@ impl Scenario {
         visits
     }
 
-    /// Returns the names of the endpoints of clients and steps, some perhaps several times.
+    /// Returns the endpoint names of all clients and steps. A name may occur more than once.
     pub(crate) fn endpoint_names(&self) -> impl Iterator<Item = &str> + Clone {
         let of_clients = self.clients.iter().flat_map(|client| &client.written.endpoints.names);
         let kinds = self.services.iter().flat_map(|service| std::iter::once(&service.what).chain(&service.others));
@@ -153,18 +153,19 @@ impl Scenario {
         self.endpoint_names().find(|name| EndpointId::new(name) == endpoint).unwrap_or_default()
     }
 
-    /// Whether a read that no client asked for may have no steps, or may write. Final reads then go to the stores.
+    /// Whether a read that no client requested could find no steps to run, or could cause a write. If so, final reads go directly
+    /// to the stores.
     pub(crate) fn has_unsafe_reads(&self) -> bool {
         self.clients.iter().any(|client| !client.written.endpoints.names.is_empty())
             || self.side_calls() == SideCalls::Writes
     }
 
-    /// Returns the most that the side calls of a service do, with any of its settings.
+    /// Returns the highest level of side calls that a service makes with any of its settings.
     pub(crate) fn side_calls_of(&self, service: usize) -> SideCalls {
         self.services[service].versions().map(|kind| kind.declaration().side_calls()).max().unwrap_or_default()
     }
 
-    /// Returns the same for all services.
+    /// Returns the highest level of side calls that any service makes.
     pub(crate) fn side_calls(&self) -> SideCalls {
         (0..self.services.len()).map(|service| self.side_calls_of(service)).max().unwrap_or_default()
     }

@@ -20,7 +20,8 @@ pub(crate) struct Switch {
 }
 
 impl Switch {
-    /// A point that chaos switches on for an interval, for `permille` of a thousand passes. It may miss.
+    /// Creates a point that chaos switches on for an interval, for `permille` of every thousand passes. A run may hold even if
+    /// the point is never taken.
     pub(crate) fn drawn(name: &str, permille: u64, start: Span, stop: Span) -> Self {
         let (start, stop) = (Time::ZERO + start, Time::ZERO + stop);
         Self { name: name.to_owned(), ppb: permille * PPB_OF_PERMILLE, start, stop, may_miss: true }

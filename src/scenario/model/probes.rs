@@ -1,4 +1,4 @@
-//! What follows from the calls of health probes before a run: a service depends on all that its probes need.
+//! Static analysis of the calls that health probes make: a service depends on every service that its probes need.
 
 use std::collections::BTreeMap;
 
@@ -9,13 +9,14 @@ use crate::model::connections::Connections;
 use crate::model::scenario::Scenario;
 
 impl Scenario {
-    /// The services without which the probes of a service take all its replicas out, each with the request that it gets.
+    /// Returns the services that the probes of a service need, each with the request that it receives. If one of them is
+    /// unavailable, the probes take all replicas of the probed service out of service.
     pub(super) fn needed_by_probes(&self, service: usize) -> impl Iterator<Item = (usize, &RoutedRequest)> {
         let needs = self.services[service].what.declaration().probe_needs().iter();
         needs.filter_map(|needed| Some((self.routes.place(&needed.service)?, &needed.asked)))
     }
 
-    /// The nodes that are left of the `live` ones, once probes have taken out the replicas that miss a dependency.
+    /// Returns the `live` nodes that remain after probes have removed the replicas with an unavailable dependency.
     pub(super) fn left_by_probes(&self, mut live: NodeSet, replicas: &[Vec<NodeId>]) -> NodeSet {
         loop {
             let reachable = |node: NodeId| if live.contains(node) { live.clone() } else { NodeSet::default() };

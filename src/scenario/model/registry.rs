@@ -1,8 +1,8 @@
 //! The registry of the kinds of service and the expectations that a scenario file can name.
 //!
-//! A kind is one entry: its name, what it is, how its settings are read, and the [`Protocol`] that they make. Some
-//! built-in kinds use private entry points that a user's kind cannot: to choose among protocols by their settings, or to have
-//! a default number of replicas above the minimum.
+//! Each kind has one entry: its name, its description, the reader of its settings, and the [`Protocol`] built from these
+//! settings. Some built-in kinds use private entry points that are not available to a user's kind, either to choose a protocol by
+//! their settings or to have a default number of replicas above the minimum.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -19,7 +19,7 @@ use crate::reader::input::{Fields, Kind, count, kind, name_flaw, object};
 /// The expectations that were added to a registry.
 pub(crate) type AddedExpectations = Arc<[Kind<Descriptor>]>;
 
-/// The kinds of service, for faults that bring other settings.
+/// The kinds of service, which are needed to read the new settings that a fault gives a service.
 pub(crate) type Services = Arc<[Kind<Arc<dyn Deployable>>]>;
 
 /// One of two protocols.
@@ -58,7 +58,7 @@ impl Registry {
         self.add(name, doc, replicas, P::rare_points(), read, |protocol, replicas| deploy(protocol, replicas, None))
     }
 
-    /// As [`Registry::with`], for a kind that is one of two protocols, as its settings say.
+    /// Like [`Registry::with`], for a kind whose settings select one of two protocols.
     #[must_use]
     pub(crate) fn with_either<P: Protocol, Q: Protocol>(
         self,

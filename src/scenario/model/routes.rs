@@ -1,4 +1,4 @@
-//! The routes of requests from service to service, from what kinds declare.
+//! The routes of requests from service to service, derived from the declarations of their kinds.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,22 +7,23 @@ use partita_kernel::Gather;
 
 use crate::model::deployable::Deployable;
 
-/// Where the requests to each service may go. Services are indices into those of the scenario.
+/// The services that requests to each service may reach. A service is identified by its index in the scenario.
 #[derive(Clone)]
 pub(crate) struct Routes {
     places: BTreeMap<String, usize>,
-    /// The services that take their work from each.
+    /// For each service, the workers that consume its messages.
     workers: Vec<Vec<usize>>,
-    /// The services that follow the changes of each. A request to a store does not wait for them, and they are not behind it.
+    /// For each store, the services that follow its change feed. A request to the store does not wait for these followers, and
+    /// they do not count as being behind the store.
     followers: Vec<Vec<usize>>,
-    /// The services that each may pass a request to: those that it calls, and its workers.
+    /// For each service, the services that it may pass a request to: its callees and its workers.
     next: Vec<Vec<usize>>,
-    /// Those of them whose answer may be its own.
+    /// For each service, the subset of `next` that may provide its answer.
     answering: Vec<Vec<usize>>,
     is_store: Vec<bool>,
 }
 
-/// A write that stands for all of them in questions to a kind.
+/// Returns a representative write, for asking a kind how it treats writes in general.
 pub(crate) fn any_write() -> Request {
     Request::Write { key: Key(0), value: Value::Int(0) }
 }
@@ -32,7 +33,7 @@ pub(crate) fn keeps_messages(kind: &dyn Deployable) -> bool {
     kind.is_about_objects(&any_write()) && !kind.is_about_objects(&Request::Take)
 }
 
-/// The services that these edges lead to from `start`, with `start` itself.
+/// Returns the services that are reachable from `start` along `edges`, including `start`.
 fn reachable(edges: &[Vec<usize>], start: usize) -> BTreeSet<usize> {
     let (mut found, mut open) = (BTreeSet::from([start]), vec![start]);
     while let Some(service) = open.pop() {
@@ -42,7 +43,8 @@ fn reachable(edges: &[Vec<usize>], start: usize) -> BTreeSet<usize> {
 }
 
 impl Routes {
-    /// Each service comes with its name and its settings: those at the start, then those that faults bring.
+    /// Builds the routes from the name and the settings of each service. The initial settings come first, followed by the
+    /// settings that faults introduce.
     pub(crate) fn new<'a>(services: impl Iterator<Item = (&'a str, Vec<&'a dyn Deployable>)>) -> Self {
         let (names, services): (Vec<_>, Vec<_>) = services.unzip();
         let places: BTreeMap<String, usize> = names.into_iter().map(str::to_owned).zip(0..).gather();
@@ -81,12 +83,12 @@ impl Routes {
         Self { places, workers, followers, next, answering, is_store }
     }
 
-    /// The service of this name.
+    /// Returns the index of the service with this name.
     pub(crate) fn place(&self, name: &str) -> Option<usize> {
         self.places.get(name).copied()
     }
 
-    /// Whether some service may pass requests to a service.
+    /// Whether any service may pass requests to `service`.
     pub(crate) fn is_inner(&self, service: usize) -> bool {
         self.next.iter().chain(&self.followers).any(|next| next.contains(&service))
     }
@@ -99,7 +101,7 @@ impl Routes {
         starts.iter().flat_map(|&start| reachable(&edges, start)).gather()
     }
 
-    /// Whether a service holds the objects that it is asked for.
+    /// Whether a service itself holds the objects that its requests address.
     pub(crate) fn is_store(&self, service: usize) -> bool {
         self.is_store[service]
     }
@@ -119,7 +121,7 @@ impl Routes {
         &self.next[service]
     }
 
-    /// The services that a request to a service may reach, with that service.
+    /// The services that a request to `service` may reach, including `service` itself.
     pub(crate) fn behind(&self, service: usize) -> BTreeSet<usize> {
         reachable(&self.next, service)
     }
@@ -129,7 +131,7 @@ impl Routes {
         self.behind(service).into_iter().filter(|&service| self.is_store[service]).collect()
     }
 
-    /// The stores from which a service may have its answers.
+    /// The stores that may provide the answers of a service.
     pub(crate) fn answering_stores(&self, service: usize) -> Vec<usize> {
         reachable(&self.answering, service).into_iter().filter(|&service| self.is_store[service]).collect()
     }

@@ -47,7 +47,7 @@ pub struct Scenario {
     pub duration: Span,
     /// How long the run continues after the last operation has ended and all faults have healed.
     pub settle: Span,
-    /// Whether every key is read once more through every replica after that.
+    /// Whether every key is read once more through every replica after the run has settled.
     pub final_reads: bool,
     /// The expectations.
     pub hypothesis: Hypothesis,
@@ -69,16 +69,16 @@ pub struct Scenario {
     /// The result of [`Self::holder`] for each service.
     pub(crate) holders: Vec<usize>,
     pub(crate) routes: Routes,
-    /// For each service, its requests by the objects that they are about.
+    /// For each service, its requests grouped by the objects that they address.
     pub(crate) object_scopes: Vec<ObjectScopes>,
     /// Whether a value of the file was changed from outside.
     pub(crate) is_changed: bool,
     pub(crate) only_measures: bool,
     pub(crate) expected_verdict: ExpectedVerdict,
     pub(crate) has_parameters: bool,
-    /// The columns of the figures that its sweep plots.
+    /// The columns of the figures that the scenario's sweep plots.
     pub(crate) plotted: Vec<String>,
-    /// The names of the zones; of the only one, which need not have any, perhaps the empty name.
+    /// The names of the zones. A single zone needs no name, so its name may be empty.
     pub(crate) zones: Vec<String>,
     pub(crate) link: Link,
     pub(crate) zone_links: Vec<(ZoneId, ZoneId, Link)>,
@@ -88,13 +88,13 @@ pub struct Scenario {
     pub(crate) plan: Plan,
     pub(crate) nemeses: Vec<Generator>,
     pub(crate) chaos: Option<Chaos>,
-    /// The kinds that other settings of a service may be of.
+    /// The kinds of service, which are needed to read the new settings that a fault gives a service.
     pub(crate) kinds: Services,
     /// The file, if a seed draws some of its values.
     pub(crate) varied: Option<Varied>,
     /// The points of `Context::maybe` that are switched on.
     pub(crate) points: Vec<Switch>,
-    /// Ends its runs when it is set.
+    /// A flag that cancels the scenario's runs when it is set.
     pub(crate) cancelled: Option<&'static AtomicBool>,
 }
 
@@ -105,19 +105,19 @@ pub(crate) struct ServiceSpec {
     pub(crate) machine: Machine,
     pub(crate) operated: OperatingRules,
     pub(crate) placement: Vec<ZoneId>,
-    /// Other settings of the same kind, which faults bring.
+    /// The alternative settings, of the same kind, that faults introduce.
     pub(crate) others: Vec<Arc<dyn Deployable>>,
-    /// The machine that comes with each of them.
+    /// The machine upgrade for each entry of `others`.
     pub(crate) upgrades: Vec<MachineUpgrade>,
 }
 
 impl ServiceSpec {
-    /// Its settings at the start, then those that faults bring.
+    /// Returns the service's initial settings, followed by the settings that faults introduce.
     pub(crate) fn versions(&self) -> impl Iterator<Item = &dyn Deployable> {
         std::iter::once(&self.what).chain(&self.others).map(|what| &**what)
     }
 
-    /// The health checks of the first of its settings that have any.
+    /// Returns the health checks of the first version of the service that has any.
     pub(crate) fn health(&self) -> Option<&HealthChecks> {
         self.versions().find_map(|what| what.declaration().health())
     }
@@ -154,7 +154,7 @@ impl Scenario {
         self
     }
 
-    /// The flag that ends its runs, if there is one.
+    /// The flag that cancels the scenario's runs, if there is one.
     #[doc(hidden)]
     pub const fn cancelled(&self) -> Option<&'static AtomicBool> {
         self.cancelled
@@ -166,14 +166,15 @@ impl Scenario {
         self.cancelled.is_some_and(|flag| flag.load(Ordering::Relaxed))
     }
 
-    /// The written answer if it describes the run with this seed, and otherwise the empty text. It describes the unchanged file
-    /// with the seed of that file.
+    /// Returns the written answer if it describes the run with this seed, and otherwise an empty string. The answer describes
+    /// only the unchanged file run with its own seed.
     #[doc(hidden)]
     pub fn answer_for(&self, seed: u64) -> &str {
         if self.is_changed || seed != self.seed { "" } else { &self.answer }
     }
 
-    /// The resolved file to be kept for runs with this seed: without a question and an answer that do not describe them.
+    /// Returns the resolved file to save for runs with this seed. The question and the answer are cleared if they do not describe
+    /// these runs.
     #[doc(hidden)]
     #[must_use]
     pub fn resolved_for(&self, seed: u64) -> Value {
@@ -233,7 +234,8 @@ impl Scenario {
         (0..self.services.len()).filter(is_called).collect()
     }
 
-    /// Returns the services to which final reads go. An endpoint or a side call may do anything for a read, so with these they go to the stores.
+    /// Returns the services that receive the final reads. An endpoint or a side call may do anything in response to a read, so in
+    /// a scenario with either, the final reads go directly to the stores.
     pub(crate) fn read_at_end(&self) -> Vec<usize> {
         let called = self.called();
         if !self.has_unsafe_reads() {
@@ -243,7 +245,8 @@ impl Scenario {
         behind.into_iter().collect()
     }
 
-    /// The service that has the objects for which clients ask a service: itself, unless all requests lead to another one.
+    /// Returns the service that holds the objects that clients request from `service`. This is `service` itself, unless all its
+    /// requests lead to one other service.
     pub(crate) fn holder(&self, service: usize) -> usize {
         self.holders[service]
     }
@@ -276,7 +279,7 @@ impl Scenario {
         keeps_trace && self.is_about_calls() || self.needs_inner_histories() || self.judges_objects_behind_calls()
     }
 
-    /// Whether it has services that call others, scale or have probes, guards, or an expectation of load.
+    /// Whether the scenario has calls between services, autoscaling, health probes, client guards, or an expectation about load.
     pub(crate) fn is_about_calls(&self) -> bool {
         let scales =
             self.services.iter().any(|service| service.operated.scale.is_some() || service.health().is_some());
@@ -291,8 +294,8 @@ impl Scenario {
         self.has_calls_between_services() && self.hypothesis.clauses().iter().any(is_of_objects)
     }
 
-    /// The service that a client of a history calls: one of the scenario's clients, or behind them, in the order of
-    /// [`Self::read_at_end`], those of the final reads.
+    /// Returns the service that a client in a history calls. The scenario's clients come first, followed by the clients that make
+    /// the final reads, in the order of [`Self::read_at_end`].
     pub(crate) fn service_of(&self, client: u32) -> Option<usize> {
         let client = client as usize;
         match self.clients.get(client) {
@@ -301,7 +304,7 @@ impl Scenario {
         }
     }
 
-    /// Returns [`Self::service_of`] for all these clients.
+    /// Returns [`Self::service_of`] for every client in a history.
     pub(crate) fn services_of_clients(&self) -> Vec<usize> {
         self.clients.iter().map(|client| client.service).chain(self.read_at_end()).collect()
     }
@@ -311,7 +314,7 @@ impl Scenario {
         self.services.iter().map(|service| (service.name.as_str(), &*service.what))
     }
 
-    /// The homes of the nodes, in their order: services as the file has them, then clients.
+    /// Returns the service and zone of each node, in node order: the services in the order of the file, then the clients.
     pub(crate) fn homes(&self) -> Vec<Home> {
         let zone = |zone: ZoneId| self.zones.get(zone.0 as usize).cloned().unwrap_or_default();
         let replicas = self.services.iter().flat_map(|service| {

@@ -52,7 +52,7 @@ impl Scenario {
     fn scopes_by_request(&self, service: usize, visits: &[Visit]) -> ObjectScopes {
         let arriving = visits.iter().filter(|visit| visit.service == service);
         let endpoints: BTreeSet<_> = arriving.clone().map(|visit| visit.asked.endpoint).gather();
-        // Final reads may come where clients only write.
+        // A service may receive final reads even if its clients only write.
         let final_read = (!self.has_unsafe_reads() && endpoints.contains(&None))
             .then(|| RoutedRequest { request: OperationKind::Read.example(), endpoint: None });
         let (mut by_endpoint, mut seen) = (BTreeMap::<_, ObjectScope>::new(), BTreeSet::new());

@@ -44,7 +44,7 @@ pub(crate) struct ScaleSpec {
 /// The load per replica that an autoscaler aims for.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Target {
-    /// Its cores compute for this share of the time, in parts per billion.
+    /// The share of the time that the replica's cores are busy, in parts per billion.
     Busy(u64),
     /// The number of concurrent requests.
     Requests(u64),

@@ -12,7 +12,7 @@ impl ServiceSpec {
         self.what.replicas() / self.what.shards().unwrap_or(1)
     }
 
-    /// Splits its replicas into shards. Without shards they are one group.
+    /// Splits the service's replicas into shards. A service without shards has one group.
     pub(crate) fn groups<'r>(&self, replicas: &'r [NodeId]) -> std::slice::Chunks<'r, NodeId> {
         replicas.chunks(self.group_size().max(1) as usize)
     }
@@ -32,7 +32,8 @@ pub(crate) struct WrittenGroup {
 }
 
 impl WrittenGroup {
-    /// Returns the name by which a simulation knows it. A shard that is not among the `shards` of its service is a problem.
+    /// Returns the name of the service or shard in a simulation. Reports a problem if the service, which has `shards` shards, has
+    /// no such shard.
     pub(crate) fn resolve(&self, shards: Option<u32>, problems: &mut Problems) -> String {
         let service = &self.service.value;
         let Some(shard) = &self.shard else { return service.clone() };

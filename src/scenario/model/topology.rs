@@ -104,8 +104,8 @@ pub struct Multiplied {
 }
 
 impl Scenario {
-    /// Returns a read and a write for each endpoint at which a client makes them. Each comes with the names of its sender and of its
-    /// kind in findings.
+    /// Returns a read and a write for each endpoint at which a client makes such requests. Each request comes with the names that
+    /// findings use for its sender and its kind.
     pub(crate) fn requests_of(&self, client: &ClientSpec) -> Vec<(String, &'static str, RoutedRequest)> {
         if client.written.endpoints.names.is_empty() {
             let routed = |(kind, request)| (client.name.clone(), kind, RoutedRequest { request, endpoint: None });
@@ -128,7 +128,7 @@ impl Scenario {
         let asked: Vec<&str> =
             operations.as_object().into_iter().flatten().filter(has_weight).map(|(name, _)| name.as_str()).collect();
         let kinds = [("reads", Request::Read { key }), ("writes", Request::Write { key, value: Value::Int(1) })];
-        // What a script or a transaction asks for may be either.
+        // A script, a transaction or a custom operation may either read or write.
         let is_any = asked.is_empty() || asked.iter().any(|name| ["transaction", "custom"].contains(name));
         let reads_to_insert = asked.contains(&OperationKind::Insert.name())
             && self.clients.iter().any(|known| known.name == client && known.written.inserts == Inserts::ByClient);
@@ -138,7 +138,8 @@ impl Scenario {
         kinds.into_iter().filter(|(_, request)| is_asked(request)).collect()
     }
 
-    /// From each queue to those who work on it, and how often they may get one message, as far as there is a limit.
+    /// Returns each queue with each of its workers and the maximum number of deliveries of one message, or 1 if the queue has no
+    /// limit.
     fn deliveries(&self) -> impl Iterator<Item = (String, &str, u64)> + '_ {
         self.services.iter().filter_map(|worker| {
             let queue = worker.what.takes_from()?;
@@ -163,7 +164,7 @@ impl Scenario {
         }
     }
 
-    /// Adds the calls of health probes to services that their callers do not call otherwise.
+    /// Adds the calls that health probes make, unless the probed service already calls the same service.
     fn with_probe_calls(&self, mut calls: Vec<Connection>) -> Vec<Connection> {
         for service in &self.services {
             for call in service.what.declaration().probe_calls() {
@@ -186,7 +187,7 @@ impl Scenario {
         let mut expected = Vec::new();
         for client in &self.clients {
             for (sender, kind, asked) in self.requests_of(client) {
-                // A service that gets several requests counts once, with the least likely one.
+                // A service that gets several requests counts once, with the request that is least likely to be served.
                 let mut needed = BTreeMap::new();
                 for Visit { service, asked, .. } in
                     self.visits(client.service, &asked, CallSelection::NeededAtFirst, FollowedSettings::AtStart)
@@ -280,7 +281,8 @@ impl Scenario {
         of_clients.chain(of_services).collect()
     }
 
-    /// Takes away each replica and zone, and each service, in turn, and asks who is still served.
+    /// Removes each replica, zone and service in turn, and checks which clients are still served. Returns the single points of
+    /// failure among the replicas and zones, and then among the services.
     fn single_points(&self) -> (Vec<SinglePoint>, Vec<SinglePoint>) {
         let replicas = self.replicas();
         let every_node: u32 = replicas.iter().map(|nodes| u32::try_from(nodes.len()).unwrap_or(u32::MAX)).sum();
@@ -317,7 +319,7 @@ impl Scenario {
             }
             needed_for
         };
-        // What fails with everything up fails for another reason.
+        // A request that fails while all nodes are up fails for another reason than a single point of failure.
         if !needed_for(&NodeSet::default()).is_empty() {
             return Default::default();
         }
@@ -328,10 +330,10 @@ impl Scenario {
         (points(lost), points(lost_services))
     }
 
-    /// Follows each client's calls, and compares what they may take with the shortest wait before.
+    /// Follows each client's calls, and finds the calls whose timeout exceeds the shortest timeout upstream.
     fn late_calls(&self, calls: &[Connection]) -> Vec<LateCall> {
         let mut late: Vec<LateCall> = Vec::new();
-        // The shortest patience with which a service was visited.
+        // The shortest upstream timeout with which each service has been visited.
         let mut visited: BTreeMap<&str, Span> = BTreeMap::new();
         let mut open: Vec<(&str, &str, Span)> = Vec::new();
         for client in &self.clients {
@@ -383,7 +385,8 @@ type Edges<'n> = BTreeMap<&'n str, Vec<(&'n str, u64)>>;
 /// The call of a service that leads to the most requests: their number, and the called service. `None` if it calls nothing.
 type Heaviest<'n> = Option<(u64, &'n str)>;
 
-/// Searches depth first, visits each service once, and ignores the calls that close a cycle.
+/// Finds the call of a service that leads to the most requests. The depth-first search visits each service once and ignores calls
+/// that close a cycle.
 fn heaviest_call<'n>(
     service: &'n str,
     edges: &Edges<'n>,
@@ -409,10 +412,10 @@ fn refuses(service: &ServiceSpec, caller: &str) -> bool {
     service.operated.callers.as_ref().is_some_and(|callers| !callers.iter().any(|known| known.value == caller))
 }
 
-/// The largest service whose availability is summed up over all sets of live replicas.
+/// The maximum number of replicas for which availability is computed by summing over all sets of live replicas.
 const MOST_REPLICAS: usize = 20;
 
-/// The services that call each other in a circle, by the caller and the service of each call.
+/// Returns the groups of services that call each other in a cycle. Each call is given as its caller and its callee.
 pub(crate) fn circles<'n>(calls: impl Iterator<Item = [&'n str; 2]>) -> Vec<Vec<String>> {
     let mut graph: DiGraph<&str, ()> = DiGraph::new();
     let mut places: BTreeMap<&str, NodeIndex> = BTreeMap::new();

@@ -16,7 +16,7 @@ use crate::reader::range::Range;
 pub(crate) enum VariedValues {
     /// One of these, all equally likely.
     Choices(Vec<Value>),
-    /// A number between two, on a logarithmic scale.
+    /// A number drawn from a range on a logarithmic scale.
     Range(Range),
 }
 
@@ -40,7 +40,7 @@ impl VariedValues {
     }
 }
 
-/// A scenario file of which a seed draws some values.
+/// A scenario file in which some values are drawn from the seed.
 #[derive(Clone)]
 pub(crate) struct Varied(pub(crate) Arc<VariedFile>);
 

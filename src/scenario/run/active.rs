@@ -40,7 +40,8 @@ impl Scenario {
         }))
     }
 
-    /// Starts a run of the scenario as it stands. `drawn` describes the values that the seed has drawn for it.
+    /// Starts a run of the scenario without drawing its varied values. `drawn` describes the values that the seed has already
+    /// drawn.
     pub(crate) fn start_run(&self, options: RunOptions, drawn: Option<String>) -> Result<ActiveRun<'_>, RunError> {
         let chaos = self.chaos.map(|chaos| chaos.draw(self, options.seed)).transpose();
         let chaos = chaos.map_err(|problems| RunError::Drawn(problems.to_string()))?;
@@ -69,7 +70,7 @@ pub(crate) struct ActiveRun<'a> {
     drain_deadline: Time,
     /// The results of the probes for liveness, once they have ended.
     pub(crate) recovery: Option<Recovery>,
-    /// Compares the replicas while clients probe for liveness; the run then settles with it.
+    /// Compares the replicas while clients probe for liveness. The settling stage then continues with this state.
     comparison: Option<Box<Settling>>,
     /// The replicas that have failed permanently.
     pub(crate) frozen: Vec<NodeId>,
@@ -81,7 +82,8 @@ pub(crate) struct ActiveRun<'a> {
 /// The random choices that the seed made before the run started.
 #[derive(Clone)]
 pub(crate) struct Draws {
-    /// Each generator with the number of its faults. These follow the faults of the file in the plan, in this order.
+    /// Each generator with the number of faults that it generated. In the plan, the generated faults follow the file's faults, in
+    /// this order.
     pub(crate) generated: Vec<(Generator, usize)>,
     /// The description of the drawn chaos and of the drawn values.
     pub(crate) description: Option<String>,
@@ -101,8 +103,8 @@ pub(crate) enum RunStage {
 }
 
 impl RunStage {
-    /// Returns the load that an event belongs to: the scenario's if `is_meant` accepts it, and otherwise the probes or the final
-    /// reads. A client that was paused may resume the scenario's load after the probes have begun.
+    /// Returns the load that an event belongs to: the scenario's load if `is_meant` accepts it, and otherwise the load of the
+    /// probes or the final reads. A client that was paused may resume the scenario's load after the probes have begun.
     fn load<'s>(&'s mut self, load: &'s mut Load, is_meant: impl FnOnce(&Load) -> bool) -> &'s mut Load {
         let others = match self {
             Self::Recovery(probing) => Some(&mut probing.load),
@@ -147,9 +149,9 @@ impl<'a> ActiveRun<'a> {
             plan.faults.extend(faults);
         }
         let excess = Forecast::new(scenario, &plan).excess();
-        // Without any memory, the run ends before its first event.
+        // A memory limit of zero ends the run before its first event.
         simulation.limit_memory(if excess.is_some() { 0 } else { scenario.most_memory() });
-        // A run whose faults do not heal goes on until it has settled, twice if every key is read again.
+        // A run whose faults do not heal continues until it has settled. With final reads, it settles twice.
         let horizon = scenario.drain_deadline() + scenario.settle.times(2);
         let mut injector = Injector::new(plan, seed, &simulation).map_err(RunError::Plan)?.up_to(horizon);
         let end = Time::ZERO + scenario.duration;
@@ -291,8 +293,8 @@ impl<'a> ActiveRun<'a> {
         }
     }
 
-    /// Runs on after the load, at most until the drain deadline. The token for that deadline is scheduled only when it is needed,
-    /// because it is part of the digest.
+    /// Continues the simulation after the load, at most until the drain deadline. The token for that deadline is scheduled only
+    /// when it is needed, because it is part of the digest.
     fn drain(&mut self) -> Step {
         match self.simulation.run_until(self.drain_deadline) {
             None | Some(Step::Ended(End::Quiet)) => {
@@ -356,7 +358,7 @@ impl<'a> ActiveRun<'a> {
         if !scenario.final_reads || settling.load().is_some() {
             return false;
         }
-        // The figures do not count what final reads cause.
+        // The figures exclude the work that final reads cause.
         simulation.split_period();
         settling.begin_reads(scenario, *seed, load, simulation)
     }

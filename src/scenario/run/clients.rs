@@ -1,4 +1,4 @@
-//! The settings of the clients of a run, and the loads that follow the load of the file.
+//! The settings of a run's clients, and the additional loads that run after the scenario's own load.
 
 use crate::model::scenario::{ClientSpec, Scenario};
 use partita_host::{EndpointId, NodeId, Simulation};
@@ -24,10 +24,10 @@ pub(crate) fn client_settings(scenario: &Scenario, client: &ClientSpec) -> (Node
     (client.node, settings)
 }
 
-/// The load with this number that reads after the load of the file, scheduled.
+/// Creates and schedules a load of reads that runs after the scenario's own load. `number` identifies the new load.
 ///
-/// Its reads get idempotency keys of their own wherever a key can matter. Elsewhere they reuse those of the first load, because keys are
-/// part of the digest.
+/// The reads get their own idempotency keys wherever a key can matter. Elsewhere they reuse the keys of the first load, because
+/// keys are part of the digest.
 pub(crate) fn later_load(
     scenario: &Scenario,
     number: u32,

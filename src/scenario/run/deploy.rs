@@ -1,4 +1,4 @@
-//! The simulation of a scenario at its start.
+//! Builds the initial simulation of a scenario.
 
 use std::sync::Arc;
 
@@ -20,7 +20,7 @@ pub struct RunOptions {
 }
 
 impl Scenario {
-    /// The simulation at its start, without faults and load.
+    /// Builds the initial simulation, without faults and load.
     pub(crate) fn simulation(
         &self,
         options: RunOptions,
@@ -85,7 +85,7 @@ impl Scenario {
         Ok(simulation)
     }
 
-    /// Tells callers which services may write for any request, themselves or by way of others.
+    /// Tells callers which services may write in response to any request, either directly or through other services.
     fn declare_side_writes(&self, simulation: &mut Simulation) {
         let writes = |service: &usize| self.side_calls_of(*service) == partita_store::SideCalls::Writes;
         let writers: Vec<usize> = (0..self.services.len()).filter(writes).collect();
@@ -96,7 +96,8 @@ impl Scenario {
         }
     }
 
-    /// Tells callers which stores follow read preferences, and takes their witnesses off the list.
+    /// Tells callers which stores honour read preferences, and removes the witnesses of these stores from the callers' replica
+    /// lists.
     fn declare_replica_reads(&self, simulation: &mut Simulation) {
         for service in self.services.iter().filter(|service| service.what.declaration().serves_replica_reads()) {
             simulation.declare_replica_reads(&service.name);
@@ -106,7 +107,7 @@ impl Scenario {
         }
     }
 
-    /// Tells services which consumer groups read them. A service has the measures of the group in which it starts.
+    /// Tells services which consumer groups read them. A consuming service reports the metrics of its initial group.
     fn declare_groups(&self, simulation: &mut Simulation) {
         for service in &self.services {
             for (version, kind) in service.versions().map(|kind| kind.declaration()).enumerate() {
@@ -117,7 +118,7 @@ impl Scenario {
         }
     }
 
-    /// Lets only those call a service that may.
+    /// Restricts each service that has a list of `callers` to the clients and services on that list.
     fn limit_callers(&self, simulation: &mut Simulation) {
         for service in &self.services {
             let Some(callers) = &service.operated.callers else { continue };

@@ -9,15 +9,15 @@ use std::fmt;
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum RunError {
-    /// Its nodes cannot be built.
+    /// The scenario's nodes cannot be built.
     Build(BuildError),
-    /// Its clients are invalid.
+    /// The scenario's clients are invalid.
     Load(LoadError),
-    /// Its faults are invalid.
+    /// The scenario's faults are invalid.
     Plan(PlanError),
     /// The values that the seed drew are invalid; the string says why.
     Drawn(String),
-    /// It was [cancelled](crate::Scenario::cancelled_by).
+    /// The run was [cancelled](crate::Scenario::cancelled_by).
     Cancelled,
     /// An exploration needs a copy of the run, but cloning a node has panicked with this message.
     NotCloneable(String),

@@ -1,4 +1,4 @@
-//! The record of what health probes did to the replicas of a service, from which explanations are made.
+//! The log of the effects that health probes had on the replicas of a service. Explanations are built from this log.
 
 use partita_host::NodeId;
 use partita_kernel::{Span, Time};
@@ -6,13 +6,13 @@ use partita_kernel::{Span, Time};
 /// A probe that has failed.
 #[derive(Clone, Debug)]
 pub(crate) enum FailedProbe {
-    /// It found no process at this time, which the fault of this name kept down.
+    /// The probe found no process at this time. The string names the fault that kept the process down, if any.
     Down(Time, Option<String>),
-    /// It has the span with this index, if the run has a record of its requests.
+    /// The probe reached a process. The value is the index of the probe's span, if the run records its requests.
     Served(Option<usize>),
 }
 
-/// Failed probes have made a replica unready, or have killed its process.
+/// An event in which failed probes made a replica unready or killed its process.
 #[derive(Clone, Debug)]
 pub(crate) struct HealthEvent {
     pub(crate) node: NodeId,
@@ -27,7 +27,7 @@ pub(crate) struct HealthEvent {
 /// The health of one service over a run.
 #[derive(Clone, Copy)]
 pub(crate) struct HealthLog<'a> {
-    /// In the order of time.
+    /// The events in chronological order.
     pub(crate) events: &'a [HealthEvent],
     pub(crate) ready_counts: &'a [(Time, u32)],
     pub(crate) callers_learn_after: Span,
@@ -42,7 +42,8 @@ impl HealthLog<'_> {
         changes.iter().zip(ends).filter(|((_, is_out), _)| *is_out).map(|(&(at, _), end)| (at, end)).collect()
     }
 
-    /// The index of the event that killed the process of a node, if that was down for it at some time in an interval.
+    /// Returns the index of the event that killed a node's process, if that kill kept the process down at some time in the
+    /// interval.
     pub(crate) fn kill_within(&self, node: NodeId, (from, to): (Time, Time)) -> Option<usize> {
         let earlier = &self.events[..self.events.partition_point(|event| event.at <= to)];
         let last = earlier.iter().rposition(|event| event.node == node && event.restart.is_some())?;

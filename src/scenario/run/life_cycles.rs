@@ -1,4 +1,4 @@
-//! The services whose replicas come and go, because they scale or have health probes.
+//! The life cycles of replicas in services that have autoscaling or health probes.
 
 use partita_host::Simulation;
 
@@ -34,7 +34,8 @@ impl LifeCycles {
         Self(scenario.services.iter().enumerate().filter(is_managed).map(begin).collect())
     }
 
-    /// Makes the transitions and decisions that are due. After the load the autoscalers decide nothing more.
+    /// Performs the replica transitions and scaling decisions that are due. The autoscalers make no decisions after the load has
+    /// ended.
     pub(crate) fn scale(&mut self, scenario: &Scenario, simulation: &mut Simulation, is_loaded: bool) {
         for LifeCycle { replicas, scaler, prober, .. } in &mut self.0 {
             for started in replicas.advance(simulation) {
@@ -53,7 +54,7 @@ impl LifeCycles {
         }
     }
 
-    /// Takes the results of probes, and makes those that are due. They go on until the run ends.
+    /// Collects the results of probes, and starts the probes that are due. Probing continues until the run ends.
     pub(crate) fn probe(&mut self, simulation: &mut Simulation) {
         for LifeCycle { replicas, prober, .. } in &mut self.0 {
             prober.iter_mut().for_each(|prober| prober.wake(replicas, simulation));

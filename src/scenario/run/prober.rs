@@ -1,6 +1,6 @@
-//! The health probes of one service, as the kubelet of Kubernetes makes them: one of each kind at a time for each replica.
+//! The health probes of one service, modelled on the Kubernetes kubelet. Each replica has at most one open probe of each kind.
 //!
-//! A probe follows the settings of the process that runs, so an upgrade can add, change or remove it.
+//! A probe uses the settings of the running process, so an upgrade can add, change or remove the probe.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -41,9 +41,9 @@ struct ProbeState {
     /// When the next probe begins, or the open one times out.
     due: Option<Time>,
     open: Option<CallId>,
-    /// The start of the process that was probed last.
+    /// The start time of the process that was probed last.
     process: Time,
-    /// The results in a row that speak for a change.
+    /// The number of consecutive successful probes. `failures` has the consecutive failed probes.
     successes: u32,
     failures: Vec<FailedProbe>,
 }
@@ -54,14 +54,14 @@ struct ProbedReplica {
     probes: [ProbeState; 2],
     is_killed: bool,
     restarts_in_a_row: u32,
-    /// The indices of its events since it was last ready.
+    /// The indices of the replica's health events since it was last ready.
     events: Vec<usize>,
 }
 
 /// The probes of the replicas of one service.
 #[derive(Clone)]
 pub(crate) struct Prober {
-    /// The checks of each of the service's settings.
+    /// The health checks of each version of the service's settings.
     versions: Vec<Option<HealthChecks>>,
     restart_after: Span,
     replicas: Vec<ProbedReplica>,
@@ -72,7 +72,7 @@ pub(crate) struct Prober {
     starts: BTreeSet<(Time, usize)>,
     /// The replicas that are getting a new process, other than after a kill.
     replaced: BTreeSet<usize>,
-    /// Whether such a process has made a replica unready.
+    /// Whether a new process that did not follow a kill has made a replica unready.
     has_reset: bool,
     events: Vec<HealthEvent>,
 }
@@ -129,7 +129,8 @@ impl Prober {
         ProbeKind::BOTH.into_iter().for_each(|kind| self.plan((index, kind), simulation.now(), simulation));
     }
 
-    /// Finds the replicas whose next process is about to start. Its settings are known at the next token, which comes after the start.
+    /// Finds the replicas whose next process is about to start. The settings of that process are known at the next token, which
+    /// comes after the start.
     pub(crate) fn notice_starts(&mut self, set: &ReplicaSet, simulation: &mut Simulation) {
         if self.any_timing(ProbeKind::Readiness).is_none() {
             return;
@@ -146,7 +147,7 @@ impl Prober {
         }
     }
 
-    /// Makes a replica with a new process unready until that passes its readiness probe, if it has one.
+    /// Marks a replica with a new process as unready until the process passes its readiness probe, if it has one.
     fn reset_readiness(&mut self, index: usize, set: &mut ReplicaSet, simulation: &mut Simulation) {
         let has_probe = ProbeKind::Readiness.timing(self.checks(index, simulation)).is_some();
         if has_probe && set.set_readiness(index, false, simulation) {
@@ -156,7 +157,7 @@ impl Prober {
         }
     }
 
-    /// Takes the answers of probes, and does what is due.
+    /// Collects the answers to probes, and handles the probes, timeouts and restarts that are due.
     pub(crate) fn wake(&mut self, set: &mut ReplicaSet, simulation: &mut Simulation) {
         let now = simulation.now();
         std::mem::take(&mut self.replaced).into_iter().for_each(|index| self.reset_readiness(index, set, simulation));
@@ -169,7 +170,7 @@ impl Prober {
                 None => self.begin(place, set, simulation),
             }
         }
-        // The first probes of these processes wait for the next token, which comes after their start.
+        // The first probes of a restarted process wait for the next token, which comes after the process has started.
         while let Some(&(_, index)) = self.starts.first().filter(|&&(at, _)| at <= now) {
             self.starts.pop_first();
             self.replicas[index].is_killed = false;
@@ -182,12 +183,12 @@ impl Prober {
         &mut self.replicas[index].probes[kind as usize]
     }
 
-    /// The first timing that any of the service's settings has for a probe.
+    /// Returns the timing of a kind of probe from the first version of the service that has such a probe.
     fn any_timing(&self, kind: ProbeKind) -> Option<ProbeTiming> {
         self.versions.iter().find_map(|checks| kind.timing(checks.as_ref()))
     }
 
-    /// The checks of the last process of a replica.
+    /// Returns the health checks of a replica's most recent process.
     fn checks(&self, index: usize, simulation: &Simulation) -> Option<&HealthChecks> {
         let (_, settings) = simulation.last_start(self.replicas[index].node);
         self.versions.get(settings as usize).unwrap_or(&self.versions[0]).as_ref()
@@ -223,7 +224,7 @@ impl Prober {
             if kind == ProbeKind::Readiness {
                 self.make_ready(index, set, simulation);
             }
-            // An upgrade may bring the probe.
+            // An upgrade may add this probe later.
             return self.any_timing(kind).into_iter().for_each(|it| self.plan(place, now + it.period, simulation));
         };
         if !simulation.is_ready(node) {
@@ -275,7 +276,7 @@ impl Prober {
         }
     }
 
-    /// Counts a failure, and acts at the threshold.
+    /// Counts a failed probe. At the failure threshold, the replica becomes unready, and a liveness probe also kills its process.
     fn fail(
         &mut self,
         place @ (index, kind): ProbePlace,

@@ -1,6 +1,6 @@
 //! Reachability between nodes over time. It decides whether an unanswered operation was unavailable by design.
 //!
-//! Computed from the faults alone, never from what a store says.
+//! Reachability is computed from the faults alone, never from the responses of a store.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +19,7 @@ pub(crate) struct Reach {
     contacts: Vec<NodeId>,
     /// The replicas of each service.
     replicas: Vec<Vec<NodeId>>,
-    /// From each instant on, the nodes that each of the contacts could talk to.
+    /// The start time of each epoch, with the nodes that each contact could reach during that epoch.
     epochs: Vec<(Time, Vec<NodeSet>)>,
 }
 
@@ -39,7 +39,7 @@ impl Reach {
         reach
     }
 
-    /// Looks at the connections after something has changed them.
+    /// Records the current connections. Call this after any event that may have changed them.
     pub(crate) fn look(&mut self, simulation: &Simulation) {
         let now: Vec<_> = self.contacts.iter().map(|&node| simulation.reachable(node)).collect();
         match self.epochs.last_mut() {
@@ -64,8 +64,8 @@ impl Reach {
         self.reachable(&self.epochs[epoch].1, from)
     }
 
-    /// By operation: whether it was not answered, and at some instant while it was open no replica that its client
-    /// could reach could have served it.
+    /// Returns for each operation whether it was unavailable by design: it was not answered, and at some instant while it was
+    /// open, no replica that its client could reach could have served it.
     pub(crate) fn unavailable_by_design(&self, scenario: &Scenario, recording: &Recording, end: Time) -> Vec<bool> {
         let servable = |operation: &partita_load::Operation, epoch: &[NodeSet]| {
             let Some(client) = scenario.clients.get(operation.client as usize) else { return true };

@@ -15,10 +15,10 @@ use crate::run::reach::Reach;
 
 const CORE: Purpose = Purpose::new("core");
 
-/// How the replicas outside the core fail: as by a loss of power.
+/// The replicas outside the core crash as in a power failure.
 const FAILS: CrashSettings = CrashSettings { silent: true, keeps: CrashKeeps::Independent };
 
-/// Lets the replicas outside a random majority of every service or shard fail permanently, and returns them.
+/// Permanently crashes the replicas outside a random majority of every service or shard, and returns these replicas.
 pub(crate) fn freeze(simulation: &mut Simulation, scenario: &Scenario, seed: u64) -> Vec<NodeId> {
     let mut streams = Streams::new(seed);
     let fault = FaultId(stable_hash_str("outside the core"));
@@ -38,30 +38,31 @@ pub(crate) fn freeze(simulation: &mut Simulation, scenario: &Scenario, seed: u64
     frozen
 }
 
-/// Clients that are asked once more for everything that they use.
+/// The liveness probes after healing, in which each client requests every object that it uses once more.
 #[derive(Clone)]
 pub(crate) struct Probing {
     pub(crate) load: Load,
     healed: Time,
     total: usize,
-    /// When they are given up.
+    /// The time at which unfinished probes are abandoned.
     pub(crate) deadline: Time,
 }
 
-/// The operations start within the first such part of the time that they have: at once would be a stampede.
+/// The probes start within the first `1 / STARTS_WITHIN` of their time limit. Starting them all at once would cause a stampede.
 const STARTS_WITHIN: u64 = 10;
 
-/// An operation that was open in the instant of the heal was open while things were broken.
+/// The delay between healing and the first probe. An operation that is open at the instant of healing counts as open during the
+/// faults.
 const AFTER: Span = Span::from_nanos(1);
 
-/// Returns how many operations a client makes for each object. A read that writes may be compensated, and then the store refuses its
-/// key for good, so only a new operation can succeed.
+/// Returns how many probes a client sends for each object. A read that causes a write may be compensated, and the store then
+/// refuses its key permanently, so only a new operation can succeed.
 fn tries(scenario: &Scenario) -> usize {
     if scenario.side_calls() == SideCalls::Writes { 12 } else { 1 }
 }
 
 impl Probing {
-    /// The clients of a scenario whose hypothesis speaks of liveness, after a load; `None` for any other.
+    /// Schedules the probes that follow `load`. Returns `None` if the hypothesis has no liveness expectation.
     pub(crate) fn new(scenario: &Scenario, load: &Load, seed: u64, simulation: &mut Simulation) -> Option<Self> {
         let within = scenario.hypothesis.needs().probes?;
         let healed = simulation.now();
@@ -85,7 +86,8 @@ impl Probing {
                 ScriptedOperation { number, session: None, at, request, answers: None, asks: None }
             });
             let (node, settings) = client_settings(scenario, client);
-            // A client that does not give up: each of its attempts is as patient as its operations were.
+            // The probing client keeps retrying. Each attempt has the same timeout as an attempt of the client's normal
+            // operations.
             let patience = settings.policy.attempt_timeout.unwrap_or(settings.timeout);
             let attempts = if tries == 1 { u32::MAX } else { settings.policy.attempts };
             let policy = Policy { attempts, attempt_timeout: Some(patience), ..settings.policy };
@@ -101,7 +103,7 @@ impl Probing {
         self.load.ended() == self.total
     }
 
-    /// What came of it.
+    /// Ends the probing and returns its results.
     pub(crate) fn finish(self, scenario: &Scenario, simulation: &Simulation, reach: &Reach) -> Recovery {
         let now = simulation.now();
         let is_over = self.is_over();
@@ -114,8 +116,8 @@ impl Probing {
     }
 }
 
-/// Returns for each probe whether it does not count: no replica could serve it, the service has no such operation, or another probe of
-/// its object did better.
+/// Returns for each probe whether it is excused: no replica could serve it, the service has no such operation, or another probe
+/// of the same object had a better outcome.
 fn excused(probes: &History, by_design: &[bool]) -> Vec<bool> {
     let mut best = BTreeMap::new();
     for (place, probe) in probes.operations.iter().enumerate() {
@@ -153,7 +155,7 @@ fn reads_by_endpoint(recording: &Recording, client: u32) -> impl Iterator<Item =
     last.into_iter().map(|((endpoint, _), request)| (request.clone(), endpoint))
 }
 
-/// What nodes wait for.
+/// Returns the name of each waiting node, with the things that it is waiting for.
 fn pending(simulation: &Simulation) -> Vec<(String, Vec<String>)> {
     let mut pending = Vec::new();
     for node in simulation.nodes() {

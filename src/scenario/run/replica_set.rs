@@ -1,8 +1,8 @@
 //! The life cycle of the replicas of a service that scales or has health probes: parked, starting, ready or unready, draining, and parked
 //! again.
 //!
-//! A crash is separate from it: a replica that has crashed stays ready until a probe notices, and callers go on asking it. Callers know the
-//! replicas that were ready `callers_learn_after` ago.
+//! Crashes are independent of this life cycle: a crashed replica stays ready until a probe notices, and callers keep sending it
+//! requests. Callers know the replicas that were ready `callers_learn_after` ago.
 
 use std::collections::VecDeque;
 
@@ -15,8 +15,8 @@ use crate::model::scenario::ServiceSpec;
 /// The token that wakes the sets of replicas and their autoscalers.
 pub(crate) const SCALE: u64 = 16;
 
-/// How long a draining replica runs at least after callers have learnt of its removal, and how often it is looked at from then on
-/// until it has finished its work.
+/// The minimum time that a draining replica runs after callers have learnt of its removal, and the interval at which it is then
+/// checked until it has finished its work.
 const LEAST_DRAIN: Span = Span::from_secs(30);
 const DRAIN_CHECK: Span = Span::from_secs(1);
 
@@ -30,12 +30,12 @@ enum ReplicaStage {
     Starting {
         ready_at: Time,
     },
-    /// It is in service since an instant, and callers took it for unready until another.
+    /// The replica has been in service since `since`, and callers consider it unready until `unready_until`.
     Ready {
         since: Time,
         unready_until: Time,
     },
-    /// It is in service, and has failed a probe or has not passed its first one.
+    /// The replica is in service, but has failed a probe or has not passed its first one.
     Unready {
         since: Time,
     },
@@ -51,10 +51,10 @@ pub(crate) struct ReplicaSet {
     replicas: Vec<(NodeId, ReplicaStage)>,
     ready_after: Span,
     pub(crate) callers_learn_after: Span,
-    /// Whether a new replica is unready until a probe says otherwise.
+    /// Whether a new replica is unready until it passes a probe.
     is_probed: bool,
     lists_all_if_none: bool,
-    /// The lists that callers are still to learn, each with its time.
+    /// The replica lists that callers have not yet learnt, each with the time at which they learn it.
     announcements: VecDeque<(Time, NodeSet)>,
     /// The number of ready replicas after each change.
     ready_counts: Vec<(Time, u32)>,
@@ -91,8 +91,8 @@ impl ReplicaSet {
         self.replicas.iter().map(|&(node, _)| node)
     }
 
-    /// The ready and the unready replicas, each with the time since which it is in service and the time until which callers took it
-    /// for unready.
+    /// Returns the ready and the unready replicas, each with the time at which it entered service and the time until which
+    /// callers consider it unready.
     pub(crate) fn in_service(&self) -> impl Iterator<Item = (NodeId, Time, Time)> + '_ {
         self.replicas.iter().filter_map(|&(node, stage)| match stage {
             ReplicaStage::Ready { since, unready_until } => Some((node, since, unready_until)),
@@ -110,7 +110,7 @@ impl ReplicaSet {
         }
     }
 
-    /// Makes a replica that is in service ready or unready. Returns whether that is a change.
+    /// Marks a replica that is in service as ready or unready. Returns whether its readiness changed.
     pub(crate) fn set_readiness(&mut self, index: usize, is_ready: bool, simulation: &mut Simulation) -> bool {
         let (now, stage) = (simulation.now(), &mut self.replicas[index].1);
         *stage = match (*stage, is_ready) {
@@ -188,7 +188,8 @@ impl ReplicaSet {
         simulation.schedule_token(ready_at + self.callers_learn_after, class::CHECK, SCALE);
     }
 
-    /// Removes replicas in the order of Kubernetes: those that still start, then those that are unready or down, then the newest.
+    /// Removes replicas in the same order as Kubernetes: first starting replicas, then unready or down replicas, then the newest
+    /// ones.
     pub(crate) fn remove(&mut self, count: u32, simulation: &mut Simulation) {
         let now = simulation.now();
         let check_at = now + self.callers_learn_after + LEAST_DRAIN;
@@ -212,7 +213,7 @@ impl ReplicaSet {
     }
 }
 
-/// The first changes of a number of replicas, as a list for a note.
+/// Formats the first few changes of a replica count as a list for a note.
 pub(crate) fn changes_in_words(changes: &[(Time, u32)]) -> String {
     const LISTED: usize = 8;
     let mut parts: Vec<_> = changes.iter().take(LISTED).map(|(at, count)| format!("{count} from {at}")).collect();

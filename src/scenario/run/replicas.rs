@@ -16,7 +16,8 @@ pub(crate) fn live_replicas(scenario: &Scenario, service: usize, simulation: &Si
         (!view.hides_objects).then_some((node, view.entries))
     });
     let views: Vec<_> = views.collect::<Option<_>>()?;
-    // A shard without live replicas shows no keys, and the other shards are not to hold them.
+    // A shard without live replicas reports no keys, but its keys are still needed to show that the other shards need not hold
+    // them.
     let mut keys = simulation.keys_of_shards(&service.name);
     keys.extend(views.iter().flat_map(|(_, entries)| entries.iter().map(|(key, ..)| *key)));
     let keys: Vec<_> = keys.into_iter().collect();

@@ -1,7 +1,8 @@
 //! `scale`: services whose number of replicas follows their load.
 //!
-//! It decides as the horizontal autoscaler of Kubernetes does: the number of replicas at which each meets its target. There are three
-//! delays, which decide whether it helps: until it looks, until a replica serves, and until callers know.
+//! Like the horizontal autoscaler of Kubernetes, the autoscaler chooses the number of replicas at which each replica meets its
+//! target. Three delays determine whether scaling helps: the time until the next measurement, the time until a new replica
+//! serves, and the time until callers learn of that replica.
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, VecDeque};
@@ -23,11 +24,11 @@ pub(crate) struct Autoscaler {
     /// The desired number of replicas.
     wanted: u32,
     next_look: Time,
-    /// When it last measured, and the integral of its measure by then.
+    /// The time of the last measurement, and the integral of each replica's metric up to that time.
     looked: (Time, Vec<u128>),
     /// The recommendations within `stabilize_down` that are higher than all later ones, with their times.
     recommendations: VecDeque<(Time, u32)>,
-    /// The numbers of replicas that were decided on, and when.
+    /// The time of each scaling decision, with the resulting number of replicas.
     decided: Vec<(Time, u32)>,
 }
 
@@ -51,14 +52,14 @@ impl Autoscaler {
         &self.decided
     }
 
-    /// The decisions in a sentence.
+    /// Describes the scaling decisions in one sentence.
     pub(crate) fn note(&self, name: &str) -> Option<String> {
         let (first, later) = self.decided.split_first()?;
         let changes = if later.is_empty() { "no change".to_owned() } else { changes_in_words(later) };
         Some(format!("Desired replicas of {name}: {} at first, {changes}.", first.1))
     }
 
-    /// Measures the load and decides, if that is due.
+    /// Measures the load and makes a scaling decision, if a measurement is due.
     pub(crate) fn look(&mut self, scenario: &Scenario, replicas: &mut ReplicaSet, simulation: &mut Simulation) {
         let now = simulation.now();
         if now < self.next_look {
@@ -70,7 +71,8 @@ impl Autoscaler {
         let highest = self.stabilise(recommended.unwrap_or(self.wanted), now);
         let Some(recommended) = recommended else { return };
         let before = self.wanted;
-        // Up at once, to twice as many or four more; down only if that was enough for a while.
+        // Scale up at once, to at most twice as many replicas or four more. Scale down only if fewer replicas were enough
+        // throughout `stabilize_down`.
         let limit = (before * 2).max(before + 4);
         self.wanted = if recommended > before { recommended.min(limit) } else { highest.min(before) };
         match self.wanted.cmp(&before) {
@@ -90,7 +92,7 @@ impl Autoscaler {
         self.recommendations[0].1
     }
 
-    /// The number of replicas at which each would have its target; `None` if nothing can be measured.
+    /// Returns the number of replicas at which each would meet the target; `None` if the load cannot be measured.
     fn recommend(&mut self, scenario: &Scenario, replicas: &ReplicaSet, simulation: &Simulation) -> Option<u32> {
         let now = simulation.now();
         let of_node = |node| match self.settings.target {
@@ -105,7 +107,8 @@ impl Autoscaler {
         for (place, (node, integral)) in replicas.nodes().zip(&self.looked.1).enumerate() {
             *by_cores.entry(simulation.cores(node)).or_default() += integral - before.get(place).unwrap_or(&0);
         }
-        // In billionths: the load of all replicas together, the target of each, and the load of one that is fully loaded.
+        // These values are in billionths: the total load of all replicas, the target per replica, and the load of a fully loaded
+        // replica.
         let (load, target, full) = match self.settings.target {
             Target::Busy(share) => {
                 let loads = by_cores.iter().map(|(&cores, busy)| busy * BILLION / time / u128::from(cores));
@@ -130,7 +133,8 @@ impl Autoscaler {
                 <= wanted * target * u128::from(self.settings.tolerance);
             if is_near { wanted } else { load.div_ceil(target) }
         };
-        // A replica that is down, paused or unready reports nothing. It is no reason to grow, and counts as fully loaded against shrinking.
+        // A replica that is down, paused or unready reports no load. It counts as idle for scaling up, and as fully loaded for
+        // scaling down.
         let missing = replicas.in_service().map(|(node, ready, unready_until)| {
             let from = since.max(ready);
             let missed = now.since(from) - simulation.time_responsive(node, from, now);

@@ -11,34 +11,35 @@ use crate::model::scenario::{ClientSpec, Scenario};
 use crate::run::clients::{client_settings, later_load};
 use crate::run::replicas::live_replicas;
 
-/// How often the replicas are compared while the run settles.
+/// The number of times that the replicas are compared while the run settles.
 const LOOKS: u64 = 100;
 
 /// The shortest time between two comparisons.
 const LOOKS_APART: Span = Span::from_millis(1);
 
-/// How many reads each replica answers at a time at the end.
+/// The number of concurrent final reads per replica.
 const READS_AT_ONCE: u64 = 16;
 
-/// The numbers of the loads that make final reads: this many from the first.
+/// The loads that make final reads use `LOADS` consecutive numbers, starting at `FIRST_LOAD`.
 const FIRST_LOAD: u32 = 2;
 const LOADS: u32 = 6;
 
-/// A run that settles. Replicas are compared from time to time, by looking: it is no event and leaves no trace.
+/// The state of a run while it settles. The replicas are compared periodically by direct inspection, which creates no event and
+/// leaves no trace.
 #[derive(Clone)]
 pub(crate) struct Settling {
-    /// Since when everything has healed.
+    /// The time at which all faults healed.
     healed: Time,
     apart: Span,
     next_look: Time,
-    /// How many events the run had had at the last comparison.
+    /// The run's event count at the last comparison.
     seen: Option<u64>,
-    /// The services that are called, each with the one that has the objects.
+    /// The services that clients call, each with the service that holds its objects.
     called: Vec<(usize, usize)>,
-    /// By service that is called: since when its live replicas hold the same.
+    /// For each called service, the time since which its live replicas have agreed.
     agreed: Vec<Option<Time>>,
     reads: Option<FinalReads>,
-    /// The reads of the stores that were read before, if they are read one after the other.
+    /// The final reads of the earlier stores, if the stores are read one after the other.
     earlier_reads: Vec<Recording>,
 }
 
@@ -47,14 +48,14 @@ pub(crate) struct Settling {
 struct FinalReads {
     load: Load,
     total: usize,
-    /// Whether they have ended, and the run settles again.
+    /// Whether the reads have ended, after which the run settles again.
     is_over: bool,
-    /// When they are given up: a client that nothing heals may never get its answers.
+    /// The time at which the reads are abandoned. A client whose faults never heal may never get its answers.
     deadline: Time,
 }
 
 impl Settling {
-    /// A run in which everything has just healed.
+    /// Starts the settling stage of a run whose faults healed at `healed`.
     pub(crate) fn new(scenario: &Scenario, healed: Time) -> Self {
         let apart = Span::from_nanos(scenario.settle.as_nanos() / LOOKS).max(LOOKS_APART);
         let called: Vec<_> =
@@ -68,12 +69,12 @@ impl Settling {
         self.next_look
     }
 
-    /// Compares the replicas at the instant for which that was meant.
+    /// Compares the replicas, and attributes the result to the time for which the comparison was scheduled.
     pub(crate) fn look(&mut self, scenario: &Scenario, simulation: &Simulation) {
         let at = self.next_look;
         self.next_look = at + self.apart;
         let events = Some(simulation.events());
-        // Without an event nothing has changed.
+        // The replicas cannot have changed if there was no event since the last comparison.
         if std::mem::replace(&mut self.seen, events) == events {
             return;
         }
@@ -82,8 +83,8 @@ impl Settling {
         }
     }
 
-    /// How long the replicas of the service, number `place` of those that are called, took to converge permanently, if they
-    /// `agree` now; the run ended at `end`.
+    /// Returns how long the replicas of a service took to converge permanently. `place` is the service's index among the called
+    /// services, `agree` says whether its replicas agree now, and `end` is the end of the run.
     pub(crate) fn converged(&self, place: usize, (replicas, agree): (&[Replica], bool), end: Time) -> Quantity {
         let has_copy =
             |key: &Key| replicas.iter().filter(|replica| !replica.elsewhere.contains(key)).nth(1).is_some();
@@ -97,7 +98,8 @@ impl Settling {
         Quantity::Time(since.since(self.healed))
     }
 
-    /// The run has settled: begins to read every key that `load` has asked for. Answers whether there is one.
+    /// Begins the final reads of every key that `load` has requested, once the run has settled. Returns whether there is a key to
+    /// read.
     pub(crate) fn begin_reads(
         &mut self,
         scenario: &Scenario,
@@ -118,8 +120,8 @@ impl Settling {
         self.start_reads(scenario, (seed, FIRST_LOAD), clients, simulation)
     }
 
-    /// Begins to read the next store that has objects, where final reads go to the stores. Returns whether there is one. A client
-    /// calls one service at a time, so the stores are read one after the other.
+    /// If final reads go directly to the stores, begins to read the next store that has objects. Returns whether there is such a
+    /// store. A client calls one service at a time, so the stores are read one after the other.
     pub(crate) fn read_next_store(
         &mut self,
         scenario: &Scenario,
@@ -140,7 +142,8 @@ impl Settling {
             keys.extend(replicas.iter().flat_map(|replica| &replica.entries).map(|entry| entry.0));
             let at = start_of_reads(scenario, simulation);
             let clients = reader(scenario, (client, store), keys, (simulation, at)).into_iter().collect();
-            // Late answers to the last store's reads must not be taken for those of this one.
+            // Each store gets a new load number, so that late answers from the previous store are not mistaken for answers from
+            // this one.
             let number = FIRST_LOAD + self.earlier_reads.len() as u32 % LOADS;
             if self.start_reads(scenario, (seed, number), clients, simulation) {
                 return true;
@@ -163,14 +166,14 @@ impl Settling {
         total > 0
     }
 
-    /// The clients that read, if they do.
+    /// Returns the load that makes the final reads, if they have begun.
     pub(crate) fn load(&mut self) -> Option<&mut Load> {
         self.reads.as_mut().map(|reads| &mut reads.load)
     }
 
-    /// Whether the last read has just ended, or they are given up.
+    /// Whether the final reads have just ended, because the last read has finished or the deadline has passed.
     pub(crate) fn reads_end(&mut self, now: Time) -> bool {
-        // Where nothing happens for long, looking goes on.
+        // The simulation's clock stands still while no event occurs, but the time of the next comparison keeps advancing.
         let now = now.max(self.next_look);
         let Some(reads) = &mut self.reads else { return false };
         let ended = !reads.is_over && (reads.load.ended() == reads.total || now >= reads.deadline);
@@ -178,14 +181,14 @@ impl Settling {
         ended
     }
 
-    /// What was read.
+    /// Returns the recordings of the final reads.
     pub(crate) fn finish(&mut self, now: Time) -> Vec<Recording> {
         self.earlier_reads.drain(..).chain(self.reads.take().map(|reads| reads.load.finish(now))).collect()
     }
 }
 
-/// Whether the live replicas of a service hold the same. Mostly they show the same, and it need not be found out who of them
-/// is to hold what.
+/// Whether the live replicas of a service agree. Usually they all report the same entries, which avoids computing which replica
+/// is responsible for which key.
 fn agree(scenario: &Scenario, (service, holder): (usize, usize), simulation: &Simulation) -> bool {
     let holder = &scenario.services[holder].name;
     let nodes = simulation.replicas(holder).filter(|&node| simulation.is_up(node));
@@ -202,20 +205,21 @@ fn scripted(workload: &Workload) -> usize {
     if let Workload::Scripted(operations) = workload { operations.len() } else { 0 }
 }
 
-/// Returns when final reads begin. Operations that begin with the last of the load would be measured with it.
+/// Returns when the final reads begin. They begin after the end of the load, because operations that start at that instant would
+/// be measured with the load.
 fn start_of_reads(scenario: &Scenario, simulation: &Simulation) -> Time {
     simulation.now().max(Time::ZERO + scenario.duration + Span::from_nanos(1))
 }
 
-/// Returns the keys that some clients have asked for.
+/// Returns the keys requested by the clients that `is_meant` accepts.
 fn requested_keys(load: &Load, is_meant: impl Fn(u32) -> bool) -> BTreeSet<Key> {
     let mut keys = BTreeSet::new();
     load.requests().filter(|&(client, _)| is_meant(client)).for_each(|(_, request)| add_keys(request, &mut keys));
     keys
 }
 
-/// Returns a reader of these keys through every listed replica of a service, with the place and the patience of a client. All replicas
-/// that hold the object are to answer, where the service can be asked for that.
+/// Returns a client that reads these keys through every listed replica of a service, with the node and the timeouts of `client`.
+/// Each read requires an answer from all replicas that hold the object, if the service supports that.
 fn reader(
     scenario: &Scenario,
     (client, service): (&ClientSpec, usize),
@@ -232,7 +236,7 @@ fn reader(
     for ((turn, key), holders) in (0u64..).zip(keys).zip(holders) {
         let answers = u32::try_from(holders.len()).ok();
         for replica in 0..replicas {
-            // Session s asks replica s first, modulo their number.
+            // Session s first asks replica s modulo the number of replicas.
             let session = u32::try_from(turn % READS_AT_ONCE).ok()? * replicas + replica;
             let (number, request) = (operations.len() as u64, Request::Read { key });
             operations.push(ScriptedOperation { number, session: Some(session), at, request, answers, asks: None });
@@ -244,7 +248,7 @@ fn reader(
     Some((node, ClientSettings { name, targets, prefer: None, stop: Time::MAX, workload, ..settings }))
 }
 
-/// The keys that a request concerns.
+/// Adds the keys that a request addresses to `keys`.
 fn add_keys(request: &Request, keys: &mut BTreeSet<Key>) {
     match request {
         Request::Transaction(parts) => parts.iter().for_each(|part| add_keys(part, keys)),

@@ -8,8 +8,8 @@ use crate::run::deploy::RunOptions;
 use crate::run::error::RunError;
 
 impl Scenario {
-    /// Makes the run again, one event at a time. At each of the ascending instants, after all events of that instant, it calls `look`
-    /// with the simulation and the guards of the clients.
+    /// Replays the run one event at a time. For each of the `instants`, which must be ascending, it calls `look` with the
+    /// simulation and the guards of the clients after all events of that instant.
     #[doc(hidden)]
     pub fn replay_to(
         &self,
