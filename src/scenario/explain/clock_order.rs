@@ -8,10 +8,10 @@ use crate::observe::evidence::ServiceEvidence;
 /// The largest number of writes whose clock readings are looked up.
 const MOST: usize = 8;
 
-/// Two clock readings by which an acknowledged write counts as older than one that had ended before it began.
+/// Two clock readings that order an acknowledged write before another write that had ended before the first one began.
 #[derive(Clone, Debug)]
 pub(crate) struct ClockInversion {
-    /// The place of the newer write in the history of the run, if a client made it.
+    /// The index of the newer write in the run's history, if a client made the write.
     pub(crate) write: Option<usize>,
     pub(crate) older: ClockReading,
     pub(crate) newer: ClockReading,
@@ -27,7 +27,7 @@ pub(crate) struct ClockReading {
     pub(crate) write: String,
 }
 
-/// Finds the inversions among the first of these operations, which are places in the history of a service.
+/// Finds the clock inversions among the first few `operations`, which are indices into the service's history.
 pub(crate) fn clock_inversions(service: &ServiceEvidence<'_>, operations: &[usize]) -> Vec<ClockInversion> {
     if service.simulation.stamps().is_empty() {
         return Vec::new();
@@ -40,7 +40,7 @@ pub(crate) fn clock_inversions(service: &ServiceEvidence<'_>, operations: &[usiz
     operations.iter().take(MOST).filter_map(inversion).collect()
 }
 
-/// Returns the readings for the older write that won, and for this one.
+/// Returns the clock readings of the older write that won and of the given write, in that order.
 fn inverted_readings(
     history: &History,
     simulation: &Simulation,
@@ -49,7 +49,7 @@ fn inverted_readings(
     let operation = history.operations.get(write)?;
     let Request::Write { key, value } = &operation.request else { return None };
     let of_key = || simulation.stamps().iter().filter(|stamp| stamp.key == *key);
-    // A write that was sent again has more than one.
+    // A write that was resent has more than one timestamp.
     let sent =
         |stamp: &&Stamp| (operation.invoked..=operation.completed).contains(&stamp.at) && stamp.value == *value;
     let mine = of_key().filter(sent).max_by_key(|stamp| stamp.reading)?;

@@ -1,10 +1,10 @@
-//! What became of an operation at each of the stores that `agree` compares.
+//! The fate of an operation at each of the stores that `agree` compares.
 
 use partita_host::{Exchange, Reply, Request, Simulation};
 
 use crate::observe::hops;
 
-/// What the calls to one store show of an operation's writes and their compensations.
+/// The fate of an operation's writes and their compensations at one store, as shown by the calls to that store.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum WriteFate {
     /// The store has the write.
@@ -27,7 +27,7 @@ pub(crate) enum Compensation {
     NotSent,
     Unacknowledged,
     Acknowledged,
-    /// It was acknowledged before the write was applied.
+    /// The compensation was acknowledged before the write was applied.
     Early,
 }
 

@@ -1,4 +1,4 @@
-//! Where the copies of a write came from.
+//! Finds the source of a write's duplicates.
 
 use std::collections::BTreeSet;
 
@@ -16,7 +16,7 @@ pub(crate) struct Duplication {
     pub(crate) source: CopySource,
 }
 
-/// Where a write was first multiplied.
+/// The point at which a write was first duplicated.
 #[derive(Clone, Debug)]
 pub(crate) enum CopySource {
     /// The store received the write only once.
@@ -46,14 +46,14 @@ impl ServiceEvidence<'_> {
         self.scenario.services[service].what.declaration().applies_once()
     }
 
-    /// Finds the write to one of these objects of which the callers sent the most copies.
+    /// Finds the write to one of `keys` that the callers sent most often.
     pub(crate) fn most_resent(&self, keys: &BTreeSet<Key>) -> Option<ResentWrite> {
         let stores = self.scenario.routes.stores(self.service);
         let store = stores.into_iter().find(|&it| !self.applies_once(it) && !self.applies_once(self.service))?;
         let copies = |write: &Operation, to: usize| {
             self.deliveries().of(&write.request).iter().filter(|it| it.to == to && it.may_count()).count()
         };
-        // Other requests may be equal without being copies.
+        // Requests of other kinds may be equal without being duplicates.
         let is_unique = |it: &&Operation| matches!(it.request, Request::Write { .. } | Request::Append { .. });
         let writes = self.history().operations.iter().filter(is_unique);
         let writes =
@@ -63,7 +63,7 @@ impl ServiceEvidence<'_> {
         (times > 1).then_some(ResentWrite { write, service, store, times })
     }
 
-    /// Finds where an append that a store holds twice was first multiplied.
+    /// Finds where an append that a store holds twice was first duplicated.
     pub(crate) fn why_doubled(&self, write: &Request) -> Option<Duplication> {
         let (scenario, Request::Append { key, element }) = (self.scenario, write) else { return None };
         let is_doubled = |(held, _, value): &(_, _, Value)| {
@@ -83,7 +83,7 @@ impl ServiceEvidence<'_> {
         match received(store) {
             0 => return None,
             1 => return (store != self.service).then_some(CopySource::Store),
-            // The store should have recognised the copies, unless they came too late for that.
+            // A deduplicating store should have recognised the copies, unless they arrived too late.
             _ if self.applies_once(store) => return None,
             _ => {}
         }

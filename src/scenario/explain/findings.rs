@@ -36,7 +36,7 @@ impl ExplainedFinding {
         self.causes.iter().find_map(|cause| if let Cause::Requests(it) = cause { Some(&it.sentences) } else { None })
     }
 
-    /// Returns what the checker saw, with all causes except the [account](Self::account).
+    /// Returns the checker's explanation, with all causes except the [account](Self::account).
     #[must_use]
     pub fn explanation(&self) -> Text {
         causes::explanation(&self.finding, &self.causes)
@@ -48,7 +48,7 @@ impl ExplainedFinding {
         causes::links(&self.finding, &self.causes)
     }
 
-    /// Returns what a shrunk scenario must have in common with the causes of this finding.
+    /// Returns the signature of this finding's causes, which a shrunk scenario must preserve.
     #[must_use]
     pub fn signature(&self) -> Option<CauseSignature> {
         self.causes.iter().find_map(Cause::signature)

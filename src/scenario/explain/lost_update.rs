@@ -1,4 +1,4 @@
-//! Why an insertion is lost where callers read a set and write it back.
+//! Explains lost updates: insertions that are lost when callers read a set and write it back.
 
 use partita_host::{Exchange, MergedInsert, Reply, Request, Value};
 use partita_kernel::Time;
@@ -13,7 +13,7 @@ pub(crate) struct LostUpdate {
     pub(crate) stored: Time,
     /// The node that overwrote the insertion.
     pub(crate) writer: String,
-    /// When that node read the set, and when its write was done.
+    /// The times at which the writer read the set and completed its write.
     pub(crate) read: Time,
     pub(crate) overwritten: Time,
     pub(crate) lease: Option<LostLease>,
@@ -22,14 +22,14 @@ pub(crate) struct LostUpdate {
 /// A lock that went to the next node before its holder had finished writing.
 #[derive(Clone, Debug)]
 pub(crate) struct LostLease {
-    /// The service of the lock.
+    /// The name of the lock service.
     pub(crate) service: String,
-    /// Each of the two nodes, and when it got the lock.
+    /// The holder and its successor, each with the time at which it acquired the lock.
     pub(crate) holder: (String, Time),
     pub(crate) successor: (String, Time),
 }
 
-/// Returns the token that a call for a lock has got.
+/// Returns the fencing token that a lock request was granted.
 fn token(acquire: &Exchange) -> Option<i64> {
     match (&acquire.asked.0, &acquire.ended) {
         (Request::Acquire { .. }, Some((_, Ok(Reply::Ok(Value::Int(token)))))) => Some(*token),
@@ -56,7 +56,7 @@ impl ServiceEvidence<'_> {
         Some(LostUpdate { stored: stored_at, writer, read, overwritten: written, lease })
     }
 
-    /// Finds the next holder of the lock of an insertion, if there was one before the write was done.
+    /// Finds the node that acquired an insertion's lock next, if it did so before the write completed.
     fn lost_lease(&self, merge: &MergedInsert, written: Time) -> Option<LostLease> {
         let simulation = self.simulation;
         let acquire = simulation.exchange(merge.acquire?)?;

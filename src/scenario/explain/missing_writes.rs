@@ -12,7 +12,7 @@ use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::deliveries::WriteDelivery;
 use crate::observe::evidence::undos::UndoneWrites;
 
-/// The events that a worker and a queue count when a message gets no further.
+/// The names of the events that workers and queues count when a message is not passed on.
 const NOT_UNDERSTOOD: &str = "not_understood";
 const DEAD_LETTERS: &str = "dead_letters";
 const SKIPPED_MESSAGES: &str = "skipped_messages";
@@ -34,7 +34,7 @@ pub(crate) enum WriteLoss {
         sender: String,
         store: String,
     },
-    /// The store never acknowledged the write. The obstacles are those on its way.
+    /// The store never acknowledged the write. The list holds the obstacles on the write's route.
     Undelivered(Progress, Vec<Obstacle>),
 }
 
@@ -43,30 +43,31 @@ pub(crate) enum WriteLoss {
 pub(crate) struct Failover {
     /// The primary that acknowledged the write, and its epoch.
     pub(crate) old: (String, u64),
-    /// Its successor, and that one's epoch.
+    /// The new primary and its epoch.
     pub(crate) new: (String, u64),
     pub(crate) promoted: Option<Time>,
-    /// Equal additions cannot be told apart, so the discarded one may be another.
+    /// Whether the write is an addition. Equal additions are indistinguishable, so the store may have discarded a different
+    /// one.
     pub(crate) is_addition: bool,
 }
 
-/// How far a write got that no store acknowledged.
+/// The progress of a write that no store acknowledged.
 #[derive(Clone, Debug)]
 pub(crate) enum Progress {
     /// The store received no write at all.
     StoreUnused(String),
     Sent(String),
     NotSent(String),
-    /// No particular store had to get the write.
+    /// No particular store had to receive the write.
     NoStore,
 }
 
-/// Something that keeps a write from its store.
+/// An obstacle that keeps a write from reaching its store.
 #[derive(Clone, Debug)]
 pub(crate) enum Obstacle {
     /// A queue that acknowledged the write has dead letters at the end.
     DeadLetters { queue: String, count: u64 },
-    /// The last attempt to pass the write on was a move to this queue for dead letters.
+    /// The last attempt to forward the write was a move to this dead-letter queue.
     DeadLetterMove { queue: String, is_acknowledged: bool, has_workers: bool },
     /// A consumer fetched the write, and commits before it does the work.
     EarlyCommit { consumer: String },
@@ -74,7 +75,7 @@ pub(crate) enum Obstacle {
     Skipped { consumer: String, count: u64 },
     /// A topic deleted messages that a group had not committed.
     Expired { source: String, group: String, count: u64 },
-    /// A service lacks the operation.
+    /// A service does not support the operation.
     Unsupported { service: String, operation: String },
     /// A service rejected the version of messages.
     NotUnderstood { service: String, attempts: u64 },
@@ -84,7 +85,7 @@ pub(crate) enum Obstacle {
     NoConsumer { queue: String },
     /// A worker took the write several times, and never completed it.
     Redelivered { worker: String, times: usize },
-    /// Nothing stands in the way, but the run ended too soon.
+    /// Nothing blocks the write, but the run ended too soon.
     ShortSettle,
 }
 
@@ -98,7 +99,7 @@ impl ServiceEvidence<'_> {
         self.deliveries().of(write).iter().filter(is_on_the_way).copied().collect()
     }
 
-    /// Finds why a write is lost. `replicas` are those of its store.
+    /// Finds why a write is lost. `replicas` are the replicas of the write's store.
     pub(crate) fn why_lost(
         &self,
         write: &Operation,
@@ -130,7 +131,7 @@ impl ServiceEvidence<'_> {
         overwritten.or_else(|| self.overtaken(write, stored?, replicas?))
     }
 
-    /// Finds why writes still wait in front of a store.
+    /// Finds why writes are still pending upstream of a store.
     pub(crate) fn why_late(&self, writes: &[&Operation], store: Option<usize>) -> Option<Obstacle> {
         let ways: Vec<_> = writes.iter().map(|write| self.way(&write.request, store)).collect();
         let rejection = ways.iter().find_map(|way| self.rejection(way));
@@ -237,7 +238,7 @@ impl ServiceEvidence<'_> {
         })
     }
 
-    /// Finds the consumer groups in front of a store at which the way of a lost write ends.
+    /// Finds the consumer groups upstream of a store at which a lost write stopped.
     fn losses_of_groups(&self, way: &[WriteDelivery<'_>], store: Option<usize>) -> Vec<Obstacle> {
         let scenario = self.scenario;
         let loss = |place: usize| {

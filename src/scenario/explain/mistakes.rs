@@ -52,7 +52,7 @@ pub(crate) fn mistakes(run: &FinishedRun<'_>) -> Vec<String> {
     notes
 }
 
-/// Returns a note for each service that chaos leaves alone. Reports of a run have the scenario's warning instead.
+/// Returns a note for each service into which chaos injects no faults. Run reports show the scenario's warning instead.
 pub(crate) fn spared_by_chaos(scenario: &Scenario) -> impl Iterator<Item = String> {
     let spared = scenario.services().filter(|(_, service)| service.tolerates() == Tolerance::NOTHING);
     spared.filter(|_| scenario.chaos.is_some()).map(|(name, _)| {

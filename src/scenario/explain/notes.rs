@@ -35,12 +35,12 @@ fn tolerance_notes(scenario: &Scenario, frozen: &[NodeId], simulation: &Simulati
     for (name, service) in scenario.services() {
         let tolerance = service.tolerates();
         let replicas: NodeSet = simulation.replicas(name).collect();
-        // Faults of nodes concern the services of their possible targets, faults of links every service.
+        // A node fault concerns the services of its possible targets, and a link fault concerns every service.
         let concerns = |what: &Effect| {
             what.profile().targets == Targets::Links
                 || what.may_hit(simulation).iter().any(|node| replicas.contains(node))
         };
-        // A replay has the faults that a nemesis made, which say its name; chaos keeps to what is tolerated.
+        // In a replay, generated faults are scripted and carry the name of their nemesis. Chaos injects only tolerated faults.
         let scripted = scenario.plan.faults.iter().filter(|fault| fault.nemesis.as_deref() != Some(CHAOS));
         let scripted = scripted.map(|fault| (fault.nemesis.as_ref().unwrap_or(&fault.id).as_str(), &fault.what));
         let generated = scenario.nemeses.iter().map(|it| (it.nemesis.name.as_str(), &it.nemesis.what));
@@ -55,7 +55,7 @@ fn tolerance_notes(scenario: &Scenario, frozen: &[NodeId], simulation: &Simulati
     notes
 }
 
-/// Whether a fault needs more than this tolerance of a kind of service.
+/// Whether a fault's demand exceeds the tolerance of a service kind.
 pub(crate) fn is_beyond(demand: Demand, tolerance: Tolerance) -> bool {
     match demand {
         Demand::Nothing => false,
@@ -82,7 +82,8 @@ fn disk_notes(simulation: &Simulation) -> Vec<String> {
     simulation.nodes().filter_map(note).collect()
 }
 
-/// The note on the families of chaos that had no effect. Chaos may miss, so they do not change the verdict, but they tested nothing.
+/// Returns the note on the chaos fault families that had no effect. Chaos is allowed to miss, so these families do not change
+/// the verdict, but they tested nothing.
 fn chaos_note(faults: &[FaultReport]) -> Option<String> {
     let mut families: BTreeMap<&str, u64> = BTreeMap::new();
     for fault in faults.iter().filter(|fault| fault.nemesis.as_deref() == Some(CHAOS)) {
@@ -93,7 +94,7 @@ fn chaos_note(faults: &[FaultReport]) -> Option<String> {
     (!idle.is_empty()).then(|| format!("Generated faults that had no effect: {}.", idle.join(", ")))
 }
 
-/// Sentences on the decisions of autoscalers, and on what probes have changed.
+/// Returns notes on the decisions of autoscalers, and on the readiness changes and restarts that probes caused.
 fn life_cycle_notes(scenario: &Scenario, life_cycles: &LifeCycles) -> Vec<String> {
     let mut notes = Vec::new();
     for LifeCycle { service, replicas, scaler, prober } in &life_cycles.0 {
@@ -115,7 +116,7 @@ fn life_cycle_notes(scenario: &Scenario, life_cycles: &LifeCycles) -> Vec<String
     notes
 }
 
-/// The note on points that may miss and were never taken, and so tested nothing.
+/// Returns the note on optional points that were never taken, and so tested nothing.
 fn idle_points_note(simulation: &Simulation, written: &[Switch]) -> Option<String> {
     let may_miss = |name: &str| !written.iter().any(|switch| switch.name == name && switch.has_to_be_taken());
     let idle: Vec<_> = simulation

@@ -48,7 +48,7 @@ pub(crate) fn origin(
     if let Some(append) = witnesses.iter().find_map(|read| read_twice(read)) {
         return service.why_doubled(&append).map(Cause::DoubledWrite);
     }
-    // Replicas and roles are those of one service.
+    // An expectation about replicas or roles concerns only one service, so there is no origin to trace.
     if expectation.is_of_replicas() {
         return None;
     }
@@ -75,7 +75,7 @@ struct OriginSearch<'s, 'a> {
     witnesses: Vec<&'s Operation>,
 }
 
-/// Whether a service kept the promise that a service in front of it broke.
+/// Whether a downstream service kept the guarantee that a service in front of it broke.
 enum Conduct {
     Kept,
     Broke(Origin),
@@ -83,7 +83,8 @@ enum Conduct {
 }
 
 impl<'s, 'a> OriginSearch<'s, 'a> {
-    /// Follows the refutation from a service that has it; `blame` is the result if no service is behind that one.
+    /// Traces a violation downstream from a service that shows it. `blame` is the result if that service is a store with no
+    /// callees.
     fn behind(
         &self,
         service: &ServiceEvidence<'_>,
@@ -98,7 +99,7 @@ impl<'s, 'a> OriginSearch<'s, 'a> {
         if callees.is_empty() {
             return blame.filter(|_| routes.is_store(service.place()));
         }
-        // If two of them lead to one store, each sees effects of the other that its own history lacks.
+        // If two callees lead to the same store, each sees effects of the other that its own history lacks.
         let stores: Vec<usize> = callees.iter().flat_map(|callee| routes.stores(callee.place())).collect();
         if stores.iter().gather::<BTreeSet<_>>().len() < stores.len() {
             return None;
@@ -139,7 +140,7 @@ impl<'s, 'a> OriginSearch<'s, 'a> {
     }
 
     fn conduct(&self, service: &ServiceEvidence<'_>) -> Conduct {
-        // Each call between services is a session of its own, so only linearizability says something about clients' sessions.
+        // Each call between services is its own session, so only linearizability implies anything about the clients' sessions.
         let has_sessions = matches!(
             self.expectation,
             Expectation::Consistent(Consistency::Session(_) | Consistency::Sequential | Consistency::Causal)
@@ -151,7 +152,7 @@ impl<'s, 'a> OriginSearch<'s, 'a> {
             // Isolation levels may order sessions, too.
             Verdict::Holds if matches!(expectation, Expectation::Isolation { .. }) => Conduct::Unknown,
             Verdict::Holds => Conduct::Kept,
-            // It may have broken the promise elsewhere.
+            // The service's violation may involve operations other than the witnesses.
             Verdict::Refuted(_) if !self.is_passed_through(service) => Conduct::Unknown,
             Verdict::Refuted(Class::Safety) if has_sessions => Conduct::Broke(Origin::SameAnswers { store }),
             Verdict::Refuted(Class::Safety) if self.concerns_same_objects(service) => {
@@ -162,11 +163,11 @@ impl<'s, 'a> OriginSearch<'s, 'a> {
         }
     }
 
-    /// Whether a service gave each witness its answer.
+    /// Whether the answer to each witness operation came from this service.
     fn is_passed_through(&self, service: &ServiceEvidence<'_>) -> bool {
         let calls = &service.history().operations;
         if let (Expectation::LostWrites { .. }, Some(write)) = (self.expectation, self.witnesses.first()) {
-            // A queue may have acknowledged it earlier.
+            // A queue may have acknowledged the write earlier, so the times are not compared.
             return calls.iter().any(|call| call.request == write.request && call.outcome.is_answered());
         }
         let is_call_of = |witness: &Operation, call: &Operation| {
@@ -179,7 +180,7 @@ impl<'s, 'a> OriginSearch<'s, 'a> {
             && self.witnesses.iter().all(|witness| calls.iter().any(|call| is_call_of(witness, call)))
     }
 
-    /// Whether a service that is not linearizable is so on the objects of the witnesses. It is true for other expectations.
+    /// Whether a service's linearizability violation involves the objects of the witnesses. Always true for other expectations.
     fn concerns_same_objects(&self, service: &ServiceEvidence<'_>) -> bool {
         let keys = self.keys();
         *self.expectation != Expectation::Linearizable || keys.is_empty() || service.is_refuted_on(&keys)

@@ -13,28 +13,28 @@ use crate::model::scenario::Scenario;
 use crate::observe::gauges::{Gauge, RESTARTS, UNREADY_REPLICAS};
 use crate::observe::outcome::Run;
 
-/// Into how many slices the load is cut, to compare one with another.
+/// The number of slices into which the load is divided for comparison.
 const SLICES: u64 = 40;
 
-/// Into how many stretches a run is cut, to find bursts of calls.
+/// The number of intervals into which a run is divided to find bursts of calls.
 const STRETCHES: u64 = 100;
 
-/// With fewer requests than this in a slice, its share of answers says nothing.
+/// The minimum number of requests in a slice for its share of answers to be meaningful.
 const ENOUGH: u64 = 4;
 
-/// The largest load whose operations are told one by one.
+/// The maximum number of operations that are reported individually.
 const FEW: usize = 10;
 
-/// This many calls for one object at once are a herd.
+/// The minimum number of concurrent calls for one object that counts as a thundering herd.
 const HERD: u64 = 10;
 
-/// A queue is long from this length on.
+/// The minimum length at which a queue counts as long.
 const LONG: u64 = 5;
 
-/// A caller, the service that it asks, and an object.
+/// A caller, the service that it calls, and the key of the requested object.
 type Asked<'a> = (&'a str, &'a str, Key);
 
-/// A turning point, and the stretch of the run that shows it.
+/// A turning point, and the interval of the run that shows it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[doc(hidden)]
 #[expect(clippy::exhaustive_structs, reason = "hidden from users")]
@@ -51,45 +51,45 @@ pub struct Turn {
 pub enum TurnEvent {
     /// The steady state: how many of the first requests are answered, and how long that usually takes.
     Beginning { answered: u64, of: u64, usually: Span },
-    /// One of a few operations, each of which is worth telling.
+    /// One operation of a load that is small enough to report each operation.
     Single(usize),
-    /// The load changes from one number of requests in a second to another.
+    /// The load changes from `before` to `now` requests per second.
     Load { before: u64, now: u64 },
-    /// The circuit breakers of a replica take on a state.
+    /// The circuit breakers of a replica enter a state.
     Circuit { node: NodeId, state: CircuitState },
-    /// Probes have made the largest number of a service's replicas unready.
+    /// The number of a service's replicas that probes have made unready reaches its peak.
     Unready { of: String, count: u64 },
-    /// A liveness probe kills a process of a service for the first of these times.
+    /// A liveness probe kills a process of a service for the first time. `times` is the total number of kills.
     Killed { of: String, times: u64 },
-    /// A cache does not have an object, and asks the service behind it several times before the first answer arrives.
+    /// A cache misses an object, and calls the service behind it several times before the first answer arrives.
     Herd { cache: String, behind: String, key: Key, calls: u64 },
-    /// One service asks another more often in this stretch than usually.
+    /// One service calls another more often than usual in this interval.
     Burst { caller: String, callee: String, calls: u64, usually: u64 },
     /// The first operation without an answer.
     Unanswered(usize),
-    /// A queue is at its longest.
+    /// A queue reaches its peak length.
     Longest { queue: &'static str, of: String, length: u64 },
-    /// The stretch in which the smallest share of the requests is answered.
+    /// The interval in which the smallest share of the requests is answered.
     Worst { answered: u64, of: u64 },
     /// All faults ended `healed` ago, and requests remain without an answer.
     Lasting { healed: Span, answered: u64, of: u64 },
-    /// From here on everything is answered again.
+    /// From this point on, requests are answered again.
     Recovered,
     /// The first operation that needs a second attempt.
     Again(usize),
-    /// A replica starts while the load is on.
+    /// A replica starts during the load.
     Started(NodeId),
-    /// The longest wait for an answer, far from the usual one.
+    /// The slowest answer, whose latency is far above the median.
     Slowest { operation: usize, usually: Span },
     /// `slow` answers take three times as long as usual, or longer.
     Tail { slow: u64, of: u64 },
     /// The first operation that is answered.
     Usual(usize),
-    /// A named rare path, reached for the first time, and how often in all.
+    /// A named rare path is reached for the first time. `times` is the total count for the run.
     Rare { node: NodeId, path: String, times: u64 },
 }
 
-/// Requests that were due in a stretch of the run.
+/// Counts the requests that were due in one interval of the run.
 #[derive(Clone, Copy)]
 struct RequestSlice {
     from: Time,
@@ -99,14 +99,14 @@ struct RequestSlice {
 }
 
 impl RequestSlice {
-    /// Whether at least this percentage was answered; nothing is said of a slice with few requests.
+    /// Whether at least this percentage of the requests was answered. A slice with too few requests to judge always passes.
     const fn serves(&self, percent: u64) -> bool {
         self.all < ENOUGH || self.answered * 100 >= self.all * percent
     }
 }
 
 impl Run {
-    /// The turning points of a run that has kept its trace, the most telling first.
+    /// Returns the turning points of a run that kept its trace, the most informative first.
     #[doc(hidden)]
     pub fn turns(&self, scenario: &Scenario) -> Vec<Turn> {
         let slices = slices(&self.judged().map(|(_, operation)| operation).collect::<Vec<_>>());
@@ -131,7 +131,7 @@ impl Run {
         turns
     }
 
-    /// How the load is served before anything happens.
+    /// Returns the initial steady state: how the first requests of the load are served.
     #[doc(hidden)]
     pub fn beginning(&self) -> Option<Turn> {
         let operations: Vec<&Operation> = self.judged().map(|(_, operation)| operation).collect();
@@ -157,25 +157,25 @@ impl Run {
         if self.judged().count() > FEW { Vec::new() } else { self.judged().map(turn).collect() }
     }
 
-    /// The operations of the load after the warm-up, with their places in the history.
+    /// Returns the load's operations after the warm-up, with their indices in the history.
     fn judged(&self) -> impl Iterator<Item = (usize, &Operation)> {
         let counts = |operation: &Operation| self.windows.contains(Phase::Always, operation.intended);
         self.load_operations().iter().enumerate().filter(move |(_, operation)| counts(operation))
     }
 
-    /// The records with a tag after the warm-up.
+    /// Returns the trace records after the warm-up that have the given tag.
     fn records(&self, tag: Tag) -> impl Iterator<Item = &Record> {
         let from = self.judged().next().map_or(Time::ZERO, |(_, first)| first.intended);
         self.trace.records().iter().filter(move |record| record.fact.tag == tag as u8 && record.fact.time >= from)
     }
 
-    /// The first operation of which something is true.
+    /// Returns a turning point for the first operation that satisfies the predicate.
     fn operation(&self, is: impl Fn(usize, &Operation) -> bool, change: fn(usize) -> TurnEvent) -> Option<Turn> {
         let (index, found) = self.judged().find(|&(index, operation)| is(index, operation))?;
         Some(Turn { from: found.invoked, to: found.completed, change: change(index) })
     }
 
-    /// The first time that circuit breakers open, let something through to try, and close again.
+    /// Returns the first transitions of circuit breakers to open, to half-open, and back to closed.
     fn circuits(&self) -> Vec<Turn> {
         let mut turns: Vec<Turn> = Vec::new();
         for record in self.records(Tag::Role) {
@@ -193,10 +193,10 @@ impl Run {
         turns
     }
 
-    /// The most unready replicas of each service, and its first restart.
+    /// Returns each service's peak of unready replicas and its first restart.
     fn health(&self) -> impl Iterator<Item = Turn> {
         self.gauges.iter().filter_map(|Gauge { name, of, steps }| {
-            // A new replica is unready for no time if its first probe passes at once.
+            // Skip steps with no duration, which occur when a new replica passes its first probe immediately.
             let ends = steps.iter().skip(1).map(|&(at, _)| at).chain([Time::MAX]);
             let lasting = steps.iter().zip(ends).filter(|&(&(at, count), end)| count > 0 && at < end).map(|it| *it.0);
             let (at, change) = match *name {
@@ -211,17 +211,17 @@ impl Run {
         })
     }
 
-    /// The calls between services, with the names of both.
+    /// Returns the calls between services, each with the service names of its caller and callee.
     fn calls(&self) -> impl Iterator<Item = (&str, &str, &Exchange)> {
         let service = |node: NodeId| self.homes.get(node.0 as usize)?.service.as_deref();
         self.exchanges.iter().filter_map(move |call| Some((service(call.caller)?, service(call.callee)?, call)))
     }
 
-    /// The first time that everyone asks a cache for an object that it does not have: the calls that it makes before it has an answer.
+    /// Finds the first thundering herd: many calls that a cache makes for one missing object before it receives an answer.
     fn herd(&self, scenario: &Scenario) -> Option<Turn> {
         let is_cache = |service: &str| scenario.declaration(service).is_some_and(Declaration::is_cache);
         let from = self.records(Tag::Request).next()?.fact.time;
-        // By caller and object: the first call, the first answer, and the number of calls between them.
+        // For each caller and object, track the first call, the first answer, and the number of calls between them.
         let mut open: BTreeMap<Asked<'_>, (Time, Time, u64)> = BTreeMap::new();
         let mut first: Option<(Asked<'_>, (Time, Time, u64))> = None;
         for (caller, callee, call) in self.calls().filter(|(caller, _, call)| is_cache(caller) && call.made >= from) {
@@ -242,7 +242,8 @@ impl Run {
         Some(Turn { from, to: answer.min(self.simulated), change })
     }
 
-    /// The first stretch in which one service asks another far more often than before: entries that expire together, or retries.
+    /// Finds the first interval in which one service calls another far more often than before, as happens with retries or with
+    /// entries that expire together.
     fn burst(&self) -> Option<Turn> {
         let width = self.simulated.as_nanos() / STRETCHES + 1;
         let mut counts: BTreeMap<(&str, &str), [u64; STRETCHES as usize]> = BTreeMap::new();
@@ -282,7 +283,7 @@ impl Run {
         })
     }
 
-    /// When fewest requests were answered, and whether that passes.
+    /// Finds the slice with the lowest share of answered requests, and whether the service recovers afterwards.
     fn service(&self, slices: &[RequestSlice]) -> Vec<Turn> {
         let busy = || slices.iter().filter(|slice| slice.all >= ENOUGH);
         let share = |slice: &RequestSlice| slice.answered * 1000 / slice.all;
@@ -310,7 +311,7 @@ impl Run {
         turns
     }
 
-    /// Replicas that are added, or come back by themselves.
+    /// Returns the first starts of replicas that no fault targeted: replicas that are added or restart by themselves.
     fn started(&self) -> Vec<Turn> {
         let hit: BTreeSet<u32> = self.faults.iter().flat_map(|fault| &fault.targets).map(|node| node.0).gather();
         let fresh = self.records(Tag::Start).filter(|record| !hit.contains(&record.fact.a)).take(2);
@@ -318,7 +319,7 @@ impl Run {
         fresh.map(|record| turn(record.fact.time, record.fact.a)).collect()
     }
 
-    /// The longest wait for an answer, and how many others are far from the usual one.
+    /// Returns the slowest answer, and the number of answers whose latency is far above the median.
     fn slowest(&self) -> Vec<Turn> {
         let took = |operation: &Operation| operation.completed.since(operation.invoked);
         let answered = || self.judged().filter(|(_, operation)| operation.outcome.is_answered());
@@ -350,7 +351,7 @@ impl Run {
     }
 }
 
-/// The load in slices of equal length, by when operations were due.
+/// Divides the load into slices of equal length, by the time at which each operation was due.
 fn slices(operations: &[&Operation]) -> Vec<RequestSlice> {
     let (Some(first), Some(last)) =
         (operations.iter().map(|it| it.intended).min(), operations.iter().map(|it| it.intended).max())
@@ -370,13 +371,13 @@ fn slices(operations: &[&Operation]) -> Vec<RequestSlice> {
     slices
 }
 
-/// The first rise of the load by half or more, and its end.
+/// Finds the first rise of the load by 50% or more, and the end of that rise.
 fn load(slices: &[RequestSlice]) -> Vec<Turn> {
     let mut sorted: Vec<u64> = slices.iter().map(|slice| slice.all).collect();
     sorted.sort_unstable();
     let Some(&usual) = sorted.get(sorted.len() / 3).filter(|&&usual| usual >= 3 * ENOUGH) else { return Vec::new() };
     let rate = |requests: u64, slice: &RequestSlice| requests * 1_000_000_000 / slice.to.since(slice.from).as_nanos();
-    // Far more than chance brings.
+    // The rise must also be far larger than random variation.
     let is_high = |slice: &RequestSlice| slice.all * 2 >= usual * 3 && (slice.all - usual).pow(2) >= 25 * usual;
     let Some(rise) = slices.iter().position(is_high).filter(|&rise| rise > 0) else { return Vec::new() };
     let peak = slices[rise..].iter().take_while(|slice| is_high(slice)).map(|slice| slice.all).max().unwrap_or(usual);
@@ -407,7 +408,7 @@ mod tests {
     #[test]
     fn a_missing_entry_brings_a_herd() {
         let found = turns(include_bytes!("../../../scenarios/patterns/stampede.json"), "3s");
-        // 400 requests a second, for the 200 ms that the first answer takes.
+        // The herd is about 400 requests per second for the 200 ms that the first answer takes.
         let is_herd = |change: &TurnEvent| matches!(change, TurnEvent::Herd { calls: 60..=100, .. });
         assert!(found.iter().any(is_herd), "{found:?}");
         assert!(found.iter().any(|change| matches!(change, TurnEvent::Longest { length: 50.., .. })), "{found:?}");
@@ -430,7 +431,7 @@ mod tests {
         let is_burst = |change: &TurnEvent| matches!(change, TurnEvent::Burst { .. });
         let found = turns(include_bytes!("../../../scenarios/patterns/expire-together.json"), "30s");
         assert!(found.iter().any(is_burst), "{found:?}");
-        // A breaker that stops calls makes no burst of those before.
+        // When a breaker stops calls, the earlier calls must not count as a burst.
         let found = turns(include_bytes!("../../../scenarios/patterns/breaker-over-shards.json"), "20s");
         assert!(!found.iter().any(is_burst), "{found:?}");
     }

@@ -49,7 +49,8 @@ impl ServiceEvidence<'_> {
         })
     }
 
-    /// Returns when a store acknowledged the compensation of each element, unless some write of it may have come later.
+    /// Returns the time at which a store acknowledged each element's compensation. An element is omitted if a write of it may
+    /// have taken effect later.
     fn removed_for_good(&self, store: usize) -> BTreeMap<(Key, i64), Time> {
         let (mut removed, mut written) = (BTreeMap::new(), BTreeMap::<_, Time>::new());
         for call in hops::received(self.simulation, &self.scenario.services[store].name) {
@@ -59,7 +60,7 @@ impl ServiceEvidence<'_> {
                 }
                 (_, Some((_, Ok(Reply::NotDone(_)) | Err(CallError::Refused)))) => {}
                 (write, ended) => {
-                    // Each key has a compensation of its own, so a second write of the element may remain.
+                    // Each idempotency key is compensated separately, so a second write of the element may survive.
                     let until = if let Some((at, Ok(Reply::Ok(_)))) = ended { *at } else { Time::MAX };
                     let again = |last: &mut Time| *last = Time::MAX;
                     element_of(write)

@@ -93,10 +93,11 @@ fn early_end(end: &End, simulation: &Simulation) -> Finding {
     finding.of_check(check, Phase::Always, REACHES_END)
 }
 
-/// The number of characters of a panic's message that identify its kind.
+/// The number of leading characters of a panic message that identify the kind of panic.
 const KIND_OF_PANIC: usize = 80;
 
-/// Returns the part of a message that all panics from one place share: the start of its first line, with every number as `N`.
+/// Returns the part of a message that all panics from one source location share: the start of the first line, with every number
+/// replaced by `N`.
 fn kind_of_panic(message: &str) -> String {
     let mut kind = String::new();
     for c in message.lines().next().unwrap_or_default().chars().take(KIND_OF_PANIC) {

@@ -7,11 +7,11 @@ use partita_check::finding::{Finding, Link, Text, Witness, text};
 use partita_check::{Class, Verdict};
 use partita_load::{History, Operation};
 
-/// The number of lost writes that a witness has.
+/// The maximum number of lost writes that a witness lists.
 const NAMED: usize = 10;
 
-/// Returns the finding on the discarded writes at these places. `checked` is the finding of the ordinary checker, which is returned if
-/// it has an earlier lost write.
+/// Returns the finding on the writes whose indices are in `discarded`. The ordinary checker's finding, `checked`, is returned
+/// instead if it reports an earlier lost write.
 pub(crate) fn with_discarded(checked: Finding, history: &History, discarded: &BTreeSet<usize>) -> Finding {
     let found = checked.witness.operations.first().filter(|_| checked.is_refuted());
     if discarded.first().is_none_or(|first| found.is_some_and(|found| found < first)) {

@@ -1,5 +1,5 @@
-//! The histories that an application exports. Its clients' operations lack side writes and compensations, so other checkers get what
-//! the run's own data checks judge.
+//! The histories that an application exports. The clients' operations lack side writes and compensations, so external checkers
+//! receive the same histories that the run's own data checks judge.
 
 use partita_check::Check;
 use partita_load::{History, Outcome};
@@ -7,8 +7,8 @@ use partita_load::{History, Outcome};
 use crate::observe::evidence::ServiceEvidence;
 
 impl ServiceEvidence<'_> {
-    /// Returns the histories of the services that clients call or checks name, each with the names of its service and its stores. There
-    /// are none unless the history of clients is partial.
+    /// Returns the histories of the services that clients call or checks name, each with the names of its service and its
+    /// stores. The result is empty unless the clients' history is partial.
     pub(crate) fn exported(services: &[Self], checks: &[Check]) -> Vec<(String, String, History)> {
         let is_named = |service: &Self| checks.iter().any(|check| check.service.as_deref() == Some(service.name));
         let services =
@@ -17,7 +17,7 @@ impl ServiceEvidence<'_> {
         let export = |part: &Self| {
             let stores = part.scope.answering.iter().map(|&store| part.scenario.services[store].name.as_str());
             let mut history = part.history().clone();
-            // Such a read says nothing, and one that is not judged may stand in the middle of its session.
+            // A read with an unknown outcome carries no information, and an unjudged read may sit in the middle of its session.
             history.operations.retain(|it| !(it.request.is_read() && matches!(it.outcome, Outcome::Info(_))));
             (part.name.to_owned(), stores.collect::<Vec<_>>().join("+"), history)
         };

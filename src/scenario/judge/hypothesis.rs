@@ -84,7 +84,7 @@ fn history_evidence<'a>(
     }
 }
 
-/// Judges the reads of a client or of a service's callers, or of all clients, by the writes that another service has got.
+/// Judges the reads of one client, of a service's callers, or of all clients against the writes that another service received.
 fn judge_against_store(
     run: &FinishedRun<'_>,
     services: &[ServiceEvidence<'_>],
@@ -152,8 +152,8 @@ const fn symptom(expectation: &Expectation) -> Option<Symptom> {
     }
 }
 
-/// Returns the services that an expectation is about: those that clients call, or all if they call none. An expectation of replicas
-/// is about the services that show what it needs, if there are any.
+/// Returns the services that an expectation covers: the services that clients call, or all services if clients call none. An
+/// expectation about replicas instead covers the services that expose the state it needs, if any do.
 fn concerned<'s, 'a>(expectation: &Expectation, services: &'s [ServiceEvidence<'a>]) -> Vec<&'s ServiceEvidence<'a>> {
     let shows: Vec<_> =
         services.iter().filter(|service| expectation.is_of_replicas() && service.shows(expectation)).collect();

@@ -1,4 +1,4 @@
-//! What the judges hand to the explanations: each finding with a lead, which says where its cause is to be looked for.
+//! The input that judges pass to the explanations: each finding with a lead, which says where to look for the cause.
 
 use partita_check::finding::Finding;
 use partita_check::{Expectation, Replica};
@@ -20,11 +20,11 @@ impl From<Finding> for Judged {
 }
 
 pub(crate) enum Lead {
-    /// The requests of these callers that have a symptom.
+    /// The selected callers' requests that show the symptom.
     Requests(CallerFilter, Symptom),
-    /// The longest wait or the longest line, at a node during an interval.
+    /// The node and the interval of the longest wait or the longest queue.
     Wait(NodeId, (Time, Time)),
-    /// The history and the stores of a service, which is given by its place in the scenario.
+    /// The history and the stores of a service, identified by its index in the scenario.
     Service {
         service: usize,
         expectation: Expectation,
@@ -35,7 +35,7 @@ pub(crate) enum Lead {
     Assessment(Suspect),
 }
 
-/// What went wrong with the requests that refute an expectation.
+/// The way in which requests violated an expectation.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Symptom {
     Unanswered,
@@ -56,28 +56,28 @@ impl From<Finding> for ServiceFinding {
     }
 }
 
-/// The operations behind a finding on a service, as places in that service's own history. That history also has the calls of other
-/// services, which the witness of the finding lacks.
+/// The operations behind a finding on a service, as indices into that service's own history. Unlike the finding's witness, that
+/// history also includes the calls from other services.
 #[derive(Default)]
 pub(crate) struct ServiceTrail {
     /// The group of endpoints that the finding is about, if the service has several.
     pub(crate) part: Option<usize>,
     /// The operations of the witness.
     pub(crate) operations: Vec<usize>,
-    /// For each of the finding's [explanations](Finding::explanations): the first write that its store has lost.
+    /// For each of the finding's [explanations](Finding::explanations), the first write that the corresponding store lost.
     pub(crate) lost: Vec<Option<LostWrite>>,
     pub(crate) late: Option<LateWrites>,
 }
 
 pub(crate) struct LostWrite {
     pub(crate) write: usize,
-    /// `None` if no store had to get the write.
+    /// The store that lost the write, or `None` if no particular store had to receive it.
     pub(crate) store: Option<usize>,
     /// The live replicas of the store; `None` if they hide their objects.
     pub(crate) replicas: Option<Vec<Replica>>,
 }
 
-/// Acknowledged writes that still wait in front of one store.
+/// Acknowledged writes that are still pending upstream of one store.
 pub(crate) struct LateWrites {
     pub(crate) writes: Vec<usize>,
     pub(crate) store: Option<usize>,
@@ -85,11 +85,11 @@ pub(crate) struct LateWrites {
 
 /// An operation that is in some stores only, or in none although it was acknowledged.
 pub(crate) struct Disagreement {
-    /// The place of the operation in the history.
+    /// The index of the operation in the history.
     pub(crate) index: usize,
     /// The operation's own request and the writes that were generated for it.
     pub(crate) requests: Vec<Request>,
-    /// Each compared store, by its place in the scenario, and whether it has the operation.
+    /// The scenario index of each compared store, and whether that store contains the operation.
     pub(crate) stores: Vec<(usize, bool)>,
     /// Whether a queue or a worker still held one of the requests at the end.
     pub(crate) is_unfinished: bool,

@@ -14,7 +14,7 @@ use crate::observe::endpoints::CallerFilter;
 use crate::observe::finished::FinishedRun;
 use crate::observe::load::Named;
 
-/// Lets a judge assess the observations of the subject of a clause.
+/// Runs a judge on the observations of a clause's subject.
 pub(crate) fn assess(run: &FinishedRun<'_>, clause: &Clause, judge: &dyn Judge) -> Judged {
     let FinishedRun { scenario, recording, windows, figures, simulation, batches, .. } = run;
     let (Clause { phase, what, .. }, whole) = (clause, &recording.history);
@@ -23,7 +23,7 @@ pub(crate) fn assess(run: &FinishedRun<'_>, clause: &Clause, judge: &dyn Judge) 
     let subject = match callers.named {
         Some(Named::Service(_) | Named::Shard(..)) => Subject::Service(full_name),
         None if callers.endpoint.is_none() => Subject::Run,
-        // An endpoint of all clients has no figures.
+        // No figures exist for an endpoint across all clients.
         None => Subject::Client(format!("/{full_name}")),
         Some(Named::Client(_)) => Subject::Client(full_name),
     };
@@ -60,7 +60,7 @@ pub(crate) fn subject_of(clause: &Clause, callers: CallerFilter) -> FindingSubje
     FindingSubject { name: clause.subject_name(), service: service.map(|service| service.value.clone()) }
 }
 
-/// Returns the counts that clients and services may have, also with the settings that faults give them.
+/// Returns the counters that clients and services may report, including under settings that faults apply.
 fn declared_counts(scenario: &Scenario) -> Vec<(Subject, &str)> {
     let mut counts = Vec::new();
     for service in &scenario.services {

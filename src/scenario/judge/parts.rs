@@ -1,4 +1,4 @@
-//! Checks of a service whose endpoints have their answers from different stores. Each group of endpoints is judged alone.
+//! Checks of a service whose endpoints answer from different stores. Each group of endpoints is judged separately.
 
 use partita_check::finding::{Finding, Text, text};
 use partita_check::{Expectation, Phase, Verdict, Windows};
@@ -7,8 +7,8 @@ use crate::judge::lead::{ServiceFinding, ServiceTrail};
 use crate::observe::evidence::ServiceEvidence;
 
 impl ServiceEvidence<'_> {
-    /// Returns the finding of the part with the gravest verdict. A part that could not have refuted the expectation, such as one that
-    /// is only read, does not count beside one that holds.
+    /// Returns the finding of the part with the most severe verdict. If any part holds, inconclusive parts that could not have
+    /// refuted the expectation, such as read-only parts, are ignored.
     pub(crate) fn judge_parts(&self, phase: Phase, expectation: &Expectation, windows: &Windows) -> ServiceFinding {
         let judge = |(place, part): (usize, &Self)| {
             let ServiceFinding { finding, trail } = part.judge(phase, expectation, windows);

@@ -12,7 +12,7 @@ use crate::observe::evidence::ServiceEvidence;
 use crate::observe::hops;
 
 impl ServiceEvidence<'_> {
-    /// Whether the service shows what an expectation of replicas needs: invariants, objects or roles.
+    /// Whether the service exposes the state that an expectation about replicas needs: invariants, objects or roles.
     pub(crate) fn shows(&self, expectation: &Expectation) -> bool {
         match expectation {
             Expectation::Invariants => self.violations.is_some(),
@@ -24,7 +24,7 @@ impl ServiceEvidence<'_> {
         }
     }
 
-    /// Judges an expectation of this service alone. If clients call others too, the finding names the service.
+    /// Judges an expectation for this service alone. If clients also call other services, the finding names this service.
     pub(crate) fn judge(&self, phase: Phase, expectation: &Expectation, windows: &Windows) -> ServiceFinding {
         if !self.parts.is_empty() && (!expectation.is_of_replicas() || *expectation == Expectation::Convergence) {
             return self.judge_parts(phase, expectation, windows);
@@ -94,7 +94,8 @@ impl ServiceEvidence<'_> {
         matches!(answer, Linearizability::Refuted { .. })
     }
 
-    /// The time from the last write that another service sent to a store to the end of the run, if that is less than half of `settle`.
+    /// Returns the time from the last write that another service sent to a store to the end of the run, if that time is less
+    /// than half of `settle`.
     pub(crate) fn late_write(&self, store: usize) -> Option<Span> {
         let Self { scenario, simulation, .. } = *self;
         let calls = hops::received(simulation, &scenario.services[store].name);

@@ -6,7 +6,8 @@ use partita_check::{Evidence, Expectation, Phase, Verdict};
 use crate::observe::evidence::{ServiceEvidence, roles};
 
 impl ServiceEvidence<'_> {
-    /// Judges an expectation of roles for each shard, and returns the first of the gravest findings; `None` without shards.
+    /// Judges a role expectation for each shard, and returns the first finding with the most severe verdict. Returns `None` if
+    /// the service has no shards.
     pub(crate) fn judge_shards(
         &self,
         phase: Phase,

@@ -1,5 +1,5 @@
-//! Checks of the final state of the stores behind a service. An object is a store and a key, so each store is judged alone, by the
-//! writes that had to reach it.
+//! Checks of the final state of the stores behind a service. An object is identified by a store and a key, so each store is
+//! judged separately against the writes that had to reach it.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -20,7 +20,7 @@ struct StoreFinding {
 }
 
 impl ServiceEvidence<'_> {
-    /// Judges an expectation of the final state. The finding is that of the store with the gravest verdict.
+    /// Judges an expectation about the final state, and returns the finding of the store with the most severe verdict.
     pub(crate) fn judge_state(
         &self,
         phase: Phase,
@@ -131,8 +131,8 @@ impl ServiceEvidence<'_> {
         ServiceFinding { finding: finding.of_expectation(&Expectation::LostWrites { at_most }, phase), trail }
     }
 
-    /// Returns the finding on writes that exceed the limit only because some still wait in front of their stores. `late` has the
-    /// store of each of those.
+    /// Returns the finding for missing writes that exceed the limit only because some are still pending upstream of their
+    /// stores. `late` maps each pending write to its store.
     fn late_writes_finding(
         &self,
         (lost, at_most): (usize, u64),
@@ -163,8 +163,8 @@ impl ServiceEvidence<'_> {
         ServiceFinding { finding, trail }
     }
 
-    /// Returns the first of the gravest findings, with the explanations of the other stores that hold or are refuted like it. Each
-    /// explanation names its store, unless there is only one.
+    /// Returns the first finding with the most severe verdict. It also carries the explanations of the other stores that
+    /// likewise hold or are refuted. Each explanation names its store, unless there is only one store.
     fn gravest(&self, stores: Vec<StoreFinding>) -> ServiceFinding {
         let label = |it: StoreFinding| {
             let place = match it.store {

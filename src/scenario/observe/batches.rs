@@ -7,7 +7,7 @@ use partita_load::Recording;
 use crate::model::observations::{BatchProgress, COMPLETION_TIME};
 use crate::model::scenario::{ClientSpec, Scenario};
 
-/// The progress of each batch job of a run that has ended at `end`.
+/// Returns the progress of each batch job in a run that ended at `end`.
 pub(crate) fn progress<'a>(scenario: &'a Scenario, recording: &Recording, end: Time) -> Vec<BatchProgress<'a>> {
     let of_client = |(index, client): (u32, &'a ClientSpec)| {
         let job = client.written.batch?;

@@ -29,7 +29,7 @@ impl Aspect {
     /// All aspects.
     pub const ALL: [Self; 3] = [Self::Path, Self::Role, Self::Hit];
 
-    /// Its key in documents.
+    /// Returns the aspect's key in documents.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -66,7 +66,7 @@ pub struct Covered {
 }
 
 impl Covered {
-    /// The names of an aspect.
+    /// Returns the covered names of one aspect.
     #[must_use]
     pub const fn of(&self, aspect: Aspect) -> &BTreeSet<String> {
         match aspect {
@@ -76,7 +76,7 @@ impl Covered {
         }
     }
 
-    /// Everything that is covered.
+    /// Iterates over all covered names, each with its aspect.
     pub fn iter(&self) -> impl Iterator<Item = (Aspect, &str)> {
         Aspect::ALL.into_iter().flat_map(|aspect| self.of(aspect).iter().map(move |name| (aspect, name.as_str())))
     }
@@ -88,9 +88,9 @@ impl Covered {
         self.hits.extend(other.hits.iter().cloned());
     }
 
-    /// What a run covered. A fault that touched nothing hit no node.
+    /// Computes the coverage of a run. A fault that had no effect does not count as hitting a node.
     pub(crate) fn by(scenario: &Scenario, simulation: &Simulation, homes: &[Home], faults: &[FaultReport]) -> Self {
-        // A replica without a recovery is not ready only in the instant in which another fault lets it start.
+        // A replica with no recovery phase is unready only at the instant at which another fault lets it start.
         let is_state = |fault: &FaultReport, of: Option<&str>, state: &str| {
             let recovers = || scenario.services().any(|(name, kind)| Some(name) == of && kind.recovers());
             state != RECOVERING || fault.start == Some(Time::ZERO) || recovers()
@@ -125,8 +125,9 @@ fn hit(kind: &str, service: Option<&str>, found: &str) -> String {
 }
 
 impl Scenario {
-    /// The possible coverage of its runs, from the declarations of its services' kinds and the targets of its faults. A run may
-    /// cover more: other values that the seed draws are ignored, and a kind need not declare anything.
+    /// Returns the coverage that runs of this scenario can reach, based on the declarations of its service kinds and the
+    /// targets of its faults. A run may cover more: other values that the seed draws are ignored, and a kind need not declare
+    /// anything.
     #[must_use]
     pub fn coverable(&self) -> Covered {
         let mut coverable = Covered::default();
@@ -148,7 +149,8 @@ impl Scenario {
         coverable
     }
 
-    /// The possible states of the nodes that a fault might hit. One that is there from the first instant finds them all starting.
+    /// Returns the node states that a fault might hit. A fault that is active from the first instant finds all nodes starting
+    /// up.
     fn hits(&self, what: &Effect, is_first: bool, simulation: &Simulation, homes: &[Home]) -> BTreeSet<String> {
         let hit_services: BTreeSet<_> = what.may_hit(simulation).iter().map(|node| service(homes, node)).gather();
         let mut hits = BTreeSet::new();

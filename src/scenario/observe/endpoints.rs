@@ -16,7 +16,7 @@ use crate::observe::load::{Named, is_operation};
 pub(crate) fn figures(scenario: &Scenario, recording: &Recording, windows: &Windows) -> Vec<Figure> {
     let mut figures = Vec::new();
     for (index, client) in (0..).zip(&scenario.clients) {
-        // By name, because a script has its endpoints in the order of their first use.
+        // Sort by name, because a script lists its endpoints in the order of their first use.
         let endpoints: BTreeSet<_> = client.written.endpoints.names.iter().map(|name| &name.value).gather();
         for endpoint in endpoints {
             let callers = CallerFilter {
@@ -32,13 +32,13 @@ pub(crate) fn figures(scenario: &Scenario, recording: &Recording, windows: &Wind
     figures
 }
 
-/// The operations that an expectation is about: those of a client, of the callers of a service, or of all clients, perhaps only at
-/// one endpoint.
+/// Selects the operations that an expectation covers: the operations of one client, of a service's callers, or of all clients,
+/// optionally restricted to one endpoint.
 #[derive(Clone, Copy)]
 pub(crate) struct CallerFilter {
     pub(crate) named: Option<Named>,
     pub(crate) endpoint: Option<EndpointId>,
-    /// The shard of the service that is named.
+    /// The selected shard of the named service.
     pub(crate) shard: Option<u32>,
 }
 
@@ -51,7 +51,7 @@ impl CallerFilter {
         }
     }
 
-    /// Returns the client, service or shard whose load is meant.
+    /// Returns the client, service or shard whose load the expectation measures.
     pub(crate) const fn loaded(self) -> Option<Named> {
         match (self.named, self.shard) {
             (Some(Named::Service(service)), Some(shard)) => Some(Named::Shard(service, shard)),
@@ -59,7 +59,7 @@ impl CallerFilter {
         }
     }
 
-    /// Whether an operation of a client is meant.
+    /// Whether a client's operation matches the filter.
     pub(crate) fn contains(self, scenario: &Scenario, recording: &Recording, operation: &Operation) -> bool {
         let is_of_caller = match self.loaded() {
             None => true,
@@ -74,7 +74,8 @@ impl CallerFilter {
             && self.endpoint.is_none_or(|it| recording.endpoint(operation.client, operation.number) == Some(it))
     }
 
-    /// Returns the history of these operations, with their places in the history of the run; `None` if that is the whole history.
+    /// Returns the history of the matching operations and their indices in the run's history, or `None` if the filter selects
+    /// the whole history.
     pub(crate) fn history(
         self,
         scenario: &Scenario,

@@ -23,43 +23,45 @@ use deliveries::Deliveries;
 use undos::UndoneWrites;
 pub(crate) use undos::element_of;
 
-/// What the clients of one service saw, and what its live replicas hold at the end.
+/// The history that the callers of one service observed, and the final state of the service's live replicas.
 pub(crate) struct ServiceEvidence<'a> {
     pub(crate) scenario: &'a Scenario,
     pub(crate) simulation: &'a Simulation,
     pub(crate) name: &'a str,
-    /// Whether some client calls it.
+    /// Whether any client calls the service.
     pub(crate) is_called: bool,
-    /// Whether its checks name the service, because others are judged, too.
+    /// Whether checks name the service, which they do when other services are judged too.
     pub(crate) is_named: bool,
-    /// Its place in the scenario.
+    /// The index of the service in the scenario.
     pub(crate) service: usize,
-    /// The requests that it is about, and their stores.
+    /// The requests that this evidence covers, and their stores.
     pub(crate) scope: &'a ObjectScope,
     /// The evidence for each group of endpoints with the same stores, if there are several groups.
     pub(crate) parts: Vec<Self>,
     pub(crate) recording: &'a Recording,
-    /// Made on first use: most checks and figures ask only for the services that clients call.
+    /// The service's own history. It is built lazily, because most checks and figures need only the services that clients call.
     pub(crate) own: OnceCell<OwnHistory<'a>>,
-    /// What its live replicas hold; none if they do not show their objects.
+    /// The contents of the live replicas. The list is empty if the replicas do not expose their objects.
     pub(crate) replicas: Vec<Replica>,
     pub(crate) hides_objects: bool,
     pub(crate) violations: Option<Vec<(&'static str, String)>>,
     pub(crate) roles: Vec<Declared>,
-    /// The roles that its kind may take on; nothing if it declares none.
+    /// The roles that the service's kind declares, if any.
     pub(crate) declares: &'static [&'static str],
     pub(crate) applied: Cow<'a, [Request]>,
     pub(crate) model: Option<&'a AnyModel>,
-    /// What was found of its transactions, by the first expectation that asks.
+    /// The cached isolation analysis of the service's transactions, computed by the first expectation that needs it.
     pub(crate) isolation: JudgedIsolation,
-    /// Made on first use: only several stores and explanations need them.
+    /// The deliveries of all writes. They are collected lazily, because only explanations and services with several stores need
+    /// them.
     pub(crate) deliveries: OnceCell<Deliveries<'a>>,
 }
 
 /// The operations of all callers on the objects of one service.
 pub(crate) struct OwnHistory<'a> {
     pub(crate) history: Cow<'a, History>,
-    /// Where each of its operations stands in the history of the run, if it does there; `None` if that is its own.
+    /// The index of each operation in the run's history, if it appears there. The field is `None` if the service's history is
+    /// the run's history.
     pub(crate) places: Option<Vec<Option<usize>>>,
 }
 
@@ -97,17 +99,17 @@ impl<'a> ServiceEvidence<'a> {
         })
     }
 
-    /// The operations of its callers, and the writes that reached its stores in other ways.
+    /// Returns the operations of the service's callers, plus the writes that reached its stores by other routes.
     pub(crate) fn history(&self) -> &History {
         &self.own().history
     }
 
-    /// The operations at these places in the history of the run.
+    /// Returns the operations at the given indices in the run's history.
     pub(crate) fn operations_of_run(&self, places: &[usize]) -> Vec<&'a Operation> {
         places.iter().map(|&place| &self.recording.history.operations[place]).collect()
     }
 
-    /// The evidence on every service: first those that clients call, in the order of [`Scenario::called`].
+    /// Builds the evidence for every service. The services that clients call come first, in the order of [`Scenario::called`].
     pub(crate) fn of_all(scenario: &'a Scenario, recording: &'a Recording, simulation: &'a Simulation) -> Vec<Self> {
         let called = scenario.called();
         let others = (0..scenario.services.len()).filter(|service| !called.contains(service));
@@ -155,45 +157,45 @@ impl<'a> ServiceEvidence<'a> {
         called.iter().copied().chain(others).map(evidence).collect()
     }
 
-    /// Its name.
+    /// Returns the name of the service.
     pub(crate) const fn name(&self) -> &'a str {
         self.name
     }
 
-    /// Its place among the services of the scenario.
+    /// Returns the index of the service in the scenario.
     pub(crate) const fn place(&self) -> usize {
         self.service
     }
 
-    /// What its callers have changed, or may have.
+    /// Returns the service's history without its reads: the operations that changed data or may have done so.
     pub(crate) fn writes(&self) -> History {
         let mut history = self.history().clone();
         history.operations.retain(|operation| !operation.request.is_read());
         history
     }
 
-    /// How many operations its callers asked for.
+    /// Returns the number of operations in the service's history.
     pub(crate) fn operations(&self) -> usize {
         self.history().operations.len()
     }
 
-    /// Whether some client calls it.
+    /// Whether any client calls the service.
     pub(crate) const fn is_called(&self) -> bool {
         self.is_called
     }
 
-    /// Whether clients ask it for objects, or its replicas show some.
+    /// Whether the service receives operations on objects, or its replicas expose their objects.
     pub(crate) fn has_data(&self) -> bool {
         !self.hides_objects || !self.history().operations.is_empty()
     }
 
-    /// Whether no store is behind it but the one from which it has all its answers.
+    /// Whether the only store behind the service is the store that supplies all its answers.
     pub(crate) fn has_one_store(&self) -> bool {
         self.scope.stores.iter().all(|&store| store == self.scope.holder)
     }
 }
 
-/// Where the operations stand in the history that are about the objects of one service.
+/// Returns the indices, in the run's history, of the operations on the objects of one service.
 pub(crate) fn places(
     scenario: &Scenario,
     recording: &Recording,

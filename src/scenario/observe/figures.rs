@@ -1,4 +1,4 @@
-//! The figures of a run, gathered from their computations. Each has a row in `check/figures/catalog.rs`.
+//! Collects the figures of a run from the modules that compute them. Each figure has a row in `check/figures/catalog.rs`.
 
 use partita_check::{Figure, Phase, Quantity, load_figures_from, performance_figures};
 
@@ -9,15 +9,15 @@ use crate::observe::{batches, elections, endpoints, measures};
 impl FinishedRun<'_> {
     /// Computes the figures, and returns the run with the evidence of each service.
     ///
-    /// The evidence is no field because it borrows from the run. Figures and checks share it, since it caches the histories of
-    /// the services.
+    /// The evidence cannot be a field because it borrows from the run. Figures and checks share the evidence, since it caches
+    /// the histories of the services.
     pub(crate) fn measure(&mut self) -> (&Self, Vec<ServiceEvidence<'_>>) {
         let services = ServiceEvidence::of_all(self.scenario, &self.recording, &self.simulation);
         self.figures = self.all_figures(&services);
         (self, services)
     }
 
-    /// The order of the figures is that of the columns of a sweep, so a new source comes last.
+    /// Computes all figures. Their order is the column order of a sweep, so a new source of figures must be added last.
     fn all_figures(&self, services: &[ServiceEvidence<'_>]) -> Vec<Figure> {
         let Self { scenario, simulation, recording, windows, metrics, .. } = self;
         let (history, now) = (self.history(), simulation.now());

@@ -16,7 +16,7 @@ use crate::run::life_cycles::LifeCycles;
 use crate::run::reach::Reach;
 use crate::run::settling::Settling;
 
-/// Everything that a run has left behind, and what was measured of it.
+/// The final state, records and measurements of a run.
 pub(crate) struct FinishedRun<'a> {
     pub(crate) scenario: &'a Scenario,
     pub(crate) seed: u64,
@@ -31,7 +31,7 @@ pub(crate) struct FinishedRun<'a> {
     pub(crate) recording: Recording,
     /// The number of final reads.
     pub(crate) final_reads: usize,
-    /// The trees of the requests, if the run kept them.
+    /// The span trees of the requests, if the run kept them.
     pub(crate) spans: Option<SpanTrees>,
     /// The mistakes in the code of nodes, if the run looked for them.
     pub(crate) misuse: Option<MisuseLog>,
@@ -60,7 +60,7 @@ pub(crate) struct FinishedRun<'a> {
 }
 
 impl<'a> FinishedRun<'a> {
-    /// Closes the records of a run that has been driven to its end.
+    /// Finalizes the records of a run that has ended.
     pub(crate) fn new(active: ActiveRun<'a>, ended_early: Option<End>) -> Self {
         let ActiveRun { scenario, mut simulation, load, injector, reach, .. } = active;
         let (misuse, footprint) = (simulation.take_misuse(), simulation.footprint());

@@ -19,7 +19,7 @@ pub struct Gauge {
     pub name: &'static str,
     /// The service or client.
     pub of: String,
-    /// Its values, each with the time from which it applies.
+    /// The gauge's values, each with the time from which it applies.
     pub steps: Vec<(Time, u64)>,
 }
 

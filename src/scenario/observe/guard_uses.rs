@@ -1,4 +1,4 @@
-//! The work of each guard in a run.
+//! The statistics of each guard in a run.
 
 use std::collections::BTreeMap;
 
@@ -14,13 +14,13 @@ pub struct GuardUse {
     pub of: String,
     /// The replica or client.
     pub node: String,
-    /// The service that is called through it; `None` for a guard at the entry of the process.
+    /// The service that is called through the guard, or `None` for a guard at the entry of the process.
     pub calls: Option<String>,
     /// The statistics.
     pub did: GuardAccount,
 }
 
-/// The guards of clients and services, in the order in which requests come to them. `homes` are those of the nodes, by number.
+/// Returns the guards of clients and services, in the order in which requests reach them. `homes` is indexed by node number.
 pub(crate) fn guard_uses(
     homes: &[Home],
     simulation: &Simulation,

@@ -9,9 +9,9 @@ use partita_load::{History, Operation, Outcome};
 use crate::model::object_scopes::ObjectScope;
 use crate::model::scenario::Scenario;
 
-/// What other services asked of a service, as far as it `is_meant`. Calls with one idempotency key are one operation if the service recognises keys,
-/// from the first one on up to the first definite answer; otherwise each may have an effect of its own. Every operation is a session
-/// of its own: callers serve many requests at a time.
+/// Returns the history of the calls from other services to a service that match `is_meant`. If the service recognises
+/// idempotency keys, calls with the same key form one operation, from the first call to the first definite answer. Otherwise
+/// each call may have its own effect. Every operation is its own session, because callers serve many requests concurrently.
 pub(crate) fn history(
     scenario: &Scenario,
     service: usize,
@@ -21,8 +21,9 @@ pub(crate) fn history(
     operations(simulation, attempts(scenario, service, simulation, of_services(scenario, is_meant)))
 }
 
-/// The writes that reached the stores of a scope in another way than as its requests. Its callers may read them. If it answers from
-/// several stores, it may read another one than they went to, so their outcome is unknown.
+/// Returns the writes that reached a scope's stores other than through the scope's own requests. The service's callers may read
+/// these writes. If the service answers from several stores, it may read from a store that a write did not go to, so the
+/// outcomes are marked as unknown.
 pub(crate) fn bypassing_writes(
     scenario: &Scenario,
     (service, scope): (usize, &ObjectScope),
@@ -44,7 +45,7 @@ pub(crate) fn bypassing_writes(
     let own: BTreeSet<_> = own.filter_map(|(call, _)| key(call)).gather();
     let of_clients: BTreeSet<_> =
         simulation.exchanges().iter().filter(|call| clients.contains(call.caller)).filter_map(key).gather();
-    // A service may pass a write on under a key of its own.
+    // A service may forward a write under its own idempotency key.
     let is_own = |call: &Exchange, headers| match key(call).filter(|key| of_clients.contains(key)) {
         Some(key) => own.contains(&key),
         None => requests.contains(&identity(call, headers)),
@@ -73,19 +74,19 @@ pub(crate) type MergedInserts<'s> = BTreeMap<u64, &'s Request>;
 
 pub(crate) fn merged_inserts(simulation: &Simulation) -> MergedInserts<'_> {
     let mut merged = MergedInserts::new();
-    // A later attempt may write a set again that has its element already.
+    // Keep the first insertion, because a later attempt may rewrite a set that already contains its element.
     for (write, merge) in simulation.merges() {
         merged.entry(stable_hash(&write.asked.0)).or_insert(&merge.insert);
     }
     merged
 }
 
-/// Returns the insertion that a request stands for, if it is such a write.
+/// Returns the insertion that a request stands for, if the request inserts by writing a whole set.
 pub(crate) fn insert_behind<'s>(merged: &MergedInserts<'s>, request: &Request) -> Option<&'s Request> {
     (!merged.is_empty()).then(|| merged.get(&stable_hash(request)).copied())?
 }
 
-/// Returns a test for the calls that services made with such requests.
+/// Returns a predicate for the calls that come from services, not clients, and match `is_meant`.
 fn of_services(
     scenario: &Scenario,
     is_meant: impl Fn(&Request, Headers) -> bool,
@@ -94,8 +95,8 @@ fn of_services(
     move |exchange, headers| !clients.contains(exchange.caller) && is_meant(&exchange.asked.0, headers)
 }
 
-/// The history of some calls, each with the index of its operation. An operation has the number of its first call, by which a trace
-/// finds it.
+/// Builds a history from calls, each paired with the index of its operation. An operation takes the number of its first call,
+/// so that it can be found in a trace.
 fn operations<'s>(simulation: &Simulation, attempts: impl Iterator<Item = (usize, NumberedCall<'s>)>) -> History {
     let mut callers: BTreeMap<NodeId, u32> = BTreeMap::new();
     let mut history = History::default();
@@ -114,7 +115,7 @@ fn operations<'s>(simulation: &Simulation, attempts: impl Iterator<Item = (usize
     history
 }
 
-/// The calls of that [`history`], each with the index of its operation.
+/// Returns the calls that make up a service's [`history`], each with the index of its operation.
 fn attempts<'s>(
     scenario: &'s Scenario,
     service: usize,
@@ -124,7 +125,7 @@ fn attempts<'s>(
     let service = &scenario.services[service];
     let applies_once = service.what.applies_once();
     let (mut known, mut operations) = (BTreeMap::new(), 0);
-    // The call that follows a redirect takes its place.
+    // A redirected call is replaced by the call that follows the redirect.
     let is_replaced = move |call: &Exchange| {
         !applies_once && matches!(call.ended, Some((_, Ok(Reply::NotDone(NotDone::Redirect(Some(_)))))))
     };
@@ -138,12 +139,12 @@ fn attempts<'s>(
     })
 }
 
-/// The calls to the replicas of a service, by any caller, without those of health probes.
+/// Returns the calls from any caller to the replicas of a service, excluding health probes.
 pub(crate) fn received<'s>(simulation: &'s Simulation, service: &str) -> impl Iterator<Item = &'s Exchange> + Clone {
     received_with_headers(simulation, service).map(|(exchange, _)| exchange)
 }
 
-/// Returns the same calls, each with its headers.
+/// Returns the calls to a service, excluding health probes, each with its headers.
 pub(crate) fn received_with_headers<'s>(
     simulation: &'s Simulation,
     service: &str,
@@ -154,7 +155,7 @@ pub(crate) fn received_with_headers<'s>(
 /// A call with its number in the run.
 type NumberedCall<'s> = (u64, &'s Exchange);
 
-/// Returns the same calls, each with its number in the run too.
+/// Returns the calls to a service, excluding health probes, each with its number in the run and its headers.
 fn numbered<'s>(
     simulation: &'s Simulation,
     service: &str,
@@ -162,8 +163,8 @@ fn numbered<'s>(
     simulation.exchanges_to(service).filter(|(_, (exchange, _))| exchange.asked.0.key() != Some(Key::PROBE))
 }
 
-/// A history of clients together with the `calls` of services, and where the operations of the former stand in the history of the
-/// run: `places` says where they came from.
+/// Merges the `calls` of services into a history of clients. Also returns each merged operation's index in the run's history,
+/// which `places` supplies for the clients' operations.
 pub(crate) fn with_calls(mut history: History, places: &[usize], calls: History) -> (History, Vec<Option<usize>>) {
     history.append(calls);
     let order = history.invocation_order();
@@ -179,21 +180,21 @@ fn operation((client, number): (u32, u64), exchange: &Exchange, now: Time) -> Op
     Operation { client, number, session: number, request, intended: made, invoked: made, completed, outcome }
 }
 
-/// Another attempt at an operation: only a definite answer to it ends the matter.
+/// Merges a retry into its operation. Only a definite answer makes the outcome final.
 fn again(operation: &mut Operation, exchange: &Exchange, now: Time) {
     if operation.outcome.is_answered() {
         return;
     }
     let (completed, outcome) = outcome(exchange, now);
     operation.completed = operation.completed.max(completed);
-    // What may have taken effect once may still do so, whatever became of a later attempt.
+    // An attempt with an unknown outcome may still take effect, even if a later attempt failed.
     if outcome.is_answered() || !matches!(operation.outcome, Outcome::Info(_)) {
         operation.outcome = outcome;
         operation.completed = completed;
     }
 }
 
-/// How an exchange ended, as the caller knows it.
+/// Returns the end time and outcome of an exchange, as the caller sees them.
 fn outcome(exchange: &Exchange, now: Time) -> (Time, Outcome) {
     let Some((at, result)) = &exchange.ended else {
         return (now, Outcome::Info("its caller never learned more".to_owned()));
@@ -201,14 +202,14 @@ fn outcome(exchange: &Exchange, now: Time) -> (Time, Outcome) {
     let outcome = match result {
         Ok(Reply::Ok(value)) => Outcome::Ok(value.clone()),
         Ok(Reply::No(value)) => Outcome::No(value.clone()),
-        // A service stops acting on a lock when it asks to release it, and leaves the rest to the lease.
+        // A service stops relying on a lock once it requests the release. If the release fails, the lease expires instead.
         Ok(Reply::NotDone(_)) | Err(CallError::Refused) if matches!(exchange.asked.0, Request::Release { .. }) => {
             Outcome::Info("its caller left the lock to the lease".to_owned())
         }
         Ok(Reply::NotDone(_)) | Err(CallError::Refused) => Outcome::Fail("refused".to_owned()),
         Ok(Reply::Unknown(reason)) => Outcome::Info(reason.clone()),
         Ok(Reply::Message(_) | Reply::Group(_)) => Outcome::Ok(Value::Nil),
-        // It says nothing about the object.
+        // A degraded read says nothing about the object.
         Ok(Reply::Degraded(value)) if exchange.asked.0.is_read() => Outcome::No(value.clone()),
         Ok(Reply::Degraded(_)) => Outcome::Info("a degraded answer does not tell its effect".to_owned()),
         Err(error) => Outcome::Info(error.to_string()),

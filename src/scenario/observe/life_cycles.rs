@@ -57,7 +57,7 @@ impl LifeCycles {
     }
 }
 
-/// The values of a count from one instant to another, each with the time for which it lasted.
+/// Returns the values that a count takes between `from` and `to`, each with its duration.
 fn lasting(steps: &[(Time, u32)], from: Time, to: Time) -> impl Iterator<Item = (u32, Span)> {
     let steps = &steps[steps.partition_point(|&(at, _)| at <= from) - 1..];
     let ends = steps.iter().skip(1).map(|&(at, _)| at).chain([to]);

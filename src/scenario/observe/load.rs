@@ -1,4 +1,5 @@
-//! The load of clients and services in a window: what expectations of load observe, read from the host's measures.
+//! The load on clients and services in a time window. Load expectations observe these values, which come from the host's
+//! measurements.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -13,7 +14,7 @@ use partita_kernel::{Span, Time};
 use crate::model::scenario::Scenario;
 use crate::observe::finished::FinishedRun;
 
-/// The counts of a cache: reads that it answered from memory, and the others.
+/// The names of a cache's counters: hits are reads answered from memory, and misses are all other reads.
 pub(crate) const CACHE_HITS: &str = "cache_hits";
 pub(crate) const CACHE_MISSES: &str = "cache_misses";
 
@@ -33,7 +34,8 @@ impl Named {
     }
 }
 
-/// Whether a request counts for the load of a service. Workers wait at a queue for as long as it is empty, which is no fault of the queue.
+/// Whether a request counts towards the load of a service. Workers' requests do not: they wait for as long as the queue is
+/// empty, which is not the queue's fault.
 pub(crate) const fn is_operation(request: &Request) -> bool {
     !request.is_of_worker()
 }
@@ -42,7 +44,7 @@ pub(crate) const fn is_operation(request: &Request) -> bool {
 #[derive(Clone, Copy)]
 pub(crate) struct LoadWindow<'a> {
     pub(crate) run: &'a FinishedRun<'a>,
-    /// The intervals that count.
+    /// The intervals that are measured.
     pub(crate) intervals: &'a [Interval],
 }
 
@@ -54,7 +56,8 @@ impl FinishedRun<'_> {
 }
 
 impl<'a> LoadWindow<'a> {
-    /// Measures what an expectation of load limits, for the named client or service, or else for all. `None` if there was no such load.
+    /// Measures the quantity that a load expectation limits, for the named client or service, or else for all. Returns `None`
+    /// if there was no such load.
     pub(crate) fn strain(&self, expectation: &Expectation, named: Option<Named>) -> Option<Strain> {
         let place = |node: NodeId, at: Time| (self.run.simulation.name(node).to_owned(), at);
         Some(match (expectation, named) {
@@ -85,7 +88,7 @@ impl<'a> LoadWindow<'a> {
                 {
                     Some((most, Reverse(at), node)) => Strain::Waiting(most, Some(place(node, at))),
                     None => {
-                        // A backlog that is gone is a result, even if no load has followed.
+                        // A drained backlog is a valid result, even if no load followed.
                         let whole_run =
                             LoadWindow { intervals: &[Interval { start: Time::ZERO, end: Time::MAX }], ..*self };
                         let was_loaded = self.services(named).any(|service| whole_run.is_loaded(service));
@@ -114,7 +117,7 @@ impl<'a> LoadWindow<'a> {
         })
     }
 
-    /// The node and the interval of the longest wait or line.
+    /// Returns the node and the interval of the longest wait or the longest queue.
     pub(crate) fn place_of(&self, strain: &Strain) -> Option<(NodeId, (Time, Time))> {
         let (name, interval) = match *strain {
             Strain::Waited(longest, Some((ref name, at))) => (name, (at, at + longest)),
@@ -128,7 +131,8 @@ impl<'a> LoadWindow<'a> {
         self.intervals.iter().any(|interval| interval.contains(at))
     }
 
-    /// The intervals up to the end of the load. Its last instant is left out: it has no length, and the probes for liveness begin there.
+    /// Returns the intervals, clipped to the end of the load. The load's last instant is excluded, because it has no duration
+    /// and the liveness probes begin there.
     pub(crate) fn window(&self) -> Vec<Range<Time>> {
         let end = Time::ZERO + self.run.scenario.duration;
         let parts = self.intervals.iter().map(|interval| interval.start..interval.end.min(end));
@@ -184,13 +188,13 @@ impl<'a> LoadWindow<'a> {
             || nodes.iter().any(|&node| self.run.simulation.highest_in(node, REQUESTS, &window) > 0)
     }
 
-    /// The time in which the cores of some nodes were busy, and all their time while the nodes were up.
+    /// Returns the total busy time of the nodes' cores, and the total core time available while the nodes were up.
     pub(crate) fn busy_nodes(&self, nodes: &[NodeId]) -> Option<(Span, Span)> {
         let times = self.loads(nodes).into_iter().map(|load| (load.busy, load.core_time));
         times.reduce(|one, other| (one.0 + other.0, one.1 + other.1))
     }
 
-    /// The largest number that waited at a node, and when it was first reached; `None` if nothing waited.
+    /// Returns the peak queue length at a node and the time at which it was first reached, or `None` if nothing waited.
     pub(crate) fn most_waiting(&self, node: NodeId) -> Option<(u64, Time)> {
         self.run.simulation.load_in(node, &self.window()).most_waiting
     }
@@ -201,7 +205,7 @@ impl<'a> LoadWindow<'a> {
         counting.map(|&node| self.run.simulation.highest_in(node, CONNECTIONS, &self.window())).max()
     }
 
-    /// The largest lag of a service's consumer group; `None` if it is in none.
+    /// Returns the largest lag of a service's consumer group, or `None` if the service is not in a group.
     pub(crate) fn largest_lag(&self, service: usize) -> Option<u64> {
         let service =
             Some(&self.run.scenario.services[service]).filter(|it| it.what.declaration().group().is_some())?;
@@ -212,7 +216,8 @@ impl<'a> LoadWindow<'a> {
         ))
     }
 
-    /// The largest lag of the named service, or else of all services, with the name of that service. `None` if no message has tested it.
+    /// Returns the largest consumer lag of the named service, or else of all services, with the service's name. Returns `None`
+    /// if no message tested the lag.
     pub(crate) fn largest_lag_among(&self, named: Option<Named>) -> Option<(u64, &'a str)> {
         let whole_run = LoadWindow { intervals: &[Interval { start: Time::ZERO, end: Time::MAX }], ..*self };
         let tested =
@@ -220,7 +225,8 @@ impl<'a> LoadWindow<'a> {
         tested.filter_map(|it| Some((self.largest_lag(it)?, self.run.scenario.services[it].name.as_str()))).max()
     }
 
-    /// How long each caller waited from an early answer to the notice that the work is done; `None` if there was no notice.
+    /// Returns how long each caller waited between an early answer and the completion notice. An entry is `None` if no notice
+    /// came.
     pub(crate) fn notices(&self, named: Option<Named>) -> Vec<Option<Span>> {
         let nodes = self.nodes(named);
         let mut captured: BTreeMap<ReplyTo, Time> = BTreeMap::new();
@@ -240,7 +246,7 @@ impl<'a> LoadWindow<'a> {
         captured.into_iter().map(|(sender, at)| told.get(&sender).map(|told| told.since(at))).collect()
     }
 
-    /// The requests that one client or all clients have sent, and their operations.
+    /// Returns the number of requests that one client or all clients sent, and the number of their operations.
     pub(crate) fn attempts_of(&self, client: Option<Named>) -> (u64, u64) {
         let is_meant = |of: u32| if let Some(Named::Client(client)) = client { of == client } else { true };
         let operations = self.run.recording.history.operations.iter().zip(&self.run.recording.contacts);
@@ -248,7 +254,7 @@ impl<'a> LoadWindow<'a> {
         mine.fold((0, 0), |(sent, operations), (_, contacts)| (sent + contacts.len() as u64, operations + 1))
     }
 
-    /// The work whose result was of no use.
+    /// Measures the wasted work: replies that were late or duplicated, and requests that expired during processing.
     pub(crate) fn wasted(&self, named: Option<Named>) -> Strain {
         let CallCounts { too_late, twice, replies, .. } = match named {
             Some(Named::Client(place)) => {

@@ -1,4 +1,5 @@
-//! The figures of each client and service, from the host's measures. None includes the warm-up, and none depends on what a run keeps.
+//! The figures of each client and service, from the host's measurements. No figure includes the warm-up or depends on which
+//! records a run keeps.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -13,7 +14,7 @@ use crate::observe::finished::FinishedRun;
 use crate::observe::guard_uses::GuardUse;
 use crate::observe::load::{CACHE_HITS, CACHE_MISSES, LoadWindow, Named};
 
-/// The figure of a shard that has its part of the requests to its service.
+/// The name of the figure for a shard's share of the requests to its service.
 pub(crate) const SHARE_OF_REQUESTS: &str = "share_of_requests";
 
 type NamedQuantities = Vec<(&'static str, Quantity)>;
@@ -47,7 +48,7 @@ pub(crate) fn figures(load: &LoadWindow<'_>, guards: &[GuardUse]) -> Vec<Figure>
             counts.extend(of(&subject, most.into_iter().collect()));
         }
     }
-    // The columns of tables follow this order, and keep it.
+    // Table columns follow this order, which must stay stable.
     counts
         .arrange_by_key(|figure| (matches!(figure.quantity, Quantity::Time(_)), figure.subject.clone(), figure.name));
     for (place, service) in load.run.scenario.services.iter().enumerate() {
@@ -61,7 +62,7 @@ pub(crate) fn figures(load: &LoadWindow<'_>, guards: &[GuardUse]) -> Vec<Figure>
     [figures, counts].concat()
 }
 
-/// The figures of a shard of a service that has got `all` requests.
+/// Returns the figures of one shard. `all` is the number of requests that the whole service received.
 fn of_shard(load: &LoadWindow<'_>, (service, shard): (usize, u32), all: u64) -> NamedQuantities {
     let replicas = load.nodes(Some(Named::Shard(service, shard)));
     let (requests, loads) = (load.received(&replicas).operations, load.loads(&replicas));
@@ -69,7 +70,8 @@ fn of_shard(load: &LoadWindow<'_>, (service, shard): (usize, u32), all: u64) -> 
     [traffic, of_callers(load, service, Some(shard)), of_load(&loads), of_waits(&loads)].concat()
 }
 
-/// Whether a run has figures of load. It has none if clients call only stores that work in no time, so the tables of such runs stay narrow.
+/// Whether a run has load figures. They are omitted if clients call only stores that take no processing time, which keeps the
+/// tables of such runs narrow.
 fn has_load_figures(load: &LoadWindow<'_>) -> bool {
     let simulation = &load.run.simulation;
     let can_be_loaded = |node: NodeId| {
@@ -88,7 +90,7 @@ fn of_client(load: &LoadWindow<'_>, client: u32) -> NamedQuantities {
     vec![("attempts_per_operation", ratio(sent, operations)), ("degraded", ratio(degraded, answered))]
 }
 
-/// How the callers of a service, or of one of its shards, were served.
+/// Returns the availability and the share of wasted work for the callers of a service, or of one of its shards.
 fn of_callers(load: &LoadWindow<'_>, service: usize, shard: Option<u32>) -> NamedQuantities {
     let LoadWindow { run: FinishedRun { scenario, recording, simulation, .. }, intervals } = *load;
     let window: Vec<_> = intervals.iter().map(|interval| interval.start..interval.end).collect();
@@ -202,8 +204,9 @@ fn node_counts(
     counts.chain(longest.into_iter().map(|(name, span)| (name, Quantity::Time(span)))).collect()
 }
 
-/// The base of the shares of time, in nanoseconds: the time of all requests. A service that also calls in the background or in
-/// parallel may have spent more in its calls, including their `waits` for guards, and then that is the base.
+/// Returns the denominator for shares of time, in nanoseconds: the total time of all requests. A service that also makes
+/// background or parallel calls may spend more time in its calls, including their `waits` for guards. In that case the larger
+/// total is used.
 fn total_time(load: &LoadWindow<'_>, (named, nodes): (Named, &[NodeId]), waits: u64, window: &[Range<Time>]) -> u64 {
     let simulation = &load.run.simulation;
     match named {

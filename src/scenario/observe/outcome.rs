@@ -15,7 +15,7 @@ use crate::observe::guard_uses::GuardUse;
 #[derive(Clone, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Run {
-    /// Its seed.
+    /// The seed of the run.
     pub seed: u64,
     /// Whether the hypothesis held.
     pub verdict: Verdict,
@@ -38,7 +38,7 @@ pub struct Run {
     pub metrics: Metrics,
     /// Every named measurement, whatever the hypothesis asks.
     pub figures: Vec<Figure>,
-    /// The results of each fault.
+    /// The report on each fault.
     pub faults: Vec<FaultReport>,
     /// The counts of messages by outcome.
     pub census: Census,
@@ -50,7 +50,7 @@ pub struct Run {
     pub events: u64,
     /// A hash of the final state of all nodes and disks.
     pub final_state: u64,
-    /// What it covered: rare paths, roles, and the states of nodes hit by faults.
+    /// The run's coverage: rare paths, roles, and the states of nodes hit by faults.
     pub covered: Covered,
     /// The points that were switched on, by name, and how often nodes passed and took each.
     pub points: Vec<(String, Point)>,

@@ -15,14 +15,14 @@ use crate::observe::finished::FinishedRun;
 use crate::observe::outcome::Run;
 use crate::run::active::Draws;
 
-/// Returns the file with the defaults, the seed, and the ids and targets of the faults filled in. Generated faults replace their
-/// nemesis. A nemesis that generated none stays, so that a replay is inconclusive too.
+/// Returns the scenario file with the defaults, the seed, and the ids and targets of the faults filled in. Generated faults
+/// replace their nemesis. A nemesis that generated no faults is kept, so that a replay is inconclusive too.
 pub(crate) fn resolved(run: &FinishedRun<'_>, names: &[String]) -> Value {
     let FinishedRun { scenario, seed, .. } = *run;
     let Draws { generated: counts, description: chaos, points } = &run.draws;
     let plan = run.injector.resolved();
     let mut resolved = scenario.resolved_for(seed);
-    // This path is relative to the original file, and the resolved one is stored elsewhere.
+    // The schema path is relative to the original file, and the resolved file is stored elsewhere.
     resolved.as_object_mut().and_then(|resolved| resolved.shift_remove("$schema"));
     resolved["seed"] = json!(seed);
     let name = |node: NodeId| names.get(node.0 as usize).cloned().unwrap_or_default();
@@ -40,7 +40,7 @@ pub(crate) fn resolved(run: &FinishedRun<'_>, names: &[String]) -> Value {
     for point in points {
         resolved["maybe"][point.name.as_str()] = point.entry();
     }
-    // A preset without faults stays, so that a replay is inconclusive too. A swarm is allowed to draw none.
+    // A preset that generated no faults is kept, so that a replay is inconclusive too. A swarm is allowed to draw no faults.
     let has_faults = counts.iter().skip(scenario.nemeses.len()).any(|(_, count)| *count > 0);
     for generator in [has_faults.then_some("chaos"), Some("swarm")].into_iter().flatten() {
         resolved.as_object_mut().and_then(|resolved| resolved.shift_remove(generator));
@@ -85,8 +85,8 @@ fn message_entry(fault: &Fault, name: &impl Fn(NodeId) -> String) -> Option<Valu
     Some(json!({ "id": fault.id, "message": message }))
 }
 
-/// The resolved scenario of a run, with clients that follow a script: each of their operations, and the replica that they asked
-/// first. A batch job stays as it is, because the start of each item depends on the answers before it.
+/// Returns the resolved scenario of a run with scripted clients. Each script lists the client's operations and the replica that
+/// each operation contacted first. A batch job is left unchanged, because the start of each item depends on earlier answers.
 #[must_use]
 pub fn scripted(run: &Run) -> Value {
     let mut scripted = run.resolved.clone();
@@ -134,7 +134,7 @@ fn script_entry(operation: &ScriptedOperation, run: &Run) -> Value {
     entry
 }
 
-/// What a script says of a request.
+/// Returns the JSON fields that describe a request in a script.
 fn settings(request: &Request) -> Value {
     match request {
         Request::Transaction(parts) => parts.iter().map(|part| json!({ part.kind(): settings(part) })).collect(),
@@ -152,7 +152,7 @@ fn settings(request: &Request) -> Value {
     }
 }
 
-/// A register's value as scripts write it.
+/// Converts a register's value to the JSON form that scripts use.
 fn plain(value: &partita_host::Value) -> Value {
     match value {
         partita_host::Value::Nil => json!("nil"),

@@ -23,18 +23,18 @@ pub enum Choice {
     Delivery {
         /// The message.
         delivery: Delivery,
-        /// How much later it would arrive.
+        /// The delay that would be added to the message.
         by: Span,
     },
     /// A postponed fault could start now, before the other events of this instant.
     Start {
-        /// Its id.
+        /// The id of the fault.
         fault: String,
-        /// Its number in the plan.
+        /// The fault's index in the plan.
         number: usize,
         /// The current time.
         at: Time,
-        /// The nodes that it would hit; `None`: all of its targets.
+        /// The node that the fault would hit, or `None` for all of its targets.
         whom: Option<NodeId>,
     },
 }
@@ -68,11 +68,12 @@ impl Scenario {
         Ok(self.draw(seed)?.map_or_else(|| self.clone(), |(scenario, _)| scenario))
     }
 
-    /// Begins a run that stops at choices. A delivery is a choice if another event happens at its receiver no more than `within`
-    /// later; with a span of zero, at the same instant. It uses the scenario as it stands ([`Self::drawn`]).
+    /// Begins a run that stops at choices. A delivery is a choice if another event happens at its receiver at most `within`
+    /// later, or at the same instant if `within` is zero. The scenario is used as it stands, without drawing values (see
+    /// [`Self::drawn`]).
     ///
     /// # Errors
-    /// As [`Self::run`].
+    /// Fails in the same cases as [`Self::run`].
     pub fn begin(&self, seed: u64, within: Span) -> Result<RunInProgress<'_>, RunError> {
         let mut active = self.start_run(RunOptions { seed, keep_trace: false }, None)?;
         active.simulation.keep_messages();
@@ -128,7 +129,7 @@ impl RunInProgress<'_> {
         match choice {
             Choice::Delivery { delivery, by } => {
                 injector.hold_back(simulation, delivery, *by);
-                // Another event is next.
+                // A different event is now next, so the choices must be gathered again.
                 self.choices.clear();
                 self.is_gathered = false;
             }
@@ -171,7 +172,7 @@ impl RunInProgress<'_> {
             self.instant = Some(next);
             let active = if self.put_off.is_empty() { Vec::new() } else { simulation.active_at(next) };
             for &number in &self.put_off {
-                // Starting it at its own time would be no deviation.
+                // Starting the fault at its scheduled time would not be a deviation.
                 if injector.start_of(number) == Some(next) {
                     continue;
                 }

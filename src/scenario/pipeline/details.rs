@@ -13,15 +13,15 @@ use crate::observe::outcome::Run;
 /// The results of a run that only Partita's own reports and searches read.
 #[derive(Debug)]
 pub struct RunDetails {
-    /// Each finding, after the check that was rendered from it.
+    /// Each check, paired with the finding from which it was rendered.
     pub(crate) findings: Vec<(Check, ExplainedFinding)>,
-    /// The trees of the requests, if the run kept its trace.
+    /// The span trees of the requests, if the run kept its trace.
     pub spans: Option<SpanTrees>,
     /// The note that says where the slowest requests spent their time. Short reports leave it out.
     pub latency_note: Option<String>,
     /// The notes on mistakes in the code of a kind, which property tests print.
     pub mistakes: Vec<String>,
-    /// The histories that the data checks of an application judged, each after the names of its service and its stores.
+    /// The histories that an application's data checks judged, as tuples of service name, store names and history.
     pub judged_histories: Vec<(String, String, History)>,
     pub(crate) replica_loads: Vec<ReplicaLoad>,
     /// The names of all endpoints, if the run kept its trace.

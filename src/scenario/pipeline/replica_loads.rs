@@ -1,4 +1,4 @@
-//! The load of the single replicas of a finished run, and the bottleneck that it shows.
+//! The load on each replica of a finished run, and the bottleneck that these loads reveal.
 
 use std::cmp::Reverse;
 
@@ -8,7 +8,8 @@ use partita_host::{ReplicaLoad, parse_shard_name};
 use crate::observe::measures::SHARE_OF_REQUESTS;
 use crate::observe::outcome::Run;
 
-/// A replica is saturated if its cores were busy for this share of the time, in billionths, and more than one waited for them.
+/// A replica is saturated if its cores were busy for at least this share of the time, in billionths, and more than one request
+/// waited.
 const SATURATED: u64 = BILLION / 10 * 9;
 
 impl Run {
@@ -18,7 +19,7 @@ impl Run {
         &self.details().replica_loads
     }
 
-    /// Returns the share of a service's requests that each of its shards has got; none if it has no shards.
+    /// Returns each shard's share of a service's requests. The result is empty if the service has no shards.
     #[doc(hidden)]
     #[must_use]
     pub fn shares_of_shards(&self, service: &str) -> Vec<Quantity> {

@@ -1,17 +1,17 @@
-//! The critical path of a span: at each instant, the one thing that it waited for.
+//! The critical path of a span: the one activity that the span was waiting for at each instant.
 
 use partita_host::{NodeId, RequestSpan, SpanKind, SpanOutcome};
 use partita_kernel::{Span, Time};
 
 use super::explainer::Explainer;
 
-/// A use of time.
+/// The activity on which a segment of a critical path was spent.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum TimeUse {
     Network,
     /// Waiting for a call whose request or reply was dropped, or whose callee died silently.
     LostCall,
-    /// The time of a span of this kind, without that of its children.
+    /// Time spent in a span of this kind, excluding its children.
     Within(SpanKind),
 }
 
@@ -19,7 +19,7 @@ pub(crate) enum TimeUse {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PathSegment {
     pub(crate) used: TimeUse,
-    /// The span that it is part of.
+    /// The index of the span that contains the segment.
     pub(crate) span: usize,
     /// The node at which the time was spent; for a call, the callee.
     pub(crate) node: NodeId,
@@ -59,7 +59,7 @@ impl Explainer<'_> {
             while cursor > from {
                 let Some(child) = self.awaited_child(owner, from, cursor) else { break };
                 let (start, end) = (spans[child].start.max(from), spans[child].end.min(cursor));
-                // After a failed delivery a message waits, even if it is never delivered again.
+                // After a failed delivery, the message counts as queued, even if it is never redelivered.
                 let is_back = (spans[child].kind, spans[child].has_failed()) == (SpanKind::Delivery, true);
                 add(TimeUse::Within(if is_back { SpanKind::Queued } else { span.kind }), span.node, end, cursor);
                 open.push((child, start, end));
@@ -78,7 +78,7 @@ impl Explainer<'_> {
             && (call.loss.is_some() || self.trees.children(index).any(has_died))
     }
 
-    /// The use of a part of a call that its serving does not cover, and the node to name for it.
+    /// Classifies a part of a call that lies outside the callee's serve span, and returns the node to attribute it to.
     fn use_between_hosts(&self, call: &RequestSpan, is_lost: bool, (from, to): (Time, Time)) -> (TimeUse, NodeId) {
         // A paused client holds its requests and their replies.
         let is_paused = || self.run.simulation.time_responsive(call.node, from, to).times(2) < to.since(from);
@@ -91,14 +91,15 @@ impl Explainer<'_> {
         }
     }
 
-    /// The child for which a span waited up to `cursor`: one that ends just then, or else the longest one that is still open, or else
-    /// the one that ended last.
+    /// Returns the child that a span was waiting for up to `cursor`. It prefers a child that ends exactly then, next the
+    /// longest child that is still open, and finally the child that ended last.
     fn awaited_child(&self, span: usize, from: Time, cursor: Time) -> Option<usize> {
         let spans = self.trees.all();
         let overlaps = |&child: &usize| spans[child].start < cursor.min(spans[child].end) && spans[child].end > from;
         let rank = |&child: &usize| {
             let RequestSpan { start, end, outcome, .. } = spans[child];
-            // Of attempts that end together, the answer counts before a timeout, and one that could have been answered before a lost one.
+            // Among attempts that end together, prefer an answer to a timeout, and an attempt that could have been answered to
+            // a lost attempt.
             (
                 end == cursor,
                 end.min(cursor),

@@ -9,11 +9,11 @@ use partita_load::Operation;
 use crate::observe::finished::FinishedRun;
 use crate::run::health_log::HealthLog;
 
-/// Finds causes in the trees of the requests of a finished run.
+/// Finds causes in the span trees of a finished run's requests.
 pub(crate) struct Explainer<'a> {
     pub(crate) run: &'a FinishedRun<'a>,
     pub(crate) trees: &'a SpanTrees,
-    /// The record of the health probes of each service that has any.
+    /// The health probe log of each service that has probes.
     health: Vec<Option<HealthLog<'a>>>,
     /// The service of each node.
     services: Vec<Option<usize>>,
@@ -34,7 +34,7 @@ impl<'a> Explainer<'a> {
         Some(Self { run, trees, health, services, leaderless })
     }
 
-    /// The record of the probes of a node's service.
+    /// Returns the health probe log of a node's service.
     pub(crate) fn health_of(&self, node: NodeId) -> Option<HealthLog<'a>> {
         *self.health.get(self.service(node)?)?
     }
@@ -56,7 +56,7 @@ impl<'a> Explainer<'a> {
         self.service(node).and_then(|it| groups(it).nth(self.shard(node).unwrap_or(0) as usize)).unwrap_or_default()
     }
 
-    /// Returns the first of a node's peers, which stands for all of them; for a client, the client.
+    /// Returns the first of a node's peers, which represents the whole group. A client represents itself.
     pub(crate) fn first_peer(&self, node: NodeId) -> NodeId {
         self.peers(node).first().copied().unwrap_or(node)
     }
@@ -66,7 +66,7 @@ impl<'a> Explainer<'a> {
         self.service(node).map(|service| self.run.scenario.services[service].name.clone())
     }
 
-    /// The wanted operations, each with the root of its tree.
+    /// Returns the operations that match `is_wanted`, each with the root of its span tree.
     pub(crate) fn operations(&self, is_wanted: impl Fn(&Operation) -> bool) -> Vec<(&'a Operation, usize)> {
         let roots: Vec<_> = self.run.history().clients.iter().map(|client| self.trees.roots_of(client)).collect();
         let wanted = self.run.history().operations.iter().filter(|operation| is_wanted(operation));

@@ -16,7 +16,7 @@ pub(crate) enum CauseKind {
     Lost(CallLoss),
     /// The process died while it served the request.
     Died,
-    /// The replica could reach only this number of replicas of its service, itself included.
+    /// The replica could reach only this many replicas of its service, including itself.
     TooFewReplicas(usize),
     NoLeader,
     /// Health probes had left the service without a replica to call.
@@ -24,11 +24,11 @@ pub(crate) enum CauseKind {
     /// The process was down or died, because it had failed its liveness probe.
     Killed,
     RefusedAtEntry,
-    /// By a guard of the caller.
+    /// A guard of the caller refused the request.
     RefusedByGuard,
-    /// The span ended so, and nothing within it had failed.
+    /// The span ended with this outcome, and none of its children had failed.
     Ended(SpanOutcome),
-    /// The time ran out, and this was its longest part.
+    /// The request timed out, and this activity took the largest share of its time.
     Slow(TimeUse),
 }
 
@@ -36,29 +36,29 @@ pub(crate) enum CauseKind {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct RequestCause<'a> {
     pub(crate) kind: CauseKind,
-    /// The node at which it failed.
+    /// The node at which the request failed.
     pub(crate) node: NodeId,
     /// For a guard, a replica of the service behind it.
     pub(crate) behind: NodeId,
-    /// The guard, the fault, or the words of the service.
+    /// The name of the guard or fault, or the service's error message.
     pub(crate) name: Option<&'a str>,
     pub(crate) from: Time,
     pub(crate) to: Time,
     pub(crate) request: &'a Request,
-    /// For a timeout, whether the longest part is only that of the call that timed out. The request as a whole took longer for
-    /// something else, such as a backoff.
+    /// For a timeout, whether the reported activity dominates only the call that timed out. The request as a whole then spent
+    /// more time on another activity, such as a backoff.
     pub(crate) is_of_call_only: bool,
 }
 
 /// The next step of the search.
 enum SearchStep<'a> {
-    /// Look at this span, as it was at this time.
+    /// Continue the search in this span, as of this time.
     Descend(usize, Time),
     Found(RequestCause<'a>),
 }
 
 impl<'a> Explainer<'a> {
-    /// The cause of the failure of an operation, a call or a serving.
+    /// Finds why an operation, call or serve span failed.
     pub(crate) fn cause_of(&self, span: usize, request: &'a Request) -> RequestCause<'a> {
         let mut next = (span, self.trees.all()[span].end);
         // Each step goes to a child, or to an earlier time.
@@ -80,7 +80,7 @@ impl<'a> Explainer<'a> {
         }
     }
 
-    /// Whether a liveness probe, and no fault, had ended the process that a request needed.
+    /// Whether a liveness probe, rather than a fault, killed the process that a request needed.
     fn was_killed(&self, &RequestCause { kind, node, name, from, to, .. }: &RequestCause<'a>) -> bool {
         matches!((kind, name), (CauseKind::Died | CauseKind::Lost(CallLoss::Down), None))
             && self.health_of(node).is_some_and(|log| log.kill_within(node, (from, to)).is_some())
@@ -129,19 +129,21 @@ impl<'a> Explainer<'a> {
         }
     }
 
-    /// Whether a failed child is a timeout to which all the time of its parent has contributed: that of an operation, or of a wait.
+    /// Whether a failed child is a timeout to which all of its parent's time contributed: the timeout of an operation or of a
+    /// guard wait.
     fn is_out_of_time(&self, parent: &RequestSpan, child: usize) -> bool {
         let child = &self.trees.all()[child];
         let is_own = parent.kind == SpanKind::Operation && child.node == parent.node;
         child.outcome == SpanOutcome::TimedOut && (is_own || child.kind == SpanKind::GuardWait)
     }
 
-    /// The child of a span that failed last by a time, with the time of that. Shared work counts as a child.
+    /// Returns the last child of a span that failed by `until`, and the time of its failure. Shared work counts as a child.
     fn last_failure(&self, span: usize, until: Time) -> Option<(usize, Time)> {
         self.last_failure_among(span, until, false)
     }
 
-    /// The same among the incidental children, or among the others.
+    /// Returns the last failure by `until` among a span's incidental children, or among its other children if `is_incidental`
+    /// is false.
     fn last_failure_among(&self, span: usize, until: Time, is_incidental: bool) -> Option<(usize, Time)> {
         let spans = self.trees.all();
         let failure = |child: usize| match spans[child].shared() {
@@ -154,8 +156,8 @@ impl<'a> Explainer<'a> {
         failed.max_by_key(|&child| (spans[child].end, child)).map(|child| (child, spans[child].end))
     }
 
-    /// For a call that was redirected, the attempt before it that found no free connection at a replica of the same service. A caller
-    /// that the leader refuses asks the followers, which only name the leader again.
+    /// For a redirected call, returns the earlier attempt that found no free connection at a replica of the same service. A
+    /// caller that the leader refuses tries the followers, which only redirect it back to the leader.
     fn refusal_before(&self, call: usize) -> Option<usize> {
         let spans = self.trees.all();
         let is_redirect = |attempt: &usize| spans[*attempt].outcome == SpanOutcome::Redirected;
@@ -194,7 +196,7 @@ impl<'a> Explainer<'a> {
         SearchStep::Found(self.of_whole_service(cause, index))
     }
 
-    /// The cause of a timeout: the loss of the call that was awaited in the end, or else the longest part of the critical path.
+    /// Finds the cause of a timeout: the loss of the last awaited call, or else the longest part of the critical path.
     fn search_timeout(&self, index: usize, request: &'a Request) -> SearchStep<'a> {
         let (spans, mut path) = (self.trees.all(), self.critical_path(index));
         let span = &spans[index];
@@ -220,7 +222,8 @@ impl<'a> Explainer<'a> {
         SearchStep::Found(call.map_or(cause, |call| self.of_whole_service(cause, call)))
     }
 
-    /// The wait of a call for a connection of its pool. A pool is within all guards, so that wait has used the time of the call.
+    /// Returns the span in which a call waited for a pooled connection. The pool is the innermost guard, so the wait used up
+    /// part of the call's timeout.
     fn wait_in_pool(&self, call: usize) -> Option<usize> {
         let spans = self.trees.all();
         let call = Some(&spans[call]).filter(|span| span.kind == SpanKind::Call)?;
@@ -232,7 +235,8 @@ impl<'a> Explainer<'a> {
         })
     }
 
-    /// The failure of which a segment is the price: a lost call, the attempt before a backoff, or the delivery before a redelivery.
+    /// Returns the failure that caused a segment's delay: a lost call, the attempt before a backoff, or the delivery before a
+    /// redelivery.
     pub(crate) fn failure_behind(&self, segment: &PathSegment) -> Option<usize> {
         let span = &self.trees.all()[segment.span];
         match segment.used {
@@ -245,7 +249,7 @@ impl<'a> Explainer<'a> {
                     (self.trees.all(), if span.kind == SpanKind::Queued { span.parent()? } else { segment.span });
                 let (delivery, end) =
                     self.last_failure(serve, segment.from).filter(|&(it, _)| spans[it].kind == SpanKind::Delivery)?;
-                // A worker that was only too slow has no failure to show.
+                // A worker that was merely too slow has no failed span to report.
                 (spans[delivery].outcome == SpanOutcome::Crashed || self.last_failure(delivery, end).is_some())
                     .then_some(delivery)
             }
@@ -253,7 +257,7 @@ impl<'a> Explainer<'a> {
         }
     }
 
-    /// The longest segment of the use that took the most time at one service.
+    /// Finds the pair of activity and service that took the most time in total, and returns its longest segment.
     fn longest_part<'p>(&self, path: &'p [PathSegment]) -> Option<&'p PathSegment> {
         let key = |segment: &PathSegment| (segment.used, self.service(segment.node));
         let mut totals = BTreeMap::<_, Span>::new();

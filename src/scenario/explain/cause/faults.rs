@@ -10,7 +10,8 @@ use crate::format::faults::{Harm, harm};
 /// A node during an interval.
 pub(crate) type Whereabouts = (NodeId, (Time, Time));
 
-/// The wanted faults that were active at some of the places; none unless together they were at half of them or more.
+/// Returns the faults that match `is_wanted` and were active at any of `places`. The result is empty unless these faults
+/// together cover at least half of the places.
 pub(crate) fn active_at<'f>(
     faults: &'f [FaultReport],
     places: &[Whereabouts],
@@ -29,7 +30,7 @@ pub(crate) fn active_at<'f>(
     if covered * 2 >= places.len() { active } else { Vec::new() }
 }
 
-/// Whether a fault can make a use of time longer. One that slows something counts by what it has touched.
+/// Whether a fault can prolong an activity. A slowdown fault counts only if it affected the relevant kind of work.
 pub(crate) fn prolongs(used: TimeUse, fault: &FaultReport, harm: Harm) -> bool {
     let slows = |touches: &[Touch]| harm == Harm::Slows && touches.iter().any(|&touch| fault.tally.of(touch) > 0);
     match used {
@@ -46,7 +47,7 @@ pub(crate) fn prolongs(used: TimeUse, fault: &FaultReport, harm: Harm) -> bool {
     }
 }
 
-/// Whether a fault can keep nodes from each other.
+/// Whether a fault can prevent nodes from communicating.
 pub(crate) const fn separates(_: &FaultReport, harm: Harm) -> bool {
     matches!(harm, Harm::Kills | Harm::Halts | Harm::Cuts)
 }

@@ -12,14 +12,14 @@ use crate::explain::compensations::WriteFate;
 use crate::explain::doubled_writes::{Duplication, ResentWrite};
 use crate::explain::missing_writes::{Obstacle, WriteLoss};
 
-/// A cause of a finding. Services and nodes are given by their names, so that it outlives the scenario.
+/// A cause of a finding. Services and nodes are identified by name, so that the cause can outlive the scenario.
 #[derive(Clone, Debug)]
 pub(crate) enum Cause {
     /// Why requests were unanswered, late or degraded.
     Requests(RequestAccount),
     /// Why the items of a batch job failed, or else where they spent their time.
     BatchJob(RequestAccount),
-    /// The faults that halted or slowed a replica while something waited there, each with its family. There may be none.
+    /// The faults that halted or slowed a replica while requests waited there, each with its family. The list may be empty.
     Wait {
         service: Option<String>,
         faults: Vec<(String, &'static str)>,
@@ -29,7 +29,7 @@ pub(crate) enum Cause {
         service: String,
         counts: Vec<(ConsumerEvent, u64)>,
     },
-    /// A figure was too low under a load of this number of operations.
+    /// A figure was too low under a load of this many operations.
     Shortfall {
         operations: usize,
     },
@@ -38,26 +38,26 @@ pub(crate) enum Cause {
         explanation: usize,
         loss: WriteLoss,
     },
-    /// Why one of this number of writes had not reached its store.
+    /// The reason why one of the late writes had not reached its store. `writes` is the number of late writes.
     LateWrites {
         writes: usize,
         obstacle: Obstacle,
     },
     DoubledWrite(Duplication),
-    /// The writes of the witness that clocks put before older ones; at least one.
+    /// The witness's writes that clocks ordered before older writes. The list is never empty.
     ClockOrder(Vec<ClockInversion>),
     Origin(Origin),
-    /// What became of an operation at each store, and whether work on it was still pending.
+    /// The fate of an operation at each store, and whether work on the operation was still pending.
     PartialOperation {
         fates: Vec<(String, WriteFate)>,
         is_unfinished: bool,
     },
 }
 
-/// An account of a group of requests, from the trees of their spans.
+/// An explanation of a group of requests, derived from their span trees.
 #[derive(Clone, Debug)]
 pub(crate) struct RequestAccount {
-    /// The largest cause. It is empty if the account blames nothing.
+    /// The signature of the dominant cause. It is empty if the account identifies no cause.
     pub(crate) signature: CauseSignature,
     pub(crate) sentences: Text,
 }
@@ -73,15 +73,16 @@ pub(crate) enum ConsumerEvent {
 /// The service in which a violation began.
 #[derive(Clone, Debug)]
 pub(crate) enum Origin {
-    /// In one of the `suspects`, or in a caller that resent a write, because the services behind them kept the promise.
+    /// The violation began in one of the `suspects`, or in a caller that resent a write, because the services behind the
+    /// suspects kept the guarantee.
     InFrontOf { suspects: Vec<String>, innocent: Vec<String>, resent: Option<ResentWrite> },
-    /// In a store that gave the answers which violate a session guarantee.
+    /// The violation began in a store that itself returned the answers that violate a session guarantee.
     SameAnswers { store: String },
-    /// In a store that broke the promise to its own callers, as this finding shows.
+    /// The violation began in a store that broke the guarantee for its own callers, as `finding` shows.
     Store { store: String, finding: Box<Finding>, causes: Vec<Cause> },
 }
 
-/// A cause without the numbers, nodes and names of faults that shrinking may change. A shrunk scenario has to keep it.
+/// A cause without the numbers, nodes and fault names that shrinking may change. A shrunk scenario must preserve the signature.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct CauseSignature(Vec<Mechanism>);
 
@@ -105,7 +106,7 @@ impl CauseSignature {
         Self(vec![mechanism])
     }
 
-    /// Adds the largest cause of the requests that led to this one.
+    /// Appends the signature of the underlying account: the dominant cause of the requests that led to this cause.
     pub(crate) fn caused_by(mut self, behind: Option<&RequestAccount>) -> Self {
         self.0.extend(behind.iter().flat_map(|account| &account.signature.0).cloned());
         self
@@ -113,7 +114,7 @@ impl CauseSignature {
 }
 
 impl Cause {
-    /// Returns what a shrunk scenario must have in common with this cause; `None` if the kind of anomaly is enough.
+    /// Returns the signature that a shrunk scenario must preserve, or `None` if matching the kind of anomaly is enough.
     pub(crate) fn signature(&self) -> Option<CauseSignature> {
         let mechanism = match self {
             Self::Requests(account) | Self::BatchJob(account) => {

@@ -8,7 +8,7 @@ use partita_kernel::{Gather, Time};
 use super::explainer::Explainer;
 use super::failure::RequestCause;
 
-/// A guard's place: its node, and the service behind it.
+/// The location of a guard: its node, and the service behind the guard.
 type GuardSite = (NodeId, Option<usize>);
 
 impl Explainer<'_> {
@@ -16,7 +16,8 @@ impl Explainer<'_> {
         (cause.node, self.service(cause.behind))
     }
 
-    /// The calls, or at an entry the servings, that have passed the guards which refused or delayed a group of requests.
+    /// Returns the spans admitted by the guards that refused or delayed a group of requests: calls, or serve spans for an entry
+    /// guard.
     pub(crate) fn admitted(&self, group: &[RequestCause<'_>]) -> Vec<(GuardSite, usize)> {
         let sites: BTreeSet<_> = group.iter().map(|cause| self.site_of(cause)).gather();
         let (is_entry, spans) = (group[0].behind == group[0].node, self.trees.all());
@@ -34,8 +35,9 @@ impl Explainer<'_> {
         spans.iter().enumerate().filter_map(admitted).collect()
     }
 
-    /// For each refusal of a circuit breaker, the call whose end opened it or kept it open: the last one that failed, or else the last one
-    /// that ended. No call starts while a breaker is open, so that call ends after every finished call has started.
+    /// For each refusal by a circuit breaker, returns the call whose completion opened the breaker or kept it open: the last
+    /// failed call, or else the last call that ended. No call starts while a breaker is open, so the opening call ends after
+    /// every finished call has started.
     pub(crate) fn opening_calls(&self, refusals: &[RequestCause<'_>]) -> Vec<usize> {
         let spans = self.trees.all();
         let mut ended = self.admitted(refusals);

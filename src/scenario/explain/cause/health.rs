@@ -12,7 +12,7 @@ use crate::run::health_log::{FailedProbe, HealthEvent, HealthLog};
 static PROBE_READ: Request = Request::Read { key: Key::PROBE };
 
 impl<'a> Explainer<'a> {
-    /// The periods in which the service of a group had no ready replica, as far as they explain the group.
+    /// Returns the periods without a ready replica that explain the failures of a group of requests.
     pub(crate) fn outages(&self, group: &[RequestCause<'a>]) -> Vec<(Time, Time)> {
         let Some(log) = self.health_of(group[0].node) else { return Vec::new() };
         let times: BTreeSet<_> = group.iter().map(|cause| cause.to).gather();
@@ -22,7 +22,8 @@ impl<'a> Explainer<'a> {
         log.outages(self.run.simulation.now()).into_iter().filter(is_met).collect()
     }
 
-    /// The causes of the failed probes that left a group without a ready replica, or that killed the processes which it needed.
+    /// Returns the causes of the failed probes that left a group of requests without a ready replica, or that killed the
+    /// processes which the requests needed.
     pub(crate) fn probe_causes(&self, group: &[RequestCause<'a>]) -> Vec<RequestCause<'a>> {
         let Some(log @ HealthLog { events, .. }) = self.health_of(group[0].node) else { return Vec::new() };
         let behind: BTreeSet<usize> = if group[0].kind == CauseKind::Killed {

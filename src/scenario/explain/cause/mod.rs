@@ -1,7 +1,7 @@
-//! The causes of unanswered, late and degraded requests, from the trees of their spans.
+//! The causes of unanswered, late and degraded requests, derived from their span trees.
 //!
-//! An account adds up: each request has exactly one cause, and the parts of a critical path sum to the latency. Where a run has no record
-//! of its requests, there is no account.
+//! The numbers in an account add up: each request has exactly one cause, and the parts of a critical path sum to the latency. A
+//! run that kept no record of its requests has no account.
 
 pub(crate) mod critical_path;
 pub(crate) mod explainer;
@@ -31,7 +31,7 @@ pub(crate) use explainer::Explainer;
 use faults::{Whereabouts, active_at, prolongs};
 use finding::{Cause, CauseSignature, RequestAccount};
 
-/// The share of the answered requests that the note on the slowest ones is about: one in this many.
+/// The note on the slowest requests covers one in this many answered requests.
 const SLOWEST: usize = 100;
 
 impl Explainer<'_> {
@@ -45,7 +45,8 @@ impl Explainer<'_> {
         let (scenario, load) = (self.run.scenario, self.run.load_in(phase));
         if let Some(Named::Service(service)) = callers.named {
             let name = &scenario.services[service].name;
-            // The account is of the clients' operations, so it would not add up to a check that counts other calls too.
+            // The account covers only the clients' operations, so its totals would not match a check that also counts other
+            // calls.
             if scenario.services().any(|(_, caller)| caller.calls().iter().any(|call| call.service == *name)) {
                 return None;
             }
@@ -89,7 +90,7 @@ impl Explainer<'_> {
         })
     }
 
-    /// Finds the faults that halted or slowed a node while something waited there.
+    /// Finds the faults that halted or slowed a node while requests waited there.
     pub(crate) fn explain_wait(&self, place: Whereabouts) -> Cause {
         let delays = |fault: &FaultReport, harm| prolongs(TimeUse::Within(SpanKind::HostWait), fault, harm);
         let faults = active_at(&self.run.faults, &[place], delays).into_iter().map(|it| (it.id.clone(), it.kind));

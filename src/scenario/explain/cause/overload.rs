@@ -1,4 +1,4 @@
-//! Whether a service could not keep up, and which faults preceded that.
+//! Detects overloaded services and the faults that preceded the overload.
 
 use std::collections::BTreeSet;
 
@@ -10,23 +10,23 @@ use super::explainer::Explainer;
 use super::faults::Whereabouts;
 use crate::observe::load::LoadWindow;
 
-/// From this share of the time on, in percent, cores have no time left.
+/// The utilization, in percent, at or above which cores count as saturated.
 const BUSY: u128 = 85;
 
-/// The time before an instant that counts as shortly before it.
+/// The length of the look-back window in which events count as recent.
 pub(crate) const RECENT: Span = Span::from_secs(2);
 
 const fn is_request(span: &RequestSpan) -> bool {
     matches!(span.kind, SpanKind::Serve | SpanKind::Delivery)
 }
 
-/// Nodes whose cores had no time left.
+/// Describes nodes whose cores were saturated.
 pub(crate) struct Saturation<'a> {
-    /// The share of the time in which the cores computed, in percent.
+    /// The utilization of the cores, in percent.
     pub(crate) busy: u64,
-    /// The longest line at one of the nodes, if more than one request waited.
+    /// The longest queue at any of the nodes, if more than one request waited.
     pub(crate) most_waiting: Option<u64>,
-    /// The faults after whose start the overload began.
+    /// The faults that started before the overload and may have triggered it.
     pub(crate) triggers: Vec<&'a FaultReport>,
 }
 
@@ -46,7 +46,8 @@ impl<'a> Explainer<'a> {
         Some(Saturation { busy: busy as u64, most_waiting, triggers: self.triggers(nodes, first) })
     }
 
-    /// The last faults before an overload that hit the way of its requests, if the nodes had kept up until then.
+    /// Returns the last faults that hit the path of the nodes' requests before an overload, provided that the nodes had kept up
+    /// until those faults.
     fn triggers(&self, nodes: &[NodeId], overloaded: Time) -> Vec<&'a FaultReport> {
         let way = self.way_through(nodes);
         let is_on_way = |fault: &FaultReport| {
@@ -63,7 +64,8 @@ impl<'a> Explainer<'a> {
         earlier.into_iter().map(|(_, fault)| fault).filter(|_| is_calm).collect()
     }
 
-    /// The first replicas of the services and shards, and the clients, in the trees of the requests that these nodes have served.
+    /// Returns the clients, services and shards in the span trees of the requests that these nodes served. A service or shard
+    /// is represented by its first replica.
     fn way_through(&self, nodes: &[NodeId]) -> BTreeSet<NodeId> {
         let spans = self.trees.all();
         let (mut roots, mut is_through) = (Vec::with_capacity(spans.len()), vec![false; spans.len()]);
@@ -77,8 +79,8 @@ impl<'a> Explainer<'a> {
         self.run.simulation.nodes().filter(|node| way[node.0 as usize]).map(|node| self.first_peer(node)).gather()
     }
 
-    /// Whether these nodes kept up shortly before an instant. The share of the requests that wait is about that of the time in which a
-    /// server is busy.
+    /// Whether these nodes kept up shortly before `until`. The share of requests that had to wait approximates the server's
+    /// utilization.
     fn was_calm(&self, nodes: &[NodeId], until: Time) -> bool {
         let spans = self.trees.all();
         let is_recent = |span: &RequestSpan| span.start < until && until.since(span.start) <= RECENT;

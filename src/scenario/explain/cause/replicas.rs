@@ -8,11 +8,12 @@ use super::critical_path::TimeUse;
 use super::explainer::Explainer;
 use super::failure::{CauseKind, RequestCause};
 
-/// The number of replicas that show what a request needs.
+/// The number of replicas that are sampled to decide whether a request needs a majority.
 const SAMPLED: usize = 9;
 
 impl<'a> Explainer<'a> {
-    /// The cause of a failed call to one replica, or the condition of its service that made this replica's part in it a detail.
+    /// Replaces the cause of a failed call to one replica with a service-wide cause (too few replicas, or no leader) if one
+    /// explains the failure. Otherwise returns `cause` unchanged.
     pub(crate) fn of_whole_service(&self, cause: RequestCause<'a>, call: usize) -> RequestCause<'a> {
         use SpanOutcome::{Redirected, Unavailable, Unknown};
         let was_refused = matches!(cause.kind, CauseKind::Ended(Redirected | Unavailable));
@@ -41,7 +42,7 @@ impl<'a> Explainer<'a> {
         let mut attempts =
             spans[call].parent().into_iter().flat_map(|parent| self.trees.children(parent)).map(|it| &spans[it]);
         let redirect = attempts.rfind(|it| it.outcome == Redirected && self.service(it.peer) == Some(service));
-        // The followers of a leader that is gone redirect to it until they notice.
+        // Followers keep redirecting to a lost leader until they notice its absence.
         let (from, to) = redirect.filter(|_| is_gone).map_or((cause.from, cause.to), |it| (it.start, it.end));
         let without = self.leaderless_time(cause.node, (from, to));
         let lacks_leader = match has_stalled {
@@ -51,11 +52,12 @@ impl<'a> Explainer<'a> {
         if lacks_leader { RequestCause { kind: CauseKind::NoLeader, name: None, from, to, ..cause } } else { cause }
     }
 
-    /// The number of replicas that could talk to each other at an instant, if that was too few to serve the request: for the replica that
-    /// was asked, or for all that the caller could reach.
+    /// Returns the number of replicas that could communicate at an instant, if they were too few to serve the request. The
+    /// check applies to the replica that was asked or, if the caller could not reach it, to all replicas that the caller could
+    /// reach.
     fn too_few_replicas(&self, service: usize, caller: NodeId, cause: &RequestCause<'_>, at: Time) -> Option<usize> {
         let (what, replicas) = (&self.run.scenario.services[service].what, self.peers(cause.node));
-        // The record does not tell such a read from one that needs the primary.
+        // The record does not distinguish a read that any replica can serve from a read that needs the primary.
         if cause.request.is_read() && self.run.scenario.has_reads_at_replicas(service) {
             return None;
         }
@@ -72,7 +74,7 @@ impl<'a> Explainer<'a> {
         most.filter(|&most| most < replicas.len())
     }
 
-    /// Whether a request needs a majority of a replica's peers, and not some of those that hold its key.
+    /// Whether a request needs a majority of a replica's peers, rather than some of the replicas that hold its key.
     pub(crate) fn needs_majority(&self, node: NodeId, request: &Request) -> bool {
         let (what, replicas) =
             (&self.run.scenario.services[self.service(node).unwrap_or_default()].what, self.peers(node));
@@ -86,13 +88,14 @@ impl<'a> Explainer<'a> {
             }
             peers.len()
         };
-        // A fixed primary and one of two replicas are no majority in this sense, because two replicas would not do.
+        // A fixed primary plus one of two replicas does not count as a majority, because the two replicas alone would not
+        // suffice.
         let last: NodeSet = replicas[(replicas.len() - 1) / 2..].iter().copied().collect();
         let any_will_do = replicas.last().is_some_and(|&asked| what.can_serve(request, asked, &last, replicas));
         any_will_do && replicas.iter().take(SAMPLED).all(|asked| needed_by(asked) == replicas.len() / 2 + 1)
     }
 
-    /// The peer of a replica that was the leader until an instant.
+    /// Returns the peer of a replica whose leadership ended at the given instant.
     pub(crate) fn leader_until(&self, node: NodeId, at: Time) -> Option<NodeId> {
         let mut led =
             self.run.simulation.roles().iter().filter(|taken| taken.role == LEADER && taken.until == Some(at));

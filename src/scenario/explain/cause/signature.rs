@@ -18,7 +18,7 @@ impl<'a> Account<'_, 'a> {
                 let first_gap = self.explainer.leaderless(node).first();
                 Mechanism::NoLeader { is_first_election: first_gap.is_some_and(|&(_, end)| from < end) }
             }
-            // Whether a crash meets a request on its way or at work is a matter of timing.
+            // Whether a crash hits a request in transit or during processing is only a matter of timing.
             CauseKind::Died => Mechanism::Lost(CallLoss::Down),
             CauseKind::Lost(loss) => Mechanism::Lost(loss),
             CauseKind::Ended(outcome) => Mechanism::Ended(outcome),
@@ -41,7 +41,7 @@ impl<'a> Account<'_, 'a> {
         CauseSignature::of(mechanism).caused_by(behind.as_ref())
     }
 
-    /// Returns the mechanism of a long use of time: its service, and whether a fault made it longer.
+    /// Returns the mechanism of a slow activity: its service, and whether a fault prolonged it.
     pub(crate) fn slowness(
         &self,
         used: TimeUse,

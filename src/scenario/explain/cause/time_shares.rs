@@ -1,4 +1,4 @@
-//! The uses of the time of several requests, summed over their critical paths.
+//! The breakdown of several requests' time by activity, summed over their critical paths.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,7 +8,7 @@ use partita_kernel::{Arrange, Gather};
 use super::critical_path::{PathSegment, TimeUse};
 use super::explainer::Explainer;
 
-/// One use of time at one service or client.
+/// The time spent on one activity at one service or client.
 pub(crate) struct TimeShare<'a> {
     pub(crate) used: TimeUse,
     /// The guard that was waited for.
@@ -23,11 +23,11 @@ impl TimeShare<'_> {
     }
 }
 
-/// All uses, the largest first.
+/// The time shares of all activities, largest first.
 pub(crate) struct TimeShares<'a>(pub(crate) Vec<TimeShare<'a>>);
 
 impl<'a> Explainer<'a> {
-    /// The uses of the time of these spans, as far as they count.
+    /// Breaks down the time of these spans by activity, including only the segments that match `counts`.
     pub(crate) fn time_shares(
         &self,
         spans: impl Iterator<Item = usize>,
@@ -49,7 +49,7 @@ impl<'a> Explainer<'a> {
 }
 
 impl TimeShares<'_> {
-    /// The percentage of each use, rounded so that they sum to 100: the largest remainders are rounded up.
+    /// Returns the percentage of each share. The largest remainders are rounded up, so that the percentages sum to 100.
     pub(crate) fn percentages(&self) -> Vec<u64> {
         let total = self.0.iter().map(|share| share.nanos).sum::<u128>().max(1);
         let mut percentages: Vec<_> = self.0.iter().map(|share| (share.nanos * 100 / total) as u64).collect();

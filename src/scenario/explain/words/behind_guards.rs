@@ -12,7 +12,8 @@ use crate::explain::words::names::percent;
 use crate::explain::words::sentences::{Account, FailureSubject, ending};
 
 impl<'a> Account<'_, 'a> {
-    /// Why a guard refused or delayed a group of requests: the failures that it had seen, or what those did that it had admitted.
+    /// Explains why a guard refused or delayed a group of requests, from the failures that the guard had seen or from the time
+    /// spent by the requests that it had admitted.
     pub(crate) fn behind_guard(&self, group: &[RequestCause<'a>], admitter: Text) -> Option<RequestAccount> {
         let (explainer, spans) = (self.explainer, self.explainer.trees.all());
         let (first, last) =

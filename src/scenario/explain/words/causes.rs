@@ -6,7 +6,8 @@ use crate::explain::cause::finding::{Cause, ConsumerEvent, Origin};
 use crate::explain::words::names::fault_names;
 use crate::explain::words::writes::{self, services};
 
-/// Returns what the checker saw, and then the causes. An account of requests is left out, because it is a paragraph of its own.
+/// Returns the checker's explanation, followed by the causes. An account of requests is left out, because it is a separate
+/// paragraph.
 pub(crate) fn explanation(finding: &Finding, causes: &[Cause]) -> Text {
     let with_loss = |(place, seen): (usize, &Text)| {
         seen.clone().then(causes.iter().find_map(|cause| match cause {
@@ -17,7 +18,7 @@ pub(crate) fn explanation(finding: &Finding, causes: &[Cause]) -> Text {
     Text::paragraph(finding.explanations().enumerate().map(with_loss).chain(causes.iter().map(closing_sentences)))
 }
 
-/// Returns the links of a witness. That of a lost write also names the clocks that decided against the write.
+/// Returns the links of a witness. The link of a lost write also names the clocks that ordered it before an older write.
 pub(crate) fn links(finding: &Finding, causes: &[Cause]) -> Vec<Link> {
     let inversions = causes.iter().flat_map(|cause| if let Cause::ClockOrder(all) = cause { &all[..] } else { &[] });
     let with_cause = |link: &Link| {

@@ -11,7 +11,7 @@ use crate::explain::cause::finding::{CauseSignature, RequestAccount};
 use crate::explain::words::sentences::{Account, FailureSubject};
 
 impl<'a> Account<'_, 'a> {
-    /// Where the late answers spent their time.
+    /// Explains where the late answers spent their time.
     pub(crate) fn of_late_answers(&self, late: &[(&'a Operation, usize)]) -> Option<RequestAccount> {
         let explainer = self.explainer;
         let shares = explainer.time_shares(late.iter().map(|&(_, root)| root), |_| true);
@@ -24,7 +24,7 @@ impl<'a> Account<'_, 'a> {
             text!("The {} late answers took {} on average", late.len(), mean)
         };
         let (nodes, used) = (largest.nodes(), largest.used);
-        // Segments weigh by their length: the few long ones show the cause.
+        // Keep only segments of at least average length, because the few long segments show the cause.
         let long = largest
             .segments
             .iter()
@@ -62,7 +62,8 @@ impl<'a> Account<'_, 'a> {
         Some(RequestAccount { signature, sentences: text!("{}: {}.", took, words).then(detail) })
     }
 
-    /// The account of the calls that were lost, or after which callers backed off or messages came back, on the critical paths of these operations.
+    /// Explains the failed calls on the critical paths of these operations: calls that were lost, or that led to a backoff or a
+    /// redelivery.
     fn failures_before(&self, operations: &[(&'a Operation, usize)], used: TimeUse) -> Option<RequestAccount> {
         let (explainer, mut causes) = (self.explainer, Vec::new());
         for &(operation, root) in operations {

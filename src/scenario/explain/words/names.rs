@@ -12,7 +12,7 @@ use crate::explain::cause::critical_path::TimeUse;
 use crate::explain::cause::explainer::Explainer;
 use crate::explain::cause::time_shares::TimeShares;
 
-/// The number of nodes, or of uses of time, that a sentence names.
+/// The maximum number of nodes or activities that a sentence names.
 const NAMED: usize = 3;
 
 pub(crate) fn percent(percent: u64) -> Text {
@@ -35,7 +35,7 @@ pub(crate) fn fault_names(faults: Vec<(&str, &'static str)>) -> Option<Text> {
 }
 
 impl TimeShares<'_> {
-    /// Lists the largest uses and the rest; `None` if no time has passed.
+    /// Lists the largest time shares and the remainder. Returns `None` if no time has passed.
     pub(crate) fn in_words(&self, explainer: &Explainer<'_>) -> Option<Text> {
         let named = self.0.iter().zip(self.percentages()).take(NAMED).filter(|&(_, share)| share > 0);
         let (mut rest, mut parts) = (100, Vec::new());
@@ -74,7 +74,7 @@ impl Explainer<'_> {
         }
     }
 
-    /// Names some nodes, or their service if they are many.
+    /// Names the nodes, or their service if there are many.
     pub(crate) fn who(&self, nodes: &[NodeId]) -> Text {
         let Some(&first) = nodes.first() else { return "no node".into() };
         let service = self.service(first).filter(|&it| nodes.iter().all(|&node| self.service(node) == Some(it)));

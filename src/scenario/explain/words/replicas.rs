@@ -12,7 +12,7 @@ use crate::explain::words::names::named;
 use crate::explain::words::sentences::{Account, following, with_fault};
 use crate::format::faults::Harm;
 
-/// Returns the clause on the periods besides the longest one.
+/// Returns the clause that counts the gaps other than the longest.
 fn shorter_gaps(count: usize) -> Text {
     match count {
         0 => Text::default(),
@@ -22,7 +22,8 @@ fn shorter_gaps(count: usize) -> Text {
 }
 
 impl<'a> Account<'_, 'a> {
-    /// Returns a replica at which a group failed, the name of its service or shard, and all replicas of that.
+    /// Returns a replica at which a group of requests failed, the name of its service or shard, and all replicas of that
+    /// service or shard.
     fn service_of(&self, group: &[RequestCause<'a>]) -> (NodeId, Text, &'a [NodeId]) {
         let node = group[0].node;
         (node, self.explainer.group_name(node), self.explainer.peers(node))
@@ -70,7 +71,7 @@ impl<'a> Account<'_, 'a> {
         let leader = self.explainer.leader_until(node, start);
         let deposing = self.active_at_any(leader.as_slice(), &[(start, start)], separates);
         let due_to = named(&deposing).map(|fault| text!(", due to {}", fault)).unwrap_or_else(|| {
-            // The first election needs no fault.
+            // The first election happens without any fault, so no fault is blamed for it.
             let is_wanted = |fault: &FaultReport, harm| {
                 leader.is_some() && prolongs(TimeUse::Within(SpanKind::Serve), fault, harm)
             };

@@ -19,20 +19,21 @@ use crate::explain::words::names::{named, percent};
 use crate::format::faults::Harm;
 use crate::observe::load::LoadWindow;
 
-/// The number of groups of requests that get a sentence.
+/// The maximum number of request groups that get their own sentence.
 const GROUPS: usize = 3;
 
-/// A group after the first gets a sentence if it has at least one in this many requests.
+/// A group after the first gets a sentence only if it contains at least one in this many of the requests.
 const SMALLEST: usize = 10;
 
 /// The failures that an account is about.
 #[derive(Clone, Copy)]
 pub(crate) enum FailureSubject {
-    /// Operations of clients, with an adjective.
+    /// Client operations, with the adjective that describes their failure.
     Requests(&'static str),
-    /// The failures behind another cause, such as the calls that made a guard refuse: their noun, and the words that follow it.
+    /// The failures behind another cause, such as the calls that made a guard refuse. The fields are the noun for these
+    /// failures and the words that follow the noun.
     Behind(&'static str, &'static str),
-    /// The last failed call before each of this number of refusals.
+    /// The last failed call before each refusal. The field is the number of refusals.
     Refusals(usize),
 }
 
@@ -52,7 +53,8 @@ pub(crate) fn places_of(causes: &[RequestCause<'_>]) -> Vec<Whereabouts> {
     causes.iter().map(|cause| (cause.node, (cause.from, cause.to))).collect()
 }
 
-/// The start of a clause about some nodes. More than three are named as one service.
+/// Returns the start of a relative clause about some nodes. More than three nodes are named as one service, which takes the
+/// singular.
 const fn which_was(nodes: &[NodeId]) -> &'static str {
     if nodes.len() == 1 || nodes.len() > 3 { "which was" } else { "which were" }
 }
@@ -62,12 +64,12 @@ pub(crate) fn with_fault(faults: &[&FaultReport], clause: impl FnOnce(Text) -> T
     named(faults).map(clause).into()
 }
 
-/// Returns an optional sentence as a slot that follows a full stop.
+/// Formats an optional sentence for insertion after a full stop.
 pub(crate) fn following(sentence: Option<Text>) -> Text {
     sentence.map(|sentence| text!("{}{}", Piece::Break, sentence)).into()
 }
 
-/// Returns the sentences of an optional account as a slot that follows a full stop.
+/// Formats the sentences of an optional account for insertion after a full stop.
 pub(crate) fn followed_by(account: Option<RequestAccount>) -> Text {
     following(account.map(|account| account.sentences))
 }
@@ -156,7 +158,7 @@ impl<'a> Account<'_, 'a> {
                 .explainer
                 .shard(cause.node)
                 .filter(|_| matches!(cause.kind, CauseKind::TooFewReplicas(_) | CauseKind::NoLeader));
-            // Losses by several faults are one group, and those without a fault another.
+            // Losses caused by any fault form one group, and losses without a fault form another.
             let name = if let CauseKind::Lost(_) | CauseKind::Died = cause.kind {
                 cause.name.map(|_| "")
             } else {
@@ -169,7 +171,7 @@ impl<'a> Account<'_, 'a> {
         groups
     }
 
-    /// Says what happened to a group of failures, from the verb on.
+    /// Returns the predicate of the sentence that describes a group of failures, starting with the verb.
     fn predicate(&self, group: &[RequestCause<'a>], subject: FailureSubject) -> Text {
         let (first, nodes) = (group[0], nodes_of(group));
         let (who, faults) = (self.explainer.who(&nodes), &self.explainer.run.faults);
@@ -319,7 +321,7 @@ impl<'a> Account<'_, 'a> {
         })
     }
 
-    /// The wanted faults that were active at one of these nodes during most of the intervals.
+    /// Returns the faults that match `is_wanted` and were active at one of these nodes during at least half of the intervals.
     pub(crate) fn active_at_any(
         &self,
         nodes: &[NodeId],
@@ -346,7 +348,7 @@ impl<'a> Account<'_, 'a> {
         self.of_failures(causes, FailureSubject::Behind("probe", "that led to this"))
     }
 
-    /// Says what made a use of time long, as the end of a sentence; `None` if the run shows no reason.
+    /// Returns the end of a sentence that says why an activity took long, or `None` if the run shows no reason.
     pub(crate) fn condition(&self, used: TimeUse, nodes: &[NodeId], places: &[Whereabouts]) -> Option<Text> {
         let is_line = matches!(used, TimeUse::Within(SpanKind::CoreWait | SpanKind::EntryWait | SpanKind::HostWait));
         if let Some(saturation) = is_line.then(|| self.saturation(nodes, places)).flatten() {
@@ -357,7 +359,7 @@ impl<'a> Account<'_, 'a> {
         named(&active).map(|fault| text!(", while {} {} active {}.", fault, was, there))
     }
 
-    /// The faults that were active during a use of time and can make it longer, and where they were.
+    /// Returns the active faults that can prolong an activity, and a phrase that says where they were active.
     pub(crate) fn prolonging(
         &self,
         used: TimeUse,
@@ -389,7 +391,8 @@ impl<'a> Account<'_, 'a> {
         }
     }
 
-    /// Says that these nodes could not keep up, as the end of a sentence, and after which faults that began.
+    /// Returns the end of a sentence that says that these nodes were overloaded, and names the faults after which the overload
+    /// began.
     fn saturation(&self, nodes: &[NodeId], places: &[Whereabouts]) -> Option<Text> {
         let Saturation { busy, most_waiting, triggers } = self.explainer.saturation(&self.load, nodes, places)?;
         let its = if nodes.len() == 1 || nodes.len() > 3 { "its" } else { "their" };
@@ -406,7 +409,8 @@ impl<'a> Account<'_, 'a> {
     }
 }
 
-/// A sentence that most of the `wrong` operations are reads, or writes, if their clients ask for the other kind about as often.
+/// Returns a sentence saying that most of the `wrong` operations are reads, or writes, provided that this kind does not also
+/// dominate their clients' overall load.
 pub(crate) fn one_kind<'a>(wrong: &[&Operation], all: impl Iterator<Item = &'a Operation>) -> Option<Text> {
     let reads = |operations: &[&Operation]| operations.iter().filter(|it| it.request.is_read()).count();
     let clients: BTreeSet<_> = wrong.iter().map(|operation| operation.client).gather();
@@ -414,7 +418,7 @@ pub(crate) fn one_kind<'a>(wrong: &[&Operation], all: impl Iterator<Item = &'a O
     let kinds =
         [("reads", reads(wrong), reads(&all)), ("writes", wrong.len() - reads(wrong), all.len() - reads(&all))];
     let (kind, part, usual) = kinds.into_iter().max_by_key(|&(_, part, _)| part)?;
-    // One or two may be of one kind by chance.
+    // A small number of operations may be of one kind by chance.
     let is_striking = wrong.len() >= SMALLEST && part * 4 >= wrong.len() * 3 && usual * 5 <= all.len() * 3;
     let part = if part == wrong.len() { "All".into() } else { text!("{} of the {}", part, wrong.len()) };
     is_striking.then(|| text!("{} are {}.", part, kind))

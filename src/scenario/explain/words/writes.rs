@@ -81,7 +81,7 @@ fn lost_update(LostUpdate { stored, writer, read, overwritten, lease }: &LostUpd
     .then(lease)
 }
 
-/// Describes an obstacle for one of this number of writes.
+/// Describes the obstacle that blocks one write. `writes` is the total number of affected writes.
 pub(crate) fn obstacle(obstacle: &Obstacle, writes: usize) -> Text {
     let name = Text::service;
     match obstacle {

@@ -1,5 +1,5 @@
-//! Where each write went: the calls and the deliveries of queues that carried it. Services pass requests on unchanged, so a write is
-//! known by its request.
+//! The route of each write: the calls and queue deliveries that carried it. Services forward requests unchanged, so a write is
+//! identified by its request.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,13 +9,13 @@ use partita_kernel::{Gather, stable_hash};
 use crate::model::scenario::Scenario;
 use crate::observe::hops::{insert_behind, merged_inserts};
 
-/// One passage of a write to a service.
+/// One delivery of a write to a service.
 #[derive(Clone, Copy)]
 pub(crate) struct WriteDelivery<'a> {
     /// The sending service; `None` for a client.
     pub(crate) from: Option<usize>,
     pub(crate) to: usize,
-    /// The call, or the poll of a worker that got the write as its answer.
+    /// The call that carried the write, or the worker's poll that returned it.
     pub(crate) call: &'a Exchange,
 }
 
@@ -29,12 +29,12 @@ impl WriteDelivery<'_> {
         matches!(self.result(), Some(Ok(Reply::Ok(_))))
     }
 
-    /// Whether it may have had an effect.
+    /// Whether the delivery may have taken effect.
     pub(crate) fn may_count(&self) -> bool {
         !matches!(self.result(), Some(Ok(Reply::NotDone(_)) | Err(CallError::Refused)))
     }
 
-    /// Whether a worker took it from a queue, or a group's member from its source.
+    /// Whether a worker took the write from a queue, or a member of a consumer group fetched it from the group's source.
     pub(crate) fn is_from_queue(&self) -> bool {
         matches!(self.result(), Some(Ok(Reply::Message(_) | Reply::Group(_))))
     }

@@ -5,7 +5,8 @@ use partita_check::{Figure, FigureSpec, Quantity, Replica, diverged_as_asked, se
 use partita_kernel::Time;
 
 impl ServiceEvidence<'_> {
-    /// Returns the figures of this service's data. `converged` gets the replicas and whether they agree, and returns how long that took.
+    /// Returns the figures of this service's data. The `converged` callback receives the replicas and whether they agree, and
+    /// returns the time to convergence.
     pub(crate) fn figures(&self, converged: impl FnOnce(&[Replica], bool) -> Quantity) -> Vec<Figure> {
         if self.parts.is_empty() {
             self.own_figures(converged, Some(Time::ZERO + self.scenario.warm_up))

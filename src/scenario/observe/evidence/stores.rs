@@ -13,21 +13,23 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The history of a service as it concerns one store, and the final state of that store.
 pub(crate) struct StoreEvidence<'e> {
-    /// `None` for the writes that no store had to get, which are looked for in all of them.
+    /// The index of the store, or `None` for the writes that no particular store had to receive. Such writes are searched for
+    /// in all stores.
     pub(crate) store: Option<usize>,
-    /// It has the operations of the service at their places. Those that say nothing about the store have an unknown outcome.
+    /// The service's operations, at their original indices. Operations that say nothing about this store have an unknown
+    /// outcome.
     pub(crate) history: Cow<'e, History>,
-    /// `None` if the replicas do not show their objects.
+    /// The store's live replicas, or `None` if they do not expose their objects.
     pub(crate) replicas: Option<Cow<'e, [Replica]>>,
-    /// Whether equal requests went different ways, so that it is unknown which of them had to reach the store.
+    /// Whether identical requests took different routes, so that it is unknown which of them had to reach the store.
     pub(crate) is_ambiguous: bool,
 }
 
-/// The writes that stores lack, as places in the history of the service.
+/// The writes that are missing from stores, as indices into the service's history.
 #[derive(Default)]
 pub(crate) struct MissingWrites {
     pub(crate) lost: BTreeSet<usize>,
-    /// Those that still wait in front of their store, each with that store.
+    /// The writes that are still pending upstream of their store, each with that store.
     pub(crate) late: BTreeMap<usize, Option<usize>>,
 }
 
@@ -35,7 +37,7 @@ fn is_acknowledged_write(operation: &Operation) -> bool {
     !operation.request.is_read() && matches!(operation.outcome, Outcome::Ok(_))
 }
 
-/// The same history, in which the answers to some operations are unknown.
+/// Returns a copy of the history in which the answered operations that match `is_left_out` have an unknown outcome.
 fn without_answers(history: &History, is_left_out: impl Fn(&Operation) -> bool) -> History {
     let mut history = history.clone();
     for operation in history.operations.iter_mut().filter(|it| it.outcome.is_answered() && is_left_out(it)) {
@@ -44,7 +46,8 @@ fn without_answers(history: &History, is_left_out: impl Fn(&Operation) -> bool) 
     history
 }
 
-/// The hashes of the requests that live nodes in front of a store, or of any store, have acknowledged and not passed on yet.
+/// Returns the hashes of the requests that live nodes upstream of `store` (of any store, if `None`) have acknowledged but not
+/// yet forwarded.
 fn captured(scenario: &Scenario, simulation: &Simulation, store: Option<usize>) -> BTreeSet<u64> {
     let routes = &scenario.routes;
     let leads_there = |place| !routes.is_store(place) && store.is_none_or(|to| routes.stores(place).contains(&to));
@@ -55,8 +58,8 @@ fn captured(scenario: &Scenario, simulation: &Simulation, store: Option<usize>) 
     requests.map(|request| stable_hash(&request)).gather()
 }
 
-/// The requests that the live replicas of a service have not passed on yet. Of consumer groups, only these count, each given with its
-/// source.
+/// Returns the requests that the live replicas of a service have not yet forwarded. A consumer group's backlog counts only if
+/// `groups` lists the group with its source.
 pub(crate) fn captured_at(
     scenario: &Scenario,
     simulation: &Simulation,
@@ -78,7 +81,7 @@ impl StoreEvidence<'_> {
 }
 
 impl<'a> ServiceEvidence<'a> {
-    /// The evidence for each store that had to get a write, or for the only store.
+    /// Returns the evidence for each store that had to receive a write, or for the only store.
     pub(crate) fn stores(&self) -> Vec<StoreEvidence<'_>> {
         let Self { scenario, simulation, service, .. } = *self;
         let (stores, history) = (self.scope.stores.iter().copied().collect::<Vec<_>>(), self.history());
@@ -95,7 +98,7 @@ impl<'a> ServiceEvidence<'a> {
         let (deliveries, required, behind) =
             (self.deliveries(), scenario.required_stores(), scenario.routes.behind(service));
         let source = scenario.only_source(service);
-        // For each acknowledged request: how many operations made it, and the stores that had to get it.
+        // For each acknowledged request, record the number of operations that made it and the stores that had to receive it.
         let mut writes: BTreeMap<u64, (&Request, usize, BTreeSet<usize>)> = BTreeMap::new();
         for Operation { request, .. } in history.operations.iter().filter(|it| is_acknowledged_write(it)) {
             let due = || {
@@ -136,7 +139,8 @@ impl<'a> ServiceEvidence<'a> {
         vec![StoreEvidence { store: Some(stores[0]), history, replicas, is_ambiguous: false }]
     }
 
-    /// The history of a store as if nothing had been acknowledged that still waits in front of it; `None` if nothing does.
+    /// Returns the store's history with the writes that are still pending upstream treated as unacknowledged, or `None` if no
+    /// write is pending.
     pub(crate) fn without_captured(&self, evidence: &StoreEvidence<'_>) -> Option<History> {
         let captured = captured(self.scenario, self.simulation, evidence.store);
         let waits = |operation: &Operation| captured.contains(&stable_hash(&operation.request));
@@ -168,8 +172,8 @@ impl<'a> ServiceEvidence<'a> {
             .collect()
     }
 
-    /// Returns the places of the acknowledged writes that a store has discarded, and that no retry has repeated. Equal additions cannot
-    /// be told apart, so a counter is judged by its sum alone.
+    /// Returns the indices of the acknowledged writes that a store discarded and no retry repeated. Equal additions are
+    /// indistinguishable, so a counter is judged by its sum alone.
     pub(crate) fn discarded_writes(&self, history: &History, store: Option<usize>) -> BTreeSet<usize> {
         let mut discarded = BTreeMap::<u64, usize>::new();
         for write in self.discarded_at(store) {

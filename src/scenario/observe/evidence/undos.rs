@@ -1,5 +1,5 @@
-//! Histories net of compensations. The models of logs, sets and counters know no removal, so a compensated write becomes one of unknown
-//! outcome that no read has seen.
+//! Removes compensated writes from histories. The models of logs, sets and counters have no removal operation, so a compensated
+//! write is treated as a write with an unknown outcome that no read observed.
 
 use std::collections::BTreeSet;
 
@@ -55,7 +55,8 @@ impl UndoneWrites {
         self.hashes.is_empty()
     }
 
-    /// Makes the outcome of these writes unknown. Equal additions cannot be told apart, so that goes for all of them.
+    /// Marks the outcome of each compensated write as unknown. Equal additions are indistinguishable, so compensating one marks
+    /// them all.
     pub(crate) fn withdraw(&self, mut history: History) -> History {
         for write in history.operations.iter_mut().filter(|it| it.outcome.is_answered() && self.contains(&it.request))
         {
@@ -64,7 +65,8 @@ impl UndoneWrites {
         history
     }
 
-    /// Hides these writes from the reads of a history, except those that are still acknowledged there.
+    /// Hides the compensated writes from the reads of a history, except for writes that the history still shows as
+    /// acknowledged.
     pub(crate) fn hide(&self, history: &mut History) {
         let is_acknowledged = |it: &&Operation| matches!(it.outcome, Outcome::Ok(_));
         let kept: BTreeSet<_> =
