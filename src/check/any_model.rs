@@ -13,7 +13,7 @@ use partita_load::History;
 #[derive(Clone)]
 pub struct AnyModel(Arc<dyn ErasedModel>);
 
-/// What is asked of a model here.
+/// The object-safe subset of a model's interface that the checkers use.
 trait ErasedModel: Send + Sync {
     fn linearizable(&self, history: &History, budget: Budget) -> TypedLinearizability;
     fn linearizes(&self, history: &History, key: Key, applied: &[Request]) -> bool;
@@ -40,7 +40,7 @@ impl<M: Model + Send + Sync> ErasedModel for M {
 }
 
 impl AnyModel {
-    /// This model.
+    /// Wraps a model and erases its type.
     pub fn new(model: impl Model + Send + Sync + 'static) -> Self {
         Self(Arc::new(model))
     }
@@ -74,7 +74,7 @@ impl AnyModel {
         self.0.linearizes(history, key, applied)
     }
 
-    /// Whether some answered operation could have seen what another session did to its object.
+    /// Whether some answered operation could have observed another session's effect on its object.
     pub(super) fn could_see_another(&self, history: &History) -> bool {
         could_meet_another(history, |request| self.0.object_of(request))
     }

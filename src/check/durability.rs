@@ -14,17 +14,17 @@ use partita_host::{Key, Value};
 use partita_kernel::{Arrange, Gather, Time};
 use partita_load::{History, Operation, Outcome};
 
-/// What the live replicas of a service hold when the run is over.
+/// The state of a service's live replicas at the end of the run.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct FinalState {
     nodes: Vec<String>,
     held: BTreeMap<Key, Vec<(u64, Value)>>,
-    /// For each replica, the objects that only others are to hold.
+    /// For each replica, the objects that are assigned only to other replicas.
     elsewhere: Vec<BTreeSet<Key>>,
 }
 
 impl FinalState {
-    /// From what the live replicas say. Without a replica there is no evidence.
+    /// Builds the final state from the reports of the live replicas. Without a replica there is no evidence.
     #[must_use]
     pub fn new(replicas: &[Replica]) -> Self {
         let (nodes, elsewhere) = replicas.iter().map(|it| (it.node.clone(), it.elsewhere.clone())).unzip();
@@ -66,7 +66,7 @@ pub struct LostWrite {
     pub write: usize,
     /// The read that shows it, as an index into the history; `None` if the final state does.
     pub shown_by: Option<usize>,
-    /// What shows it, in a sentence.
+    /// The evidence of the loss, in a sentence.
     pub evidence: String,
 }
 
@@ -115,14 +115,14 @@ pub struct LostWrites {
 
 /// The acknowledged writes of a history that are lost.
 ///
-/// A write is lost if the last evidence shows a state older than it. A value is older than a write if each of
-/// its own writes was over before this one was invoked; the initial nil is older than all, a value from nowhere
-/// and one of an unknown outcome older than none. Siblings are older if each of them is. A log or a set is older
-/// than an append or an insert whose element it lacks. The last evidence is what the live replicas hold at the
-/// end, all of them; if none was alive, the read that was invoked last, unless another read that was not over
-/// by then saw something newer. A write that a newer one covered is not missed: where only older states
-/// show up for a while, reads are stale, and nothing is lost if what is newer shows up again. Of an object that was
-/// taken for two kinds of object nothing is known. A counter has lost additions if it shows less than was acknowledged.
+/// A write is lost if the last evidence shows a state older than the write. A value is older than a write if every write of
+/// that value completed before this write was invoked. The initial nil is older than every write; a value that nobody wrote, or
+/// whose write has an unknown outcome, is older than none. Siblings are older if each of them is. A log or a set is older than
+/// an append or an insert whose element it lacks. The last evidence is the final state of all live replicas. If none was alive,
+/// it is the read that was invoked last, unless an overlapping read saw something newer. A write that a newer write replaced is
+/// not lost. If older states appear for a while and the newer state then returns, the reads were stale and nothing is lost. An
+/// object that was used as two kinds of object is not judged. A counter has lost additions if it shows less than was
+/// acknowledged.
 #[must_use]
 pub fn lost_writes(history: &History, end: &FinalState) -> LostWrites {
     let WriteAnomalies { found, examined } = lost_writes_describing(history, end, &|_| true);
@@ -154,16 +154,16 @@ pub fn lost_writes_describing(
     answer
 }
 
-/// Something that is there at the end, and should not be.
+/// A value or element that is present at the end but should not be.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Resurrection {
-    /// The write that shows it, as an index into the history: one that failed, and is there; or one that was read,
-    /// and only what it had replaced is there.
+    /// The index of the write in the history. Either the write failed and yet is present, or it was read and yet only the state
+    /// that it replaced is present.
     pub write: usize,
-    /// The read that had seen it, if it was seen.
+    /// The read that saw the write, if any.
     pub seen_by: Option<usize>,
-    /// What shows it, in a sentence.
+    /// The evidence of the resurrection, in a sentence.
     pub evidence: String,
 }
 
@@ -171,15 +171,15 @@ pub struct Resurrection {
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Resurrected {
-    /// What came back.
+    /// The resurrections that were found.
     pub found: Vec<Resurrection>,
-    /// Of how many writes something could have come back.
+    /// The number of writes that could have shown a resurrection.
     pub examined: usize,
 }
 
-/// What came back at the end of a history: a value or an element whose only writes failed, which some live replica holds; and an
-/// older state, which all live replicas hold, although a client had read what replaced it, whatever became of that
-/// write. A replica that is merely behind resurrects nothing. Without a live replica there is no evidence.
+/// Finds resurrections at the end of a history. There are two kinds: some live replica holds a value or an element whose only
+/// writes failed; or all live replicas hold an older state although a client had read the write that replaced it, whatever that
+/// write's outcome. A replica that is merely behind resurrects nothing. Without a live replica there is no evidence.
 #[must_use]
 pub fn resurrected(history: &History, end: &FinalState) -> Resurrected {
     let WriteAnomalies { found, examined } = resurrected_typed(history, end);
@@ -228,7 +228,7 @@ pub(super) fn resurrected_typed(history: &History, end: &FinalState) -> WriteAno
     answer
 }
 
-/// Every object that was taken for one kind of object only.
+/// Returns the objects that were used as only one kind of object.
 fn known_objects(history: &History) -> impl Iterator<Item = (Key, ObjectWrites<'_>)> {
     let kinds = Kinds::of(history);
     let known = objects(history).into_iter().filter(move |(_, operations)| kinds.kind(operations).is_some());
@@ -281,8 +281,7 @@ impl ObjectWrites<'_> {
         }
     }
 
-    /// The writes of which some read has seen the value or the element, which no other write may have written; each with the
-    /// first such read.
+    /// Maps each write to the first read that saw its value or element, provided that no other write could have produced it.
     fn first_seen(&self) -> BTreeMap<usize, usize> {
         let mut of_element: BTreeMap<i64, Vec<usize>> = BTreeMap::new();
         for &write in &self.operations {
@@ -348,7 +347,7 @@ impl<'o> HeldValues<'o> {
         self.elements.binary_search(&element).is_ok()
     }
 
-    /// Whether each of them [is older](ObjectWrites::is_older) than a write.
+    /// Whether every final value [is older](ObjectWrites::is_older) than a write.
     fn are_older(&self, write: usize) -> bool {
         match self.object.element(write) {
             Some(element) => !self.has_element(element),
@@ -420,7 +419,7 @@ impl WriteAnomalies {
     }
 }
 
-/// Who holds what: `store-0 and store-1 hold 4 for k1`, `store-0 holds 4, store-1 holds nil for k1`.
+/// Describes the value on each node: `store-0 and store-1 hold 4 for k1`, `store-0 holds 4, store-1 holds nil for k1`.
 fn holdings(nodes: &[String], values: &[&Value], key: Key) -> Text {
     let mut holders: BTreeMap<&Value, Vec<&String>> = BTreeMap::new();
     for (node, value) in nodes.iter().zip(values) {

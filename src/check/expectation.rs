@@ -32,10 +32,10 @@ pub use load::Strain;
 /// How many operations a check names.
 const NAMED: usize = 10;
 
-/// Bad operations that the least conclusive window lets pass: availability needs `1/(1-target)` operations.
+/// The number of bad operations that the smallest conclusive window tolerates: availability needs `1/(1-target)` operations.
 const AVAILABILITY_ALLOWANCE: u64 = 1;
 
-/// One thing that is to hold. Scenario files have further expectations, which only the run of a scenario can judge.
+/// A condition that must hold. Scenario files have further expectations, which only the run of a scenario can judge.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Expectation {
@@ -53,14 +53,14 @@ pub enum Expectation {
     },
     /// Each object is a linearizable register, log, set, counter, queue or lock. Always judged on the whole history.
     Linearizable,
-    /// Acknowledged writes stay.
+    /// Acknowledged writes are not lost.
     LostWrites {
         /// How many may be lost.
         at_most: u64,
     },
     /// Reads return what was acknowledged before they began, or something newer.
     StaleReads {
-        /// How many may not.
+        /// The number of stale reads allowed.
         at_most: u64,
     },
     /// Reads return one of the last versions that were acknowledged before they began (k-staleness; Bailis et al., VLDB 2012,
@@ -69,21 +69,22 @@ pub enum Expectation {
         /// How many newer versions there may be.
         at_most: u64,
     },
-    /// Answers are not older than what a service held. Only a scenario's run judges it, since two services are compared.
+    /// Answers are not too far behind the state of a service. Only a scenario's run judges this, since two services are
+    /// compared.
     Age {
-        /// For how long what a read returns may have been overwritten there.
+        /// The longest time since the value that a read returns was overwritten in that service.
         at_most: Span,
         /// The service whose writes are the truth; by default the one that holds the objects.
         against: Option<String>,
     },
-    /// What failed, or was replaced by what a client has read, is not there at the end.
+    /// The final state contains no failed write, and no value that was replaced by a write that a client has read.
     Resurrected {
-        /// How much may be.
+        /// The number of resurrections allowed.
         at_most: u64,
     },
-    /// Reads that find one value, and not several that the store could not put in order.
+    /// Reads return one value, not several siblings that the store could not order.
     ConflictingReads {
-        /// How many may not.
+        /// The number of conflicting reads allowed.
         at_most: u64,
     },
     /// Writes can be read some time after they were acknowledged (t-visibility; Bailis et al., "Probabilistically Bounded
@@ -97,7 +98,7 @@ pub enum Expectation {
     },
     /// All live replicas hold the same at the end.
     Convergence,
-    /// What the kind of service declares of its own insides is true after every event.
+    /// The invariants that the kind of service declares for its internal state hold after every event.
     Invariants,
     /// After everything has healed, every client completes an operation on every object that it uses.
     Liveness {
@@ -106,13 +107,13 @@ pub enum Expectation {
     },
     /// The objects are registers that are together consistent in this way. Always judged on the whole history.
     Consistent(Consistency),
-    /// What goes into a queue comes out, once, in order, with anomalies up to these limits.
+    /// Every enqueued element is dequeued exactly once and in order, with anomalies up to these limits.
     Queue(QueueLimits),
-    /// No sum that a counter tells contradicts what was added to it, or leaves these limits.
+    /// Every sum that a counter returns agrees with its additions and stays within these limits.
     CounterBounds {
-        /// No less than this.
+        /// The smallest sum allowed.
         at_least: Option<i64>,
-        /// No more than this.
+        /// The largest sum allowed.
         at_most: Option<i64>,
     },
     /// A lock has one holder at a time, and its fencing tokens grow.
@@ -128,9 +129,9 @@ pub enum Expectation {
         /// The level.
         at_least: Level,
     },
-    /// Elements of logs are there once.
+    /// Each element appears only once in its log.
     Doubled {
-        /// How many may be there more often.
+        /// The number of duplicated elements allowed.
         at_most: u64,
     },
     /// Few reads get a degraded answer: a "no".
@@ -138,12 +139,12 @@ pub enum Expectation {
         /// The largest share of the answers to reads, in parts per billion.
         at_most: u64,
     },
-    /// Few requests are sent for an operation. What is sent is not in a history, so only a scenario's run judges it.
+    /// Few requests are sent per operation. A history does not record them, so only a scenario's run judges this.
     Attempts {
         /// The largest number on average, in parts per billion: 1,100,000,000 is 1.1.
         at_most: u64,
     },
-    /// The cores of a service have time left. Only a scenario's run judges it.
+    /// The cores of a service have spare capacity. Only a scenario's run judges this.
     Busy {
         /// The largest share of the time in which they compute, in parts per billion.
         at_most: u64,
@@ -168,7 +169,7 @@ pub enum Expectation {
         /// The longest time.
         at_most: Span,
     },
-    /// Who got an early answer is told when the work is done. Only a scenario's run judges it.
+    /// A caller that got an early answer is notified when the work is done. Only a scenario's run judges this.
     Notified {
         /// The longest time from the answer to the notice; `None`: any.
         within: Option<Span>,
@@ -177,30 +178,29 @@ pub enum Expectation {
     },
 }
 
-/// What an expectation is judged by.
+/// The data from a run against which expectations are judged.
 #[derive(Clone, Copy, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Evidence<'a> {
-    /// What clients saw.
+    /// The operations as the clients saw them.
     pub history: &'a History,
-    /// When before, during and after were.
+    /// The time windows before, during and after the faults.
     pub windows: &'a Windows,
     /// What the live replicas of the service hold at the end.
     pub replicas: &'a [Replica],
-    /// What was seen to break the invariants of the service, in the order of time, in sentences; `None` if it has no
-    /// invariants.
+    /// The violations of the service's invariants, as sentences in time order; `None` if the service has no invariants.
     pub violations: Option<&'a [(&'static str, String)]>,
-    /// The roles that its replicas took on, in the order of time.
+    /// The roles that the service's replicas declared, in time order.
     pub roles: &'a [Declared],
-    /// What the service let take effect, in that order, as far as it says so; else nothing.
+    /// The requests in the order in which the service applied them; empty if the service does not report that order.
     pub applied: &'a [Request],
-    /// What the objects are; `None` if what was asked of each tells.
+    /// The model of the objects; `None` to infer each object's model from its requests.
     pub model: Option<&'a AnyModel>,
-    /// What clients were asked after everything had healed; `None` if they were not.
+    /// The probes that clients ran after everything had healed; `None` if there were none.
     pub recovery: Option<&'a Recovery>,
-    /// Where the isolation of `history` is kept, so that several expectations judge it once; `None` if it is not.
+    /// A cache for the isolation report of `history`, so that several expectations share one check; `None` disables caching.
     pub isolation: Option<&'a JudgedIsolation>,
-    /// What a check may spend.
+    /// The resource limits of a check.
     pub budget: Budget,
 }
 
@@ -245,13 +245,14 @@ impl Expectation {
         }
     }
 
-    /// What is asked for, in a few words.
+    /// Describes the expectation in a few words.
     #[must_use]
     pub fn expected(&self) -> String {
         self.expected_text().to_string()
     }
 
-    /// The role that it speaks of, if it speaks of one: services that never take it on have nothing to do with it.
+    /// Returns the role that the expectation concerns, if any. The expectation does not apply to services that never take on
+    /// the role.
     #[must_use]
     pub fn role(&self) -> Option<&str> {
         match self {
@@ -261,41 +262,40 @@ impl Expectation {
         }
     }
 
-    /// Whether it speaks of the objects of one service, and not of how clients were served in all.
+    /// Whether the expectation concerns the objects of one service rather than how clients were served overall.
     #[must_use]
     pub const fn is_of_one_service(&self) -> bool {
         !self.is_of_load() && !matches!(self, Self::Liveness { .. })
     }
 
-    /// Whether it speaks of how callers were served, and at what price, and not of what the answers say.
+    /// Whether the expectation concerns how callers were served and at what cost, rather than the content of the answers.
     #[must_use]
     pub const fn is_of_load(&self) -> bool {
         self.is_of_strain()
             || matches!(self, Self::Availability { .. } | Self::Latency { .. } | Self::Degraded { .. })
     }
 
-    /// Whether the order in which the service let operations take effect may belie a refutation.
+    /// Whether the order in which the service applied the operations can disprove a refutation.
     #[must_use]
     pub const fn may_be_belied(&self) -> bool {
         matches!(self, Self::Linearizable | Self::Consistent(_) | Self::Isolation { .. })
     }
 
-    /// Whether it speaks of replicas, whatever clients ask of them.
+    /// Whether the expectation concerns the replicas themselves, regardless of the clients' requests.
     #[doc(hidden)]
     pub const fn is_of_replicas(&self) -> bool {
         matches!(self, Self::Convergence | Self::Invariants | Self::OneLeaderPerEpoch | Self::InRole(_))
     }
 
-    /// Whether it speaks of what follows after faults have healed.
+    /// Whether the expectation concerns the time after faults have healed.
     #[must_use]
     pub const fn needs_healing(&self) -> bool {
         matches!(self, Self::Convergence | Self::Liveness { .. })
     }
 
-    /// Judges the expectation in a phase of the run. Lost writes and bad reads count in the phase that they
-    /// were meant to start in, over the whole history for [`Phase::Always`], warm-up included. What availability
-    /// or latency lack before the first fault is not refuted but inconclusive: the steady state that the
-    /// hypothesis starts from never held.
+    /// Judges the expectation in a phase of the run. Lost writes and bad reads count in the phase of their intended start;
+    /// [`Phase::Always`] covers the whole history, including warm-up. If availability or latency misses its target before the
+    /// first fault, the result is inconclusive rather than refuted: the steady state that the hypothesis assumes never held.
     #[must_use]
     pub fn judge(&self, phase: Phase, evidence: &Evidence<'_>) -> Check {
         Check::from(&Finding::of(self, phase, evidence))

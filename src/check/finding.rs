@@ -35,13 +35,13 @@ pub struct Finding {
     pub expected: Text,
     /// Whether `observed` already states the expectation, as "not linearizable" does, so that a report need not repeat it.
     pub states_expected: bool,
-    /// What the checker saw, in sentences. It names no cause.
+    /// The checker's observations, in sentences. They name no cause.
     pub explanation: Text,
     /// What the checker saw at the other stores of the service, if they have a verdict of the same kind.
     pub further_explanations: Vec<Text>,
 }
 
-/// What a finding is about.
+/// The subject of a finding.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct FindingSubject {
     /// The client, service, endpoint or fault that the name of the check has after its colon.

@@ -103,7 +103,7 @@ impl Model for GrowOnlySet {
     }
 }
 
-/// What a request does to a log or a set; [`StateEffect::Other`] if it puts an element there.
+/// Returns a request's effect on a log or a set; [`StateEffect::Other`] if the request adds an element.
 fn effect(request: &Request, answer: Option<&Outcome>) -> StateEffect<Value> {
     match (request, answer) {
         (Request::Read { .. }, Some(Outcome::Ok(found) | Outcome::No(found))) => match elements(found) {
@@ -135,8 +135,8 @@ pub(super) fn elements(value: &Value) -> Option<&[i64]> {
     }
 }
 
-/// The elements to take from `old` and those to add, to get the elements of `new`. An element may be among both, unless the
-/// lists ascend or one continues the other.
+/// Returns the elements to remove from `old` and the elements to add to get `new`. An element may appear in both results,
+/// unless the lists are sorted or one is a prefix of the other.
 ///
 /// Each read repeats most of the read before it. Checks look up only the difference.
 pub(super) fn difference(mut old: &[i64], mut new: &[i64]) -> (Vec<i64>, Vec<i64>) {
@@ -155,7 +155,7 @@ pub(super) fn difference(mut old: &[i64], mut new: &[i64]) -> (Vec<i64>, Vec<i64
     (removed, added)
 }
 
-/// How much a log or a set holds.
+/// Returns the number of elements in a log or a set.
 fn size(state: &Value) -> u64 {
     elements(state).unwrap_or_default().len() as u64
 }

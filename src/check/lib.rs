@@ -1,9 +1,8 @@
 //! Layer 5: verdicts on each expectation, with explanations, from a run's history and final state.
 //!
-//! Absent here: stores, JSON, the event loop. A checker sees what clients saw (the history) and what the
-//! replicas said of themselves at the end, nothing else; it never asks a store whether it did well.
-//! No checker has a deadline in wall-clock time: a budget counts steps, so that it is spent at the same point
-//! on every machine.
+//! This layer knows nothing of stores, JSON or the event loop. A checker sees only the clients' history and the final state
+//! that the replicas reported; it never asks a store whether it behaved correctly. No checker has a wall-clock deadline: a
+//! budget counts steps, so it runs out at the same point on every machine.
 //!
 //! Real-time order: one operation precedes another if it was answered before the other was invoked. Operations
 //! that touch at one instant count as concurrent, unless one session ran both. An operation without a known

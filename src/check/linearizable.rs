@@ -31,32 +31,31 @@ pub use given::{linearizes, linearizes_as};
 pub(super) use sequential::sequential_typed;
 pub use sequential::{Sequential, sequential};
 
-/// What a check may spend, counted alike on every machine.
+/// The resource limits of a check, counted identically on every machine.
 #[derive(Clone, Copy, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Budget {
-    /// Operations that a search may look at; 10^8 are a second or two. What a model does to a state counts as much as the
-    /// state's [size](Model::size).
+    /// The number of operations that a search may examine; 10^8 take a second or two. A model's step on a state costs as much
+    /// as the state's [size](Model::size).
     pub steps: u64,
-    /// Configurations that a search may remember: one per 64 operations that are open together, and about
-    /// 40 bytes each. Each state of an object that a search comes to counts as two, and as many more as its
-    /// [size](Model::size) takes.
+    /// The number of configurations that a search may store: one entry per 64 operations that are open together, about 40 bytes
+    /// each. Each object state that a search reaches costs two entries, plus enough for its [size](Model::size).
     pub entries: u64,
-    /// When this flag is set, the check gives up as if the budget were spent. No run has one, since what a
-    /// run says may not depend on a clock.
+    /// When this flag is set, the check gives up as if the budget were spent. Runs never use it, since their results must not
+    /// depend on a clock.
     pub cancelled: Option<&'static AtomicBool>,
 }
 
 impl Default for Budget {
-    /// Some seconds and 160 MB at most. A history without an anomaly spends a few dozen steps and about one entry
-    /// per operation.
+    /// The default allows a few seconds and at most 160 MB. A history without an anomaly spends a few dozen steps and about one
+    /// entry per operation.
     fn default() -> Self {
         Self { steps: 400_000_000, entries: 4_000_000, cancelled: None }
     }
 }
 
 impl Budget {
-    /// Whether nothing is left of it.
+    /// Whether the budget is exhausted or the check was cancelled.
     pub(super) fn is_spent(&self) -> bool {
         self.steps == 0 || self.entries == 0 || self.is_cancelled()
     }
@@ -73,16 +72,16 @@ impl Budget {
 pub enum Linearizability {
     /// Every object's operations have a linearization.
     Linearizable,
-    /// Some object's operations have none.
+    /// Some object's operations have no linearization.
     Refuted {
-        /// Why, for the first such object.
+        /// The refutation of the first such object.
         refutation: Box<Refutation>,
         /// The other objects that are refuted.
         also: Vec<Key>,
     },
     /// No object is refuted, and at least one could not be judged.
     Unknown {
-        /// Why not.
+        /// The reason why the object could not be judged.
         why: String,
     },
 }
@@ -97,20 +96,20 @@ pub struct Refutation {
     pub anomaly: &'static str,
     /// A linearization of the longest prefix of the history (up to the end of some operation) that was found to have one.
     pub linearized: Vec<usize>,
-    /// What the object holds after it.
+    /// The object's state after `linearized`.
     pub state_after: String,
-    /// The operations that cannot follow, and why each cannot; first the one with which the prefix ends. Empty if the budget was
-    /// spent before it was known where that is.
+    /// The operations that cannot follow the prefix, each with the reason, starting with the one at which the prefix ends.
+    /// Empty if the budget ran out before that point was found.
     pub stuck: Vec<(usize, String)>,
-    /// Few operations, in the order of invocation, that have no linearization among themselves: the history
-    /// could not be linearizable whatever the others did.
+    /// A small set of operations, in invocation order, that has no linearization by itself and so refutes the history whatever
+    /// the other operations did.
     pub core: Vec<usize>,
     /// The core in a sentence.
     pub explanation: String,
 }
 
-/// Judges every object of the history. The budget is for all of them together; explaining a refutation may
-/// spend as much again, and no more than some times what the answer took.
+/// Judges every object of the history. All objects share the budget. Explaining a refutation may spend the budget once more,
+/// but no more than a fixed multiple of what the answer cost.
 ///
 /// ```
 /// # mod partita { pub use partita_check as check; pub use partita_load as load; }
@@ -138,7 +137,7 @@ where
     judge(model, history, budget, budget)
 }
 
-/// The answer alone, with next to no explanation.
+/// Decides linearizability without spending any budget on an explanation.
 pub(super) fn is_linearizable<M: Model>(model: &M, history: &History, budget: Budget) -> Linearizability
 where
     M::State: Display,
@@ -157,9 +156,9 @@ where
     judge.answer()
 }
 
-/// Judges every object of the history as what it was taken for: an [`AppendLog`] if elements were appended to it, a
+/// Judges every object of the history by the model that its requests imply: an [`AppendLog`] if elements were appended to it, a
 /// [`GrowOnlySet`] if they were inserted into it, a [`Counter`], a [`QueueModel`], a [`FencedLock`], otherwise a [`Register`].
-/// Else as [`linearizable`].
+/// In all other respects this works like [`linearizable`].
 #[must_use]
 pub fn linearizable_as_asked(history: &History, budget: Budget) -> Linearizability {
     linearizable_as_asked_typed(history, budget).0
@@ -182,10 +181,10 @@ pub(super) fn linearizable_as_asked_typed(history: &History, budget: Budget) -> 
     judge.answer()
 }
 
-/// How many times as much as an answer its explanation may take.
+/// The maximum cost of an explanation, as a multiple of the cost of the answer.
 const EXPLAINED: u64 = 10;
 
-/// What the explanation may take in any case: steps for each operation, and entries.
+/// The minimum budget of an explanation, in steps and entries per operation.
 const LEAST_STEPS: u64 = 1_000;
 const LEAST_ENTRIES: u64 = 10;
 
@@ -193,7 +192,7 @@ const LEAST_ENTRIES: u64 = 10;
 struct ObjectJudge<'h> {
     history: &'h History,
     budget: Budget,
-    /// For explanations.
+    /// The budget for explanations.
     explaining: Budget,
     refutation: Option<(Refutation, Text)>,
     also: Vec<Key>,
@@ -213,7 +212,7 @@ impl<'h> ObjectJudge<'h> {
         self.unknown.get_or_insert_with(why);
     }
 
-    /// Whether an operation that may have happened is none of those that are supported; that leaves the answer open.
+    /// Whether an unsupported operation may have happened. If so, records that the object cannot be judged.
     fn find_foreign(&mut self, operations: &[usize], supports: impl Fn(&Request) -> bool) -> bool {
         let history = self.history;
         let mut happened = operations
@@ -283,8 +282,8 @@ impl<'h> ObjectJudge<'h> {
     }
 }
 
-/// Whether an object's operations have a linearization: by the patterns of registers where these decide, else by a search.
-/// `None`: the budget was spent.
+/// Whether an object's operations have a linearization. Uses the register patterns if they are decisive, and a search
+/// otherwise. Returns `None` if the budget ran out.
 fn has_order<M: Model>(object: &mut Object<'_, M>, budget: &mut Budget) -> Option<bool>
 where
     M::State: Display,

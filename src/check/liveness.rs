@@ -8,7 +8,7 @@ use partita_load::{History, Operation};
 
 use super::finding::{Text, text};
 
-/// What clients were asked after everything had healed, and what nodes still waited for in the end.
+/// The probes that clients ran after everything had healed, and what the nodes were still waiting for at the end.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Recovery {
@@ -16,7 +16,7 @@ pub struct Recovery {
     pub healed: Time,
     /// An operation by every client on every object that it uses.
     pub probes: History,
-    /// By operation: whether no replica could have served it, because of what stays failed.
+    /// For each probe, whether permanent failures left no replica that could have served it.
     pub excused: Vec<bool>,
     /// What nodes wait for, with their names, when the last of the operations has ended or was given up.
     pub pending: Vec<(String, Vec<String>)>,
@@ -86,8 +86,8 @@ impl Recovery {
     }
 }
 
-/// The operations that put a client's liveness to the test: for each object that it used the last read that it asked
-/// for, or else a plain read.
+/// Returns the requests that probe a client's liveness: for each object that the client used, its last read, or else a plain
+/// read.
 #[must_use]
 pub fn probes(history: &History, client: u32) -> Vec<Request> {
     let mut reads = BTreeMap::new();

@@ -10,7 +10,7 @@ pub const BILLION: u64 = 1_000_000_000;
 /// The outcomes of the operations that were meant to start in one window.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Metrics {
-    /// How many there were.
+    /// The number of operations.
     pub invoked: u64,
     /// How many took effect.
     pub ok: u64,
@@ -20,7 +20,7 @@ pub struct Metrics {
     pub fail: u64,
     /// How many had no known outcome.
     pub info: u64,
-    /// From the intended start to the answer, ascending; of answered operations alone.
+    /// The latencies of the answered operations, from intended start to answer, in ascending order.
     latencies: Vec<Span>,
 }
 
@@ -83,7 +83,7 @@ impl Metrics {
         metrics
     }
 
-    /// How many were answered, be it with a "no".
+    /// Returns the number of answered operations, including those answered with "no".
     #[must_use]
     pub const fn answered(&self) -> u64 {
         self.ok + self.no
@@ -104,7 +104,7 @@ impl Metrics {
         (self.invoked > 0).then(|| self.latencies.get(index).copied().unwrap_or(Span::MAX))
     }
 
-    /// From the intended start to the answer, ascending; of answered operations alone.
+    /// Returns the latencies of the answered operations, from intended start to answer, in ascending order.
     #[must_use]
     pub fn latencies(&self) -> &[Span] {
         &self.latencies
@@ -129,7 +129,7 @@ impl Metrics {
     }
 }
 
-/// `part` of `whole` in parts per billion, rounded down; all of nothing is all.
+/// Returns `part / whole` in parts per billion, rounded down; 100% if `whole` is zero.
 pub(super) fn share_of(part: u64, whole: u64) -> u64 {
     let scaled = u128::from(part) * u128::from(BILLION);
     scaled.checked_div(u128::from(whole)).and_then(|ratio| u64::try_from(ratio).ok()).unwrap_or(BILLION)
@@ -141,20 +141,20 @@ fn share(number: u64, ratio: u64) -> u64 {
     u64::try_from(scaled).unwrap_or(u64::MAX)
 }
 
-/// What a target on a share of the operations comes to.
+/// Whether a target for a share of the operations was reached.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Reached {
     Yes,
     No,
-    /// There were fewer operations than this, and they do not decide it.
+    /// The result is undecided because there were fewer operations than this minimum.
     TooFew(u64),
 }
 
-/// Whether at least `target` parts per billion of `number` operations were good, `bad` of them not being so.
+/// Whether at least `target` parts per billion of `number` operations were good, given that `bad` of them were not.
 ///
-/// A share is tested by no fewer operations than let `allowed` bad ones pass: `allowed / (1 - target)`, one at
-/// a target of 100%. With fewer nothing is proved, unless there are already more bad ones than that many
-/// operations may have: then no better continuation would have saved it.
+/// The test needs enough operations to tolerate `allowed` bad ones: `allowed / (1 - target)`, or one for a target of 100%.
+/// Fewer operations prove nothing, unless they already include more bad ones than that minimum tolerates: then no continuation
+/// could have reached the target.
 pub(super) fn reaches(target: u64, allowed: u64, number: u64, bad: u64) -> Reached {
     let tolerated = BILLION.saturating_sub(target);
     let least = match tolerated {

@@ -12,13 +12,13 @@ use partita_load::{History, Outcome};
 /// A checker asks only about operations that may have taken effect. `answer` is the outcome if the client
 /// learned it ([`Outcome::Ok`] or [`Outcome::No`]), and `None` if the operation may or may not have happened.
 pub trait Model {
-    /// What the object holds.
+    /// The state of the object.
     type State: Clone + Ord + fmt::Display;
 
-    /// What it holds before the first operation.
+    /// Returns the state before the first operation.
     fn initial(&self) -> Self::State;
 
-    /// Whether this model says what the request does. A history with others cannot be judged by it.
+    /// Whether this model defines the request. The model cannot judge a history that contains other requests.
     fn supports(&self, request: &Request) -> bool;
 
     /// The object that a request is about, if it is about one; by default what [`Request::key`] says. A model of custom
@@ -27,7 +27,7 @@ pub trait Model {
         request.key()
     }
 
-    /// The state after `request` was answered so in `state`; `None` if it cannot be answered so there.
+    /// Returns the state after `request` got `answer` in `state`; `None` if that answer is not legal there.
     fn step(&self, state: &Self::State, request: &Request, answer: Option<&Outcome>) -> Option<Self::State>;
 
     /// The same as [`Model::step`] in closed form, where the operation has one. The search is faster by orders
@@ -36,14 +36,14 @@ pub trait Model {
         StateEffect::Other
     }
 
-    /// How much a state holds, in words of 8 bytes, if that is more than a few: to keep it, and to make another from it,
-    /// costs a search as much of its [`Budget`](super::Budget).
+    /// Returns the size of a state in 8-byte words, if that is more than a few. Storing the state or deriving another from it
+    /// costs a search that much of its [`Budget`](super::Budget).
     fn size(&self, _state: &Self::State) -> u64 {
         0
     }
 
-    /// The answer without a search, for models that have a way to it. `operations` are all those of one object, in
-    /// the order of invocation, each supported.
+    /// Decides linearizability without a search, if the model can. `operations` are all operations of one object, in invocation
+    /// order, and all are supported.
     fn decide(&self, _history: &History, _operations: &[usize]) -> Decision {
         Decision::Search
     }
@@ -60,35 +60,35 @@ pub trait Model {
         }
     }
 
-    /// For operations that [`Model::decide`] finds linearizable: a linearization and the state after it, if that takes no
-    /// search either. It shows how far a history that is refuted went well.
+    /// For operations that [`Model::decide`] finds linearizable, returns a linearization and the resulting state, if that needs
+    /// no search either. It is used to show the longest valid prefix of a refuted history.
     fn linearization(&self, _history: &History, _operations: &[usize]) -> Option<(Vec<usize>, Self::State)> {
         None
     }
 
-    /// What kind of violation operations show that a search found to have no linearization: a name without numbers. `None`:
-    /// none that has a name.
+    /// Names the kind of violation in operations that a search has refuted. The name contains no numbers. Returns `None` if the
+    /// violation has no name.
     fn anomaly(&self, _refuted: &History) -> Option<&'static str> {
         None
     }
 }
 
-/// What a model knows of a whole object without a search.
+/// A model's decision about a whole object, made without a search.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Decision {
     /// The operations have a linearization.
     Linearizable,
-    /// They have none.
+    /// The operations have no linearization.
     Refuted {
         /// What kind of violation it is: a name without numbers.
         anomaly: &'static str,
-        /// Few operations that have none among themselves, in the order of invocation.
+        /// A small set of operations, in invocation order, that has no linearization by itself.
         core: Vec<usize>,
         /// The core in a sentence.
         sentence: String,
     },
-    /// That is to be searched for.
+    /// Only a search can decide.
     Search,
 }
 
@@ -131,7 +131,7 @@ impl TypedDecision {
     }
 }
 
-/// What an operation does to the state of its object, in every state alike.
+/// An operation's effect on the state of its object, in a closed form that covers every state.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum StateEffect<S> {
@@ -162,7 +162,7 @@ pub enum StateEffect<S> {
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Register {
-    /// What it holds at first.
+    /// The register's initial value.
     pub initial: Value,
 }
 

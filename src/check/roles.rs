@@ -6,19 +6,19 @@ use std::fmt;
 use super::finding::{Text, text};
 use partita_kernel::Time;
 
-/// A replica that took on a role, as it said itself.
+/// A replica's declaration that it took on a role.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Declared {
-    /// When.
+    /// The time at which the replica took on the role.
     pub at: Time,
-    /// When it took on another, or its process ended; `None` if it was still in it at the end.
+    /// The time at which the replica took on another role or its process ended; `None` if it still had the role at the end.
     pub until: Option<Time>,
     /// The replica's name.
     pub node: String,
     /// The role.
     pub role: &'static str,
-    /// In which epoch: a term, a view, a ballot.
+    /// The epoch of the role: a term, a view or a ballot.
     pub epoch: u64,
 }
 
@@ -30,7 +30,7 @@ pub struct RoleLimit {
     pub role: String,
     /// The largest number of replicas in the role.
     pub at_most: u64,
-    /// Of which of them.
+    /// Which replicas are counted together.
     pub per: Together,
 }
 
@@ -38,13 +38,13 @@ pub struct RoleLimit {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Together {
-    /// Those that are in it at one instant, whatever their epochs.
+    /// The replicas that have the role at the same instant, whatever their epochs.
     Instant,
-    /// Those that took it on in one epoch, whenever.
+    /// The replicas that took on the role in the same epoch, at any time.
     Epoch,
 }
 
-/// Who leads.
+/// The name of the leader role.
 pub const LEADER: &str = "leader";
 
 impl RoleLimit {
@@ -74,17 +74,17 @@ impl fmt::Display for Together {
 /// Replicas that were in a role together when the last of them took it on.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct InRole<'a> {
-    /// In the order in which they took it on, each once.
+    /// The replicas, each once, in the order in which they took on the role.
     pub(super) replicas: Vec<&'a Declared>,
 }
 
 impl InRole<'_> {
-    /// When the last took it on.
+    /// Returns the time at which the last replica took on the role.
     pub(super) fn at(&self) -> Time {
         self.replicas.last().map_or(Time::ZERO, |last| last.at)
     }
 
-    /// Who was in it, and from when on.
+    /// Describes which replicas had the role, and since when.
     pub(super) fn story(&self, limit: &RoleLimit) -> Text {
         let RoleLimit { role, at_most, per } = limit;
         let epoch = self.replicas.last().map_or(0, |last| last.epoch);
@@ -124,17 +124,18 @@ impl InRole<'_> {
 /// How many replicas a story names.
 const NAMED: usize = 10;
 
-/// Of each replica that took on the role who was in it together then, in the order of time. `declared` is in that order.
+/// For each time that a replica took on the role, returns the replicas that then shared it. `declared` and the result are in
+/// time order.
 pub(super) fn in_role<'a>(declared: &'a [Declared], limit: &RoleLimit) -> Vec<InRole<'a>> {
     let mut together: BTreeMap<u64, Vec<&Declared>> = BTreeMap::new();
     let takes = declared.iter().filter(|declared| declared.role == limit.role);
     let in_role = |taken: &'a Declared| {
         let group = together.entry(if limit.per == Together::Epoch { taken.epoch } else { 0 }).or_default();
         match limit.per {
-            // What a replica says again of an epoch is no news.
+            // Ignore a replica's repeated declaration for the same epoch.
             Together::Epoch if group.iter().any(|other| other.node == taken.node) => return None,
             Together::Epoch => {}
-            // Who leaves at the very instant has left.
+            // A replica that leaves the role at this very instant no longer counts.
             Together::Instant => {
                 group.retain(|other| other.node != taken.node && other.until.is_none_or(|until| until > taken.at));
             }

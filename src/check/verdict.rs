@@ -7,14 +7,13 @@ use super::window::Phase;
 use partita_host::Key;
 use partita_load::History;
 
-/// What kind of promise was broken. The order decides which class a run with several refutations is of, the
-/// gravest first.
+/// The kind of promise that was broken, gravest first. A run with several refutations gets the gravest class.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Class {
     /// A node panicked.
     Crash,
-    /// Something happened that never may: a wrong answer, a lost write.
+    /// Something happened that must never happen, such as a wrong answer or a lost write.
     Safety,
     /// Something that must happen after all has healed never did.
     Liveness,
@@ -28,13 +27,13 @@ pub enum Class {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Verdict {
-    /// It held, and was put to the test.
+    /// The hypothesis was tested and held.
     Holds,
-    /// It did not hold.
+    /// The hypothesis did not hold.
     Refuted(Class),
-    /// It was not put to the test, or not enough to tell.
+    /// The hypothesis was not tested, or not enough to decide.
     Inconclusive,
-    /// Two runs of one seed differed: no other answer of theirs counts.
+    /// Two runs with the same seed differed, so none of their other results count.
     Nondeterministic,
 }
 
@@ -110,16 +109,16 @@ impl fmt::Display for Verdict {
     }
 }
 
-/// How far an object went well that is not linearizable. Operations are indices into the history.
+/// The longest valid prefix of an object that is not linearizable. Operations are indices into the history.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Prefix {
     /// A linearization of the longest prefix that has one, up to the end of some operation. Empty if it is not known.
     pub linearized: Vec<usize>,
-    /// What the object holds after it.
+    /// The object's state after `linearized`.
     pub state_after: String,
-    /// The operations that cannot follow, and why each cannot; first the one with which the prefix ends. Empty if the budget was
-    /// spent before it was known where that is.
+    /// The operations that cannot follow the prefix, each with the reason, starting with the one at which the prefix ends.
+    /// Empty if the budget ran out before that point was found.
     pub stuck: Vec<(usize, String)>,
 }
 
@@ -130,8 +129,8 @@ const NAMED: usize = 3;
 const SHOWN: usize = 60;
 
 impl Prefix {
-    /// The same in a few lines: how many operations have an order and what that leaves, then some of those that cannot follow, and
-    /// how many more there are. If the budget did not suffice to find how far the object went well, it says so.
+    /// Describes the prefix in a few lines: its length and resulting state, some of the operations that cannot follow, and how
+    /// many more there are. Says so if the budget ran out before the longest prefix was found.
     #[must_use]
     pub fn story(&self, history: &History) -> Vec<String> {
         let Self { linearized, state_after, stuck } = self;
@@ -173,48 +172,49 @@ pub struct Check {
     /// The expectation's name in scenario files; where several services are called, with the service that it is about:
     /// `linearizable:store`.
     pub name: String,
-    /// The service that it is about, where each is judged by itself, however many are called.
+    /// The service that the check is about, if services are judged separately, regardless of how many are called.
     pub service: Option<String>,
-    /// When it was to hold.
+    /// The phase in which the expectation had to hold.
     pub phase: Phase,
-    /// Whether it did.
+    /// Whether the expectation held.
     pub verdict: Verdict,
     /// What was found, in a few words.
     pub observed: String,
     /// What was asked for, in a few words.
     pub expected: String,
-    /// How that came, in sentences.
+    /// The explanation of the result, in sentences.
     pub explanation: String,
     /// What kind of violation was found, where the expectation can be violated in several ways: the name of a kind, without numbers
     /// and names of nodes, so that it is the same in every run that fails alike.
     pub anomaly: Option<String>,
-    /// How far the object went well, if it is not linearizable.
+    /// The longest valid prefix, if the object is not linearizable.
     pub prefix: Option<Prefix>,
-    /// The operations that show it, as indices into the history; the most telling first, not necessarily all.
+    /// The operations that show the violation, as indices into the history. The clearest come first, and the list may be
+    /// incomplete.
     pub operations: Vec<usize>,
-    /// How these operations hang together, where a drawing can show it; of a cycle in its order.
+    /// The relations between these operations, if a drawing can show them. The edges of a cycle are in cycle order.
     pub edges: Vec<Edge>,
 }
 
-/// What links two operations that tell of a violation.
+/// A relation between two operations that show a violation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Edge {
-    /// The operation where it begins, as an index into the history.
+    /// The source operation, as an index into the history.
     pub from: usize,
-    /// The operation where it ends; `None`: what the replicas hold at the end of the run.
+    /// The target operation; `None` stands for the final state of the replicas.
     pub to: Option<usize>,
     /// `ww`, `wr` or `rw` for a dependency of transactions (Adya 1999, section 3.1), `session` or `realtime` for an
     /// order that they must keep, `lost` from an acknowledged write to what shows that it is gone.
     pub kind: &'static str,
-    /// The object that it is about, if it is about one.
+    /// The object that the edge concerns, if any.
     pub key: Option<Key>,
-    /// The same in a sentence.
+    /// A sentence that describes the edge.
     pub words: String,
 }
 
 impl Check {
-    /// The verdict on all of them. Where nothing was expected nothing was put to the test: inconclusive.
+    /// Returns the combined verdict of the checks. Without any check nothing was tested, so the verdict is inconclusive.
     #[must_use]
     pub fn verdict_of(checks: &[Self]) -> Verdict {
         checks.iter().map(|check| check.verdict).reduce(Verdict::and).unwrap_or(Verdict::Inconclusive)

@@ -34,7 +34,7 @@ pub(super) struct ClusterOptions {
 }
 
 impl ClusterOptions {
-    /// Whether a scheduler makes the runs.
+    /// Whether a scheduler executes the runs.
     pub(super) const fn is_delegated(&self) -> bool {
         self.slurm || self.plan
     }
@@ -48,7 +48,7 @@ impl ClusterOptions {
         self.slurm.then(|| slurm::check(folder, &self.sbatch, output)).transpose()
     }
 
-    /// Returns the plan that a folder has for this sweep. It refuses the plan of another one.
+    /// Returns the folder's plan for this sweep, if there is one. Fails if the folder holds the plan of a different sweep.
     pub(super) fn earlier_plan(
         &self,
         folder: &Path,
@@ -57,7 +57,7 @@ impl ClusterOptions {
         let Some(plan) = SweepPlan::read(folder)? else { return Ok(None) };
         let shards = self.shards.map(|shards| shards.min(header.runs())).filter(|&shards| shards != plan.shards);
         let shards = shards.map(|shards| format!("the number of shards ({}, and here {shards})", plan.shards));
-        // Whether another version has the same runs is checked by running them.
+        // Ignore the version here: whether another version produces the same runs is checked by repeating them.
         let header = JournalHeader { partita: plan.sweep.partita.clone(), ..header.clone() };
         match plan.sweep.differs(&header).into_iter().chain(shards).collect::<Vec<_>>().join(", ") {
             differs if differs.is_empty() => Ok(Some(plan)),
@@ -68,7 +68,7 @@ impl ClusterOptions {
         }
     }
 
-    /// Plans the runs that are not `done`, unless there is a plan, and lets Slurm run them if that is asked for.
+    /// Writes a plan for the runs that are not `done`, unless one exists, and runs it on Slurm if requested.
     pub(super) fn delegate(
         &self,
         (folder, plan): (&Path, &mut Option<SweepPlan>),

@@ -75,7 +75,7 @@ impl CompareArguments {
     }
 }
 
-/// Runs two scenarios and shows them, on a page too where one is asked for.
+/// Runs two scenarios and prints the comparison. Also writes an HTML report if one is requested.
 pub(super) fn both(
     registry: &Registry,
     compared: Compared<'_>,

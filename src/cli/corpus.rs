@@ -129,7 +129,7 @@ pub(super) fn add_failures(
     let mut entries = Vec::new();
     for (number, point) in sweep.points.iter().enumerate() {
         let of_point = || rows.values().filter(move |row| row.point == number);
-        // The confidence is that of intervals, and groups have none.
+        // The confidence level is arbitrary: it affects only intervals, and failure groups have none.
         for group in Summary::of(of_point(), 0.95).failures {
             if group.failure.class != Verdict::Inconclusive.name() {
                 let lowest = of_point().find(|row| row.seed == group.lowest_seed);
@@ -177,8 +177,8 @@ fn lock(path: &Path, output: &mut Output<'_>) -> Result<Option<Lock>, CommandErr
     }
 }
 
-/// Adds entries to a corpus, which is created if necessary. `new` chooses them by the entries that it has. Only earlier entries of
-/// the same runs are replaced.
+/// Adds entries to a corpus, which is created if necessary. `new` receives the existing entries and returns those to add. Only
+/// earlier entries of the same runs are replaced.
 fn add(
     path: &Path,
     new: impl FnOnce(&[CorpusEntry]) -> Vec<CorpusEntry>,
@@ -202,7 +202,7 @@ fn write(path: &Path, entries: &[CorpusEntry], output: &mut Output<'_>) -> Resul
     Ok(())
 }
 
-/// The entries of a file, with the numbers of their lines. Empty lines are none.
+/// Reads the entries of a file, with their line numbers. Empty lines are skipped.
 fn read(path: &Path) -> Result<Vec<(usize, CorpusEntry)>, CommandError> {
     let bytes = inputs::read(path)?;
     let text = decode(&bytes)
@@ -232,7 +232,7 @@ fn run(registry: &Registry, arguments: &CorpusRunArguments, output: &mut Output<
             entries.push((place, entry, scenario));
         }
     }
-    // Before anything is compared, it is said what comparing is worth.
+    // Warn before the replay that digests from other versions are not compared.
     let others = entries.iter().map(|(_, entry, _)| entry).filter(|entry| !entry.is_of_this_version());
     let others: BTreeSet<_> = others.map(|entry| entry.partita.clone()).gather();
     for version in others {

@@ -71,7 +71,7 @@ pub(super) fn crashes(
     Ok(Verdict::Inconclusive.exit_code())
 }
 
-/// Returns why crashes that refute nothing still do not show that the hypothesis holds.
+/// Returns the reason why the result is inconclusive although no crash refuted the hypothesis, if there is one.
 fn why_inconclusive(found: &CrashPoints) -> Option<String> {
     let (all, undecided) =
         (found.crashes.len(), found.crashes.iter().filter(|it| it.verdict != Verdict::Holds).count());
@@ -85,7 +85,7 @@ fn why_inconclusive(found: &CrashPoints) -> Option<String> {
     }
 }
 
-/// The outcome as the client knows it.
+/// Describes the outcome as the client sees it.
 fn learns(outcome: Option<&Outcome>) -> String {
     match outcome {
         None => "never sent".to_owned(),

@@ -14,7 +14,7 @@ use super::writing;
 pub(super) struct Destination<'a> {
     flag: &'static str,
     path: &'a Path,
-    /// What is written there, if it is valuable itself. It may replace a file of its own kind.
+    /// The kind of content that is written, if it is valuable. Such content may replace a file of the same kind.
     content: Option<Valuable>,
 }
 

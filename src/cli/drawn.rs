@@ -19,7 +19,7 @@ use super::output::CommandError;
 use super::protection;
 use super::writing;
 
-/// The plots that the runs of a sweep allow, by the names of their files. `scenario` is the resolved one of a point.
+/// Returns the plots that a sweep's runs support, each with its file name. `scenario` is the resolved scenario of one point.
 pub(super) fn drawn(
     header: &JournalHeader,
     rows: &Rows,
@@ -60,12 +60,12 @@ pub(super) fn unknown_figure(columns: &[String], rows: &Rows) -> Option<String> 
     Some(format!("no run has the figure {unknown}; {advice}"))
 }
 
-/// Whether a file is a plot that Partita has written. One that an editor has saved is the user's.
+/// Whether a file is a plot that Partita has written. A plot that was saved from an editor belongs to the user.
 fn is_ours(path: &Path) -> bool {
     path.is_file() && fs::read_to_string(path).is_ok_and(|text| is_plot(&text))
 }
 
-/// Whether something else than a plot of Partita has this path.
+/// Whether the path exists and is not a plot that Partita has written.
 pub(super) fn is_foreign(path: &Path) -> bool {
     path.exists() && !is_ours(path)
 }
@@ -92,7 +92,7 @@ pub(super) fn check(flag: &str, folder: &Path, names: impl Iterator<Item = Strin
     Ok(())
 }
 
-/// Returns `None` if a folder has no plots of Partita, and else the figures of these runs that have plots of their own there.
+/// Returns the figures of these runs that have their own plots in a folder; `None` if the folder has no plots from Partita.
 pub(super) fn earlier_figures(folder: &Path, rows: &Rows) -> Option<Vec<String>> {
     let has = |name: &str| is_ours(&folder.join(name));
     PLOT_FILES.iter().any(|name| has(name)).then(|| {
@@ -124,7 +124,7 @@ pub(super) fn page(
     sweep_page(SweepPage { subject, scenario, seeds: header.seeds, points, plots: &plots })
 }
 
-/// The names, starts and ends of the faults that happen at times of their own.
+/// Returns the name, start and end of each fault that has a fixed start time.
 fn faults(scenario: &Value) -> Vec<(String, Span, Span)> {
     let fault = |entry: &Value| {
         let (kind, settings) = entry.as_object()?.iter().find(|(_, value)| value.get("at").is_some())?;

@@ -47,7 +47,7 @@ pub(super) fn names_scenario(argument: &Arg) -> bool {
     argument.get_value_names().is_some_and(|names| names[0].ends_with("FILE|NAME"))
 }
 
-/// Returns a file name that no command takes for an option.
+/// Returns a spelling of a file name that cannot be mistaken for an option.
 pub(super) fn operand(name: &str) -> String {
     if name.starts_with('-') && name != STDIN { format!("./{name}") } else { name.to_owned() }
 }
@@ -57,7 +57,7 @@ pub(super) fn scenario(registry: &Registry, name: &str, changes: &[String]) -> R
     varied(registry, name, changes, &[])
 }
 
-/// Like [`scenario`], with what --vary sets after that: pointers and JSON texts.
+/// Like [`scenario`], but then also applies the values of --vary, given as pointers and JSON texts.
 pub(super) fn varied(
     registry: &Registry,
     name: &str,
@@ -98,8 +98,8 @@ pub(super) fn varied(
     Ok(scenario.cancelled_by(cancelled()))
 }
 
-/// Names the flag that has set the wrong value, if one has: the line that is shown is not in the file then. Each flag comes with its
-/// pointer and JSON text.
+/// Adds the flag that set the wrong value, if any, to the message, because the line that is shown is then not in the file. Each
+/// flag comes with its pointer and JSON text.
 fn with_origin(mut problem: Problem, flags: &[(&str, &str, &str)]) -> Problem {
     let place = format!("{}/", problem.place.pointer);
     let origin =

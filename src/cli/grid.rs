@@ -9,7 +9,7 @@ use crate::scenario::{Dimension, Grid, Registry, Scenario, check_pointer, pointe
 use super::files;
 use super::output::CommandError;
 
-/// A grid of more points is a mistake.
+/// The maximum number of points in a grid. A larger grid is assumed to be a mistake.
 const MOST_POINTS: usize = 1 << 16;
 
 /// The points of a sweep, and the seeds and plots that its file asks for.
@@ -19,8 +19,8 @@ pub(super) struct PlannedGrid {
     pub(super) plotted: Vec<String>,
 }
 
-/// A scenario at every point of its grid, and the seeds that its file asks for. What --vary says of a pointer goes before
-/// what the file says.
+/// Returns the scenario at every point of its grid, and the seeds that its file asks for. For the same pointer, --vary
+/// overrides the file.
 pub(super) fn points(
     registry: &Registry,
     name: &str,
@@ -45,7 +45,8 @@ pub(super) fn fixed(changes: &[String], has_all: bool) -> Vec<String> {
     keys.filter(|pointer| has_all || pointer == "/variant" || pointer.starts_with("/parameters/")).collect()
 }
 
-/// Returns the dimensions of a file's grid, with those of the command line in their place or after them. A `fixed` pointer is no dimension.
+/// Returns the dimensions of a file's grid, replaced or extended by those of the command line. A `fixed` pointer is not a
+/// dimension.
 pub(super) fn dimensions(
     grid: Option<&Grid>,
     varied: &[String],
@@ -82,14 +83,14 @@ pub(super) fn dimensions(
     Ok(dimensions)
 }
 
-/// A scenario with some values set.
+/// Builds the scenario at one grid point.
 pub(super) fn point(
     registry: &Registry,
     name: &str,
     (base, changes): (&Scenario, &[String]),
     values: Vec<(String, String)>,
 ) -> Result<GridPoint, CommandError> {
-    // The grid was checked once; a point of it has none.
+    // The grid was already checked, so remove it from the point's scenario.
     let alone = base.grid.as_ref().map(|_| "/sweep={}".to_owned());
     let changes: Vec<_> = changes.iter().cloned().chain(alone).collect();
     Ok(GridPoint { scenario: files::varied(registry, name, &changes, &values)?, values })
@@ -140,7 +141,7 @@ fn dimension(varied: &str) -> Result<Dimension, CommandError> {
     Ok(Dimension { pointer: pointer.to_owned(), values: list.iter().map(serde_json::Value::to_string).collect() })
 }
 
-/// Refuses a list in which a comma is probably no separator of values.
+/// Refuses a list in which a comma is probably not meant to separate values.
 fn check_commas(list: &str) -> Result<(), String> {
     if list.split(',').any(|value| value.trim().is_empty()) {
         return Err("the list has an empty value; remove the comma, or write a JSON array".to_owned());

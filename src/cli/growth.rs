@@ -33,7 +33,7 @@ pub(super) fn carried_over(
     let moved = |row: Row| {
         let (point, is_rechecked) = (places[row.point], sweep.is_rechecked(row.seed));
         let index = point as u64 * (header.seeds.1 - header.seeds.0) + (row.seed - header.seeds.0);
-        // A run that is due to be made twice and was not is made again.
+        // Drop a run that now needs a determinism recheck and has had none, so that it is run again.
         (row.is_rechecked || !is_rechecked).then_some((index, Row { index, point, is_rechecked, ..row }))
     };
     Some(rows.into_values().filter_map(moved).collect())

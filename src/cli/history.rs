@@ -150,7 +150,7 @@ enum Printed {
     Json,
 }
 
-/// What a name asks for: of single operations, and of transactions.
+/// The meaning of a --consistency value, for single operations and for transactions.
 #[derive(Clone, Debug)]
 struct NamedModel {
     text: String,
@@ -169,14 +169,14 @@ fn goal(text: &str) -> Result<NamedModel, String> {
     Ok(NamedModel { text: text.to_owned(), of_operations, of_transactions })
 }
 
-/// What a counter may be held to instead of linearizability.
+/// The --consistency value that checks a counter's bounds instead of linearizability.
 const BOUNDS: &str = "bounds";
-/// What registers, sets and logs may be held to.
+/// The --consistency value that checks registers, sets and logs for lost writes.
 const DURABLE: &str = "durable";
-/// What locks may be held to.
+/// The --consistency value that checks locks for mutual exclusion.
 const MUTUAL_EXCLUSION: &str = "mutual-exclusion";
 
-/// What is to be found out.
+/// The property to check.
 #[derive(Clone, Copy)]
 enum Inquiry {
     Contract(Contract),
@@ -248,12 +248,12 @@ impl ModelName {
         matches!(self, Self::ListAppend | Self::RwRegister)
     }
 
-    /// Whether it is a contract of its own, with nothing else to ask for.
+    /// Whether the model has a fixed contract, so that --consistency does not apply.
     const fn is_contract(self) -> bool {
         matches!(self, Self::Queue | Self::UniqueIds | Self::Bank | Self::LongFork)
     }
 
-    /// Whether its objects can hold another value than nil at first.
+    /// Whether the model's objects can have an initial value other than nil.
     const fn has_initial(self) -> bool {
         matches!(self, Self::Register | Self::CasRegister | Self::Counter | Self::RwRegister | Self::MultiRegister)
     }
@@ -262,7 +262,7 @@ impl ModelName {
         self.to_possible_value().map(|name| name.get_name().to_owned()).unwrap_or_default()
     }
 
-    /// What can be asked of it, in words.
+    /// Lists the values of --consistency that the model supports.
     const fn consistencies(self) -> &'static str {
         match self {
             Self::Register | Self::CasRegister => {
@@ -339,7 +339,7 @@ pub(super) fn history(arguments: &HistoryArguments, output: &mut Output<'_>) -> 
 }
 
 impl HistoryArguments {
-    /// What is asked for, if the command line goes together.
+    /// Returns the property to check, or an error if the options are inconsistent.
     fn task(&self) -> Result<Inquiry, CommandError> {
         let task = match &self.consistency {
             None => self.usual_task(),
@@ -382,7 +382,7 @@ impl HistoryArguments {
         Ok(task)
     }
 
-    /// What is asked for without --consistency.
+    /// Returns the property to check when --consistency is not given.
     fn usual_task(&self) -> Inquiry {
         match self.model {
             ModelName::Queue => Inquiry::Contract(Contract::of_queue(&self.allowed)),
@@ -398,7 +398,7 @@ impl HistoryArguments {
         }
     }
 
-    /// What --consistency asks for, if the model has it.
+    /// Returns the property that --consistency names, if the model supports it.
     fn task_of(&self, goal: &NamedModel) -> Option<Inquiry> {
         if self.model.is_contract() {
             return None;
@@ -412,7 +412,7 @@ impl HistoryArguments {
         }
         let objects = self.model.objects();
         let contract = match (goal.text.as_str(), objects) {
-            // Nil is 0 to a counter.
+            // A counter treats nil as 0.
             (BOUNDS, ObjectKind::Counter) => Some(Contract::Bounds(self.initial.parse().unwrap_or(0))),
             (DURABLE, ObjectKind::Register | ObjectKind::Set | ObjectKind::Log) => Some(Contract::Durable),
             (MUTUAL_EXCLUSION, ObjectKind::Lock | ObjectKind::Mutex) => Some(Contract::MutualExclusion),
@@ -467,7 +467,7 @@ impl HistoryArguments {
         Ok(Judged { imported, said, vacuous, hints, details })
     }
 
-    /// What may be meant otherwise in a history that is refuted.
+    /// Returns hints about options that the user may have forgotten, for a refuted history.
     fn hints(&self, said: &Said, history: &History) -> Vec<&'static str> {
         let may_forget_nil = self.nil == NilName::Value && !self.model.is_of_transactions();
         let hints = [
@@ -509,7 +509,8 @@ impl HistoryArguments {
     }
 }
 
-/// Why a history puts nothing to the test, if that is so: what a failed export leaves, or a test whose service never answered.
+/// Returns the reason why a history tests nothing, if so. A failed export or a service that never answered leaves such a
+/// history.
 fn vacuous(history: &History, kind: ObjectKind) -> Option<String> {
     let of_model = || history.operations.iter().filter(|operation| kind.has(&operation.request));
     if history.operations.is_empty() {
@@ -523,7 +524,7 @@ fn vacuous(history: &History, kind: ObjectKind) -> Option<String> {
     }
 }
 
-/// The answer for objects of this model.
+/// Checks the history against a model for sequential consistency or linearizability.
 fn of<M: Model>(
     model: &M,
     consistency: Consistency,

@@ -16,30 +16,30 @@ use super::many::Rows;
 use super::output::CommandError;
 use super::writing;
 
-/// What a sweep is, in its first line: rows of different sweeps do not belong together.
+/// The first line of a journal. It identifies the sweep, so that rows of different sweeps are never mixed.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub(super) struct JournalHeader {
-    /// The version of this form.
+    /// The version of the journal format.
     pub(super) version: u32,
-    /// The version of the program: another may run the same seed differently.
+    /// The version of Partita. Another version may run the same seed differently.
     pub(super) partita: String,
     pub(super) scenario: String,
-    /// What it was changed by: `/pointer=JSON`.
+    /// The overrides of the scenario, as `/pointer=JSON`.
     pub(super) changes: Vec<String>,
     /// A hash of the resolved scenarios of all points.
     pub(super) scenario_hash: String,
     /// The first seed, and the one after the last.
     pub(super) seeds: (u64, u64),
-    /// Which part of the sweep it is, and of how many, if it is not all of it.
+    /// The shard's number and the number of shards; `None` for a whole sweep.
     pub(super) shard: Option<(u64, u64)>,
-    /// When it stops before its last seed, if it does.
+    /// The conditions for stopping before the last seed, if any.
     pub(super) until: Option<Until>,
     /// The pointers that are varied, and the JSON texts at each point.
     pub(super) varied: Vec<String>,
     pub(super) values: Vec<Vec<String>>,
-    /// What is kept of each run besides its figures.
+    /// The data that is kept for each run besides its figures.
     pub(super) detail: Detail,
-    /// What its runs could cover, all points together.
+    /// The coverage entries that the runs could reach, over all points.
     pub(super) coverable: Covered,
     /// How long operations are started, in nanoseconds: the longest of all points.
     pub(super) duration_ns: u64,
@@ -50,7 +50,7 @@ pub(super) struct JournalHeader {
     pub(super) only_measures: bool,
 }
 
-/// The early stop: as soon as one of these is so.
+/// The conditions for an early stop. The sweep stops as soon as one of them is met.
 #[derive(Clone, Copy, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub(super) struct Until {
     /// The interval of the rate of holding runs is this narrow ...
@@ -111,7 +111,7 @@ impl JournalHeader {
         self.seeds.1.saturating_sub(self.seeds.0)
     }
 
-    /// Whether a row has the place that its point and seed have.
+    /// Whether a row's index is in range and agrees with its point and seed.
     fn has(&self, row: &Row) -> bool {
         let seeds = self.seeds_per_point();
         row.index < self.runs()
@@ -119,8 +119,8 @@ impl JournalHeader {
             && row.seed == self.seeds.0 + row.index % seeds
     }
 
-    /// In what another sweep differs from this one, in words: nothing if their rows belong together. What the scenario is called,
-    /// and by which options it was changed, does not matter, as long as it is the same scenario.
+    /// Describes how another sweep differs from this one; empty if their rows belong together. The scenario's name and
+    /// overrides do not matter, as long as the resolved scenario is the same.
     pub(super) fn differs(&self, other: &Self) -> Vec<String> {
         let is_other_grid = self.varied != other.varied || self.values != other.values;
         let stop = |until: Option<Until>| until.map_or("none".to_owned(), |until| json(&until));
@@ -166,8 +166,8 @@ pub(super) struct Journal {
 }
 
 impl Journal {
-    /// Begins a journal in a folder, or goes on with the one that is there if `resume` says so; returns the rows that it has
-    /// already. `grown` returns the rows of a smaller sweep at their places in this one, if it is a part of it.
+    /// Creates a journal in a folder, or continues the existing one if `resume` is set, and returns the rows that it already
+    /// has. `grown` maps the rows of a smaller sweep to their indices in this one, if this sweep contains it.
     pub(super) fn open(
         folder: &Path,
         header: &JournalHeader,
@@ -185,7 +185,8 @@ impl Journal {
                 return Err(CommandError::usage(says));
             }
             Some((found, rows)) => {
-                // Another version may write the same scenario with more fields: whether its runs are the same, only they can say.
+                // Another version may write the same scenario with more fields, so only repeating its runs shows whether they
+                // are the same.
                 let is_same_version = found.partita == header.partita;
                 let as_found = JournalHeader {
                     partita: found.partita.clone(),
@@ -208,26 +209,26 @@ impl Journal {
                         ))
                     })?
                 } else {
-                    // Its tables go on under the names that they began with.
+                    // Keep the stored header, so that the tables retain their original names.
                     header = JournalHeader { plotted: header.plotted, ..found };
                     rows
                 }
             }
         };
         let path = folder.join(PARTIAL_ROWS);
-        // A line that an interruption cut short is gone by this.
+        // Rewriting the file removes any line that an interruption cut short.
         writing::write(&path, lines(&header, &rows).as_bytes())?;
         let opened = OpenOptions::new().append(true).open(&path);
         let file = opened.map_err(|error| CommandError::io("write", &path, &error))?;
         Ok((Self { folder: folder.to_owned(), header, file }, rows))
     }
 
-    /// What the sweep is, as it was begun.
+    /// Returns the header with which the sweep was started.
     pub(super) const fn header(&self) -> &JournalHeader {
         &self.header
     }
 
-    /// Keeps a row.
+    /// Appends a row to the journal.
     pub(super) fn add(&mut self, row: &Row) -> Result<(), CommandError> {
         let line = json(row) + "\n";
         let written = self.file.write_all(line.as_bytes());
@@ -241,7 +242,7 @@ impl Journal {
     }
 }
 
-/// Whether the sweep in a folder came to its end.
+/// Whether the sweep in a folder has finished.
 pub(super) fn is_finished(folder: &Path) -> bool {
     folder.join(ROWS).exists() && !folder.join(PARTIAL_ROWS).exists()
 }

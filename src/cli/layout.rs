@@ -161,9 +161,9 @@ fn entries_below(folder: &Path, inner: &'static str) -> impl Iterator<Item = Str
 #[derive(Default)]
 pub(super) struct Stored {
     pub(super) files: BTreeSet<String>,
-    /// Whether they are those of a single run.
+    /// Whether the results are those of a single run.
     pub(super) is_run: bool,
-    /// Whether their command has come to its end.
+    /// Whether the command that wrote the results ran to completion.
     pub(super) is_whole: bool,
 }
 

@@ -73,7 +73,7 @@ impl Lock {
 
 impl Drop for Lock {
     fn drop(&mut self) {
-        // The file goes while it is still locked, so that nobody can lock a file that is about to disappear.
+        // Remove the file while it is still locked, so that nobody can lock a file that is about to disappear.
         let _ = fs::remove_file(&self.path);
     }
 }
@@ -83,7 +83,7 @@ pub(super) fn file_name(name: &str) -> String {
     format!(".partita-{name}.lock")
 }
 
-/// Describes this process for the users of other machines too.
+/// Describes this process, including its host name for users on other machines.
 fn holder() -> String {
     let host = fs::read_to_string("/proc/sys/kernel/hostname").map(|name| format!(" on {}", name.trim()));
     format!("process {}{}\n", std::process::id(), host.unwrap_or_default())

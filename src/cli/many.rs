@@ -57,7 +57,7 @@ impl Effort {
     }
 }
 
-/// How wide intervals are to be, unless it is said.
+/// The default target width of confidence intervals.
 pub(super) const WANTED_WIDTH: f64 = 0.01;
 
 /// The options for the precision of a sweep's summary.
@@ -71,16 +71,16 @@ pub(super) struct Precision {
     pub(super) figures: bool,
 }
 
-/// How the making of many runs ended.
+/// How a batch of runs ended.
 #[derive(Default)]
 pub(super) struct BatchEnd {
-    /// What ended it before its time.
+    /// The error that ended the batch early, if any.
     pub(super) error: Option<SweepError>,
     pub(super) is_interrupted: bool,
     pub(super) elapsed: Duration,
 }
 
-/// Makes the runs of a sweep that are not in `done` and hands out their rows, until `row` has enough or the process is
+/// Executes the runs of a sweep that are not in `done` and passes each row to `row`, until `row` breaks or the process is
 /// interrupted.
 pub(super) fn make(
     sweep: &Sweep,
@@ -92,7 +92,7 @@ pub(super) fn make(
     make_with(effort.jobs(), sweep, done, progress, row)
 }
 
-/// Does the same on a given number of threads.
+/// Like `make`, with a given number of threads.
 pub(super) fn make_with(
     jobs: usize,
     sweep: &Sweep,
@@ -114,7 +114,7 @@ pub(super) fn make_with(
     Ok(BatchEnd { error, is_interrupted, elapsed })
 }
 
-/// Reports what ended a sweep before its time. `origin` says of a point what its scenario is called, and what it was changed by.
+/// Reports the error that ended a sweep early. `origin` returns the scenario name and the overrides of a point.
 pub(super) fn stopped(
     error: &SweepError,
     origin: impl FnOnce(usize) -> (String, Vec<String>),
@@ -133,10 +133,10 @@ pub(super) fn stopped(
     }
 }
 
-/// More runs than this are a mistake.
+/// The maximum number of runs in a sweep. More are assumed to be a mistake.
 pub(super) const MOST_RUNS: u64 = 1 << 32;
 
-/// Refuses a sweep that would not end in a lifetime, and an empty one.
+/// Refuses a sweep that is empty or has too many runs ever to finish.
 pub(super) fn bounded(sweep: &Sweep) -> Result<(), CommandError> {
     let (points, seeds) = (sweep.points.len(), sweep.seeds.end.saturating_sub(sweep.seeds.start));
     if sweep.len() > MOST_RUNS {
@@ -148,7 +148,7 @@ pub(super) fn bounded(sweep: &Sweep) -> Result<(), CommandError> {
     if sweep.is_empty() { Err(CommandError::usage("error: there is no seed to run")) } else { Ok(()) }
 }
 
-/// The exit code of runs that were all made: that of the worst verdict.
+/// Returns the exit code of a completed batch, which is that of its worst verdict.
 pub(super) fn exit_code(rows: &Rows) -> u8 {
     let any = |verdict: &str| rows.values().any(|row| row.verdict == verdict);
     if any("refuted") {
@@ -160,7 +160,7 @@ pub(super) fn exit_code(rows: &Rows) -> u8 {
     }
 }
 
-/// A bar on the terminal, with rate and time left; nothing elsewhere.
+/// Returns a progress bar with the rate and the remaining time. It is shown only on a terminal.
 pub(super) fn progress(runs: u64) -> ProgressBar {
     let style = ProgressStyle::with_template("{bar:40} {pos}/{len} runs, {per_sec}, {eta} left");
     ProgressBar::new(runs).with_style(style.expect("the template is right"))

@@ -143,7 +143,8 @@ fn with_operands(command: clap::Command) -> clap::Command {
 #[must_use]
 #[expect(clippy::disallowed_methods, reason = "this is where the command line is read")]
 pub fn main(registry: Registry) -> ExitCode {
-    // One answer for both streams: neither a file of results nor one of errors gets unwanted colours.
+    // Use colours only if both streams are terminals, so that neither redirected results nor redirected errors get colour
+    // codes.
     let are_terminals = std::io::stdout().is_terminal() && std::io::stderr().is_terminal();
     let colour = wants_colours(are_terminals, |name| std::env::var_os(name));
     let (mut stdout, mut stderr) = (std::io::stdout().lock(), std::io::stderr());
@@ -205,7 +206,7 @@ fn usage(mut error: clap::Error, program: &str) -> String {
     error.render().to_string()
 }
 
-/// What the program is called, by the path that it was started with.
+/// Returns the program's name, from the path that it was started with.
 fn program(path: Option<&OsString>) -> String {
     let stem = path.and_then(|path| Path::new(path).file_stem());
     stem.map_or_else(|| "partita".to_owned(), |stem| stem.to_string_lossy().into_owned())

@@ -22,7 +22,7 @@ pub(super) struct NewArguments {
     from: Option<String>,
 }
 
-/// What every new scenario begins as.
+/// The template for new scenarios.
 const TEMPLATE: &str = include_str!("template.json");
 
 pub(super) fn new(arguments: &NewArguments, output: &mut Output<'_>) -> Result<u8, CommandError> {
@@ -39,7 +39,7 @@ pub(super) fn new(arguments: &NewArguments, output: &mut Output<'_>) -> Result<u
     Ok(0)
 }
 
-/// The text of a bundled scenario, without the path of its schema, which is right only where the original is.
+/// Returns the text of a bundled scenario without its schema path, which is valid only at the original location.
 fn copied(name: &str) -> Result<String, CommandError> {
     let Some(bundled) = bundled::find(name) else {
         let near = closest(name, bundled::SCENARIOS.iter().map(|bundled| bundled.name));

@@ -37,7 +37,7 @@ pub(super) struct Output<'a> {
     stdout: &'a mut dyn Write,
     stderr: &'a mut dyn Write,
     pub(super) colour: bool,
-    /// The columns of texts.
+    /// The width of text output, in columns.
     pub(super) width: usize,
     is_interactive: bool,
     /// Whether a result has suggested a command whose scenario is `-`.
@@ -60,8 +60,7 @@ pub(super) struct Terminal {
 /// Why a command cannot go on.
 #[derive(Debug)]
 pub(super) enum CommandError {
-    /// Something is wrong with the command line, a file, or a result's destination. Says what, where, and how to
-    /// fix it.
+    /// The command line, a file or an output destination is invalid. The message says what is wrong, where, and how to fix it.
     Usage(String),
     /// A scenario file has problems.
     Problems(Box<Problems>),
@@ -70,7 +69,7 @@ pub(super) enum CommandError {
 /// The exit code for wrong usage.
 const USAGE: u8 = 2;
 
-/// How wide a problem is drawn.
+/// The width at which problems are rendered, in columns.
 const WIDTH: usize = 120;
 
 impl CommandError {
@@ -103,7 +102,7 @@ impl<'a> Output<'a> {
         Self { program, stdout, stderr, colour, width, is_interactive, suggests_stdin, stdout_error, file_errors }
     }
 
-    /// Prints a result. Control characters are shown, as in a text of JSON: a terminal would obey them.
+    /// Prints a result. Control characters are escaped as in a JSON string, because a terminal would interpret them.
     pub(super) fn say(&mut self, text: &str) {
         self.say_in_colour(&visible(text));
     }
@@ -121,7 +120,7 @@ impl<'a> Output<'a> {
         }
     }
 
-    /// Says what suggested commands with `-` need, if there were any.
+    /// Prints a note that suggested commands with `-` need the scenario piped in again, if there were any.
     pub(super) fn explain_stdin(&mut self) {
         if self.suggests_stdin {
             self.hint("note: `-` in these commands is standard input: pipe the scenario into them again");
@@ -138,13 +137,13 @@ impl<'a> Output<'a> {
         }
     }
 
-    /// Takes the result of writing an output after the work. An error is reported at the end of the command, so that it costs
-    /// neither the other outputs nor the report.
+    /// Records the result of writing an output after the work. An error is reported at the end of the command, so that it
+    /// prevents neither the other outputs nor the report.
     pub(super) fn written<T>(&mut self, result: Result<T, CommandError>) -> Option<T> {
         result.map_err(|error| self.file_errors.push(error)).ok()
     }
 
-    /// Prints a hint, a warning or progress. That it cannot be printed is no reason to fail.
+    /// Prints a hint, a warning or progress. Write errors are ignored.
     pub(super) fn hint(&mut self, text: &str) {
         self.hint_in_colour(&visible(text));
     }
@@ -153,7 +152,7 @@ impl<'a> Output<'a> {
         let _ = writeln!(self.stderr, "{}", text.trim_end());
     }
 
-    /// Prints what may be meant otherwise in a scenario that is right.
+    /// Prints warnings about settings in a valid scenario that are probably unintended.
     pub(super) fn warn(&mut self, warnings: &Problems) {
         if !warnings.is_empty() {
             self.hint_in_colour(&render_warnings(warnings, WIDTH, self.colour));

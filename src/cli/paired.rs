@@ -24,14 +24,14 @@ use super::results_folder::{ResultsFolder, Staging};
 #[derive(Clone, Copy)]
 pub(super) struct Compared<'a> {
     pub(super) names: [&'a str; 2],
-    /// The changes of both.
+    /// The overrides for both scenarios.
     pub(super) changes: &'a [String],
-    /// The changes of the second one only.
+    /// The overrides for the second scenario only.
     pub(super) changes_b: &'a [String],
 }
 
 impl Compared<'_> {
-    /// Returns the changes of the first (0) or the second (1).
+    /// Returns the overrides of the first (0) or the second (1) scenario.
     fn changes_of(&self, side: usize) -> Vec<String> {
         let own = if side == 0 { &[] } else { self.changes_b };
         [self.changes, own].concat()

@@ -146,7 +146,7 @@ impl SweepPlan {
         let lock = lock::file_name(MANIFEST);
         for shard in 1..=self.shards {
             let files = [ROWS, PARTIAL_ROWS, NONDETERMINISM, &lock].map(|name| self.folder_of(shard).join(name));
-            // The results are whole, so a file that a job still holds is no reason to fail.
+            // The results are complete, so it does not matter if a file that a job still holds cannot be removed.
             files.into_iter().chain([self.log_of(shard)]).for_each(|file| drop(fs::remove_file(file)));
             let _ = fs::remove_dir(self.folder_of(shard));
         }

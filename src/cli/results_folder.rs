@@ -17,14 +17,14 @@ use super::writing;
 
 const FLAG: &str = "--out";
 
-/// A folder of results that this command has for itself.
+/// A results folder that this command has locked.
 pub(super) struct ResultsFolder {
     pub(super) path: PathBuf,
     pub(super) layout: Layout,
     /// The results that the new ones replace.
     pub(super) earlier: Stored,
     _lock: Lock,
-    /// It is dropped after the lock, whose file is in the folder.
+    /// This field is dropped after the lock, whose file is in the folder.
     _created: CreatedFolders,
 }
 
@@ -129,7 +129,7 @@ impl ResultsFolder {
                 writing::remove(&path)?;
             }
             if let Some((subfolder, _)) = name.split_once('/') {
-                // It stays if it has other files.
+                // The subfolder stays if it contains other files.
                 let _ = fs::remove_dir(self.path.join(subfolder));
             }
         }

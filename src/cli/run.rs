@@ -74,10 +74,10 @@ pub(super) struct RunArguments {
     details: bool,
 }
 
-/// The confidence of intervals unless another is asked for.
+/// The default confidence level of intervals.
 const CONFIDENCE: f64 = 0.95;
 
-/// The columns of the story, where no terminal says otherwise, and the fewest.
+/// The default and the minimum width of the report, in columns.
 pub(super) const WIDTH: usize = 110;
 pub(super) const NARROW: usize = 30;
 
@@ -132,7 +132,7 @@ pub(super) fn run(
     }
     let wants_trace = arguments.out.is_some() && matches!(run.verdict, Verdict::Refuted(_));
     if wants_trace && !keep_trace && !is_interrupted() {
-        // The trace is kept only when it is wanted; the second run is the same run.
+        // Traces are recorded only on demand, so repeat the run with tracing. Determinism makes it the same run.
         let (traced, _) = watched(&scenario, RunOptions { seed, keep_trace: true })?;
         if traced.ended_early == Some(End::MemorySpent) {
             output.hint("trace.bin is not written: the trace would exceed \"memory\" in \"limits\"");
@@ -146,8 +146,8 @@ pub(super) fn run(
     Ok(finish(files, &run, Some(elapsed), output))
 }
 
-/// Says how far an interrupted run came, and writes the files that were asked for. The scenario's answer is about a whole run, so
-/// the report is not printed.
+/// Reports how far an interrupted run got, and writes the requested files. The report is not printed, because the scenario's
+/// answer describes a whole run.
 fn keep_part(files: RunFiles<'_>, run: &Run, elapsed: Duration, output: &mut Output<'_>) -> u8 {
     let RunFiles { scenario, arguments, .. } = files;
     let operations = counted(run.history().operations.len(), "operation");
@@ -250,7 +250,7 @@ impl<'a> RunFiles<'a> {
 
 /// A requested trace.
 struct TraceWish {
-    /// `None` is the binary form, which we read ourselves.
+    /// `None` is the binary format, which Partita itself reads.
     form: Option<TraceForm>,
     path: PathBuf,
 }

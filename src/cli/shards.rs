@@ -15,22 +15,22 @@ use super::nondeterminism;
 use super::output::{CommandError, Output, OutputFormat};
 use super::plan::{MOST_SHARDS, SweepPlan, ranges};
 
-/// What several folders hold together.
+/// The merged contents of several shard folders.
 pub(super) struct Whole {
-    /// The sweep, as if it had not been divided.
+    /// The header of the undivided sweep.
     pub(super) header: JournalHeader,
     pub(super) rows: Rows,
-    /// A run that two of them made, and that came to something else in each.
+    /// A run that has different results in two folders.
     pub(super) contradiction: Option<Contradiction>,
 }
 
-/// Two rows of one run.
+/// Two conflicting rows of one run.
 pub(super) struct Contradiction {
     folders: [PathBuf; 2],
     rows: [Row; 2],
 }
 
-/// Reads the folders, at least one.
+/// Reads and merges the folders. There must be at least one.
 pub(super) fn whole(folders: &[PathBuf]) -> Result<Whole, CommandError> {
     let mut sweep: Option<JournalHeader> = None;
     let (mut rows, mut owners) = (Rows::new(), BTreeMap::<u64, &Path>::new());
@@ -57,7 +57,7 @@ pub(super) fn whole(folders: &[PathBuf]) -> Result<Whole, CommandError> {
                 rows.insert(index, row);
                 continue;
             };
-            // Whether a run was made twice is no part of what it came to.
+            // Whether a run was rechecked is not part of its result.
             let is_rechecked = known.is_rechecked || row.is_rechecked;
             known.is_rechecked = is_rechecked;
             let row = Row { is_rechecked, ..row };
@@ -68,7 +68,7 @@ pub(super) fn whole(folders: &[PathBuf]) -> Result<Whole, CommandError> {
         }
     }
     let header = sweep.ok_or_else(|| CommandError::usage("error: name the folders of the shards"))?;
-    // What has stopped early is all there.
+    // A sweep that stopped early is complete without its remaining runs.
     let has_stopped = header.until.is_some() && folders.iter().all(|folder| journal::is_finished(folder));
     let missing = header.runs() - rows.len() as u64;
     if missing > 0 && !has_stopped {
@@ -105,7 +105,7 @@ pub(super) fn of_plan(plan: &SweepPlan) -> Result<Whole, CommandError> {
 }
 
 impl Contradiction {
-    /// Says where the run differs; answers the exit code.
+    /// Reports how the run differs between the folders, and returns the exit code.
     pub(super) fn report(&self, header: &JournalHeader, format: OutputFormat, output: &mut Output<'_>) -> u8 {
         let Self { folders: [one, other], rows: [first, second] } = self;
         let changes = header.changes_at(first.point);

@@ -68,7 +68,7 @@ fn duration(text: &str) -> Result<Span, String> {
     crate::scenario::duration(text).map_err(|error| error.to_string())
 }
 
-/// How many runs shrinking takes at most, unless it is said.
+/// The default limit on the number of runs for shrinking.
 const BUDGET: u64 = 2_000;
 
 pub(super) fn run(
@@ -138,7 +138,7 @@ fn show(progress: &ProgressBar, runs: u64, size: Size) {
     progress.set_message(format!("left: {size}"));
 }
 
-/// A group of runs that were refuted alike, and the lowest seed of it, shrunk.
+/// A group of runs with the same failure, and the shrunk run of its lowest seed.
 pub(super) struct Reduced {
     point: usize,
     group: FailureGroup,
@@ -146,8 +146,8 @@ pub(super) struct Reduced {
     file: PathBuf,
 }
 
-/// Shrinks the lowest seed of each group of refuted runs, at each point of a sweep, into files in the sweep's folder. Those of an
-/// earlier command are removed once all are shrunk.
+/// Shrinks the lowest seed of each group of refuted runs, at each point of a sweep, into files in the sweep's folder. Files
+/// from an earlier command are removed once all groups are shrunk.
 pub(super) fn lowest_of_groups(
     registry: &Registry,
     folder: &Path,
@@ -161,7 +161,7 @@ pub(super) fn lowest_of_groups(
     let (mut reduced, mut left) = (Vec::new(), 0);
     let is_over = || interrupted().load(Ordering::Relaxed);
     for (number, point) in sweep.points.iter().enumerate() {
-        // The confidence is that of intervals, and groups have none.
+        // The confidence level is arbitrary: it affects only intervals, and failure groups have none.
         let groups = Summary::of(rows.values().filter(|row| row.point == number), 0.95).failures;
         for group in groups.into_iter().filter(|group| group.failure.class != Verdict::Inconclusive.name()) {
             if is_over() {
@@ -204,7 +204,7 @@ pub(super) fn lowest_of_groups(
 }
 
 impl Reduced {
-    /// What is left, and the command that runs it.
+    /// Describes the size of the shrunk scenario, and the command that runs it.
     pub(super) fn story(&self, program: &str) -> String {
         let Self { group: FailureGroup { failure, lowest_seed, .. }, shrunk, file, .. } = self;
         format!(

@@ -104,7 +104,8 @@ impl<'a> JobArrays<'a> {
         Ok(Self { plan, cost, parallel_runs, options, name, jobs, tracker, warnings: BTreeSet::new() })
     }
 
-    /// Returns when all shards are finished, one of them is nondeterministic, or the user interrupts. `earlier` runs were there before the plan.
+    /// Returns when all shards are finished, one of them is nondeterministic, or the user interrupts. `earlier` is the number
+    /// of runs that were done before the plan.
     pub(super) fn run(mut self, earlier: u64, output: &mut Output<'_>) -> Result<(), CommandError> {
         let (progress, mut counter) = (many::progress(self.plan.sweep.runs() - earlier), RowCounter::default());
         // The sum of the pauses is the only clock: a wait may be longer than intended, but never shorter.

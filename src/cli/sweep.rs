@@ -285,7 +285,7 @@ fn add_rows(
     let (mut failure, mut enough) = (None, decided(rows));
     let mut ended = BatchEnd::default();
     if enough.is_none() {
-        // What was done before is no part of the rate.
+        // Runs that were done earlier do not count towards the progress bar's rate.
         let progress = progress(sweep.runs().saturating_sub(done.len() as u64));
         ended = many::make(sweep, &arguments.effort, &done, &progress, |row| {
             let kept = journal.as_mut().map_or(Ok(()), |journal| journal.add(&row));
@@ -296,7 +296,7 @@ fn add_rows(
         })?;
         progress.finish_and_clear();
     }
-    // Runs beyond the prefix that decided are not part of the result: how many there are is chance.
+    // Drop the runs beyond the deciding prefix, because their number depends on timing.
     if let Some(count) = enough {
         rows.retain(|&index, _| index < count);
     }
@@ -312,7 +312,8 @@ struct SweepPrefix {
 }
 
 impl SweepPrefix {
-    /// After how many runs there were enough: the interval was narrow, or nothing new was covered. None if there is no such wish.
+    /// Returns the number of runs after which the interval was narrow enough or coverage had stopped growing. Returns `None` if
+    /// that has not happened yet, or no early stop was requested.
     fn enough(&mut self, rows: &Rows, arguments: &SweepArguments) -> Option<u64> {
         if arguments.until_width.is_none() && arguments.until_plateau.is_none() {
             return None;
@@ -333,7 +334,7 @@ impl SweepPrefix {
     }
 }
 
-/// When it stops before its last seed, if it does.
+/// Returns the conditions for stopping before the last seed, if any.
 fn until(arguments: &SweepArguments) -> Option<Until> {
     let SweepArguments { until_width: width, until_plateau: plateau, effort, .. } = arguments;
     let until = Until { width: *width, confidence: width.map(|_| effort.confidence), plateau: *plateau };

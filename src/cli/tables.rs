@@ -38,7 +38,7 @@ pub(super) fn stage(
         staging.write(REQUESTS, requests(runs))?;
     }
     let of = |point: usize| pooled(rows.values().filter(move |row| row.point == point));
-    // Tools that read the log want a line without a tag, unless they are told which one to take.
+    // Tools that read the log expect an untagged line, unless they are given a tag.
     let tag = |point| if header.values.len() == 1 { String::new() } else { format!("point-{point}") };
     let histograms: Vec<_> = (0..header.values.len()).map(|point| (tag(point), of(point))).collect();
     let log = histogram_log(

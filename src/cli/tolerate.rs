@@ -73,7 +73,7 @@ pub(super) fn tolerate(
     let open = |folder: &PathBuf| ResultsFolder::open(folder, Layout::Tolerance, false, output);
     let folder = arguments.out.as_ref().map(open).transpose()?;
     let mut search = Search::new(scale.steps());
-    // Errors of many tests add up, so the points share the allowed one.
+    // The error probabilities of the tests add up, so divide the allowed one among the points.
     let error = (1.0 - arguments.effort.confidence) / search.points() as f64;
     let test = SequentialTest::new(arguments.holding - arguments.margin, arguments.holding, error);
     let mut points = Vec::new();
@@ -153,14 +153,14 @@ fn exit_code(tolerance: &ToleranceResult) -> u8 {
 
 /// The results of the runs of a point.
 enum Tried {
-    /// The runs that decided it, and how.
+    /// The runs that decided the point, and the decision.
     Decided(Rows, Endurance),
     Interrupted,
     Stopped(crate::explore::SweepError),
 }
 
-/// Runs seed after seed with a value until the test knows enough. What runs beyond that is dropped, so the outcome does not
-/// depend on how many run at a time.
+/// Runs successive seeds with a value until the sequential test decides. Later runs are dropped, so the outcome does not depend
+/// on the number of parallel runs.
 fn point(
     registry: &Registry,
     arguments: &TolerateArguments,
@@ -208,7 +208,7 @@ fn scenario(
     files::varied(registry, &arguments.scenario, &arguments.changes, &set)
 }
 
-/// What is varied, and over which values.
+/// Parses --vary into the pointer and its scale of values.
 fn vary(arguments: &TolerateArguments) -> Result<(String, Scale), CommandError> {
     let varied = &arguments.varied;
     let wrong = |says: String| CommandError::usage(format!("error: --vary {varied}: {says}"));

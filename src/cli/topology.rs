@@ -83,7 +83,7 @@ pub(super) fn topology(
     Ok(0)
 }
 
-/// By name: the kind of request, and the share that is served.
+/// A list of names, each with a kind of request and the share of it that is served.
 type Shares = Vec<(String, &'static str, f64)>;
 
 impl TopologyArguments {

@@ -46,7 +46,7 @@ pub(super) struct TraceArguments {
     form: Option<TraceForm>,
 }
 
-/// An instant of a run, as users write it.
+/// Parses an instant of a run, such as `1.5s`.
 pub(super) fn instant(text: &str) -> Result<Time, String> {
     duration(text).map(|span| Time::ZERO + span)
 }

@@ -45,7 +45,7 @@ pub(super) fn validate(
     Ok(code)
 }
 
-/// A question that the file does not answer, or the reverse.
+/// Returns a warning if the scenario has a question without an answer, or an answer without a question.
 fn remark(name: &str, scenario: &Scenario) -> Option<String> {
     let (is_asked, is_answered) = (!scenario.question.is_empty(), !scenario.answer.is_empty());
     let says = match (is_asked, is_answered) {

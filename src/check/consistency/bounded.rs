@@ -15,7 +15,7 @@ use partita_load::{History, Outcome};
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct KAtomic {
-    /// What it holds at first.
+    /// The register's initial value.
     pub initial: Value,
     /// How many of the last values a read may return.
     pub versions: u32,
@@ -77,12 +77,12 @@ impl KAtomic {
     }
 }
 
-/// The least delay under which a history is linearizable: if every read had been invoked that much earlier. `Ok(None)`
-/// if no delay explains it.
+/// Returns the smallest delay that makes the history linearizable if every read is invoked that much earlier. Returns
+/// `Ok(None)` if no delay is enough.
 ///
 /// # Errors
 ///
-/// Why it is not known.
+/// Returns the reason why the delay could not be determined.
 pub fn least_delay<M: Model>(model: &M, history: &History, budget: Budget) -> Result<Option<Span>, String> {
     let is_within = |delay: Span| match is_linearizable(model, &begun_earlier(history, delay), budget) {
         _ if budget.is_cancelled() => Err("the budget was spent".to_owned()),
@@ -91,7 +91,8 @@ pub fn least_delay<M: Model>(model: &M, history: &History, budget: Budget) -> Re
         Linearizability::Unknown { why } => Err(why),
     };
     let latest = history.operations.iter().map(|operation| operation.invoked).max().unwrap_or(Time::ZERO);
-    // Even at the very start, a read that began a moment earlier leaves its place among what its session did then.
+    // Add 1ns: even at time zero, a read must be moved back to free it from the order of its session's operations at that
+    // instant.
     let mut enough = latest.since(Time::ZERO) + Span::from_nanos(1);
     if is_within(Span::ZERO)? {
         return Ok(Some(Span::ZERO));
@@ -99,7 +100,7 @@ pub fn least_delay<M: Model>(model: &M, history: &History, budget: Budget) -> Re
     if !is_within(enough)? {
         return Ok(None);
     }
-    // To begin earlier only takes constraints away, so what is enough stays enough.
+    // Binary search works because an earlier invocation only removes constraints: any larger delay is enough too.
     let mut too_little = Span::ZERO;
     while too_little.as_nanos() + 1 < enough.as_nanos() {
         let middle = Span::from_nanos(too_little.as_nanos().midpoint(enough.as_nanos()));
@@ -108,7 +109,7 @@ pub fn least_delay<M: Model>(model: &M, history: &History, budget: Budget) -> Re
     Ok(Some(enough))
 }
 
-/// Whether the least delay is at most this.
+/// Checks that the smallest delay that explains every read does not exceed `at_most`.
 pub(super) fn within(register: &Register, history: &History, at_most: Span, budget: Budget) -> TypedConsistent {
     let least = match least_delay(register, history, budget) {
         Ok(Some(least)) if least <= at_most => {
@@ -134,7 +135,8 @@ pub(super) fn within(register: &Register, history: &History, at_most: Span, budg
     }
 }
 
-/// The history as if whatever only observes had been invoked earlier. The indices of the operations stay.
+/// Returns a copy of the history in which reads and operations answered with "no" are invoked `delay` earlier. Operations keep
+/// their indices.
 pub(super) fn begun_earlier(history: &History, delay: Span) -> History {
     let mut earlier = history.clone();
     if delay.is_zero() {
@@ -143,7 +145,8 @@ pub(super) fn begun_earlier(history: &History, delay: Span) -> History {
     for (index, operation) in earlier.operations.iter_mut().enumerate() {
         if operation.request.is_read() || matches!(operation.outcome, Outcome::No(_)) {
             if operation.invoked == operation.completed {
-                // It would change places with what its session did at that very instant.
+                // Use a separate session, or the operation would swap places with its session's other operations at that
+                // instant.
                 operation.session = u64::MAX - index as u64;
             }
             operation.invoked = operation.invoked - delay;

@@ -28,7 +28,7 @@ pub use visibility::Guarantees;
 /// How many objects a refutation names beside the first.
 const NAMED: usize = 10;
 
-/// What a history of registers can be held against.
+/// A consistency model against which a history of registers can be checked.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Consistency {
@@ -36,12 +36,12 @@ pub enum Consistency {
     Linearizable,
     /// One order that respects each session explains all objects together (Lamport 1979).
     Sequential,
-    /// Who sees a write sees what happened before it: all session guarantees together (Ahamad et al. 1995, "Causal
-    /// Memory"; with the writes of each object in one order, as in Biswas and Enea 2019).
+    /// A session that sees a write also sees the writes that happened before it: all session guarantees together (Ahamad et al.
+    /// 1995, "Causal Memory"; with the writes of each object in one order, as in Biswas and Enea 2019).
     Causal,
     /// Sessions see their own writes, in one order in which each read follows its write.
     ReadAtomic,
-    /// Reads see what was written and not taken back, and nothing of their own future.
+    /// Reads see only values that were written and not aborted, and never a value from their own future.
     ReadCommitted,
     /// Some of the session guarantees.
     Session(Guarantees),
@@ -57,20 +57,20 @@ pub enum Consistency {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Consistent {
-    /// It is. Says more, where there is more to say.
+    /// The history is consistent, with an optional remark.
     Yes(Option<String>),
-    /// It is not.
+    /// The history is not consistent.
     No {
-        /// What kind of violation that is, where it has a name of its own.
+        /// The name of the anomaly, if it has one.
         anomaly: Option<String>,
-        /// Why not, in sentences.
+        /// The explanation of the violation, in sentences.
         explanation: String,
         /// The operations that show it, as indices into the history.
         operations: Vec<usize>,
     },
-    /// It could not be judged.
+    /// The checker could not decide.
     Unknown {
-        /// Why not.
+        /// The reason why the checker could not decide.
         why: String,
     },
 }
@@ -118,7 +118,7 @@ impl Consistency {
             },
             Self::Causal => match weak(Guarantees::ALL, Guarantees::ALL) {
                 refuted @ TypedConsistent::No { .. } => {
-                    // The fewest of the guarantees that are broken together tell more than all four.
+                    // The smallest violated set of guarantees is more informative than all four.
                     let mut sets = Guarantees::sets().take_while(|_| !budget.is_cancelled());
                     let broken = sets.find_map(|set| match weak(set, set) {
                         broken @ TypedConsistent::No { .. } => Some((set, broken)),
@@ -142,7 +142,8 @@ impl Consistency {
         }
     }
 
-    /// What is not causal is not sequential either, and easier to explain.
+    /// Returns a violation of causal consistency, if there is one. It also refutes sequential consistency and is easier to
+    /// explain.
     fn without_causality(self, initial: &Value, history: &History, budget: Budget) -> Option<TypedConsistent> {
         let answer = Self::Causal.judge_typed(initial, history, budget);
         matches!(answer, TypedConsistent::No { .. }).then_some(answer)

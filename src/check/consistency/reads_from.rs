@@ -10,12 +10,12 @@ use crate::sentence::clause;
 use partita_host::{Key, Value};
 use partita_load::{History, Outcome};
 
-/// What an operation read from.
+/// The origin of the value that an operation read.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum ReadSource {
-    /// The value that the object holds at first.
+    /// The object's initial value.
     Initial,
-    /// This node.
+    /// The write of the node with this index.
     Node(usize),
 }
 
@@ -32,7 +32,7 @@ pub(super) struct Vertex {
     pub(super) writes: bool,
 }
 
-/// What one operation did.
+/// The values that one operation read and wrote.
 struct OperationEffect<'h> {
     operation: usize,
     key: Key,
@@ -41,8 +41,8 @@ struct OperationEffect<'h> {
     is_open: bool,
 }
 
-/// The operations that took effect, in the order of invocation, so that each comes after those before it in its session.
-/// An operation of unknown outcome is among them if something was read from it.
+/// Returns the operations that took effect, in invocation order, so each follows its predecessors in its session. An operation
+/// of unknown outcome is included only if its write was read.
 pub(super) fn nodes(history: &History, initial: &Value) -> Result<Vec<Vertex>, TypedConsistent> {
     let deeds = deeds(history)?;
     let mut writers: BTreeMap<(Key, &Value), Vec<usize>> = BTreeMap::new();
@@ -51,7 +51,7 @@ pub(super) fn nodes(history: &History, initial: &Value) -> Result<Vec<Vertex>, T
             writers.entry((deed.key, written)).or_default().push(index);
         }
     }
-    // What was read from took effect, and so read what it says itself.
+    // An operation whose write was read took effect, so its own read, if it has one, took place too.
     let mut happened: Vec<bool> = deeds.iter().map(|deed| !deed.is_open).collect();
     let mut sources: Vec<Option<Option<usize>>> = vec![None; deeds.len()];
     let mut queue: Vec<usize> = (0..deeds.len()).filter(|&index| happened[index]).collect();
@@ -85,7 +85,7 @@ pub(super) fn nodes(history: &History, initial: &Value) -> Result<Vec<Vertex>, T
     Ok(nodes)
 }
 
-/// What each operation did, if it may have happened.
+/// Returns the effect of each operation that may have happened.
 fn deeds(history: &History) -> Result<Vec<OperationEffect<'_>>, TypedConsistent> {
     let mut deeds = Vec::new();
     for (operation, what) in history.operations.iter().enumerate() {
@@ -115,7 +115,7 @@ fn deeds(history: &History) -> Result<Vec<OperationEffect<'_>>, TypedConsistent>
     Ok(deeds)
 }
 
-/// Which deed wrote what was read; `None`: it was there at first.
+/// Returns the index of the effect that wrote the value `read`, or `None` if that is the initial value.
 fn source(
     history: &History,
     deed: &OperationEffect<'_>,

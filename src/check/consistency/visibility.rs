@@ -1,11 +1,10 @@
 //! Session guarantees and the consistency models that they combine into.
 //!
-//! After Terry et al. 1994, "Session Guarantees for Weakly TypedConsistent Replicated Data". A read sees the write that it
-//! read from. Each guarantee makes it see more: its session's own writes, what its session saw before, the writes that
-//! came in their session before one that is seen, or what their session had seen before. The order of writes has to
-//! agree with all that: of the writes to its object that a read sees, the one that it read from comes last. All four
-//! together are causal consistency (Brzezinski, Sobaniec, Wawrzyniak 2004, "From Session Causality to Causal
-//! Consistency").
+//! After Terry et al. 1994, "Session Guarantees for Weakly Consistent Replicated Data". A read sees the write that it read
+//! from. Each guarantee makes more writes visible: the session's own writes, the writes that the session saw before, the writes
+//! that precede a visible write in its session, or the writes that a visible write's session had seen before. The order of
+//! writes must agree: of the visible writes to a read's object, the one that it read from comes last. All four together are
+//! causal consistency (Brzezinski, Sobaniec, Wawrzyniak 2004, "From Session Causality to Causal Consistency").
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -29,22 +28,22 @@ pub struct Guarantees {
     pub read_your_writes: bool,
     /// A session's reads see what its earlier reads saw.
     pub monotonic_reads: bool,
-    /// A session's writes take effect in their order, and who sees one sees those before it.
+    /// A session's writes take effect in order, and a read that sees one of them also sees the earlier ones.
     pub monotonic_writes: bool,
-    /// A session's writes come after the writes that it had seen, and who sees one sees those.
+    /// A session's write is ordered after the writes that the session had seen, and a read that sees it also sees those writes.
     pub writes_follow_reads: bool,
 }
 
 impl Guarantees {
-    /// None of them.
+    /// No guarantees.
     pub const NONE: Self =
         Self { read_your_writes: false, monotonic_reads: false, monotonic_writes: false, writes_follow_reads: false };
 
-    /// All of them: causal consistency.
+    /// All four guarantees, which amount to causal consistency.
     pub const ALL: Self =
         Self { read_your_writes: true, monotonic_reads: true, monotonic_writes: true, writes_follow_reads: true };
 
-    /// Each alone.
+    /// The four sets that each contain a single guarantee.
     pub const EACH: [Self; 4] = [
         Self { read_your_writes: true, ..Self::NONE },
         Self { monotonic_reads: true, ..Self::NONE },
@@ -52,14 +51,14 @@ impl Guarantees {
         Self { writes_follow_reads: true, ..Self::NONE },
     ];
 
-    /// Every set of at most three of them, the smaller ones first.
+    /// Returns every set of at most three guarantees, smallest first.
     pub(super) fn sets() -> impl Iterator<Item = Self> {
         let of_size = |size| (0u32..15).filter(move |set| set.count_ones() == size);
         let chosen = |set: u32| (0..4).filter(move |place| set >> place & 1 == 1).map(|place| Self::EACH[place]);
         (0..4).flat_map(of_size).map(move |set| chosen(set).fold(Self::NONE, Self::and))
     }
 
-    /// All that one of both has.
+    /// Returns the union of the two sets of guarantees.
     #[must_use]
     pub const fn and(self, other: Self) -> Self {
         Self {
@@ -87,11 +86,13 @@ impl fmt::Display for Guarantees {
     }
 }
 
-/// How many edges are tried for a short cycle, and how many operations on the way from a read to a write are told.
+/// The number of edges tried in the search for a short cycle, and the number of operations reported on a path from a read to a
+/// write.
 const TRIES: usize = 100;
 const TOLD: usize = 4;
 
-/// Judges a history of registers by what reads have to see and what the order of writes has to agree with.
+/// Judges a history of registers. `visible` determines which writes a read must see, and `ordered` constrains the order of
+/// writes.
 pub(super) fn judge(
     initial: &Value,
     history: &History,
@@ -113,14 +114,14 @@ pub(super) fn judge(
     Ok(view.explain(&cycle, &forced))
 }
 
-/// The edges between nodes that have no place in the order.
+/// Returns the edges between nodes that the topological sort could not place.
 fn unsorted(edges: impl Iterator<Item = (usize, usize)>, sorted: &[usize], nodes: usize) -> Vec<(usize, usize)> {
     let mut is_sorted = vec![false; nodes];
     sorted.iter().for_each(|&node| is_sorted[node] = true);
     edges.filter(|&(from, to)| !is_sorted[from] && !is_sorted[to]).collect()
 }
 
-/// For each pair of writes that a read forces into an order, that read.
+/// Maps each pair of writes whose order is forced by a read to that read.
 type Forced = BTreeMap<(usize, usize), usize>;
 
 struct VisibilityRule<'v> {
@@ -129,16 +130,16 @@ struct VisibilityRule<'v> {
     visible: Guarantees,
 }
 
-/// What of the writes of one chunk is seen by, or by way of, a node, as bits.
+/// Bit sets of the writes in one chunk that are visible to a node or through it.
 #[derive(Clone, Copy, Default)]
 struct SeenWrites {
-    /// By its read.
+    /// The writes visible to the node's read.
     read: u64,
-    /// By the nodes that see its write, that write included.
+    /// The writes visible to any node that sees this node's write, including that write.
     write: u64,
-    /// By the nodes that see the writes of its session up to it.
+    /// The writes visible to any node that sees the session's writes up to this node.
     session_writes: u64,
-    /// By the reads of its session up to it.
+    /// The writes visible to the session's reads up to this node.
     session_reads: u64,
 }
 
@@ -147,7 +148,8 @@ impl VisibilityRule<'_> {
         clause(self.history, self.nodes[node].operation)
     }
 
-    /// The nodes in an order of sessions and sources; if there is none, something was read from its own future.
+    /// Sorts the nodes topologically by session order and reads-from. A cycle means that a read returned a value from its own
+    /// future.
     fn causal_order(&self, budget: Budget) -> Result<Vec<usize>, TypedConsistent> {
         let mut graph = Graph::new(self.nodes.len());
         let mut reads = Vec::new();
@@ -179,8 +181,8 @@ impl VisibilityRule<'_> {
         operations
     }
 
-    /// The pairs of writes of one object that some read forces into an order, since it sees the first and reads the
-    /// second. With `only_last`, of a session's writes only the last that the read sees: the others come before it.
+    /// Returns the pairs of writes to one object whose order is forced because a read sees the first and returns the second.
+    /// With `only_last`, only the last visible write of each session is used, since the session's other writes precede it.
     fn forced(&self, order: &[usize], only_last: bool, budget: Budget) -> Result<Forced, TypedConsistent> {
         let mut writes: Vec<usize> = (0..self.nodes.len()).filter(|&node| self.nodes[node].writes).collect();
         writes.arrange_by_key(|&node| (self.nodes[node].key, self.nodes[node].session, node));
@@ -220,7 +222,7 @@ impl VisibilityRule<'_> {
         Ok(forced)
     }
 
-    /// What of a chunk of writes is seen by each node.
+    /// Computes which writes of the chunk are visible to each node.
     fn seen(&self, order: &[usize], chunk: &[usize]) -> Vec<SeenWrites> {
         let mut seen = vec![SeenWrites::default(); self.nodes.len()];
         for (bit, &write) in chunk.iter().enumerate() {
@@ -253,8 +255,8 @@ impl VisibilityRule<'_> {
         seen
     }
 
-    /// The order of writes. Each node stands in it three times: as itself, for the writes of its session up to it, and
-    /// for what the reads of its session up to it read from.
+    /// Builds the graph of constraints on the order of writes. Each node appears three times: as itself, for its session's
+    /// writes up to the node, and for the sources of its session's reads up to the node.
     fn write_order(&self, ordered: Guarantees, forced: &Forced) -> Graph {
         let count = self.nodes.len();
         let mut graph = Graph::new(3 * count);
@@ -285,7 +287,7 @@ impl VisibilityRule<'_> {
         graph
     }
 
-    /// A read of the initial value that has to see a write.
+    /// Reports a read that returned the initial value although it must see `write`.
     fn overlooked(&self, reader: usize, write: usize) -> TypedConsistent {
         let way = self.way(reader, write);
         let explanation = text!("{}, but must see {}{}.", self.clause(reader), self.clause(write), self.told(&way));
@@ -293,7 +295,7 @@ impl VisibilityRule<'_> {
         TypedConsistent::No { anomaly: None, explanation, operations }
     }
 
-    /// Writes that each have to come before the next, and the last before the first.
+    /// Explains a cycle in the required order of writes.
     fn explain(&self, cycle: &[usize], forced: &Forced) -> TypedConsistent {
         let count = self.nodes.len();
         let first = cycle.iter().position(|&node| node < count).expect("sessions alone have no cycle");
@@ -326,7 +328,7 @@ impl VisibilityRule<'_> {
         TypedConsistent::No { anomaly: None, explanation, operations: self.operations(shown.into_iter()) }
     }
 
-    /// By way of which operations a read has to see a write.
+    /// Returns the intermediate operations through which `write` must be visible to `reader`.
     fn way(&self, reader: usize, write: usize) -> Vec<usize> {
         let count = self.nodes.len();
         let (write_of, writes_of, reads_of) = (count, 2 * count, 3 * count);

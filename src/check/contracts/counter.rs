@@ -1,5 +1,5 @@
-//! The contract of a counter that replicas add up in any order: a sum lies between what was certainly added before it was
-//! asked for, and what may have been added until it was answered (as Jepsen's checker of counters).
+//! The contract of a counter whose replicas apply additions in any order. A sum must lie between the additions that certainly
+//! preceded the request and those that may have preceded the answer (as in Jepsen's counter checker).
 
 use crate::finding::{Text, text};
 use crate::precedence::objects;
@@ -8,30 +8,30 @@ use partita_host::{Request, Value};
 use partita_kernel::{Arrange, Time};
 use partita_load::{History, Outcome};
 
-/// What was found of the counters of a history.
+/// The result of checking the counters of a history.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CounterReport {
-    /// How many sums were told.
+    /// The number of sums that were returned.
     pub sums: u64,
-    /// Those that no order of additions explains, or that lie outside the limits.
+    /// The sums that no order of additions explains, or that lie outside the limits.
     pub out_of_bounds: Vec<OutOfBounds>,
 }
 
-/// A sum that cannot or must not be.
+/// A sum that is impossible or lies outside the limits.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct OutOfBounds {
-    /// Who was told the sum, as an index.
+    /// The index of the operation that returned the sum.
     pub operation: usize,
     /// The sum.
     pub sum: i64,
-    /// The least and the greatest that it could have been told.
+    /// The smallest and the largest sum that the operation could have returned.
     pub possible: (i128, i128),
 }
 
 impl OutOfBounds {
-    /// Whether it cannot be, or only must not.
+    /// Returns the name of the anomaly: the sum is either impossible or only outside the limits.
     #[must_use]
     pub fn anomaly(&self) -> &'static str {
         if self.is_possible() { "sum beyond its limits" } else { "impossible sum" }
@@ -42,7 +42,7 @@ impl OutOfBounds {
         (least..=greatest).contains(&self.sum.into())
     }
 
-    /// What is wrong, in a sentence.
+    /// Describes the violation in a sentence.
     #[must_use]
     pub fn story(&self, history: &History) -> String {
         self.sentence(history).to_string()
@@ -63,7 +63,7 @@ impl OutOfBounds {
     }
 }
 
-/// Sums of additions by time, so that all up to an instant are known at once.
+/// Prefix sums of additions in time order, for a fast lookup of the total up to an instant.
 #[derive(Default)]
 struct Sums {
     at: Vec<(Time, i128)>,
@@ -89,14 +89,13 @@ impl Sums {
     }
 }
 
-/// Whether nothing was asked of an object that only others understand.
+/// Whether all operations on an object are reads or additions.
 fn is_counter(history: &History, operations: &[usize]) -> bool {
     let request = |&index: &usize| &history.operations[index].request;
     operations.iter().map(request).all(|request| matches!(request, Request::Read { .. } | Request::Add { .. }))
 }
 
-/// Holds every sum that a counter told to what was added, and to limits that it must not leave. Counters begin at
-/// `initial`.
+/// Checks every sum that a counter returned against the additions and the given limits. Counters begin at `initial`.
 #[must_use]
 pub fn counter_bounds(
     history: &History,
@@ -105,10 +104,10 @@ pub fn counter_bounds(
 ) -> CounterReport {
     let mut report = CounterReport::default();
     for operations in objects(history).into_values().filter(|operations| is_counter(history, operations)) {
-        // What was certainly added, by the time of the answer; what may have been, by that of the request.
+        // Certain additions are recorded at their completion time, possible additions at their invocation time.
         let [mut more, mut less, mut perhaps_more, mut perhaps_less] = [(); 4].map(|()| Sums::default());
         let mut sums: Vec<(usize, i64, i64)> = Vec::new();
-        // Nil is 0, unless it is what an unwritten register holds.
+        // Nil counts as 0, unless the object has only reads and so may be an unwritten register.
         let is_added_to = operations.iter().any(|&index| !history.operations[index].request.is_read());
         for &index in &operations {
             let operation = &history.operations[index];
@@ -133,7 +132,7 @@ pub fn counter_bounds(
         for (index, sum, own) in sums {
             let operation = &history.operations[index];
             let (asked, told) = (operation.invoked, operation.completed);
-            // Who is told the sum after its own addition has certainly added that.
+            // A sum that an addition returns certainly includes that addition.
             let (own_more, own_less) = (i128::from(own.max(0)), i128::from(own.min(0)));
             let least = more.until(|at| at < asked) + perhaps_less.until(|at| at <= told) + own_more;
             let greatest = perhaps_more.until(|at| at <= told) + less.until(|at| at < asked) + own_less;

@@ -1,8 +1,8 @@
 //! Mutual exclusion: a lock has one holder at a time, and fencing tokens grow (Kleppmann 2016, "How to do
 //! distributed locking").
 //!
-//! A client certainly holds a lock from when it is told so until it asks to give it back. That is less than linearizability
-//! asks for: a lock may be refused although it is free.
+//! A client certainly holds a lock from the answer to its acquisition until it invokes the release. This is weaker than
+//! linearizability: a lock may be refused although it is free.
 //!
 //! So a lease that ends and goes to another client breaks mutual exclusion, because the first client still acts on it. Fencing
 //! tokens exist for that case.
@@ -16,7 +16,7 @@ use partita_host::{Request, Value};
 use partita_kernel::{Arrange, Time};
 use partita_load::{History, Outcome};
 
-/// What was found of the locks of a history. Operations are indices into it.
+/// The result of checking the locks of a history. Operations are indices into the history.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct MutualExclusion {
@@ -24,10 +24,10 @@ pub struct MutualExclusion {
     pub acquisitions: u64,
     /// Whether two sessions took one lock.
     pub is_shared: bool,
-    /// Who took a lock that another one certainly held, and that other one.
+    /// Pairs of an acquisition and an earlier acquisition that certainly still held the lock.
     pub together: Vec<(usize, usize)>,
-    /// A holder with a token no greater than that of an earlier holder, or of any whose token it is
-    /// too, and that other one.
+    /// Pairs of acquisitions in which the first got a token no greater than that of the second, an earlier holder, or in which
+    /// both got the same token.
     pub tokens: Vec<(usize, usize)>,
 }
 
@@ -36,12 +36,12 @@ struct LockHold {
     acquire: usize,
     token: Option<i64>,
     from: Time,
-    /// When it was asked to be given back; the end of time if it was not.
+    /// The time at which the release was invoked, or `Time::MAX` if the lock was never released.
     until: Time,
 }
 
-/// Looks at every lock. A holder that does not give a lock back has it for ever; what was taken with unknown outcome has no holder
-/// for certain.
+/// Checks every lock. A holder that never releases a lock holds it forever. An acquisition of unknown outcome does not count as
+/// a hold.
 #[must_use]
 pub fn mutual_exclusion(history: &History) -> MutualExclusion {
     let mut found = MutualExclusion::default();
@@ -50,7 +50,7 @@ pub fn mutual_exclusion(history: &History) -> MutualExclusion {
         let session = |hold: &LockHold| history.operations[hold.acquire].session;
         found.acquisitions += holds.len() as u64;
         found.is_shared |= holds.windows(2).any(|pair| session(&pair[0]) != session(&pair[1]));
-        // Tokens: of all that were told before, the greatest.
+        // Check the tokens: compare each with the greatest token returned before its acquisition began.
         let mut told: Vec<&LockHold> = holds.iter().filter(|hold| hold.token.is_some()).collect();
         told.arrange_by_key(|hold| (hold.from, hold.acquire));
         let mut greatest: Vec<&LockHold> = Vec::with_capacity(told.len());
@@ -68,7 +68,7 @@ pub fn mutual_exclusion(history: &History) -> MutualExclusion {
             let other = before.map(|other| other.acquire).or((owner != hold.acquire).then_some(owner));
             found.tokens.extend(other.map(|other| (hold.acquire, other)));
         }
-        // Holds: of all that began before, the one that lasts longest.
+        // Check for overlaps: compare each hold with the earlier hold that ends last.
         holds.retain(|hold| hold.from < hold.until);
         holds.arrange_by_key(|hold| (hold.from, hold.acquire));
         let mut longest: Option<&LockHold> = None;
@@ -85,9 +85,9 @@ pub fn mutual_exclusion(history: &History) -> MutualExclusion {
     found
 }
 
-/// Those who took a lock, in the order of invocation.
+/// Returns the holds of one lock, in the invocation order of their acquisitions.
 fn holds(history: &History, operations: &[usize]) -> Vec<LockHold> {
-    // When a token was first asked to be given back; without tokens, when a session asked for that.
+    // The time of each token's first release and, for locks without tokens, the releases of each session.
     let (mut of_token, mut of_session) = (BTreeMap::new(), BTreeMap::new());
     // A release after the end of a lease is answered with "no", but its holder has stopped acting on the lock.
     let mut too_late: BTreeMap<i64, Vec<Time>> = BTreeMap::new();
@@ -129,7 +129,7 @@ fn holds(history: &History, operations: &[usize]) -> Vec<LockHold> {
 }
 
 impl MutualExclusion {
-    /// What is worst, in a sentence, with its kind and its operations.
+    /// Returns the worst violation: its kind, a sentence that describes it, and its operations.
     #[must_use]
     pub fn worst(&self, history: &History) -> Option<(&'static str, String, [usize; 2])> {
         self.worst_typed(history).map(|(anomaly, story, operations)| (anomaly, story.to_string(), operations))

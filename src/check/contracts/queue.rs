@@ -1,4 +1,4 @@
-//! The contract of a queue: what goes in comes out, once, in order.
+//! The contract of a queue: every enqueued element is dequeued exactly once, in order.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -15,15 +15,16 @@ use partita_load::{History, Outcome};
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum QueueAnomaly {
-    /// What was put in and acknowledged never came out, although the queue was found empty later, or is empty at the end.
+    /// An acknowledged element was never dequeued, although the queue was found empty later, or is empty at the end.
     Lost,
-    /// What was put in once was handed out to two at once: it was asked for again before any answer said that it was out.
+    /// An element that was enqueued once went to two concurrent dequeues: the second began before any answer had delivered the
+    /// element.
     Duplicated,
-    /// What was put in first came out after something that was put in later.
+    /// An element was dequeued after an element that was enqueued later.
     Reordered,
-    /// What was put in once came out again after it had come out.
+    /// An element that was enqueued once was dequeued again after its first delivery.
     Redelivered,
-    /// What came out had not been put in.
+    /// A dequeued element had not been enqueued.
     Unexpected,
 }
 
@@ -43,23 +44,24 @@ pub struct QueueLimits {
     pub unexpected: u64,
 }
 
-/// What was found of the queues of a history.
+/// The result of checking the queues of a history.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct QueueReport {
-    /// Each anomaly with the operations that show it, as indices: first the one that it counts for.
+    /// Each anomaly with the indices of the operations that show it. The anomaly is attributed to the first of these
+    /// operations.
     pub anomalies: Vec<(QueueAnomaly, Vec<usize>)>,
-    /// How often something came out.
+    /// The number of dequeues that returned an element.
     pub deliveries: u64,
-    /// What was put in, acknowledged and not seen again, where nothing shows whether it is still there.
+    /// The number of acknowledged elements that were never dequeued and may or may not still be in the queue.
     pub left: u64,
 }
 
 impl QueueAnomaly {
-    /// Each of them.
+    /// All kinds of anomaly.
     pub const ALL: [Self; 5] = [Self::Lost, Self::Duplicated, Self::Reordered, Self::Redelivered, Self::Unexpected];
 
-    /// Its name, as scenario files and reports have it.
+    /// Returns the anomaly's name in scenario files and reports.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -85,7 +87,7 @@ impl QueueLimits {
         }
     }
 
-    /// The same with another limit for one kind.
+    /// Returns a copy with a different limit for one kind of anomaly.
     #[must_use]
     pub const fn with(mut self, anomaly: QueueAnomaly, limit: u64) -> Self {
         match anomaly {
@@ -111,7 +113,8 @@ impl fmt::Display for QueueLimits {
 }
 
 impl QueueReport {
-    /// The anomalies of a kind among those that `counts` lets through, by the operation that each counts for.
+    /// Returns the operations of each anomaly of one kind. `counts` filters the anomalies by the operation that each is
+    /// attributed to.
     pub fn of(&self, anomaly: QueueAnomaly, counts: impl Fn(usize) -> bool) -> impl Iterator<Item = &[usize]> {
         let of_kind = self.anomalies.iter().filter(move |(kind, _)| *kind == anomaly);
         of_kind.map(|(_, shown_by)| shown_by.as_slice()).filter(move |shown_by| counts(shown_by[0]))
@@ -163,11 +166,12 @@ impl QueueReport {
     }
 }
 
-/// Holds the queues of a history to their contract. `replicas` are what the live replicas hold at the end, if that is
-/// known: an element that one of them holds is not lost.
+/// Checks the queues of a history against their contract. `replicas` is the final state of the live replicas, if known: an
+/// element that one of them holds is not lost.
 ///
-/// An element that was put in several times may come out as often. A taking of unknown outcome may have taken anything: for
-/// each, one element less is lost. Order is judged among elements that were put in once, by their first taking.
+/// An element that was enqueued several times may be dequeued as often. A dequeue of unknown outcome may have removed any
+/// element, so each one reduces the number of lost elements by one. Order is checked among elements that were enqueued once,
+/// using their first dequeue.
 #[must_use]
 pub fn queue_contract(history: &History, replicas: &[Replica]) -> QueueReport {
     let mut report = QueueReport::default();
@@ -193,21 +197,21 @@ fn held(replicas: &[Replica], key: Key) -> Option<BTreeSet<i64>> {
     (!replicas.is_empty()).then(|| elements.gather())
 }
 
-/// How many of the operations that explain why another one is one too many are named.
+/// The maximum number of other operations listed as evidence against a surplus dequeue.
 const SHOWN: usize = 10;
 
 /// The operations of one queue.
 struct QueueOperations<'h> {
     history: &'h History,
-    /// By element: who put it in, or may have, in the order of invocation.
+    /// For each element, the enqueues that succeeded or may have, in invocation order.
     puts: BTreeMap<i64, Vec<usize>>,
-    /// By element: who took it, in the order of invocation.
+    /// For each element, the dequeues that returned it, in invocation order.
     takings: BTreeMap<i64, Vec<usize>>,
-    /// The last invocation of a taking that found nothing.
+    /// The last dequeue, in invocation order, that found the queue empty.
     last_empty: Option<usize>,
-    /// Takings of unknown outcome.
+    /// The number of dequeues of unknown outcome.
     unknown: usize,
-    /// Takings of known outcome that followed each other.
+    /// Series of consecutive dequeues of known outcome.
     series: Vec<Vec<usize>>,
 }
 
@@ -248,16 +252,16 @@ impl<'h> QueueOperations<'h> {
         matches!(self.history.operations[put].outcome, Outcome::Ok(_))
     }
 
-    /// What came out and was not in, or came out more often than it went in. What a taking may have taken was put in before it was
-    /// over. So of two takings one may have taken whatever the other may, and as many as can be are explained if those go first that
-    /// may have taken least.
+    /// Finds elements that were dequeued without an enqueue, or more often than they were enqueued. A dequeue can match only
+    /// enqueues that began before it completed, so the candidate sets of any two dequeues are nested. Matching the dequeues
+    /// with the fewest candidates first therefore explains as many as possible.
     fn count_takings(&self, report: &mut QueueReport) {
         for (element, takings) in &self.takings {
             let puts = self.puts.get(element).map_or(&[][..], Vec::as_slice);
             let mut by_choice: Vec<(usize, usize)> =
                 takings.iter().map(|&taking| (self.in_time(taking, puts), taking)).collect();
             by_choice.arrange_by_key(|&(in_time, _)| in_time);
-            // Whatever precedes a taking, the one that was over first does, or the first of its session.
+            // If any dequeue precedes a given one, then the first to complete does, or the first of the same session does.
             let over_first = takings.iter().copied().min_by_key(|&taking| self.history.operations[taking].completed);
             let mut first_of: BTreeMap<u64, usize> = BTreeMap::new();
             for &taking in takings {
@@ -283,7 +287,7 @@ impl<'h> QueueOperations<'h> {
         }
     }
 
-    /// How many of some puts, in the order of invocation, do not come after a taking.
+    /// Counts the enqueues that this dequeue could have observed. `puts` is sorted by invocation time.
     fn in_time(&self, taking: usize, puts: &[usize]) -> usize {
         let over = self.history.operations[taking].completed;
         let before = puts.partition_point(|&put| self.history.operations[put].invoked < over);
@@ -299,7 +303,7 @@ impl<'h> QueueOperations<'h> {
             acknowledged.arrange_by_key(|&put| self.history.operations[put].completed);
             let taken = self.takings.get(element).map_or(0, Vec::len);
             let is_held = held.as_ref().map(|held| held.contains(element));
-            // Of what was put in again and again, those that were in last are the ones that are missing.
+            // If an element was enqueued several times, the enqueues that completed last count as the missing ones.
             for &put in acknowledged.iter().skip(taken) {
                 let found_empty = self.last_empty.filter(|&empty| self.precedes(put, empty));
                 match (is_held, found_empty) {
@@ -315,7 +319,8 @@ impl<'h> QueueOperations<'h> {
         report.anomalies.extend(lost.into_iter().take(certain).map(|shown_by| (QueueAnomaly::Lost, shown_by)));
     }
 
-    /// For each element the one that was put in after it and came out first of all those, if that was before it.
+    /// Reports each element that was overtaken by an element enqueued later. The witness is the overtaking element that was
+    /// dequeued first.
     fn find_reordered(&self, report: &mut QueueReport) {
         let time = |index: usize| &self.history.operations[index];
         let mut elements: Vec<(usize, usize)> = Vec::new();
@@ -325,7 +330,7 @@ impl<'h> QueueOperations<'h> {
             }
         }
         elements.arrange_by_key(|&(put, _)| (time(put).invoked, put));
-        // The taking that ended first among the elements from each place on.
+        // For each suffix of `elements`, the element whose dequeue completed first.
         let mut first_out: Vec<(usize, usize)> = elements.clone();
         for place in (1..first_out.len()).rev() {
             let (earlier, later) = (first_out[place - 1], first_out[place]);
@@ -349,8 +354,8 @@ impl<'h> QueueOperations<'h> {
         }
     }
 
-    /// Of each series the takings that came after one of an element that was put in later, with that put and taking; of
-    /// several the one that was put in last. `elements` are puts with their takings.
+    /// Finds the dequeues that were overtaken within their series by an element enqueued later. Maps each to the enqueue and
+    /// dequeue of the overtaking element that was enqueued last. `elements` holds pairs of an enqueue and its dequeue.
     fn overtaken_in_series(&self, elements: &[(usize, usize)]) -> BTreeMap<usize, (usize, usize)> {
         let put_of: BTreeMap<usize, usize> = elements.iter().map(|&(put, taking)| (taking, put)).gather();
         let time = |index: usize| &self.history.operations[index];

@@ -1,9 +1,8 @@
 //! The life of each element of a set that is read again and again (as Jepsen's checker `set-full`).
 //!
-//! An element is *known* as soon as its insertion was acknowledged or a read was answered that has it. What the reads
-//! show that began last decides: if the last one has it, it *lasts*; if the last ones lack it and began after it was
-//! known, it is *lost*; else it was *never read*. An element that lasts and yet was missing from a read that began
-//! after it was known is *stale*.
+//! An element is *known* once its insertion is acknowledged or a read returns it. The reads that began last decide its fate. If
+//! the last read contains the element, it *lasts*. If the last reads lack it and began after it was known, it is *lost*.
+//! Otherwise it was *never read*. A lasting element is *stale* if it was missing from a read that began after it was known.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,11 +16,11 @@ use partita_load::{History, Operation, Outcome};
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum ElementFate {
-    /// The read that began last has it.
+    /// The read that began last contains the element.
     Lasting,
-    /// It was known, and no read has it any more.
+    /// The element was known, but the last reads lack it.
     Lost,
-    /// No read began after it was known.
+    /// No read began after the element was known.
     NeverRead,
 }
 
@@ -33,27 +32,27 @@ pub struct SetElement {
     pub key: Key,
     /// The element.
     pub element: i64,
-    /// Its first insertion.
+    /// The element's first insertion.
     pub inserted: usize,
-    /// Its fate.
+    /// The element's fate.
     pub fate: ElementFate,
-    /// Since when it is known.
+    /// The time at which the element became known.
     pub known: Option<Time>,
-    /// The read with it that began last.
+    /// The last read, in invocation order, that contains the element.
     pub last_present: Option<usize>,
-    /// The read without it that began last, of those that began after its insertion did.
+    /// The last read, in invocation order, that lacks the element and began after its insertion began.
     pub last_absent: Option<usize>,
-    /// If it lasts: for how long after it was known reads that lack it began.
+    /// For a lasting element, the time from when it became known to the start of the last read that lacked it.
     pub stale: Option<Span>,
 }
 
-/// What was found of the sets of a history.
+/// The result of checking the sets of a history.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub struct SetReport {
-    /// Every element that was to be inserted.
+    /// Every element whose insertion was attempted.
     pub elements: Vec<SetElement>,
-    /// Each element that a read has more than once, with how often, and that read.
+    /// The elements that a read returned more than once: the set, the element, the number of copies and the read.
     pub duplicated: Vec<(Key, i64, usize, usize)>,
 }
 
@@ -74,7 +73,7 @@ pub fn set_full(history: &History) -> SetReport {
 struct Life<'h> {
     history: &'h History,
     key: Key,
-    /// By value.
+    /// The elements, sorted by value.
     elements: Vec<SetElement>,
     /// The answered reads with what they found, in the order of invocation.
     reads: Vec<(usize, &'h [i64])>,
@@ -115,7 +114,7 @@ impl<'h> Life<'h> {
         self.history.operations[operation].invoked
     }
 
-    /// From the last read back to the first. An element waits until a read lacks it, or began before it was inserted.
+    /// Scans the reads from last to first. An element stays in `waiting` until a read lacks it or began before its insertion.
     fn follow(&mut self) {
         let mut waiting: BTreeSet<usize> = (0..self.elements.len()).gather();
         let mut by_insertion: Vec<usize> = (0..self.elements.len()).collect();
@@ -187,7 +186,8 @@ impl SetReport {
         self.elements.iter().filter(|element| element.fate == fate).count()
     }
 
-    /// What is worst in a sentence, with its name and its operations. Stale elements count only where `is_strict`.
+    /// Returns the worst anomaly: its name, a sentence that describes it, and its operations. Stale elements count only if
+    /// `is_strict`.
     #[must_use]
     pub fn worst(&self, history: &History, is_strict: bool) -> Option<(&'static str, String, Vec<usize>)> {
         let told = |operation: usize| clause(history, operation).to_string();

@@ -10,13 +10,13 @@ use partita_load::{History, Outcome};
 /// The request for an id: [`Request::Custom`] of this name.
 pub const GENERATE: &str = "generate";
 
-/// What was found of the ids that were given out.
+/// The result of checking the issued ids.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct UniqueIds {
-    /// How many were given out.
+    /// The number of ids that were issued.
     pub given: u64,
-    /// Who was given an id that was given out before, and who had it first, as indices.
+    /// Pairs of operation indices: an operation that got a duplicate id, and the operation that got that id first.
     pub repeated: Vec<(usize, usize)>,
 }
 
@@ -33,7 +33,7 @@ impl UniqueIds {
     }
 }
 
-/// Looks at every answer to [`GENERATE`]. What an operation of unknown outcome was given does not count.
+/// Checks every answer to [`GENERATE`]. Operations of unknown outcome are ignored.
 #[must_use]
 pub fn unique_ids(history: &History) -> UniqueIds {
     let mut found = UniqueIds::default();

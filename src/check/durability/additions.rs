@@ -8,7 +8,7 @@ use partita_host::{Key, Request, Value};
 use partita_kernel::Arrange;
 use partita_load::Outcome;
 
-/// What a counter holds; nothing is 0.
+/// Returns a counter's value as a number; nil counts as 0.
 fn number(value: &Value) -> Option<i64> {
     match value {
         Value::Nil => Some(0),
@@ -18,8 +18,9 @@ fn number(value: &Value) -> Option<i64> {
 }
 
 impl WriteAnomalies {
-    /// Judges a counter to which all additions have one sign: with both, too little may be a subtraction too many. Which additions are
-    /// missing is not known; the last ones stand for them, as few as explain the difference.
+    /// Judges a counter whose additions all have the same sign. With mixed signs, a low sum could also mean an extra
+    /// subtraction. It is unknown which additions are missing, so this reports the fewest that explain the difference,
+    /// preferring the latest.
     pub(super) fn by_sum(
         &mut self,
         object: &ObjectWrites<'_>,
@@ -44,7 +45,7 @@ impl WriteAnomalies {
         let (shown_by, shown) = match last {
             _ if !values.is_empty() => (None, largest(&mut values.iter().copied())),
             Some(last) => {
-                // Those that it does not follow may have seen more.
+                // Reads that overlap the last read may have seen a larger sum.
                 let mut seen = object
                     .operations
                     .iter()

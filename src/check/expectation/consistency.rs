@@ -27,8 +27,8 @@ pub(super) fn undecided(reason: String) -> Finding {
 }
 
 impl Evidence<'_> {
-    /// Turns the checker's answer into a finding. The service's own order of operations can only acquit: if it explains nothing,
-    /// the history may still have another order.
+    /// Turns the checker's answer into a finding. The service's own order of operations can only disprove a refutation: if that
+    /// order does not explain the history, another order still may.
     pub(super) fn linearizable(&self, (answer, sentence): TypedLinearizability) -> Finding {
         match answer {
             Linearizability::Refuted { refutation, also } => {

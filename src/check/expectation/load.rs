@@ -56,9 +56,9 @@ pub enum Strain {
     Notified {
         /// The requests that were captured.
         captured: u64,
-        /// Those whose callers were told in time that they are done.
+        /// The requests whose callers were notified of completion in time.
         in_time: u64,
-        /// Those whose callers were never told.
+        /// The requests whose callers were never notified.
         never: u64,
     },
 }
@@ -95,7 +95,7 @@ impl Evidence<'_> {
         finding.measuring(share)
     }
 
-    /// Elements that some replica has more than once in a log, although each was appended by one operation.
+    /// Checks for elements that appear more than once in a replica's log, although each was appended by one operation.
     pub(super) fn doubled(&self, at_most: u64) -> Finding {
         let mut doubled: BTreeSet<(Key, i64)> = BTreeSet::new();
         let mut elements = 0;
@@ -205,7 +205,7 @@ impl Strain {
 }
 
 impl Expectation {
-    /// Whether only what a run measures of its services can judge it, not a history.
+    /// Whether the expectation needs a run's measurements of its services and cannot be judged from a history.
     #[must_use]
     pub const fn is_of_strain(&self) -> bool {
         matches!(

@@ -10,8 +10,8 @@ use crate::window::Phase;
 use crate::writes::can_be_lost;
 
 impl Finding {
-    /// Judges an expectation of such a service, whose `evidence` has no replicas. An expectation of the final state holds only if
-    /// reads show all of that state. `advice` replaces the usual advice on how to show it.
+    /// Judges an expectation for a service that hides its objects, so that `evidence` has no replicas. An expectation about the
+    /// final state holds only if reads show all of that state. `advice` replaces the usual advice on how to expose it.
     #[must_use]
     pub fn of_hidden_objects(
         expectation: &Expectation,

@@ -18,8 +18,8 @@ impl Quantity {
     }
 }
 
-/// How all clients, and each of the first `clients`, were served. `unavailable_by_design` says of each operation of the
-/// history whether it could not have been served.
+/// Returns the outcome, availability and latency figures for all clients together and for each of the first `clients`.
+/// `unavailable_by_design` marks the operations of the history that could not have been served.
 #[must_use]
 pub fn load_figures(
     history: &History,
@@ -65,17 +65,17 @@ pub fn load_figures_from(
     figures
 }
 
-/// How many operations of a client were answered, of how many, by phase.
+/// A client's numbers of answered and of all operations, by phase.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ServedByPhase {
     /// The client.
     pub name: String,
-    /// Before, during and after the faults; `None` where it asked for nothing.
+    /// The counts before, during and after the faults; `None` for a phase without operations.
     phases: [Option<(u64, u64)>; 3],
 }
 
 impl ServedByPhase {
-    /// The answered operations that were due in a phase, and all of them.
+    /// Returns the number of answered operations and the number of all operations that were due in a phase.
     #[must_use]
     pub const fn of(&self, phase: Phase) -> Option<(u64, u64)> {
         match phase {

@@ -10,11 +10,11 @@ use crate::durability::{FinalState, lost_writes_describing};
 use crate::metrics::BILLION;
 use crate::staleness::{Freshness, freshness};
 
-/// The share of the reads that see a write after `t_visibility_p999`.
+/// The share of reads that must see a write at the time that `t_visibility_p999` reports.
 const VISIBLE: u64 = BILLION / 1000 * 999;
 
-/// Figures about the data of one service. `history` is that of its clients, `replicas` are those that live at the end,
-/// and `converged` says how long they took to agree after all was over.
+/// Returns the figures about one service's data. `history` is that of its clients, `replicas` are its live replicas at the end,
+/// and `converged` is the time that they took to agree after the load and the faults had ended.
 #[must_use]
 pub fn service_figures(service: &str, history: &History, replicas: &[Replica], converged: Quantity) -> Vec<Figure> {
     service_figures_since(service, history, replicas, converged, None)
@@ -53,19 +53,21 @@ pub fn service_figures_since(
 /// How long after a write the share `ratio` (in parts per billion) of the reads see it (t-visibility; Bailis et al., "Probabilistically
 /// Bounded Staleness for Practical Partial Quorums", VLDB 2012); `None` if the reads do not show it.
 ///
-/// Two things have to be true of that time. Of the reads that began about that long after the *last* write enough were fresh: this
-/// does not depend on how often something is written. And of all reads enough saw whatever had been written before: where writes come
-/// so fast that no read is late for the last one, only older ones show how long a replica lags behind.
+/// That time must meet two conditions. First, enough of the reads that began about that long after the *last* write were fresh;
+/// this does not depend on the write rate. Second, enough of all reads saw every write that was at least that old. If writes
+/// are so frequent that no read comes long after the last one, only older writes show how far a replica lags.
 fn visible_after(reads: &[Freshness], ratio: u64) -> Option<Span> {
     let of_all = missed_for(reads, ratio)?;
     Some(fresh_from(reads, ratio).map_or(of_all, |since_last| of_all.max(since_last)))
 }
 
-/// The age of the last write from which on reads are fresh with a probability of at least `ratio`; `None` if they never are.
+/// Returns the age of the last write from which reads are fresh with a probability of at least `ratio`; `None` if they never
+/// are.
 ///
-/// Each read tells of one age whether a write of that age was seen. Of such data the likeliest distribution that grows with age is
-/// the slope of the greatest convex minorant of their sum (Ayer et al., An Empirical Distribution Function for Sampling with
-/// Incomplete Information, 1955). It reaches `ratio` where the sum of what each read has above `ratio` is least.
+/// Each read is one sample of whether a write of a certain age was visible. For such data, the maximum-likelihood distribution
+/// that grows with age is the slope of the greatest convex minorant of the cumulative sum (Ayer et al., An Empirical
+/// Distribution Function for Sampling with Incomplete Information, 1955). The slope reaches `ratio` where the cumulative sum of
+/// each sample minus `ratio` is smallest.
 fn fresh_from(reads: &[Freshness], ratio: u64) -> Option<Span> {
     let mut by_age: Vec<(Span, bool)> =
         reads.iter().filter_map(|read| Some((read.last_write?, read.stale.is_some()))).collect();

@@ -29,7 +29,7 @@ pub struct Figure {
 }
 
 impl Figure {
-    /// Whether it is a time, even where there was none to measure.
+    /// Whether the figure is a duration, even if there was nothing to measure.
     #[must_use]
     pub fn is_time(&self) -> bool {
         FigureSpec::unit_of(self.name) == Some(FigureUnit::Time)

@@ -15,7 +15,7 @@ pub struct FigureSpec {
     pub column: ColumnPlace,
     /// Whether the name of its column ends with `_ns`.
     pub has_time_suffix: bool,
-    /// Whether a short comparison of two runs shows it.
+    /// Whether a short comparison of two runs shows the figure.
     pub is_main: bool,
     /// For a count that nodes keep: the subjects that have it as zero in a run in which it never happened.
     pub counted_by: Option<CountedBy>,
@@ -23,7 +23,7 @@ pub struct FigureSpec {
     pub ends_with_load: bool,
     /// Whether the value of a service with several groups of stores is the sum over the groups, and not their maximum.
     pub adds_up: bool,
-    /// For a share: the figure that counts its whole. A sweep estimates the share from the counts of all runs.
+    /// For a share, the figure that counts its denominator. A sweep estimates the share from the counts of all runs.
     pub share_of: Option<&'static str>,
     /// For a quantile of latency that a sweep estimates from the operations of all runs: its rank in thousandths, and whether
     /// unanswered operations count.
@@ -54,7 +54,7 @@ pub enum ColumnPlace {
     End,
     /// At the end if the figure is zero or has no value in every run, and otherwise in the middle.
     EndIfZero,
-    /// The same, but decided by this other figure of the same subject.
+    /// Like `EndIfZero`, but decided by the named figure of the same subject.
     EndIfOtherIsZero(&'static str),
 }
 

@@ -106,7 +106,7 @@ impl Number {
 }
 
 impl From<Measure> for Number {
-    /// Rounding never flatters: a share is rounded down, and a ratio, which is a cost, is rounded up.
+    /// Rounds pessimistically: a share is rounded down, and a ratio, which is a cost, is rounded up.
     fn from(value: Measure) -> Self {
         match value {
             Measure::Share(_) => Self { value, decimals: 4, is_rounded_up: false },

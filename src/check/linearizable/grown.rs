@@ -1,9 +1,9 @@
 //! Linearizability without a search, for logs and grow-only sets in which one operation adds each element.
 //!
-//! A read shows all that was put in before it, so the reads put the elements into an order, and with it every operation
-//! ("recoverability" and "traceability" of Kingsbury and Alvaro, "Elle", VLDB 2020). An acknowledged operation
-//! that no read shows comes after them all. So each operation has one place, and the history has a linearization if and
-//! only if none precedes another one whose place is before its own: a pair of operations is always enough to refute it.
+//! A read shows every element added before it, so the reads order the elements and thereby all operations ("recoverability" and
+//! "traceability" of Kingsbury and Alvaro, "Elle", VLDB 2020). An acknowledged operation that no read shows comes after all
+//! reads. Each operation thus has one position, and the history is linearizable if and only if no operation precedes one with
+//! an earlier position. A pair of operations is always enough to refute it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,7 +18,7 @@ use partita_host::{Request, Value};
 use partita_kernel::{Arrange, Time};
 use partita_load::{History, Outcome};
 
-/// Decides about the operations of one log or set.
+/// Decides whether the operations of one log or set are linearizable.
 pub(crate) fn decide(history: &History, kind: InferredKind, operations: &[usize]) -> TypedDecision {
     let Some(grown) = Grown::new(history, kind, operations) else { return TypedDecision::Search };
     match grown.contradiction() {
@@ -27,7 +27,7 @@ pub(crate) fn decide(history: &History, kind: InferredKind, operations: &[usize]
     }
 }
 
-/// A linearization of operations on one log or set that have one, and what the object holds then.
+/// Returns a linearization of the operations on one log or set, which must be linearizable, and the resulting state.
 pub(crate) fn linearization(
     history: &History,
     kind: InferredKind,
@@ -40,17 +40,17 @@ pub(crate) fn linearization(
 struct Grown<'h> {
     history: &'h History,
     kind: InferredKind,
-    /// In the order of invocation.
+    /// The indices of the operations, in invocation order.
     operations: &'h [usize],
-    /// The operation that put in each element, or may have.
+    /// The operation that added each element, or may have.
     writers: BTreeMap<i64, usize>,
     /// The answered reads with what they found, the shortest first.
     reads: Vec<(usize, &'h Value)>,
 }
 
 impl<'h> Grown<'h> {
-    /// The object of this kind that `operations` (indices, in the order of invocation) are about; `None` if two of them
-    /// may have put in the same element.
+    /// Collects the writers and reads among `operations` (indices, in invocation order). Returns `None` if two operations may
+    /// have added the same element.
     fn new(history: &'h History, kind: InferredKind, operations: &'h [usize]) -> Option<Self> {
         let (mut writers, mut reads) = (BTreeMap::new(), Vec::new());
         for &index in operations {
@@ -70,7 +70,7 @@ impl<'h> Grown<'h> {
         Some(Self { history, kind, operations, writers, reads })
     }
 
-    /// Why it has no linearization, if it has none.
+    /// Returns a contradiction if the object has no linearization.
     fn contradiction(&self) -> Option<Contradiction> {
         let in_itself = self.suspects().find_map(|&(read, found)| self.in_itself(read, found));
         in_itself.or_else(|| self.fork()).or_else(|| self.out_of_order())
@@ -103,12 +103,12 @@ impl<'h> Grown<'h> {
         precedes(&self.history.operations[a], &self.history.operations[b])
     }
 
-    /// The participle for what puts an element in.
+    /// Returns the past participle for adding an element: "inserted" or "appended".
     const fn put_in(&self) -> &'static str {
         if matches!(self.kind, InferredKind::Set) { "inserted" } else { "appended" }
     }
 
-    /// What a read found that no read can find.
+    /// Returns a contradiction if the read's result is impossible regardless of the other reads.
     fn in_itself(&self, read: usize, found: &Value) -> Option<Contradiction> {
         let (says, put_in) = (self.clause(read), self.put_in());
         let Some(found) = elements(found) else {
@@ -154,7 +154,7 @@ impl<'h> Grown<'h> {
         })
     }
 
-    /// A failed operation that would have put in the element.
+    /// Finds a failed operation that would have added the element.
     fn failed_writer(&self, element: i64) -> Option<usize> {
         let puts_in = |&&index: &&usize| match self.history.operations[index].request {
             Request::Append { element: other, .. } | Request::Insert { element: other, .. } => other == element,
@@ -163,7 +163,7 @@ impl<'h> Grown<'h> {
         self.operations.iter().find(puts_in).copied()
     }
 
-    /// Two reads of which the longer does not continue the shorter.
+    /// Finds two reads of which the longer does not extend the shorter.
     fn fork(&self) -> Option<Contradiction> {
         let is_fork = |shorter: &[i64], longer: &[i64]| match self.kind {
             InferredKind::Set => !difference(shorter, longer).0.is_empty(),
@@ -184,7 +184,8 @@ impl<'h> Grown<'h> {
         None
     }
 
-    /// The place of every operation that took effect, by index: an element's before that of the first read that shows it.
+    /// Maps the index of each operation that took effect to its position. An element's writer comes before the first read that
+    /// shows the element.
     fn places(&self) -> BTreeMap<usize, usize> {
         let mut places = BTreeMap::new();
         let mut shown = &[][..];
@@ -209,7 +210,7 @@ impl<'h> Grown<'h> {
         places
     }
 
-    /// Every operation at its place, if nothing contradicts that: those at one place in the order of invocation.
+    /// Orders the operations by position, and by invocation within one position. Assumes that there is no contradiction.
     fn linearization(&self) -> (Vec<usize>, Value) {
         let places = self.places();
         let mut order: Vec<usize> = places.keys().copied().collect();
@@ -229,7 +230,7 @@ impl<'h> Grown<'h> {
         (order, state)
     }
 
-    /// An operation that precedes another one whose place is before its own.
+    /// Finds an operation that precedes another in real time but has a later position.
     fn out_of_order(&self) -> Option<Contradiction> {
         let places = self.places();
         let time = |&index: &usize| self.history.operations[index].completed;
@@ -237,7 +238,7 @@ impl<'h> Grown<'h> {
         by_completion.retain(|&index| self.history.operations[index].outcome.is_answered());
         by_completion.arrange_by_key(time);
         let until = |at: Time| by_completion.partition_point(|index| time(index) < at);
-        // The operation with the last place among those completed first.
+        // For each prefix of `by_completion`, the operation with the latest position.
         let mut last_of: Vec<usize> = Vec::with_capacity(by_completion.len());
         for &index in &by_completion {
             let last = last_of.last().copied().filter(|last| places[last] >= places[&index]);
@@ -257,7 +258,7 @@ impl<'h> Grown<'h> {
         None
     }
 
-    /// `earlier` precedes `later`, and yet must come after it.
+    /// Explains the contradiction that `earlier` precedes `later` in real time but must be ordered after it.
     fn inversion(&self, earlier: usize, later: usize) -> Contradiction {
         let element = |index: usize| match written(&self.history.operations[index]) {
             Some(Written::Element(element)) => Some(element),

@@ -1,10 +1,10 @@
 //! Sequential consistency (Lamport 1979, "How to Make a Multiprocessor Computer That Correctly Executes Multiprocess
 //! Programs"): can all operations be put into one order that keeps each session's own and explains every answer?
 //!
-//! It is not local: objects that are sequentially consistent each may not be so together. So this search walks all
-//! objects at once. It is the search for a linearization without deadlines: what may come next is the next operation of
-//! any session, or an open one. Of its rules the first holds here too, and those for operations in closed form that do
-//! not speak of deadlines.
+//! Sequential consistency is not local: objects that satisfy it individually may violate it together. This search therefore
+//! covers all objects at once. It is the linearization search without deadlines: the candidates are each session's next
+//! operation and the open operations. That search's first rule applies here too, as do its rules for closed-form operations
+//! that do not involve deadlines.
 //!
 //! The problem is NP-complete, hence the budget.
 
@@ -22,7 +22,7 @@ use partita_host::Request;
 use partita_kernel::{Arrange, Gather};
 use partita_load::{History, Operation, Outcome};
 
-/// How many operations of a core a sentence tells.
+/// The maximum number of a core's operations that an explanation lists.
 const TOLD: usize = 8;
 
 /// The number of untried choices that count as one entry.
@@ -32,18 +32,18 @@ const CHOICES_PER_ENTRY: u64 = 4;
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Sequential {
-    /// There is such an order: indices into the history.
+    /// A valid order exists, given as indices into the history.
     Consistent(Vec<usize>),
-    /// There is none.
+    /// No valid order exists.
     Refuted {
-        /// Few operations that have none among themselves, in the order of invocation.
+        /// A small set of operations, in invocation order, that has no valid order by itself.
         core: Vec<usize>,
         /// The core in a sentence.
         explanation: String,
     },
-    /// It could not be judged.
+    /// The checker could not decide.
     Unknown {
-        /// Why not.
+        /// The reason why the checker could not decide.
         why: String,
     },
 }
@@ -111,10 +111,10 @@ struct SequentialSearch<'s, 'h, M: Model> {
     /// The state of each object.
     states: Vec<u32>,
     done: Vec<CompletedEntry>,
-    /// What remains to be tried, and after how many operations.
+    /// The untried choices, each with the search depth at which it applies.
     choices: Vec<(usize, SequentialChoice)>,
     seen: BTreeSet<Vec<u32>>,
-    /// What the budget has not paid for: operations looked at, states added.
+    /// Costs not yet charged to the budget: operations examined and states added.
     unpaid: Price,
 }
 
@@ -143,7 +143,7 @@ enum SequentialChoice {
 struct CompletedEntry {
     choice: SequentialChoice,
     node: KeyedEntry,
-    /// The state of its object before.
+    /// The state of the object before the operation.
     before: u32,
 }
 
@@ -200,14 +200,14 @@ impl<'s, 'h, M: Model> SequentialSearch<'s, 'h, M> {
         }
     }
 
-    /// Takes what was done from the budget.
+    /// Charges the accumulated costs to the budget.
     fn pay(&mut self, budget: &mut Budget) {
         let Price { steps, entries } = std::mem::take(&mut self.unpaid);
         budget.steps = budget.steps.saturating_sub(steps);
         budget.entries = budget.entries.saturating_sub(entries);
     }
 
-    /// The state of the operation's object after it, if it may come now.
+    /// Returns the object's state after the operation, or `None` if the operation is not legal now.
     fn step(&mut self, node: &KeyedEntry) -> Option<u32> {
         let object = &mut self.objects[node.object];
         let next = object.step(self.states[node.object], &node.entry);
@@ -233,7 +233,7 @@ impl<'s, 'h, M: Model> SequentialSearch<'s, 'h, M> {
         }
     }
 
-    /// What changes nothing takes its turn as soon as it is legal.
+    /// Applies each operation that changes no state as soon as it is legal.
     fn settle(&mut self) {
         let mut waiting = 0;
         let mut session = 0;
@@ -250,7 +250,7 @@ impl<'s, 'h, M: Model> SequentialSearch<'s, 'h, M> {
         }
     }
 
-    /// How far each session is, the states, and which open operations are done.
+    /// Encodes the search state: each session's progress, the objects' states, and which open operations are done.
     fn configuration(&self) -> Vec<u32> {
         let small = |number: usize| u32::try_from(number).expect("a history has less than 2^32 operations");
         let mut configuration: Vec<u32> = self.sessions.iter().map(|session| small(session.done)).collect();
@@ -260,8 +260,8 @@ impl<'s, 'h, M: Model> SequentialSearch<'s, 'h, M> {
         configuration
     }
 
-    /// Pushes the choices of this configuration; the one that was invoked first is tried first. Some of them only, if the
-    /// budget does not suffice for all.
+    /// Pushes the choices of this configuration so that the earliest invocation is tried first. Stops early if the budget runs
+    /// out.
     fn gather(&mut self, budget: &mut Budget) {
         let next = (0..self.sessions.len()).map(SequentialChoice::Next);
         let all: Vec<SequentialChoice> = next.chain((0..self.open.len()).map(SequentialChoice::Open)).collect();
@@ -312,7 +312,7 @@ impl<'s, 'h, M: Model> SequentialSearch<'s, 'h, M> {
     }
 }
 
-/// Takes operations out as long as the rest has no order, as for linearizability.
+/// Shrinks the core by removing operations as long as the rest has no valid order, as for linearizability.
 fn refuted<M: Model>(
     objects: &mut [Object<'_, M>],
     mut core: Vec<KeyedEntry>,
@@ -349,8 +349,8 @@ where
     (Sequential::Refuted { core: operations, explanation: explanation.to_string() }, explanation)
 }
 
-/// `nodes` without those from `start` on, at most `size`, and without what requires a state that a removed one leads
-/// to: what remains of an order of all is an order of the rest.
+/// Returns `nodes` without up to `size` nodes from `start` on, and without the nodes that require a state that a removed one
+/// produces. Any valid order of all nodes thus stays valid for the rest.
 fn without(nodes: &[KeyedEntry], start: usize, size: usize) -> Vec<KeyedEntry> {
     let only_model_knows = |node: &&KeyedEntry| matches!(node.entry.action, Action::Step | Action::Look);
     let stepped: BTreeSet<usize> = nodes.iter().filter(only_model_knows).map(|node| node.object).gather();

@@ -1,9 +1,9 @@
 //! A readable witness that an object has no linearization.
 //!
-//! Everything here stands on one fact. Take operations out of a history such that no remaining one requires a
-//! state that a removed one leads to: if the history has a linearization, so has what remains, because between
-//! an operation and the one that led to the state it requires nothing was changed. So a *closed* part without a
-//! linearization refutes the whole.
+//! This module relies on one fact. Remove operations from a history so that no remaining operation requires a state that a
+//! removed one produces; call the rest *closed*. If the history has a linearization, so does the rest, because nothing changed
+//! the state between an operation and the producer of the state that it requires. So a closed part without a linearization
+//! refutes the whole.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
@@ -20,7 +20,7 @@ use partita_host::Key;
 use partita_kernel::{Arrange, Gather, Time};
 use partita_load::{History, Operation, Outcome};
 
-/// How many operations of a core a sentence tells.
+/// The maximum number of a core's operations that an explanation lists.
 const TOLD: usize = 8;
 
 /// Explains why the object is not linearizable, and returns the explanation as typed text too. `known` is a contradiction that
@@ -66,7 +66,7 @@ struct PrefixBounds {
     is_known: bool,
 }
 
-/// Each prefix may take this part of what is left of the budget.
+/// The search of each prefix may use the remaining budget divided by this number.
 const PREFIX_SHARE: u64 = 4;
 
 /// Searches for a linearization of a part of the operations, with a part of the budget.
@@ -89,7 +89,7 @@ fn longest_prefix<M: Model>(object: &mut Object<'_, M>, is_decided: bool, budget
     let entries = object.entries.clone();
     let mut prefix = PrefixBounds { order: Vec::new(), state: INITIAL, refuted: entries.clone(), is_known: true };
     let (mut known_good, mut too_long) = (0, deadlines.len());
-    // For how many deadlines the order is good.
+    // The number of deadlines that `prefix.order` covers.
     let mut ordered = 0;
     while known_good + 1 < too_long {
         if budget.is_spent() {
@@ -144,7 +144,7 @@ fn all(history: &History) -> Vec<usize> {
     (0..history.operations.len()).collect()
 }
 
-/// Whether the history as it is just after `end` has a linearization, if the model decides about it.
+/// Whether the history just after `end` has a linearization; `None` if the model cannot decide without a search.
 fn decided<M: Model>(object: &Object<'_, M>, end: Time) -> Option<bool> {
     let history = known_by(object, end);
     match object.model.decide_typed(&history, &all(&history)) {
@@ -154,7 +154,7 @@ fn decided<M: Model>(object: &Object<'_, M>, end: Time) -> Option<bool> {
     }
 }
 
-/// Its linearization and the state after it, if the model knows of one.
+/// Returns a linearization of the history just after `end` and the resulting state, if the model provides one.
 fn order<M: Model>(object: &mut Object<'_, M>, end: Time) -> Option<(Vec<usize>, u32)> {
     let history = known_by(object, end);
     let (order, state) = object.model.linearization(&history, &all(&history))?;
@@ -162,7 +162,7 @@ fn order<M: Model>(object: &mut Object<'_, M>, end: Time) -> Option<(Vec<usize>,
     Some((order, object.number(state)))
 }
 
-/// The history as it is just after `end`: what was not answered by then is open.
+/// Returns the entries as known just after `end`: operations not answered by then are open.
 fn until(entries: &[ObjectEntry], end: Time) -> Vec<ObjectEntry> {
     let invoked = entries.iter().take_while(|entry| entry.call <= end);
     let known = invoked.map(|entry| ObjectEntry { end: entry.end.filter(|&deadline| deadline <= end), ..*entry });
@@ -170,8 +170,8 @@ fn until(entries: &[ObjectEntry], end: Time) -> Vec<ObjectEntry> {
 }
 
 impl PrefixBounds {
-    /// The operation with which the prefix ends, and the others that overlap it and whose state can no longer
-    /// come about, by deadline; and why each cannot come next.
+    /// Returns the operation at which the prefix ends, and the overlapping operations whose required state can no longer arise.
+    /// They are sorted by deadline, each with the reason why it cannot come next.
     fn stuck<M: Model>(&self, object: &mut Object<'_, M>) -> Vec<(usize, String)>
     where
         M::State: Display,
@@ -194,7 +194,7 @@ impl PrefixBounds {
         let cannot_come = |from: u32| !(may_lead_anywhere || led_to.contains(&from));
         let is_lost = |entry: &ObjectEntry| entry.action.required().is_some_and(cannot_come);
         missing.retain(|entry| !entry.is_open() && (entry.end <= end || is_lost(entry)));
-        // Of several that end at one instant each may be possible alone.
+        // If several operations end at one instant, each may be legal by itself.
         if missing.iter().any(|entry| object.step(self.state, entry).is_none()) {
             missing.retain(|entry| object.step(self.state, entry).is_none());
         }
@@ -207,9 +207,8 @@ impl PrefixBounds {
     }
 }
 
-/// Takes operations out of `entries`, which have no linearization, as long as the rest is closed and has none:
-/// halves first, then ever smaller pieces (Zeller and Hildebrandt 2002, "Simplifying and Isolating
-/// Failure-Inducing Input").
+/// Shrinks `entries`, which have no linearization, as long as the rest is closed and still has none. Removes halves first, then
+/// ever smaller pieces (Zeller and Hildebrandt 2002, "Simplifying and Isolating Failure-Inducing Input").
 fn smallest_core<M: Model>(object: &mut Object<'_, M>, entries: &[ObjectEntry], budget: &mut Budget) -> Contradiction
 where
     M::State: Display,
@@ -252,8 +251,8 @@ where
     Contradiction { anomaly: NO_ORDER, core: operations, sentence }
 }
 
-/// `entries` without those from `start` on, at most `size`, and without what requires a state that a removed one
-/// leads to. An operation that only the model understands stays, unless it changes nothing.
+/// Returns `entries` without up to `size` entries from `start` on, and without the entries that require a state that a removed
+/// one produces. An operation that only the model understands stays, unless it changes nothing.
 fn without(entries: &[ObjectEntry], start: usize, size: usize, states: usize) -> Vec<ObjectEntry> {
     let closed_form = !entries.iter().any(|entry| matches!(entry.action, Action::Step | Action::Look));
     // The first entry that requires each state, and the next one that requires the same.

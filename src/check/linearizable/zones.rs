@@ -23,7 +23,7 @@ use partita_load::Outcome;
 #[derive(Clone, Copy)]
 struct Cluster {
     state: u32,
-    /// The one that wrote it; `None` for the initial value.
+    /// The operation that wrote the value; `None` for the initial value.
     writer: Option<usize>,
     /// The operation that ends first, and when; `None` for the initial value, which was there before.
     first: Option<(Time, usize)>,
@@ -32,7 +32,7 @@ struct Cluster {
 }
 
 impl Cluster {
-    /// `None`, which is before all times, for the initial value.
+    /// Returns the earliest completion time. For the initial value this is `None`, which sorts before all times.
     fn first_end(&self) -> Option<Time> {
         self.first.map(|(end, _)| end)
     }
@@ -46,7 +46,7 @@ impl Cluster {
         self.first_end().min(self.last_call())
     }
 
-    /// What shows that the register held the value by its first end.
+    /// Returns the operations that show that the register held the value by the cluster's first end.
     fn origin(&self) -> impl Iterator<Item = usize> {
         self.writer.into_iter().chain(self.first.map(|(_, operation)| operation))
     }
@@ -61,8 +61,8 @@ impl Cluster {
     }
 }
 
-/// Whether the patterns decide about these `entries`: each value was written once and by a plain write, never the initial one,
-/// and no session goes on at the very instant of an answer, so that times alone tell what precedes what.
+/// Whether the patterns are decisive for `entries`. Each value must be written once and by a plain write, and the initial value
+/// never. No session may continue at the very instant of an answer, so that times alone determine precedence.
 pub(super) fn decide<M: Model>(object: &Object<'_, M>, entries: &[ObjectEntry]) -> bool {
     let mut is_written = vec![false; object.states.len()];
     is_written[INITIAL as usize] = true;
@@ -85,7 +85,7 @@ where
     impossible(object, entries).or_else(|| Finder { object, entries }.overlap())
 }
 
-/// An answer that no order of `entries` explains, whatever the other answers are.
+/// Finds an answer that no order of `entries` explains, whatever the other answers are.
 pub(super) fn impossible<M: Model>(object: &Object<'_, M>, entries: &[ObjectEntry]) -> Option<Contradiction>
 where
     M::State: Display,
@@ -97,9 +97,9 @@ where
     finder.contradiction().or_else(|| finder.unwritten())
 }
 
-/// Which operations lead to which state, in the order of invocation.
+/// The operations that produce each state, in invocation order.
 struct Producers {
-    /// Where those of each state begin, and where those of the last end.
+    /// The offset of each state's producers in `operations`, followed by the total length.
     starts: Vec<usize>,
     operations: Vec<usize>,
 }
@@ -163,7 +163,7 @@ where
         Some(Contradiction { anomaly: CONTRADICTORY_ANSWER, core: vec![entry.operation], sentence })
     }
 
-    /// A value seen that was never written, or only later.
+    /// Finds an observed value that was never written, or only written later.
     fn unwritten(&self) -> Option<Contradiction> {
         let producers = Producers::of(self.object);
         let observers = self.entries.iter().filter(|entry| !entry.is_open());
@@ -201,7 +201,7 @@ where
         })
     }
 
-    /// The clusters of the values written at most once, by their zone's beginning.
+    /// Returns the clusters of the values written at most once, sorted by the start of their zones.
     fn clusters(&self) -> Vec<Cluster> {
         let mut clusters: Vec<Option<Cluster>> = vec![None; self.object.states.len()];
         let mut is_written = vec![false; clusters.len()];
@@ -235,8 +235,8 @@ where
         clusters
     }
 
-    /// Two values that the register would have had to hold at once: as a stale read or a new-old inversion if
-    /// one of the two with some third value can be told so.
+    /// Finds two values that the register would have had to hold at once. Reports a stale read or a new-old inversion instead
+    /// if either value forms one with any overlapping value.
     fn overlap(&self) -> Option<Contradiction> {
         let clusters = self.clusters();
         let (one, other) = first_overlap(&clusters)?;
@@ -321,8 +321,8 @@ where
     }
 }
 
-/// Two clusters that overlap, found in one sweep over the clusters by their zones' beginning: of the forward
-/// zones that began before, the one that lasts longest is the one to overlap.
+/// Finds two overlapping clusters in one sweep, in the order in which their zones begin. Each cluster only needs comparing with
+/// the earlier forward zone that ends last.
 fn first_overlap(clusters: &[Cluster]) -> Option<(Cluster, Cluster)> {
     let mut holder: Option<Cluster> = None;
     for &cluster in clusters {

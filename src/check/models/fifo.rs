@@ -1,25 +1,25 @@
 //! A log-linear linearizability check for queues with unique elements.
 //!
-//! Henzinger, Sezgin and Vafeiadis (2013, "Aspect-Oriented Linearizability Proofs", section 4): a complete history of a
-//! queue is linearizable unless an element is taken that was not put in before; or taken twice; or two elements come out
-//! in the wrong order; or the queue is found empty although at every instant some element must have been in it. What
-//! was put in with unknown outcome was put in if it was taken.
+//! Henzinger, Sezgin and Vafeiadis (2013, "Aspect-Oriented Linearizability Proofs", section 4): a complete history of a queue
+//! is linearizable unless an element is dequeued without having been enqueued; or is dequeued twice; or two elements are
+//! dequeued in the wrong order; or the queue is found empty although at every instant some element must have been in it. An
+//! enqueue of unknown outcome took effect if its element was dequeued.
 //!
-//! A taking of unknown outcome took nothing, or one of the elements that no other taking is known to have taken (those
-//! that are *left*), at any time from its invocation on. So such takings are alike but for when they may begin, and
-//! what is asked of them is a number: by the time `t` at which some element is taken that was put in after the first `n`
-//! elements that are left, or at which the queue is found empty although these were put in before, `n` of them must have
-//! begun. Two such demands do not compete, because the first elements that one asks for are the first that the other
-//! asks for. So it is enough that each demand can be met alone: that each taking of a known element is preceded by few
-//! enough of what is left ([`Fifo::left_behind`]), and that each taking that found nothing has an instant at which nothing
-//! else is in the queue and few enough of what is left was put in before ([`Fifo::never_empty`]).
+//! A dequeue of unknown outcome removed nothing, or one of the elements with no known dequeue (the *leftovers*), at any time
+//! from its invocation on. Such dequeues differ only in their start times, so each constraint on them is a count. Suppose that
+//! at time `t` an element is dequeued that was enqueued after the first `n` leftovers, or that the queue is found empty after
+//! they were enqueued. Then `n` unknown dequeues must have begun by `t`. Two such constraints never compete, because both
+//! demand the same first elements. So it is enough to meet each one alone: few enough leftovers precede each dequeue of a known
+//! element ([`Fifo::left_behind`]), and each empty dequeue has an instant at which nothing else is in the queue and few enough
+//! leftovers were enqueued before ([`Fifo::never_empty`]).
 //!
-//! A drain is a series of takings whose order is known although their times are not. Where no other element is known to have
-//! been taken meanwhile, that order is respected as soon as no two of its elements come out in the wrong order
-//! ([`Fifo::out_of_series`]), and it is found empty only after the last of them was put in. Else a search decides.
+//! A drain is a series of dequeues whose order is known although their times are not. If no other element is known to have been
+//! dequeued meanwhile, that order is respected provided that no two of the drain's elements come out in the wrong order
+//! ([`Fifo::out_of_series`]) and that the queue is found empty only after the last of them was enqueued. Otherwise a search
+//! decides.
 //!
-//! All this takes operations for intervals. Where several sessions go on at one instant, a search decides if neither every order of
-//! these is refuted nor the one that is tried explains the history ([`Moments`]).
+//! All of this treats operations as intervals. If several sessions continue at one instant, one order of them is tried. A
+//! search decides unless that order explains the history or every order is refuted ([`Moments`]).
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -34,10 +34,10 @@ use partita_load::{History, Outcome};
 
 use super::moments::{Moments, NEVER, Slot};
 
-/// How many operations a sentence tells.
+/// The maximum number of operations that an explanation lists.
 const TOLD: usize = 8;
 
-/// An element: which operation put it in, and which took it out.
+/// An element's enqueue and, if known, its dequeue.
 #[derive(Clone, Copy)]
 struct Element {
     put: usize,
@@ -49,21 +49,21 @@ struct Fifo<'h> {
     history: &'h History,
     moments: Moments,
     elements: BTreeMap<i64, Element>,
-    /// What put in the elements that no taking is known to have taken, by when they were in.
+    /// The enqueues of the elements with no known dequeue, sorted by deadline.
     left: Vec<usize>,
-    /// The takings that found it empty, and those of unknown outcome, in the order of invocation.
+    /// The dequeues that found the queue empty, and those of unknown outcome, in invocation order.
     empty: Vec<usize>,
     unknown: Vec<usize>,
-    /// Takings of known outcome that followed each other, each with what put the element in, if it found one.
+    /// Series of consecutive dequeues of known outcome, each dequeue with the enqueue of the element that it returned, if any.
     series: Vec<Vec<(usize, Option<usize>)>>,
 }
 
-/// Decides about the operations of one queue.
+/// Decides whether the operations of one queue are linearizable.
 pub(super) fn decide(history: &History, operations: &[usize]) -> TypedDecision {
     let moments = Moments::new(history, operations);
     let are_guessed = moments.are_guessed;
     match judge(history, operations, moments) {
-        // What is refuted whichever goes on first takes no order of theirs.
+        // The order of simultaneous sessions was guessed, so a refutation counts only if it also holds without that order.
         TypedDecision::Refuted(_) if are_guessed => match judge(history, operations, Moments::default()) {
             refuted @ TypedDecision::Refuted(_) => refuted,
             _ => TypedDecision::Search,
@@ -89,7 +89,7 @@ fn refuted(anomaly: &'static str, core: Vec<usize>, sentence: Text) -> TypedDeci
 }
 
 impl<'h> Fifo<'h> {
-    /// Gathers the elements. An element that is taken without having been put in, or twice, decides already.
+    /// Collects the elements. Returns a refutation at once if an element is dequeued twice or without having been enqueued.
     fn new(history: &'h History, operations: &[usize], moments: Moments) -> Result<Self, TypedDecision> {
         let (left, empty, unknown) = (Vec::new(), Vec::new(), Vec::new());
         let mut fifo = Self { history, moments, elements: BTreeMap::new(), left, empty, unknown, series: Vec::new() };
@@ -138,7 +138,7 @@ impl<'h> Fifo<'h> {
         let of_known_outcome = |series: &Vec<usize>| history.operations[series[0]].outcome.is_answered();
         let all = series(history, operations).into_iter().filter(of_known_outcome);
         fifo.series = all.map(|series| series.into_iter().map(with_put).collect()).collect();
-        // An element without a known taking might as well never have been put in, if that is unknown.
+        // An enqueue of unknown outcome whose element has no known dequeue can be treated as never having happened.
         let is_left = |element: &&Element| {
             element.taken.is_none() && !matches!(history.operations[element.put].outcome, Outcome::Info(_))
         };
@@ -159,18 +159,17 @@ impl<'h> Fifo<'h> {
         self.moments.beginning(self.history, operation)
     }
 
-    /// By when it must have taken effect.
+    /// Returns the time by which the operation must have taken effect.
     fn deadline(&self, operation: usize) -> Slot {
         self.moments.end(self.history, operation)
     }
 
-    /// How many takings of unknown outcome may have taken effect by then.
+    /// Counts the dequeues of unknown outcome that may have taken effect by `at`.
     fn unknown_by(&self, at: Slot) -> usize {
         self.unknown.partition_point(|&taking| self.invoked(taking) <= at)
     }
 
-    /// The elements with a known taking, and the times between which they must have been in the
-    /// queue, both exclusive.
+    /// Returns the elements with a known dequeue, each with the open interval in which it must have been in the queue.
     fn stays(&self) -> Vec<(Slot, Slot, Element)> {
         let stay = |element: &Element| Some((self.deadline(element.put), self.invoked(element.taken?), *element));
         let mut stays: Vec<_> = self.elements.values().filter_map(stay).collect();
@@ -178,7 +177,7 @@ impl<'h> Fifo<'h> {
         stays
     }
 
-    /// An element that was taken before another one that was put in before it.
+    /// Finds an element that was dequeued before an element that was enqueued earlier.
     fn out_of_order(&self) -> Option<TypedDecision> {
         let stays = self.stays();
         let mut by_invocation: Vec<(i64, Element)> =
@@ -208,7 +207,7 @@ impl<'h> Fifo<'h> {
         None
     }
 
-    /// An element that comes after another one in a series that was put in after it.
+    /// Finds an element that, within a series, is dequeued after an element that was enqueued later.
     fn out_of_series(&self) -> Option<TypedDecision> {
         for series in &self.series {
             let mut last: Option<(usize, usize)> = None;
@@ -231,7 +230,7 @@ impl<'h> Fifo<'h> {
         None
     }
 
-    /// Whether an element is known to have been taken by another session during a series of several.
+    /// Whether another session is known to have dequeued an element during a series that returned several elements.
     fn has_mixed_series(&self) -> bool {
         if self.series.is_empty() {
             return false;
@@ -249,7 +248,7 @@ impl<'h> Fifo<'h> {
         })
     }
 
-    /// Of the takings that found nothing at the end of a series: the one before that took what was put in last, and that put.
+    /// Maps each empty dequeue that ends a series to the dequeue and the enqueue of the series' most recently enqueued element.
     fn before_empty(&self) -> BTreeMap<usize, (usize, usize)> {
         let last = |series: &Vec<(usize, Option<usize>)>| {
             let &(empty, _) = series.last().filter(|(_, put)| put.is_none())?;
@@ -259,13 +258,13 @@ impl<'h> Fifo<'h> {
         self.series.iter().filter_map(last).collect()
     }
 
-    /// An element that was taken although more was put in before it than can have been taken by then.
+    /// Finds an element that was dequeued although more elements were ahead of it than could have been dequeued by then.
     fn left_behind(&self) -> Option<TypedDecision> {
         let taken =
             |(&name, element): (&i64, &Element)| Some((self.invoked(element.put), name, *element, element.taken?));
         let mut first: Vec<_> = self.elements.iter().filter_map(taken).collect();
         first.arrange_by_key(|&(put, name, ..)| (put, name));
-        // Of the elements that were put in then or later, the one whose taking was over first.
+        // For each suffix, find the element whose dequeue completed first.
         let mut at = first.len();
         while at > 1 {
             at -= 1;
@@ -280,7 +279,7 @@ impl<'h> Fifo<'h> {
             if self.unknown_by(self.deadline(taken)) > before {
                 continue;
             }
-            // As many takings have begun as there are elements before this one, or one of those would have been too many.
+            // Exactly `before` unknown dequeues have begun; with fewer, an earlier leftover would already have been reported.
             let (left, takings) = (&self.left[..=before], &self.unknown[..before]);
             let (told, late) = (self.clause(taken), self.clause(element.put));
             let puts: Vec<Text> = left.iter().map(|&put| self.clause(put)).collect();
@@ -313,8 +312,8 @@ impl<'h> Fifo<'h> {
         None
     }
 
-    /// Instants at which the queue can have been empty, in order: if there is any during a taking that found nothing, one
-    /// of these is.
+    /// Returns sorted candidate instants at which the queue may have been empty. If an empty dequeue spans any such instant, it
+    /// spans one of the candidates.
     fn empty_at(&self, stays: &[(Slot, Slot, Element)]) -> Vec<Slot> {
         let mut filled: Vec<(Slot, Slot)> = Vec::new();
         for &(from, until, _) in stays.iter().filter(|(from, until, _)| from < until) {
@@ -328,7 +327,7 @@ impl<'h> Fifo<'h> {
             before == 0 || filled[before - 1].1 <= at
         };
         let are_enough = |at: Slot| self.left.partition_point(|&put| self.deadline(put) < at) <= self.unknown_by(at);
-        // The later the better, until another element is in that is left.
+        // A later instant is always at least as good, until another leftover has been enqueued.
         let ends = self.empty.iter().chain(&self.left).map(|&operation| self.deadline(operation));
         let mut instants: Vec<Slot> = ends.chain(filled.iter().map(|&(from, _)| from)).collect();
         instants.retain(|&at| is_free(at) && are_enough(at));
@@ -336,7 +335,7 @@ impl<'h> Fifo<'h> {
         instants
     }
 
-    /// A taking that found nothing, although at every instant of it some element must have been in the queue.
+    /// Finds a dequeue that found the queue empty, although at every instant of that dequeue some element must have been in it.
     fn never_empty(&self) -> Option<TypedDecision> {
         let stays = self.stays();
         let instants = self.empty_at(&stays);
@@ -350,7 +349,7 @@ impl<'h> Fifo<'h> {
             instants.get(first).is_none_or(|&at| self.deadline(empty) < at)
         };
         let &empty = self.empty.iter().find(is_never_empty)?;
-        // At each instant the element that stays longest, or more elements that are left than can have been taken.
+        // Cover each instant with the element that stays longest, or with more leftovers than could have been dequeued.
         let (mut at, mut core, mut seen) = (from(empty), vec![empty], BTreeSet::new());
         if let Some(&(taking, put)) =
             before_empty.get(&empty).filter(|&&(_, put)| self.invoked(empty) < self.invoked(put))

@@ -25,16 +25,16 @@ pub struct KeyValue {
     objects: BTreeMap<Key, KeyTexts>,
 }
 
-/// What a key holds.
+/// The text stored under a key.
 #[derive(Clone, Debug)]
 pub struct StoredText {
     node: u32,
-    /// A text that begins with it, and how much of that it is.
+    /// A text that has the stored text as a prefix, and the length of that prefix.
     begins: (Arc<str>, usize),
 }
 
 impl KeyValue {
-    /// The store of this history. Its values and elements are numbers; `text` is the text that a number stands for.
+    /// Builds the model for a history. The history's values and elements are numbers, and `text` maps each number to its text.
     ///
     /// ```
     /// # mod partita { pub use partita_check as check; pub use partita_load as load; }
@@ -58,7 +58,7 @@ impl KeyValue {
         self.objects.get(&request.key()?)
     }
 
-    /// What a read found there.
+    /// Looks up the text that a read returned.
     fn found(&self, request: &Request, found: &Value) -> Option<FoundText> {
         match found {
             Value::Nil => Some(FoundText::Node(EMPTY)),

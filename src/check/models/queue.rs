@@ -7,7 +7,7 @@ use crate::model::{Decision, Model, StateEffect, TypedDecision};
 use partita_host::{Request, Value};
 use partita_load::{History, Outcome};
 
-/// A queue that is empty at first. To take from an empty queue is answered with nil, or "no".
+/// A queue that starts empty. A dequeue from an empty queue is answered with nil or "no".
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct QueueModel;

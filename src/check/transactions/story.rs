@@ -74,7 +74,7 @@ fn dependence(a: &str, b: &str, dependency: DependencyKind, by: Order, fact: &Ed
     let shown = |version: Option<i64>| version.map_or_else(|| "nil".into(), |value| value.to_string());
     let (from, to) = (shown(fact.from), shown(fact.to));
     match (dependency, is_list) {
-        // Of lists only.
+        // Write dependencies arise only for lists.
         (DependencyKind::Write, _) => format!("{a} appends {from} to {key}, and {b} appends {to} after it."),
         (DependencyKind::Read, true) => format!("{a} appends {from} to {key}, which {b} reads."),
         (DependencyKind::Read, false) => format!("{a} writes {key} = {from}, which {b} reads."),

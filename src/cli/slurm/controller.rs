@@ -12,7 +12,7 @@ pub(super) struct CallFailure {
     pub(super) is_permanent: bool,
 }
 
-/// Parts of the messages by which `sbatch` rejects a job for what it asks. Any other error may be that of a busy controller.
+/// Fragments of the messages with which `sbatch` rejects a job's options. Any other error may come from a busy controller.
 const REJECTIONS: [&str; 12] = [
     "invalid",
     "unrecognized",
@@ -104,7 +104,7 @@ pub(super) struct Task {
     pub(super) shard: u64,
     pub(super) job: Option<u64>,
     pub(super) state: String,
-    /// Why it is pending.
+    /// The reason why the task is pending.
     pub(super) reason: String,
 }
 

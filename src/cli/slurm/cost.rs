@@ -16,7 +16,7 @@ const SHARD_SECONDS: f64 = 600.0;
 /// Even a short sweep is spread over this many shards.
 const FEWEST_SHARDS: u64 = 16;
 
-/// What one run needs, measured here.
+/// The time and memory that one run needs, measured on this machine.
 pub(crate) struct RunCost {
     seconds: f64,
     /// The peak memory of this process, where the system reports it.
@@ -24,7 +24,8 @@ pub(crate) struct RunCost {
 }
 
 impl RunCost {
-    /// Runs the first seed at the first, the middle and the last point. Returns how that ended too.
+    /// Measures the cost by running the first seed at the first, the middle and the last point. Also returns how the trial
+    /// ended.
     pub(crate) fn by_trial(sweep: &Sweep) -> Result<(Self, BatchEnd), CommandError> {
         let (mut seconds, mut ended) = (0.0, BatchEnd::default());
         for place in BTreeSet::from([0, sweep.points.len() / 2, sweep.points.len() - 1]) {

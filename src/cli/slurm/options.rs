@@ -15,7 +15,7 @@ const CLUSTERS: Spellings = Spellings { long: &["--clusters", "--cluster"], shor
 const JOB_NAME: Spellings = Spellings { long: &["--job-name"], short: Some("-J") };
 const WRAP: Spellings = Spellings { long: &["--wrap"], short: None };
 
-/// Each option that Partita computes, with the options and the variables by which the user can decide that matter instead.
+/// Each option that Partita computes, with the options and environment variables by which the user can override it.
 const COMPUTED: [(&str, Spellings, &[&str]); 3] = [
     ("--cpus-per-task=", Spellings { long: &["--cpus-per-task", "--cpus-per-gpu"], short: Some("-c") }, &[]),
     ("--time=", Spellings { long: &["--time"], short: Some("-t") }, &["SBATCH_TIMELIMIT"]),
@@ -90,7 +90,7 @@ impl SbatchOptions {
         let from_variable = || ["SBATCH_CLUSTERS", "SLURM_CLUSTERS"].iter().find_map(variable)?.into_string().ok();
         Ok(Self {
             replaced: COMPUTED.iter().filter(is_replaced).map(|(prefix, ..)| *prefix).collect(),
-            // Slurm takes a limit of 0 for none.
+            // Slurm treats a limit of 0 as no limit.
             throttle: throttle.transpose()?.filter(|&limit| limit > 0),
             clusters: CLUSTERS.take(&mut passed.clone()).or_else(from_variable).unwrap_or_default(),
             ignored: ignored.into_iter().filter(|&(_, is_given)| is_given).map(|(name, _)| name).collect(),

@@ -1,4 +1,4 @@
-//! The decision which shards to submit, from listings of the queue. It has no clock and calls no program.
+//! Decides which shards to submit, from listings of the queue. This module has no clock and calls no program.
 //!
 //! A shard is submitted again only after the queue has shown that its job has ended. Even then its files may still be on their way,
 //! because a network file system caches the absence of a file.
@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use super::controller::Task;
 
-/// How often one command submits a shard.
+/// The maximum number of times that one command submits a shard.
 pub(super) const ATTEMPTS: u32 = 3;
 
 /// How long to wait for the files of a task that has succeeded, and for a job that the queue has never listed.
