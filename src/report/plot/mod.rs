@@ -64,6 +64,7 @@ pub(crate) const PLOT_FILES: [&str; 10] = [
 ];
 
 /// Returns the start of the names of a figure's plots. The columns of endpoints have a slash.
+#[cfg(feature = "cli")]
 pub(crate) fn figure_file_stem(column: &str) -> String {
     format!("figure-{}", column.replace('/', "-"))
 }
