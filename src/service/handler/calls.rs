@@ -131,7 +131,7 @@ impl HandlerNode {
         if let Some(size) = self.sites[place].as_ref().and_then(CallSite::pool) {
             cx.internals().use_pool(id, u32::try_from(place).unwrap_or(u32::MAX), size);
             let until = cx.monotonic_now().saturating_add(timeout.as_nanos());
-            self.pooled.insert((place, ticket), PooledAttempt { call, to, until, waits_since: None });
+            self.pooled.insert((place, ticket), PooledAttempt { call, to, until });
         }
         self.asked.insert(id, (place, ticket));
     }

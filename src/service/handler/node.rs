@@ -67,8 +67,10 @@ pub struct HandlerNode {
     /// The strands that call, by place and by the number of the call there.
     pub(super) calling: Vec<Table<u64, u64>>,
     pub(super) asked: Table<CallId, (usize, Ticket)>,
-    /// The attempts that have passed the guard of a pool, by place and ticket.
+    /// The attempts that have passed the guard of a pool and are in flight, by place and ticket.
     pub(super) pooled: BTreeMap<(usize, Ticket), PooledAttempt>,
+    /// The attempts that wait for a connection of their pool instead, each with the start of its wait.
+    pub(super) waiting_for_connection: BTreeMap<(usize, Ticket), (PooledAttempt, u64)>,
     /// The last call of a step that has ended.
     pub(super) last_answered: Option<CallId>,
     /// The releases of locks, by place and by the number of the call there. No strand waits for them.
@@ -175,6 +177,7 @@ impl HandlerNode {
             computing: Table::new(),
             asked: Table::new(),
             pooled: BTreeMap::new(),
+            waiting_for_connection: BTreeMap::new(),
             last_answered: None,
             releases: BTreeMap::new(),
             looks: Table::new(),

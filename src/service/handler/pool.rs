@@ -16,8 +16,6 @@ pub(super) struct PooledAttempt {
     pub(super) call: u64,
     pub(super) to: NodeId,
     pub(super) until: u64,
-    /// Since when it waits for a connection, if it does.
-    pub(super) waits_since: Option<u64>,
 }
 
 impl HandlerNode {
@@ -34,7 +32,7 @@ impl HandlerNode {
         let attempt = self.pooled.remove(&(place, ticket));
         let waiting = attempt.filter(|attempt| is_short && error == Some(CallError::Refused) && attempt.until > now);
         if let Some(attempt) = waiting {
-            self.pooled.insert((place, ticket), PooledAttempt { waits_since: Some(now), ..attempt });
+            self.waiting_for_connection.insert((place, ticket), (attempt, now));
             cx.set_timer(HandlerTimer::of_call(place, ticket), Span::from_nanos(attempt.until - now));
             let began = Activity::GuardWaitBegan { guard: Guard::Pool(0).name(), callee: attempt.to };
             cx.record(self.span_of_call(place, attempt.call).unwrap_or_default(), began);
@@ -48,13 +46,11 @@ impl HandlerNode {
 
     fn resend_oldest(&mut self, place: usize, cx: &mut Context<'_, Self>) {
         let now = cx.monotonic_now();
-        let is_next = |&(&(other, _), attempt): &(&(usize, Ticket), &PooledAttempt)| {
-            let waits = attempt.waits_since.is_some() && attempt.until > now;
-            other == place && waits && self.span_of_call(place, attempt.call).is_some()
+        let is_next = |&(&(other, _), (attempt, _)): &(&(usize, Ticket), &(PooledAttempt, u64))| {
+            other == place && attempt.until > now && self.span_of_call(place, attempt.call).is_some()
         };
-        let Some((&(_, ticket), &PooledAttempt { call, to, until, .. })) = self.pooled.iter().find(is_next) else {
-            return;
-        };
+        let next = self.waiting_for_connection.iter().find(is_next);
+        let Some((&(_, ticket), &(PooledAttempt { call, to, until }, _))) = next else { return };
         self.leave_pool((place, ticket), cx);
         cx.cancel_timer(HandlerTimer::of_call(place, ticket));
         self.send((place, call, ticket), to, Span::from_nanos(until - now), cx);
@@ -62,7 +58,8 @@ impl HandlerNode {
 
     /// Forgets an attempt, and returns whether it was waiting for a connection.
     pub(super) fn leave_pool(&mut self, (place, ticket): (usize, Ticket), cx: &mut Context<'_, Self>) -> bool {
-        let Some(PooledAttempt { call, to, until, waits_since: Some(since) }) = self.pooled.remove(&(place, ticket))
+        self.pooled.remove(&(place, ticket));
+        let Some((PooledAttempt { call, to, until }, since)) = self.waiting_for_connection.remove(&(place, ticket))
         else {
             return false;
         };
