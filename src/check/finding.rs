@@ -29,6 +29,10 @@ pub struct Finding {
     pub measured: Option<Number>,
     pub limit: Option<Limit>,
     pub witness: Witness,
+    /// The number of operations, calls or other items on which the verdict rests; `None` if the check counts none.
+    pub judged: Option<u64>,
+    /// What the check left out, and why. Together with `judged`, the counts add up to the check's whole population.
+    pub not_judged: Vec<Omission>,
     /// The result in a few words.
     pub observed: Text,
     /// The expectation in a few words.
@@ -48,6 +52,18 @@ pub struct FindingSubject {
     pub name: Option<String>,
     /// The service that is judged by itself.
     pub service: Option<String>,
+}
+
+/// A part of a check's population that the verdict does not cover, or a fact that the measured value hides.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Omission {
+    /// The name of the reason in JSON, such as `own_limit`. `docs/verdicts.md` lists these names, and they are promised.
+    pub reason: &'static str,
+    pub count: u64,
+    /// A noun phrase with the count, such as `12 calls that the caller's own bulkhead refused`.
+    pub words: Text,
+    /// Whether the verdict might differ if the check had judged this part. Only then does the short report mention it.
+    pub could_change_verdict: bool,
 }
 
 /// The evidence of a finding. Operations are indices into the history.
@@ -87,6 +103,8 @@ impl Finding {
             measured: None,
             limit: None,
             witness: Witness::default(),
+            judged: None,
+            not_judged: Vec::new(),
             observed: observed.into(),
             expected: Text::default(),
             states_expected: false,
@@ -116,6 +134,19 @@ impl Finding {
     #[must_use]
     pub fn counting(self, count: usize) -> Self {
         self.measuring(Measure::Count(count as u64))
+    }
+
+    /// Sets the number of items on which the verdict rests.
+    #[must_use]
+    pub fn judging(self, judged: u64) -> Self {
+        Self { judged: Some(judged), ..self }
+    }
+
+    /// Lists what the check left out. Omissions with a count of zero are dropped.
+    #[must_use]
+    pub fn omitting(mut self, omissions: impl IntoIterator<Item = Omission>) -> Self {
+        self.not_judged.extend(omissions.into_iter().filter(|omission| omission.count > 0));
+        self
     }
 
     #[must_use]

@@ -82,6 +82,7 @@ pub(crate) fn labelled_outcome(scenario: &Scenario, run: &Run, audience: &Audien
     let first = failed.iter().find(decides).or_else(|| failed.first()).copied();
     parts.extend(first.map(|check| check_lines(run, check, (width, paint))));
     parts.push(others(run, &failed, first, (width, paint)));
+    parts.extend(omission_lines(run, (width, paint)));
     parts.extend(bottleneck(run, width));
     parts.extend(has_started.then(|| note_lines(run, width)));
     parts.push(end(scenario, run, audience, label));
@@ -326,6 +327,29 @@ fn others(run: &Run, failed: &[&Check], first: Option<&Check>, (width, paint): (
     forms.push(named);
     forms.extend((!others.is_empty()).then(|| format!("  and {} not met\n", more(others.len(), "expectation"))));
     Part { spare: forms.len(), forms, weight: 3 }
+}
+
+/// Says what checks left out, where that could have changed their verdicts. No screen is too small for the first line.
+fn omission_lines(run: &Run, (width, paint): (usize, Paint)) -> Option<Part> {
+    let describe = |check: &Check| {
+        let omissions = Printer::short(&run.details().finding(check).finding).omissions(true)?;
+        let when = if check.phase == Phase::Always { String::new() } else { format!(" {}", check.phase) };
+        Some(line(
+            &format!("  {}{when}  ", paint.yellow("not judged")),
+            &format!("{}: {omissions}", check.name),
+            width,
+        ))
+    };
+    // An omission matters most if its check holds.
+    let mut checks: Vec<_> = run.checks.iter().collect();
+    checks.arrange_by_key(|check| check.verdict != Verdict::Holds);
+    let lines: Vec<_> = checks.into_iter().filter_map(describe).collect();
+    let form = |shown: usize| match lines.len() - shown {
+        0 => lines.concat(),
+        rest => format!("{}  and {} that left something out\n", lines[..shown].concat(), more(rest, "check")),
+    };
+    let forms: Vec<_> = (1..=lines.len().min(NOTES)).rev().map(form).collect();
+    (!forms.is_empty()).then_some(Part { spare: forms.len(), forms, weight: 3 })
 }
 
 /// Returns `1 more fault` or `2 more faults`.

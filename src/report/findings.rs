@@ -92,6 +92,13 @@ impl<'a> Printer<'a> {
         Self::full(self.finding).print(&self.finding.expected)
     }
 
+    /// Prints what the check left out, or only the parts that could have changed its verdict; `None` if there are none.
+    pub(super) fn omissions(&self, only_decisive: bool) -> Option<String> {
+        let shown = self.finding.not_judged.iter().filter(|it| it.could_change_verdict || !only_decisive);
+        let words: Vec<_> = shown.map(|omission| &omission.words).collect();
+        (!words.is_empty()).then(|| self.print(&Text::join(words, "; ")))
+    }
+
     /// Returns the rounded measured value, if it means something without the words around it.
     pub(super) fn quantity(&self) -> Option<Measure> {
         let measured = self.finding.measured.filter(|_| !MEASURED_IN_WORDS.contains(&self.finding.check.as_str()));

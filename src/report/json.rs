@@ -3,6 +3,7 @@
 use serde_json::{Map, Value, json};
 
 use crate::check::Check;
+use crate::check::finding::Omission;
 use crate::fault::FaultReport;
 use crate::host::{End, Point};
 use crate::kernel::Span;
@@ -106,6 +107,15 @@ fn check(run: &Run, check: &Check) -> Value {
             "stuck": stuck.collect::<Vec<_>>(),
         })
     });
+    let explained = run.details().finding(check);
+    let omission = |omission: &Omission| {
+        json!({
+            "reason": omission.reason,
+            "count": integer(omission.count),
+            "could_change_verdict": omission.could_change_verdict,
+            "description": omission.words.to_string(),
+        })
+    };
     json!({
         "name": check.name,
         "phase": check.phase.name(),
@@ -117,6 +127,8 @@ fn check(run: &Run, check: &Check) -> Value {
         "explanation": check.explanation,
         "operations": ids.collect::<Vec<_>>(),
         "longest_prefix": prefix,
+        "judged": explained.finding.judged.map(integer),
+        "not_judged": explained.finding.not_judged.iter().map(omission).collect::<Vec<_>>(),
     })
 }
 

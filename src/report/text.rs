@@ -241,6 +241,9 @@ fn judged(text: &mut String, run: &Run, audience: &Audience<'_>, paint: Paint) {
             evidence(text, run, check);
             prefix(text, run, check, audience.width);
         }
+        if let Some(omissions) = printer.omissions(false) {
+            wrap(text, &format!("Not judged: {omissions}."), "              ", audience.width);
+        }
     }
     for note in &run.notes {
         wrap(text, &format!("note: {note}"), "", audience.width);

@@ -65,6 +65,8 @@ pub(super) fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
         "explanation": explanation(&explained),
         "cause": sentences(Printer::short(finding)),
         "mainCause": sentences(Printer::short(finding).without_asides()),
+        "notJudged": printer.omissions(false),
+        "decisiveNotJudged": printer.omissions(true),
         "operations": witness(check).filter_map(place).collect::<Vec<_>>(),
         "edges": explained.links().iter().map(edge).collect::<Vec<_>>(),
     })

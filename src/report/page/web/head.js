@@ -5,6 +5,9 @@ import { element, withCode } from './bus.js';
 import { tilesOf } from './tiles.js';
 import { badge } from './verdict.js';
 
+/** The largest number of checks whose omissions the head shows. The list of all expectations has the others. */
+const MOST_OMISSIONS = 3;
+
 /**
  * @param {import('./model.js').Run} run
  * @param {() => void} reveal
@@ -17,7 +20,7 @@ export function head(run, reveal) {
         element('h1', {}, run.title),
         run.story ? element('p', { class: 'story' }, ...withCode(run.story)) : null,
     );
-    const told = element('div', { class: 'outcome-in-brief', tabindex: '-1' }, answer(run.answer, run.verdict), figures(run));
+    const told = element('div', { class: 'outcome-in-brief', tabindex: '-1' }, answer(run), figures(run));
     return element('div', { class: 'hero' }, setting, run.question ? question(run.question, run.answer !== null, reveal) : null, told);
 }
 
@@ -33,17 +36,19 @@ export function question(asked, hasAnswer, reveal) {
 }
 
 /**
- * Draws the answer, with its lead in large type, and the verdict.
- * @param {import('./model.js').Answer | null} said
- * @param {import('./model.js').Verdict} verdict
+ * Draws the answer, with its lead in large type, the verdict, and the omissions that could have changed the verdict.
+ * @param {import('./model.js').Run} run
  */
-function answer(said, verdict) {
+function answer({ answer: said, verdict, checks }) {
+    const omission = (/** @type {import('./model.js').Check} */ { name, phase, decisiveNotJudged }) =>
+        element('p', { class: 'not-judged' }, element('strong', {}, `Not judged by ${name}${phase === 'always' ? '' : ` (${phase})`}: `), ...withCode(`${decisiveNotJudged}.`));
     return element(
         'div',
         { class: 'answer', tabindex: '-1' },
         said?.lead ? element('p', { class: 'first' }, ...withCode(said.lead)) : null,
         said?.rest ? element('p', {}, ...withCode(said.rest)) : null,
         element('p', { class: 'judgement' }, 'The hypothesis: ', badge(verdict)),
+        ...checks.filter((check) => check.decisiveNotJudged).slice(0, MOST_OMISSIONS).map(omission),
     );
 }
 

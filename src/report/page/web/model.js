@@ -10,10 +10,11 @@
  * @typedef {{ name: string, kind: string, subject: string | null, phase: string, verdict: Verdict, measured: Amount | null,
  *   count: number | null, noun: string | null, limit: Amount | null, percentile: number | null, lateWrites: number,
  *   statesExpected: boolean, observed: string, expected: string, explanation: string, cause: string[], mainCause: string[],
- *   operations: number[], edges: Edge[] }} Check
+ *   notJudged: string | null, decisiveNotJudged: string | null, operations: number[], edges: Edge[] }} Check
  *   `count` is the measured value if that is a count, and `noun` names the counted things. `statesExpected` says that `observed`
  *   implies `expected`. `cause` has the sentences that explain the verdict, with letters for generated values, and `mainCause` has
- *   them without advice and lesser causes. Scripts display the sentences, and never search them.
+ *   them without advice and lesser causes. `notJudged` lists what the check left out, and `decisiveNotJudged` the parts of that which
+ *   could have changed the verdict. Scripts display the sentences, and never search them.
  * @typedef {{ from: number, to: number | null, kind: string, key: string | null, words: string, finalState: string }} Edge
  *   A link from one operation to another, or to the final state of the replicas, which `finalState` describes if it is known.
  * @typedef {{ transaction?: string[], replaced?: string, holds?: string[] }} Details

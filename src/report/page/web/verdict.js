@@ -95,6 +95,7 @@ function checkCard(run, bus, check) {
         element('p', { class: 'expected' }, `expected ${check.expected}`),
         check.verdict.name !== 'holds' && check.explanation ? element('p', {}, ...withCode(check.explanation)) : null,
         operations.length > 0 ? element('ul', {}, ...operations) : null,
+        check.notJudged ? element('p', { class: 'not-judged' }, element('strong', {}, 'Not judged: '), ...withCode(`${check.notJudged}.`)) : null,
     );
 }
 
