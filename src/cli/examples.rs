@@ -25,6 +25,16 @@ const EXAMPLES: &[(&str, &[(&str, &str)])] = &[
         ],
     ),
     (
+        "why",
+        &[
+            ("Find the cause of a refuted run, and tested remedies", "why outages/two-primaries"),
+            (
+                "Search longer, for a seed that a sweep found",
+                "why mine.json --seed 12 --runs 5000 --events 1000000000",
+            ),
+        ],
+    ),
+    (
         "suite",
         &[
             ("Run every scenario in a folder", "suite tests/chaos"),

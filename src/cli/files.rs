@@ -64,6 +64,16 @@ pub(super) fn varied(
     changes: &[String],
     varied: &[(String, String)],
 ) -> Result<Scenario, CommandError> {
+    with_document(registry, name, changes, varied).map(|(_, scenario)| scenario)
+}
+
+/// Like [`varied`], and also returns the changed file.
+pub(super) fn with_document(
+    registry: &Registry,
+    name: &str,
+    changes: &[String],
+    varied: &[(String, String)],
+) -> Result<(Document, Scenario), CommandError> {
     let bytes = source(name)?;
     let shown = if name == STDIN { "<stdin>" } else { name };
     let written = Document::parse(shown, &bytes).map_err(|problems| CommandError::Problems(Box::new(problems)))?;
@@ -95,7 +105,7 @@ pub(super) fn varied(
         problems.iter().for_each(|problem| all.add(with_origin(problem.clone(), &flags)));
         CommandError::Problems(Box::new(all))
     })?;
-    Ok(scenario.cancelled_by(cancelled()))
+    Ok((document, scenario.cancelled_by(cancelled())))
 }
 
 /// Adds the flag that set the wrong value, if any, to the message, because the line that is shown is then not in the file. Each

@@ -58,6 +58,7 @@ mod topology;
 mod trace;
 mod validate;
 mod versions;
+mod why;
 mod writing;
 
 use std::ffi::OsString;
@@ -94,6 +95,7 @@ struct Arguments {
 #[derive(Subcommand)]
 enum Command {
     Run(run::RunArguments),
+    Why(why::WhyArguments),
     Suite(suite::SuiteArguments),
     Compare(compare::CompareArguments),
     Sweep(sweep::SweepArguments),
@@ -215,6 +217,7 @@ fn program(path: Option<&OsString>) -> String {
 fn dispatch(registry: &Registry, command: Command, output: &mut Output<'_>) -> Result<u8, CommandError> {
     match command {
         Command::Run(arguments) => run::run(registry, &arguments, output),
+        Command::Why(arguments) => why::why(registry, &arguments, output),
         Command::Suite(arguments) => suite::suite(registry, &arguments, output),
         Command::Compare(arguments) => compare::compare(registry, &arguments, output),
         Command::Sweep(arguments) => sweep::sweep(registry, &arguments, output),

@@ -15,6 +15,8 @@ mod over_time;
 mod paired;
 mod quantiles;
 mod quiet;
+#[doc(hidden)]
+pub mod remedies;
 mod row;
 mod shrink;
 mod statistics;

@@ -6,6 +6,7 @@
 //! Absent here: a second way to run, judge or show anything.
 
 mod catalogue;
+mod remedies;
 mod request;
 mod runs;
 mod texts;
@@ -52,6 +53,9 @@ pub fn answer(request: &str, tell: &mut dyn FnMut(&str)) -> String {
         Ok(PageRequest::Run { sides }) => runs::run(&registry, &sides).unwrap_or_else(texts::problems),
         Ok(PageRequest::Sweep { of, first, count, to_failure }) => {
             runs::sweep(&registry, &of, (first, count, to_failure), &mut tell).unwrap_or_else(texts::problems)
+        }
+        Ok(PageRequest::Why { of, panicked }) => {
+            remedies::why(&registry, &of, &panicked, &mut tell).unwrap_or_else(texts::problems)
         }
         Ok(PageRequest::Shrink { of, budget }) => {
             runs::shrink(&registry, &of, budget, &mut tell).unwrap_or_else(texts::problems)

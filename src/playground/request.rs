@@ -27,6 +27,13 @@ pub(super) enum PageRequest {
     },
     /// The smallest scenario that fails alike, within `budget` runs.
     Shrink { of: EditorText, budget: u64 },
+    /// The remedies of a refuted run.
+    Why {
+        of: EditorText,
+        /// The numbers of the trials that ended an earlier attempt at this request.
+        #[serde(default)]
+        panicked: Vec<u64>,
+    },
 }
 
 /// A scenario as it stands in the editor.

@@ -66,7 +66,7 @@ fn play(registry: &Registry, written: &EditorText) -> Result<(Document, Scenario
     Ok((document, scenario, run))
 }
 
-fn simulate(document: &Document, scenario: &Scenario, options: RunOptions) -> Result<Run, Problems> {
+pub(super) fn simulate(document: &Document, scenario: &Scenario, options: RunOptions) -> Result<Run, Problems> {
     let run = scenario.run_flagging_simulation(options, |is_simulating| IS_SIMULATING.set(is_simulating));
     run.map_err(|error| unrunnable(document, &error))
 }

@@ -23,6 +23,8 @@ mod page;
 mod paired;
 mod plot;
 mod prose;
+#[cfg(any(feature = "cli", feature = "playground"))]
+mod remedies;
 mod screen;
 mod shards;
 mod shrunk;
@@ -36,6 +38,8 @@ mod tolerance;
 mod trace;
 mod values;
 mod visible;
+#[cfg(feature = "cli")]
+mod why;
 
 pub use audience::Audience;
 pub(crate) use audience::shell_word;
@@ -60,6 +64,8 @@ pub use paired::{Pair, paired_document, paired_story};
 #[cfg(feature = "cli")]
 pub(crate) use plot::{PLOT_FILES, figure_file_stem, is_plot, plots_of_figure, plots_with_faults};
 pub use plot::{Plotted, plots};
+#[cfg(feature = "playground")]
+pub(crate) use remedies::remedies_document;
 pub use shrunk::{failed_story, shrunk_story};
 #[cfg(feature = "cli")]
 pub(crate) use side_by_side::changed_beside;
@@ -74,6 +80,8 @@ pub use trace::{Selection, TraceFile, TraceForm, difference, trace_file, why};
 #[cfg(any(feature = "cli", feature = "playground"))]
 pub(crate) use values::integer;
 pub(crate) use visible::visible;
+#[cfg(feature = "cli")]
+pub(crate) use why::{why_document, why_head, why_remedies};
 #[cfg(feature = "cli")]
 pub(crate) use {dimensions::point_name, paired::paired_changed, paired::paired_table, sweep::sweep_text};
 #[doc(hidden)]

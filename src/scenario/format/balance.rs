@@ -6,7 +6,7 @@ use crate::format::distribution::weight_ppb;
 use crate::format::network::empty;
 use crate::lint::guard_remarks::of_balance;
 use crate::reader::input::{
-    Fields, Shape, boolean, count, either, named, number, object, one_of, positive_duration, ratio, remarking,
+    Fields, Shape, Tuning, boolean, count, either, named, number, object, one_of, positive_duration, ratio, remarking,
 };
 
 /// Reads the load balancing settings, which decide how a caller chooses a replica.
@@ -26,7 +26,7 @@ pub(crate) fn balance() -> Shape<BalanceSpec> {
                 "by",
                 "The rule: round robin, random, the replica with the fewest requests from this caller, the better \
                  of two random replicas, or a fixed replica for each object.",
-                rules(),
+                rules().tuned(Tuning::Keeps("by_key")),
                 "round_robin",
             );
             let outlier_detection = fields.maybe(

@@ -13,14 +13,14 @@ use partita_load::{
 
 use crate::format::balance::balance;
 use crate::format::distribution::distribution;
-use crate::format::guards::{guards, resend_writes};
+use crate::format::guards::{client_guards, resend_writes};
 use crate::format::network::empty;
 use crate::format::read_preference::read_preference;
 use crate::model::client::{BatchJob, ClientEndpoints};
 use crate::model::client::{Guarded, WrittenClient};
 use crate::reader::input::{
-    Fields, Kind, Shape, Spanned, bare, count, integer, kind, list, name, number, object, one_of, positive_duration,
-    rate, tagged, text,
+    Fields, Kind, Shape, Spanned, Tuning, bare, count, integer, kind, list, name, number, object, one_of,
+    positive_duration, rate, tagged, text,
 };
 use crate::reader::units;
 
@@ -125,7 +125,7 @@ pub(crate) fn client() -> Shape<WrittenClient> {
             "guards",
             "The guards of its calls, the outermost first, instead of `attempts`, `attempt_timeout`, `backoff` and `resend_writes`. All \
              sessions share them.",
-            guards(),
+            client_guards(),
         );
         let balance =
             fields.maybe("balance", "The choice of a replica behind `guards`; by default in turn.", balance());
@@ -161,7 +161,7 @@ pub(crate) fn client() -> Shape<WrittenClient> {
             policy,
             guarded,
         })
-    })
+    }).tuned(Tuning::Only(&["attempts", "attempt_timeout", "backoff", "resend_writes", "answers", "reads", "guards", "balance"]))
 }
 
 /// Combines a client's guards and load balancing. Rejects `balance` without guards, and guards together with the retry

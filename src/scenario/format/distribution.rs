@@ -4,12 +4,13 @@ use partita_check::BILLION;
 use partita_kernel::{Sampler, SamplerError, Span};
 
 use crate::reader::input::{
-    Fields, Kind, Shape, duration, either, kind, named, non_empty_list, number, object, positive_duration, ratio,
+    Fields, Kind, Shape, Tuning, duration, either, kind, named, non_empty_list, number, object, positive_duration,
+    ratio,
 };
 
 /// A distribution of durations.
 pub fn distribution() -> Shape<Sampler> {
-    named("distribution", || either(duration().map(Sampler::constant), object(with_offset)))
+    named("distribution", || either(duration().map(Sampler::constant), object(with_offset))).tuned(Tuning::Fixed)
 }
 
 fn with_offset(fields: &mut Fields<'_>) -> Option<Sampler> {

@@ -14,18 +14,51 @@ use crate::format::distribution::weight_ppb;
 use crate::format::network::empty;
 use crate::lint::guard_remarks::{of_call, of_gates};
 use crate::reader::input::{
-    Fields, Kind, Shape, boolean, count, duration, either, integer, kind, named, non_empty_list, number, object,
-    one_of, positive_duration, rate, ratio, remarking,
+    Fields, Kind, Shape, Tuning, boolean, count, duration, either, integer, kind, named, non_empty_list, number,
+    object, one_of, positive_duration, rate, ratio, remarking,
 };
+
+/// The usual order of guards, outermost first. A remedy adds a guard at its place in this order.
+const ORDER: &[&str] = &[
+    "fallback",
+    "retry",
+    "hedge",
+    "circuit_breaker",
+    "throttle",
+    "rate_limit",
+    "adaptive_limit",
+    "bulkhead",
+    "timeout",
+];
+
+/// The guards that a remedy may add to a call. The fallback comes first.
+const ADDITIONS: &[&str] = &[
+    r#"["fallback"]"#,
+    r#"["retry"]"#,
+    r#"[{"timeout": "timeout/4"}]"#,
+    r#"["retry", {"timeout": "timeout/4"}]"#,
+    r#"[{"hedge": {"after": "p95"}}]"#,
+    r#"[{"circuit_breaker": {"window": 20, "open_for": "2s"}}]"#,
+    r#"["throttle"]"#,
+    r#"["adaptive_limit"]"#,
+    r#"[{"bulkhead": {"max_concurrent": 10}}]"#,
+];
+
+/// The guards of a client. A remedy adds no fallback to them: a client that answers itself would make any system available.
+pub(crate) fn client_guards() -> Shape<Arc<[Guard]>> {
+    guards().tuned(Tuning::Stack { order: ORDER, additions: &ADDITIONS[1..] })
+}
 
 /// The guards of a call, outermost first.
 pub(crate) fn guards() -> Shape<Arc<[Guard]>> {
     remarking(list_of("guard", || [timing_guards(), gates(), vec![fallback()]].concat()), |guards| of_call(guards))
+        .tuned(Tuning::Stack { order: ORDER, additions: ADDITIONS })
 }
 
 /// The guards at the entry of a service, outermost first: those that let requests through or refuse them.
 pub(crate) fn entry_guards() -> Shape<Arc<[Guard]>> {
     remarking(list_of("entry_guard", gates), |guards| of_gates(guards))
+        .tuned(Tuning::Stack { order: ORDER, additions: &[r#"["adaptive_limit"]"#] })
 }
 
 fn list_of(name: &'static str, kinds: fn() -> Vec<Kind<Guard>>) -> Shape<Arc<[Guard]>> {
@@ -353,11 +386,11 @@ fn fallback() -> Kind<Guard> {
          value.",
         object(|fields| {
             let value = either(integer(i64::MIN..=i64::MAX).map(Value::Int), one_of([("nil", Value::Nil)]));
-            let answer = fields.optional("answer", "The answer.", value, "nil");
+            let answer = fields.optional("answer", "The answer.", value.tuned(Tuning::Fixed), "nil");
             let writes = fields.optional(
                 "writes",
                 "Whether writes get the fallback too. Their effect is then unknown.",
-                boolean(),
+                boolean().tuned(Tuning::Fixed),
                 false,
             );
             let on = on(fields, ALL);

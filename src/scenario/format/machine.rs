@@ -7,7 +7,9 @@ use partita_kernel::Span;
 use crate::format::distribution::distribution;
 use crate::format::network::empty;
 use crate::model::service::Machine;
-use crate::reader::input::{Fields, Shape, count, drift, duration, factor, named, object, positive_duration, size};
+use crate::reader::input::{
+    Fields, Shape, Tuning, count, drift, duration, factor, named, object, positive_duration, size,
+};
 
 /// The machines that a service runs on.
 pub(crate) fn machine() -> Shape<Machine> {
@@ -60,6 +62,7 @@ pub(crate) fn machine() -> Shape<Machine> {
         let size = MachineSize { queue: Some(host.queue), ..size };
         Some(Machine { host, size, stepout: stepout.unwrap_or_default() })
     })
+    .tuned(Tuning::Only(&["cores", "max_connections", "queue"]))
 }
 
 /// The settings of a machine that a fault changes.
@@ -73,7 +76,7 @@ fn machine_size(fields: &mut Fields<'_>, has_defaults: bool) -> Option<MachineSi
         fields,
         "cores",
         "The number of cores: a replica does the `work` of this many requests at once, and handles this many events.",
-        count(1..=1_024),
+        count(1..=1_024).tuned(Tuning::Capacity),
         has_defaults.then_some(1),
     );
     let cpu = setting(
@@ -113,7 +116,7 @@ fn machine_size(fields: &mut Fields<'_>, has_defaults: bool) -> Option<MachineSi
         "max_connections",
         "The number of connections that each replica accepts, by default unlimited; further ones are refused. A request holds \
          one until it is answered, and the `pool` of a call also holds its idle ones.",
-        count(1..=1_000_000),
+        count(1..=1_000_000).tuned(Tuning::Capacity),
     );
     Some(MachineSize {
         cores: cores?,

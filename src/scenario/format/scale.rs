@@ -2,7 +2,7 @@
 
 use crate::model::deployable::Deployable;
 use crate::model::service::{Machine, ScaleSpec, Target};
-use crate::reader::input::{Fields, count, duration, kind, positive_duration, ratio, tagged};
+use crate::reader::input::{Fields, Tuning, count, duration, kind, positive_duration, ratio, tagged};
 use crate::reader::problem::{Place, Problem, Problems};
 
 impl ScaleSpec {
@@ -57,7 +57,7 @@ pub(crate) fn scale(fields: &mut Fields<'_>) -> Option<ScaleSpec> {
     let min = fields.optional(
         "min",
         "The smallest number of replicas, which is also the initial number; `replicas` is the largest.",
-        count(1..=1_001),
+        count(1..=1_001).tuned(Tuning::Replicas),
         1,
     );
     let targets = vec![
@@ -96,13 +96,13 @@ pub(crate) fn scale(fields: &mut Fields<'_>) -> Option<ScaleSpec> {
     let ready_after = fields.optional(
         "ready_after",
         "The time from a decision until a new replica starts to serve.",
-        duration(),
+        duration().tuned(Tuning::Fixed),
         "30s",
     );
     let callers_learn_after = fields.optional(
         "callers_learn_after",
         "The time until callers learn that a replica was added or is being removed.",
-        duration(),
+        duration().tuned(Tuning::Fixed),
         "1s",
     );
     Some(ScaleSpec {

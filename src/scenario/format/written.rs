@@ -29,7 +29,8 @@ use crate::model::hypothesis::Hypothesis;
 use crate::model::registry::{Registry, Services};
 use crate::model::service::{OperatingRules, WrittenService};
 use crate::reader::input::{
-    Fields, Shape, Spanned, boolean, count, duration, list, map, name, object, one_of, positive_duration, size, text,
+    Fields, Shape, Spanned, Tuning, boolean, count, duration, list, map, name, object, one_of, positive_duration,
+    size, text,
 };
 
 /// The version of the format.
@@ -94,7 +95,7 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
             "scale",
             "Lets the number of replicas follow the load, up to `replicas`; only for a `handler`. Clients need \
              `guards`, or they keep to the replicas that they know.",
-            object(scale).spanned(),
+            object(scale).spanned().tuned(Tuning::NeverAdded),
         );
         // A program may have registered a kind named `shards`, which then takes precedence over this field.
         let what = if of_services.iter().any(|kind| kind.name == "shards") { what } else { in_shards(fields, what) };

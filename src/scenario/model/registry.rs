@@ -14,7 +14,7 @@ use partita_store::{Protocol, RarePoint};
 use crate::model::deployable::{Deployable, Extended, deploy};
 use crate::model::descriptor::Descriptor;
 use crate::model::observations::Judge;
-use crate::reader::input::{Fields, Kind, count, kind, name_flaw, object};
+use crate::reader::input::{Fields, Kind, Tuning, count, kind, name_flaw, object};
 
 /// The expectations that were added to a registry.
 pub(crate) type AddedExpectations = Arc<[Kind<Descriptor>]>;
@@ -174,7 +174,12 @@ impl Registry {
         deploy: impl Fn(S, u32) -> Result<Arc<dyn Deployable>, String> + Send + Sync + 'static,
     ) -> Self {
         let settings = object(move |fields| {
-            let replicas = fields.optional("replicas", "The number of replicas.", count(replicas.clone()), default);
+            let replicas = fields.optional(
+                "replicas",
+                "The number of replicas.",
+                count(replicas.clone()).tuned(Tuning::Replicas),
+                default,
+            );
             let protocol = read(fields);
             let (protocol, replicas) = (protocol?, replicas?);
             let refuse = |reason| {

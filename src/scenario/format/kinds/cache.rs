@@ -11,7 +11,7 @@ use crate::format::guards::guards;
 use crate::model::deployable::Extended;
 use crate::model::registry::EitherProtocol;
 use crate::reader::input::{
-    Fields, bare, boolean, count, duration, kind, positive_duration, ratio, service_name, tagged,
+    Fields, Tuning, bare, boolean, count, duration, kind, positive_duration, ratio, service_name, tagged,
 };
 
 pub(super) fn cache(fields: &mut Fields<'_>) -> Option<EitherProtocol<Cache, CacheBeside>> {
@@ -38,7 +38,7 @@ pub(super) fn cache(fields: &mut Fields<'_>) -> Option<EitherProtocol<Cache, Cac
         "capacity",
         "The largest number of objects that a replica caches, by default unlimited; the least recently used one is \
          evicted first.",
-        count(1..=1_000_000_000),
+        count(1..=1_000_000_000).tuned(Tuning::Capacity),
     );
     let stale_while_revalidate = fields.optional(
         "stale_while_revalidate",

@@ -8,14 +8,14 @@ use super::source::{MessageSource, source};
 use super::steps::steps;
 use crate::format::guards::{entry_guards, line};
 use crate::lint::guard_remarks::of_line;
-use crate::reader::input::{Fields, count, object, one_of};
+use crate::reader::input::{Fields, Tuning, count, object, one_of};
 use crate::reader::problem::Problem;
 
 pub(super) fn handler(fields: &mut Fields<'_>) -> Option<HandlerSpec> {
     let max_concurrent = fields.maybe(
         "max_concurrent",
         "The largest number of requests that a replica serves at once; by default unlimited. Others wait.",
-        count(1..=1_000_000),
+        count(1..=1_000_000).tuned(Tuning::Limit),
     );
     let max_waiting = fields.maybe(
         "max_waiting",

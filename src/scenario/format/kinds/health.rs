@@ -4,7 +4,7 @@ use partita_service::{HealthSpec, StepSpec};
 use partita_store::{HealthChecks, ProbeTiming};
 
 use super::steps::steps;
-use crate::reader::input::{Fields, count, duration, object, one_of, positive_duration};
+use crate::reader::input::{Fields, Tuning, count, duration, object, one_of, positive_duration};
 
 /// The maximum value of a probe's success or failure threshold.
 const MOST_IN_A_ROW: u32 = 1_000;
@@ -49,7 +49,7 @@ pub(super) fn health(fields: &mut Fields<'_>) -> Option<HealthSpec> {
     let callers_learn_after = fields.maybe(
         "callers_learn_after",
         "The time until callers learn that a replica is ready or unready; by default 1s. A service with `scale` sets it there.",
-        duration(),
+        duration().tuned(Tuning::Fixed),
     );
     let ((readiness, ready_steps), (liveness, backoff)) = (readiness?.unzip(), liveness?.unzip());
     let (liveness, live_steps) = liveness.unzip();

@@ -7,7 +7,9 @@ use partita_host::Key;
 use partita_service::{CallStep, LockSpec, StepSpec};
 
 use crate::format::guards::guards;
-use crate::reader::input::{Fields, Shape, boolean, count, duration, one_of, positive_duration, service_name};
+use crate::reader::input::{
+    Fields, Shape, Tuning, boolean, count, duration, one_of, positive_duration, service_name,
+};
 use crate::reader::problem::{Place, Problem};
 
 pub(super) fn locked(fields: &mut Fields<'_>, steps: Shape<Vec<StepSpec>>) -> Option<StepSpec> {
@@ -16,7 +18,7 @@ pub(super) fn locked(fields: &mut Fields<'_>, steps: Shape<Vec<StepSpec>>) -> Op
     let key = fields.maybe(
         "key",
         "The number of one lock for all requests; by default each object has its own.",
-        count(0..=u64::MAX >> 1).map(Key),
+        count(0..=u64::MAX >> 1).map(Key).tuned(Tuning::Fixed),
     );
     let retry_every = fields.optional(
         "retry_every",

@@ -11,7 +11,7 @@ use partita_store::{
 use super::without::without_or_tombstones;
 use crate::format::distribution::distribution;
 use crate::model::deployable::{Deployable, Extended};
-use crate::reader::input::{Fields, boolean, count, object, one_of, positive_duration, ratio};
+use crate::reader::input::{Fields, Tuning, boolean, count, object, one_of, positive_duration, ratio};
 
 pub(super) const REPLICAS: RangeInclusive<u32> = 1..=50;
 pub(super) const USUAL_REPLICAS: u32 = 3;
@@ -30,7 +30,7 @@ pub(super) fn primary_replica(fields: &mut Fields<'_>) -> Option<PrimaryReplica>
     let wait_for = fields.maybe(
         "wait_for",
         "The confirmations that the primary needs before it acknowledges a write. Without them, replication is asynchronous.",
-        object(wait_for),
+        object(wait_for).tuned(Tuning::Values(r#"[{"replicas": 1}, {"replicas": 1, "until": "applied"}]"#)),
     );
     let failover = fields.maybe(
         "failover",
@@ -123,7 +123,7 @@ fn failover(fields: &mut Fields<'_>) -> Option<FailoverRule> {
     let witnesses = fields.optional(
         "witnesses",
         "The number of further nodes that vote and hold no data. They are numbered after the replicas.",
-        count(0..=*REPLICAS.end()),
+        count(0..=*REPLICAS.end()).tuned(Tuning::Replicas),
         0,
     );
     let fence = fields.optional(

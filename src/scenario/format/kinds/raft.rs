@@ -8,7 +8,7 @@ use partita_store::{FenceRules, Protocol, Raft, RaftReads, RaftSafeguard};
 use super::without::without_or_tombstones;
 use crate::model::deployable::{Deployable, Extended};
 use crate::reader::input::{
-    Fields, Kind, bare, boolean, count, either, kind, object, one_of, positive_duration, ratio, tagged,
+    Fields, Kind, Tuning, bare, boolean, count, either, kind, object, one_of, positive_duration, ratio, tagged,
 };
 
 /// The settings, whether the store keeps tombstones, and how it fences.
@@ -88,7 +88,7 @@ pub(super) fn raft(fields: &mut Fields<'_>) -> Option<WrittenRaft> {
         "members",
         "The number of initial members, those with the lowest numbers; by default all replicas. The others wait to \
          be added.",
-        count(1..=1_001),
+        count(1..=1_001).tuned(Tuning::Fixed),
     );
     let pre_vote = fields.optional(
         "pre_vote",

@@ -4,7 +4,7 @@ use partita_kernel::Span;
 use partita_service::{ConsumerSpec, HeartbeatSpec, Work};
 
 use crate::reader::input::{
-    Fields, Shape, anything, count, duration, either, name, object, one_of, positive_duration, service_name,
+    Fields, Shape, Tuning, anything, count, duration, either, name, object, one_of, positive_duration, service_name,
 };
 use crate::reader::problem::Problem;
 
@@ -37,7 +37,7 @@ fn read(fields: &mut Fields<'_>) -> Option<MessageSource> {
         "at_once",
         "The number of messages that a replica holds at once. Those beyond `max_concurrent` are prefetched: \
          they wait there while their `visibility_timeout` runs. Of a topic it processes one message per partition at most.",
-        count(1..=10_000),
+        count(1..=10_000).tuned(Tuning::Limit),
         1,
     );
     let acknowledges_before = fields.optional(

@@ -16,12 +16,30 @@ use crate::format::distribution::distribution;
 use crate::format::guards::guards;
 use crate::format::read_preference::read_preference;
 use crate::reader::input::{
-    Fields, Kind, Shape, Spanned, bare, boolean, count, either, kind, list, map, name, named, non_empty_list, object,
-    positive_duration, ratio, service_name, untagged,
+    Fields, Kind, Shape, Spanned, Tuning, bare, boolean, count, either, kind, list, map, name, named, non_empty_list,
+    object, positive_duration, ratio, service_name, untagged,
 };
 
 /// The default timeout for a look-aside cache, which is the same as mcrouter's.
 const ASIDE: Span = Span::from_secs(1);
+
+/// The fields of a step that a remedy may change, and those that hold further steps. The others define the work of a request.
+const TUNED: &[&str] = &[
+    "guards",
+    "balance",
+    "cache",
+    "pool",
+    "reads",
+    "at_once",
+    "undo",
+    "fencing",
+    "all",
+    "if",
+    "by_request",
+    "by_endpoint",
+    "chance",
+    "locked",
+];
 
 fn aside(fields: &mut Fields<'_>) -> Option<Aside> {
     let service = fields.required("service", "The cache.", service_name());
@@ -35,7 +53,8 @@ fn aside(fields: &mut Fields<'_>) -> Option<Aside> {
 }
 
 pub(super) fn steps() -> Shape<Vec<StepSpec>> {
-    list(named("step", || either(untagged("step", kinds()), object(step)))).try_map(with_pivot_last)
+    let in_full = || object(step).tuned(Tuning::Only(TUNED)).tuned(Tuning::ExtendedIf("call"));
+    list(named("step", move || either(untagged("step", kinds()), in_full()))).try_map(with_pivot_last)
 }
 
 fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {
@@ -57,7 +76,8 @@ fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {
         "cache",
         "A `cache` beside the service of a `call`: it is asked first, then the service, whose answer is put into it; \
          writes invalidate the object.",
-        either(service_name().map(|service| Aside { service, timeout: ASIDE }), object(aside)),
+        either(service_name().map(|service| Aside { service, timeout: ASIDE }), object(aside))
+            .tuned(Tuning::NeverAdded),
     );
     let endpoint = fields.maybe(
         "endpoint",
@@ -68,7 +88,7 @@ fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {
         "pool",
         "The size of a pool of connections for a `call`. Each replica opens them with its first call and keeps them, \
          which counts against the callee's `max_connections`; an attempt waits until one is free.",
-        count(1..=100_000).map(Guard::Pool),
+        count(1..=100_000).map(Guard::Pool).tuned(Tuning::Limit),
     );
     let reads = read_preference(fields, "the reads of a `call`", "as the incoming request says");
     let side = side_call(fields);
@@ -166,7 +186,7 @@ fn kinds() -> Vec<Kind<StepSpec>> {
             "Steps that an operator can switch off (see the fault `switch`).",
             object(|fields| {
                 let switch = fields.required("switch", "The name of the switch.", name());
-                let usual = fields.optional("on", "Its usual position.", boolean(), true);
+                let usual = fields.optional("on", "Its usual position.", boolean().tuned(Tuning::Fixed), true);
                 let then = fields.optional("then", "The steps while it is on.", steps(), serde_json::json!([]));
                 let otherwise = fields.optional("else", "The steps while it is off.", steps(), serde_json::json!([]));
                 let switch = SwitchId::new(&switch?);
@@ -191,7 +211,7 @@ fn kinds() -> Vec<Kind<StepSpec>> {
             "chance",
             "Steps for a share of the requests, drawn anew for each attempt.",
             object(|fields| {
-                let share = fields.required("share", "The probability of `then`.", ratio());
+                let share = fields.required("share", "The probability of `then`.", ratio().tuned(Tuning::Fixed));
                 let then =
                     fields.optional("then", "The steps with that probability.", steps(), serde_json::json!([]));
                 let otherwise = fields.optional("else", "The steps otherwise.", steps(), serde_json::json!([]));

@@ -3,19 +3,19 @@
 use partita_store::{TopicSafeguard, TopicSpec};
 
 use super::without::without;
-use crate::reader::input::{Fields, count, duration, positive_duration};
+use crate::reader::input::{Fields, Tuning, count, duration, positive_duration};
 
 pub(super) fn topic(fields: &mut Fields<'_>) -> Option<TopicSpec> {
     let partitions = fields.optional(
         "partitions",
         "The number of partitions. The key of a message chooses one, and each is read by one member of a group.",
-        count(1..=1_000),
+        count(1..=1_000).tuned(Tuning::Capacity),
         1,
     );
     let keep_for = fields.optional(
         "keep_for",
         "The age at which a message is deleted, even if a group has not read it.",
-        positive_duration(),
+        positive_duration().tuned(Tuning::Capacity),
         "168h",
     );
     let deduplicate_for = fields.optional(

@@ -8,7 +8,7 @@ use partita_kernel::Gather;
 use partita_store::Protocol;
 
 use crate::model::deployable::{Deployable, Extended};
-use crate::reader::input::{Fields, Shape, list, one_of};
+use crate::reader::input::{Fields, Shape, Tuning, list, one_of};
 
 /// Reads the set of safeguards to remove. `doc` describes each safeguard.
 pub(super) fn without<S, const N: usize>(
@@ -20,7 +20,7 @@ where
     S: Copy + Ord + Send + Sync + 'static,
 {
     let shape: Shape<BTreeSet<S>> = list(one_of(safeguards)).map(|taken| taken.into_iter().gather());
-    fields.optional("without", doc, shape, serde_json::json!([]))
+    fields.optional("without", doc, shape.tuned(Tuning::Safeguards), serde_json::json!([]))
 }
 
 /// Like [`without`], for a store that supports compensations. Also returns whether the store keeps their tombstones.
@@ -36,7 +36,8 @@ where
         safeguards.into_iter().map(|(name, safeguard)| (name, Some(safeguard))).chain([("tombstones", None)]);
     let doc =
         format!("{doc} Also `tombstones` (a write that was compensated is refused, whether it comes late or again).");
-    let taken = fields.optional("without", &doc, list(one_of(choices)), serde_json::json!([]))?;
+    let taken =
+        fields.optional("without", &doc, list(one_of(choices)).tuned(Tuning::Safeguards), serde_json::json!([]))?;
     Some((taken.iter().copied().flatten().gather(), !taken.contains(&None)))
 }
 

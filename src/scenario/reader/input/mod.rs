@@ -63,6 +63,7 @@ mod kinds;
 mod scalars;
 mod shape;
 mod short_forms;
+mod tuning;
 
 pub(crate) use amount::{Amount, amount, factor};
 pub use compound::{by_pointer, either, list, map, named, non_empty_list, service_name};
@@ -76,6 +77,7 @@ pub use scalars::{
 };
 pub(crate) use scalars::{hedge_delay, name_flaw};
 pub use shape::{Kind, Reading, Shape, Spanned};
+pub(crate) use tuning::Tuning;
 
 #[cfg(test)]
 mod tests;

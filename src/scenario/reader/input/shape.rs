@@ -109,6 +109,13 @@ impl<T: 'static> Shape<T> {
     /// The JSON Schema (draft 2020-12) of documents of this shape.
     #[must_use]
     pub fn schema(&self, title: &str, description: &str) -> Value {
+        let mut schema = self.schema_with_tuning(title, description);
+        remove_tuning(&mut schema);
+        schema
+    }
+
+    /// Like [`Self::schema`], with the keyword [`TUNING`] wherever a shape declares how it may be changed.
+    pub(crate) fn schema_with_tuning(&self, title: &str, description: &str) -> Value {
         let mut definitions = Definitions::default();
         let body = self.0.describe(&mut definitions);
         let mut schema = Map::new();
@@ -123,6 +130,20 @@ impl<T: 'static> Shape<T> {
             schema.insert("$defs".into(), Value::Object(definitions.0));
         }
         Value::Object(schema)
+    }
+}
+
+/// The keyword of the declarations for the search for remedies.
+pub(super) const TUNING: &str = "$tuning";
+
+fn remove_tuning(schema: &mut Value) {
+    match schema {
+        Value::Object(keywords) => {
+            keywords.shift_remove(TUNING);
+            keywords.values_mut().for_each(remove_tuning);
+        }
+        Value::Array(schemas) => schemas.iter_mut().for_each(remove_tuning),
+        _ => {}
     }
 }
 

@@ -1,0 +1,153 @@
+//! A change of one setting, and the edit that makes it in the file.
+
+use serde_json::{Value, json};
+
+use partita_scenario::unescaped;
+
+/// A value to set in the file, as by `--set`; `null` removes it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Edit {
+    pub pointer: String,
+    pub value: Value,
+}
+
+/// A change of one setting of a service or a client.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Change {
+    /// The service or the client.
+    pub owner: String,
+    /// The called service, if the setting belongs to a call.
+    pub callee: Option<String>,
+    /// The fields from the owner or the call to the setting, such as `failover.fence`.
+    pub setting: String,
+    pub action: Action,
+    /// Whether the change adds a resource or raises a limit.
+    pub is_capacity: bool,
+    pub edit: Edit,
+    /// The pointer of the setting in the resolved scenario.
+    pub(super) target: String,
+    pub(super) tier: Tier,
+}
+
+impl Change {
+    /// Whether both set the same setting, or make the same change to a list.
+    pub(super) fn is_like(&self, other: &Self) -> bool {
+        self.target == other.target && (self.action == other.action || matches!(self.action, Action::Set { .. }))
+    }
+}
+
+/// The kind of a [`Change`].
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Action {
+    /// Sets a value. `None` stands for a setting that is left out.
+    Set { from: Option<Value>, to: Option<Value> },
+    /// Puts a safeguard back.
+    Restore(String),
+    /// Adds these guards.
+    Add(Vec<Value>),
+    /// Removes the guard of this kind.
+    Remove(String),
+    /// Moves the guard `inner` outside the guard `outer`.
+    Swap { outer: String, inner: String },
+}
+
+/// The order in which kinds of changes are tried.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum Tier {
+    Safeguard,
+    /// Another choice, another guard, or a small count changed by one.
+    Structure,
+    /// A moderate step of a number that the file sets, or of a capacity.
+    Number,
+    /// A large step, or any step of a default.
+    Further,
+}
+
+/// Whether `pointer` is `outer`, or leads into it.
+pub(super) fn is_within(pointer: &str, outer: &str) -> bool {
+    pointer.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+/// Returns the edits of several changes, without those that a later one overwrites.
+pub(super) fn edits(changes: &[Change]) -> Vec<Edit> {
+    let is_kept = |&(place, change): &(usize, &Change)| {
+        !changes[place + 1..].iter().any(|later| is_within(&change.edit.pointer, &later.edit.pointer))
+    };
+    changes.iter().enumerate().filter(is_kept).map(|(_, change)| change.edit.clone()).collect()
+}
+
+/// A scenario as it is written, and with its parameters and defaults filled in.
+#[derive(Clone, Copy)]
+pub(super) struct Versions<'a> {
+    pub(super) file: &'a Value,
+    pub(super) resolved: &'a Value,
+}
+
+impl Versions<'_> {
+    /// Returns the edit of the file that sets a value of the resolved scenario. It never changes a parameter, because the load may
+    /// use the same one: it replaces the reference instead.
+    pub(super) fn edit(self, target: &str, value: Value) -> Edit {
+        let mut end = 0;
+        while end < target.len()
+            && self.file.pointer(&target[..end]).is_some_and(|it| it.is_object() || it.is_array())
+        {
+            end = target[end + 1..].find('/').map_or(target.len(), |length| end + 1 + length);
+        }
+        let (pointer, rest) = target.split_at(end);
+        let mut whole = match self.resolved.pointer(pointer) {
+            Some(expanded) if self.is_reference(pointer) => expanded.clone(),
+            _ => json!({}),
+        };
+        set(&mut whole, rest, value);
+        Edit { pointer: pointer.to_owned(), value: whole }
+    }
+
+    /// Whether the file has a reference to a parameter at this pointer.
+    pub(super) fn is_reference(self, pointer: &str) -> bool {
+        self.file.pointer(pointer).and_then(Value::as_str).is_some_and(|text| text.starts_with('$'))
+    }
+}
+
+/// Sets the value at a pointer, and creates the objects on the way. `null` removes a field.
+pub(super) fn set(whole: &mut Value, pointer: &str, value: Value) {
+    let mut place = whole;
+    let mut tokens = pointer.split('/').skip(1).map(unescaped).peekable();
+    while let Some(token) = tokens.next() {
+        let index = token.parse::<usize>().ok().filter(|&index| place.get(index).is_some());
+        if index.is_none() && !place.is_object() {
+            *place = json!({});
+        }
+        if let (Value::Object(fields), true) = (&mut *place, value.is_null() && tokens.peek().is_none()) {
+            fields.shift_remove(&token);
+            return;
+        }
+        place = match index {
+            Some(index) => &mut place[index],
+            None => &mut place[token],
+        };
+    }
+    *place = value;
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_edit_starts_where_the_file_ends() {
+        let file = json!({ "a": { "n": "$n", "guards": ["retry"], "steps": "$steps" } });
+        let resolved = json!({ "a": {
+            "n": 3, "guards": [{ "retry": { "attempts": 3, "on": [] } }], "steps": [{ "call": "b", "pool": 2 }],
+            "host": { "cores": 1, "cpu": "0s" },
+        } });
+        let check = |target, value, pointer: &str, expected| {
+            let edit = Versions { file: &file, resolved: &resolved }.edit(target, value);
+            assert_eq!((&*edit.pointer, edit.value), (pointer, expected));
+        };
+        check("/a/n", json!(5), "/a/n", json!(5));
+        check("/a/host/cores", json!(2), "/a/host", json!({ "cores": 2 }));
+        check("/a/guards/0/retry/attempts", json!(2), "/a/guards/0", json!({ "retry": { "attempts": 2 } }));
+        check("/a/steps/0/pool", json!(4), "/a/steps", json!([{ "call": "b", "pool": 4 }]));
+        check("/a/steps/0/pool", Value::Null, "/a/steps", json!([{ "call": "b" }]));
+    }
+}

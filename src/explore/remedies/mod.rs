@@ -1,0 +1,26 @@
+//! The search for remedies: changes of a refuted scenario under which its hypothesis holds.
+//!
+//! [`RemedySearch`] is a state machine without threads or a clock. It names its next runs as [`Trial`]s, and advances with the
+//! [`Outcome`] of each. So the command line can make the runs in parallel and the playground one at a time, with the same result.
+#![allow(
+    clippy::exhaustive_enums,
+    clippy::exhaustive_structs,
+    reason = "only Partita's own packages use this module"
+)]
+
+mod candidates;
+mod change;
+mod parallel;
+mod path;
+mod plan;
+mod price;
+mod result;
+mod search;
+mod trial;
+mod values;
+
+pub use change::{Action, Change, Edit};
+pub use price::Cost;
+pub use result::{Control, Miss, NearMiss, Remedies, Remedy, SearchEnd};
+pub use search::{ENOUGH_SEEDS, RemedySearch, SearchBudget};
+pub use trial::{Outcome, Trial};

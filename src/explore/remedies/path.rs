@@ -1,0 +1,91 @@
+//! The parts of a scenario that a refuted run points to.
+
+use std::collections::BTreeSet;
+
+use serde_json::Value;
+
+use partita_check::finding::{Piece, Text};
+use partita_scenario::{Run, Scenario};
+
+/// The clients and services on the path of the witnesses of a run.
+pub(super) struct WitnessPath {
+    /// The clients of the witnesses, the subjects of the checks, and all services that their requests can reach.
+    reached: BTreeSet<String>,
+    /// The services that an explanation names, and their callers.
+    named: BTreeSet<String>,
+}
+
+impl WitnessPath {
+    pub(super) fn of(scenario: &Scenario, run: &Run) -> Self {
+        let (mut reached, mut named) = (BTreeSet::new(), BTreeSet::new());
+        let history = run.history();
+        for check in run.checks.iter().filter(|check| check.verdict.class().is_some()) {
+            let explained = run.details().finding(check);
+            let finding = &explained.finding;
+            let operations = finding.witness.operations.iter().filter_map(|&place| history.operations.get(place));
+            reached.extend(operations.filter_map(|it| history.clients.get(it.client as usize).cloned()));
+            // The subject may be an endpoint of a client, or a shard of a service.
+            reached.extend(finding.subject.name.iter().filter_map(|name| name.split('/').next()).map(str::to_owned));
+            for text in explained.account().into_iter().chain([&explained.explanation()]) {
+                mentioned(text, run, &mut named);
+            }
+        }
+        let topology = scenario.topology();
+        reached.extend(named.iter().cloned());
+        let members = || topology.members.iter().map(|member| member.name.clone());
+        if !members().any(|name| reached.contains(&name)) {
+            reached.extend(members());
+        }
+        // A service that nobody calls is a worker, and takes its requests from a service that it calls.
+        let called: BTreeSet<_> = topology.calls.iter().map(|call| &call.to).collect();
+        let is_worker = |name: &String| !called.contains(name) && !history.clients.contains(name);
+        let mut open: Vec<_> = reached.iter().cloned().collect();
+        while let Some(name) = open.pop() {
+            let callees = topology.calls.iter().filter(|call| call.from == name).map(|call| &call.to);
+            let workers = topology.calls.iter().filter(|it| it.to == name && is_worker(&it.from)).map(|it| &it.from);
+            open.extend(callees.chain(workers).filter(|next| reached.insert((*next).clone())).cloned());
+        }
+        let callers: Vec<_> = topology.calls.iter().filter(|call| named.contains(&call.to)).collect();
+        named.extend(callers.into_iter().map(|call| call.from.clone()));
+        reached.extend(named.iter().cloned());
+        Self { reached, named }
+    }
+
+    pub(super) fn has(&self, owner: &str) -> bool {
+        self.reached.contains(owner)
+    }
+
+    pub(super) fn names(&self, owner: &str) -> bool {
+        self.named.contains(owner)
+    }
+}
+
+fn service_of<'a>(run: &'a Run, node: &str) -> Option<&'a String> {
+    run.homes.get(run.names.iter().position(|name| name == node)?)?.service.as_ref()
+}
+
+fn mentioned(text: &Text, run: &Run, names: &mut BTreeSet<String>) {
+    for piece in text.pieces() {
+        match piece {
+            Piece::Service(name) => _ = names.insert(name.clone()),
+            Piece::Node(node) => names.extend(service_of(run, node).cloned()),
+            _ => {}
+        }
+    }
+}
+
+/// Returns the services of which a fault or a link names single replicas. Further replicas would escape that fault or link.
+pub(super) fn pinned_services(scenario: &Scenario, run: &Run) -> BTreeSet<String> {
+    let mut texts = BTreeSet::new();
+    let mut open: Vec<_> = ["faults", "nemesis", "network", "swarm"].map(|part| &scenario.resolved[part]).into();
+    while let Some(value) = open.pop() {
+        match value {
+            Value::String(text) => _ = texts.insert(text),
+            Value::Array(elements) => open.extend(elements),
+            Value::Object(fields) => open.extend(fields.iter().filter(|(name, _)| *name != "id").map(|(_, it)| it)),
+            _ => {}
+        }
+    }
+    let named = run.names.iter().zip(&run.homes).filter(|(name, _)| texts.contains(name));
+    named.filter_map(|(_, home)| home.service.clone()).collect()
+}

@@ -1,0 +1,131 @@
+//! The order in which candidates are screened: single changes on the witness's path, then pairs, then the other single changes.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use serde_json::Value;
+
+use partita_check::Class;
+use partita_kernel::Arrange;
+use partita_scenario::{Run, Scenario};
+
+use super::candidates::candidates;
+use super::change::{Change, Tier, Versions, is_within};
+use super::path::{WitnessPath, pinned_services};
+use super::trial::{Original, Outcome};
+
+/// The largest number of candidates that are screened before those that passed are confirmed.
+const ROUND: usize = 60;
+/// The number of single changes that are combined with others, and the number of others for each.
+const BASES: usize = 3;
+const PARTNERS: usize = 25;
+/// The distance below which a change has helped by more than chance.
+pub(super) const HELPED: f64 = 0.9;
+
+/// One or two changes to test.
+#[derive(Clone)]
+pub(super) struct Candidate {
+    pub(super) changes: Vec<Change>,
+    /// The seed to screen it with, as a place among the seeds of the search.
+    pub(super) seed: usize,
+}
+
+/// A candidate that is no remedy.
+pub(super) struct Rejected {
+    /// The candidate, with the seed that rejected it.
+    pub(super) candidate: Candidate,
+    pub(super) outcome: Outcome,
+    /// See [`Outcome::distance`].
+    pub(super) distance: f64,
+}
+
+/// The candidates that are still to be screened.
+pub(super) struct Plan {
+    schema: Value,
+    path: WitnessPath,
+    pinned: BTreeSet<String>,
+    on_path: VecDeque<Vec<Candidate>>,
+    /// `None` until the single changes have shown which of them help.
+    pairs: Option<VecDeque<Vec<Candidate>>>,
+    off_path: VecDeque<Vec<Candidate>>,
+}
+
+impl Plan {
+    pub(super) fn new(original: &Original, scenario: &Scenario, run: &Run) -> Self {
+        let schema = Scenario::tuning_schema(&original.registry);
+        let (path, pinned) = (WitnessPath::of(scenario, run), pinned_services(scenario, run));
+        let versions = Versions { file: &original.document.tree().to_value(), resolved: &scenario.resolved };
+        let mut changes = candidates(&schema, versions, &pinned);
+        changes.arrange_by_key(|change| (!path.names(&change.owner), change.tier));
+        // Other timings often just dodge the faults that show a bug, so there they come only after all structural changes have failed.
+        let is_of_figure = matches!(run.verdict.class(), Some(Class::Availability | Class::Latency));
+        let mut stages = BTreeMap::<_, Vec<_>>::new();
+        for change in changes {
+            let tier = if is_of_figure { change.tier.max(Tier::Number) } else { change.tier };
+            let stage = stages.entry((path.has(&change.owner), tier)).or_default();
+            stage.push(Candidate { changes: vec![change], seed: 0 });
+        }
+        let rounds = |is_on_path: bool| {
+            let stages = stages.iter().filter(move |((on_path, _), _)| *on_path == is_on_path);
+            stages.flat_map(|(_, stage)| stage.chunks(ROUND).map(<[_]>::to_vec)).collect()
+        };
+        Self { on_path: rounds(true), pairs: None, off_path: rounds(false), schema, path, pinned }
+    }
+
+    /// Returns the services on the path whose number of replicas stays.
+    pub(super) fn pinned(&self) -> Vec<String> {
+        self.pinned.iter().filter(|service| self.path.has(service)).cloned().collect()
+    }
+
+    /// Returns the next candidates. If `is_late`, pairs go before the remaining single changes. Pairs with capacity are left out
+    /// unless `wants_capacity`.
+    pub(super) fn next_round(
+        &mut self,
+        original: &Original,
+        rejected: &[Rejected],
+        (is_late, wants_capacity): (bool, bool),
+    ) -> Option<Vec<Candidate>> {
+        if self.pairs.is_none() && (is_late || self.on_path.is_empty()) {
+            self.pairs = Some(self.pairs(original, rejected, wants_capacity));
+        }
+        let pairs = self.pairs.as_mut().and_then(VecDeque::pop_front);
+        pairs.or_else(|| self.on_path.pop_front()).or_else(|| self.off_path.pop_front())
+    }
+
+    /// Combines the changes that helped most with others. The partners are the candidates of the changed scenario, so they include
+    /// the settings of a guard that was just added.
+    fn pairs(&self, original: &Original, rejected: &[Rejected], wants_capacity: bool) -> VecDeque<Vec<Candidate>> {
+        let is_wanted = |change: &Change| wants_capacity || !change.is_capacity;
+        let mut bases: Vec<_> =
+            rejected.iter().filter(|it| it.distance < HELPED && is_wanted(&it.candidate.changes[0])).collect();
+        bases.arrange_by(|one, other| one.distance.total_cmp(&other.distance));
+        let mut targets = BTreeSet::new();
+        bases.retain(|base| targets.insert(&base.candidate.changes[0].target));
+        let alone = |change: &Change| {
+            let is_same = |it: &Change| (&it.target, &it.action) == (&change.target, &change.action);
+            rejected.iter().find(|it| is_same(&it.candidate.changes[0])).map(|it| it.distance)
+        };
+        let round = |base: &Rejected| {
+            let (first, seed) = (&base.candidate.changes[0], base.candidate.seed);
+            let (document, scenario) = original.edited(std::slice::from_ref(&first.edit))?;
+            let versions = Versions { file: &document.tree().to_value(), resolved: &scenario.resolved };
+            let is_new = |change: &Change| is_within(&change.target, &first.target);
+            // A change that fails only under some seeds would hold by chance with any partner, so its partner has to help too.
+            let may_help = |change: &Change, alone: Option<f64>| match alone {
+                Some(distance) => distance < HELPED || seed == 0 && change.tier <= Tier::Number,
+                None => is_new(change),
+            };
+            let partners = candidates(&self.schema, versions, &self.pinned).into_iter();
+            let partners = partners.filter(|it| it.target != first.target && is_wanted(it));
+            let mut partners: Vec<_> =
+                partners.map(|it| (alone(&it), it)).filter(|(alone, it)| may_help(it, *alone)).collect();
+            partners.arrange_by_key(|(alone, change)| match alone {
+                Some(distance) if *distance < HELPED => (0, (distance * 1e6) as u64, change.tier),
+                None if change.tier == Tier::Structure => (1, 0, change.tier),
+                _ => (2, u64::from(change.owner != first.owner), change.tier),
+            });
+            let pair = |(_, second)| Candidate { changes: vec![first.clone(), second], seed };
+            Some(partners.into_iter().take(PARTNERS).map(pair).collect())
+        };
+        bases.into_iter().take(BASES).filter_map(round).collect()
+    }
+}

@@ -1,0 +1,102 @@
+//! The result of a search for remedies.
+
+use std::ops::RangeInclusive;
+
+use partita_check::finding::Finding;
+
+use super::change::{Change, Edit};
+use super::price::Cost;
+
+/// The findings of a search so far.
+#[derive(Clone, Debug)]
+pub struct Remedies {
+    /// The seeds with which the unchanged scenario was run. The first is that of the refuted run.
+    pub seeds: RangeInclusive<u64>,
+    /// The number of these seeds under which it fails by a check that the first run fails by.
+    pub failing: u64,
+    /// The same seeds with faults muted, if that was asked for and is finished.
+    pub control: Option<Control>,
+    /// The remedies, the best first.
+    pub remedies: Vec<Remedy>,
+    /// The changes that helped most without being a remedy, the closest first.
+    pub closest: Vec<NearMiss>,
+    /// The services on the witness's path whose number of replicas was no candidate, because the file names some of them.
+    pub pinned: Vec<String>,
+    /// The number of changes and pairs of changes that were run.
+    pub tried: u64,
+    pub runs: u64,
+    pub events: u64,
+    /// Why the search has ended; `None` while it goes on.
+    pub end: Option<SearchEnd>,
+}
+
+impl Remedies {
+    /// The number of seeds with which the unchanged scenario was run.
+    #[must_use]
+    pub const fn seed_count(&self) -> u64 {
+        *self.seeds.end() - *self.seeds.start() + 1
+    }
+}
+
+/// The runs of the scenario with some faults muted.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Control {
+    /// The ids of the muted faults.
+    pub faults: Vec<String>,
+    pub edits: Vec<Edit>,
+    /// The number of seeds under which a check fails that the first run fails by.
+    pub failing: u64,
+    /// The number of seeds under which none of these checks is refuted, but one is inconclusive.
+    pub inconclusive: u64,
+}
+
+/// One or two changes under which the hypothesis holds.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Remedy {
+    pub changes: Vec<Change>,
+    pub edits: Vec<Edit>,
+    /// The number of seeds under which the hypothesis holds with these changes.
+    pub holding: u64,
+    /// The seed that it was screened with, if the search ended before it was run with all [`Remedies::seeds`].
+    pub only_seed: Option<u64>,
+    /// Whether it was run with all seeds, and enough of them fail without it.
+    pub is_confirmed: bool,
+    pub price: Vec<Cost>,
+}
+
+impl Remedy {
+    /// Whether one of the changes adds a resource or raises a limit.
+    #[must_use]
+    pub fn is_capacity(&self) -> bool {
+        self.changes.iter().any(|change| change.is_capacity)
+    }
+}
+
+/// Changes that help, but are no remedy.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct NearMiss {
+    pub changes: Vec<Change>,
+    pub edits: Vec<Edit>,
+    /// The seed under which the hypothesis does not hold.
+    pub seed: u64,
+    pub misses: Vec<Miss>,
+}
+
+/// A check that does not hold after a change.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Miss {
+    /// The finding of the unchanged scenario under the same seed; `None` if the check held.
+    pub before: Option<Finding>,
+    pub after: Finding,
+}
+
+/// The reason why a search has ended.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum SearchEnd {
+    /// It has found a remedy that neither adds capacity nor leaves work undone, and skips the less likely candidates.
+    Found,
+    /// It has tried all its candidates.
+    Complete,
+    OutOfRuns,
+    OutOfEvents,
+}

@@ -1,0 +1,160 @@
+//! One run of the search, and the part of its result that the search keeps.
+
+use std::collections::BTreeMap;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+
+use partita_check::Verdict;
+use partita_check::finding::{Finding, Measure, Witness};
+use partita_scenario::{Document, Registry, Run, Scenario};
+
+use super::change::Edit;
+use super::price::PricedFigures;
+
+/// The unchanged scenario.
+pub(super) struct Original {
+    pub(super) document: Document,
+    pub(super) registry: Registry,
+    pub(super) cancelled: Option<&'static AtomicBool>,
+}
+
+impl Original {
+    /// Returns the file with some edits, and its scenario; `None` if that is invalid.
+    pub(super) fn edited(&self, edits: &[Edit]) -> Option<(Document, Scenario)> {
+        let texts: Vec<_> = edits.iter().map(|edit| (edit.pointer.as_str(), edit.value.to_string())).collect();
+        let document = self.document.set_all(texts.iter().map(|(pointer, json)| (*pointer, json.as_str()))).ok()?;
+        let scenario = Scenario::read(&document, &self.registry).ok()?;
+        Some((document, scenario))
+    }
+}
+
+/// A run that the search asks for.
+#[derive(Clone)]
+pub struct Trial {
+    pub(super) original: Arc<Original>,
+    pub(super) edits: Arc<[Edit]>,
+    pub(super) seed: u64,
+}
+
+impl Trial {
+    /// Makes the run. Returns `None` if the changed scenario is invalid or was cancelled, or if a panic escapes from it.
+    #[must_use]
+    pub fn run(&self) -> Option<Outcome> {
+        let run = || {
+            let (_, mut scenario) = self.original.edited(&self.edits)?;
+            if let Some(flag) = self.original.cancelled {
+                scenario = scenario.cancelled_by(flag);
+            }
+            scenario.measure(self.seed).ok().as_ref().map(Outcome::of)
+        };
+        catch_unwind(AssertUnwindSafe(run)).ok().flatten()
+    }
+}
+
+/// The result of a [`Trial`].
+#[derive(Clone, Debug)]
+pub struct Outcome {
+    pub(super) seed: u64,
+    pub(super) verdict: Verdict,
+    pub(super) events: u64,
+    /// The findings that do not hold, each with its place among the findings of the same name and phase.
+    pub(super) failed: Vec<(usize, Finding)>,
+    /// The faults of the file by their ids, and the generated ones by their nemeses.
+    faults: BTreeMap<String, FaultGroup>,
+    pub(super) figures: PricedFigures,
+}
+
+#[derive(Clone, Copy, Default, Debug)]
+struct FaultGroup {
+    is_generated: bool,
+    planned: u64,
+    effective: u64,
+}
+
+impl Outcome {
+    pub(super) fn of(run: &Run) -> Self {
+        let mut failed = Vec::new();
+        for (place, check) in run.checks.iter().enumerate().filter(|(_, check)| check.verdict != Verdict::Holds) {
+            let earlier = run.checks[..place].iter().filter(|it| (&it.name, it.phase) == (&check.name, check.phase));
+            let finding = Finding { witness: Witness::default(), ..run.details().finding(check).finding.clone() };
+            failed.push((earlier.count(), finding));
+        }
+        let mut faults = BTreeMap::<_, FaultGroup>::new();
+        for fault in &run.faults {
+            let group = faults.entry(fault.nemesis.as_ref().unwrap_or(&fault.id).clone()).or_default();
+            group.is_generated = fault.nemesis.is_some();
+            group.planned += 1;
+            group.effective += u64::from(fault.touched > 0);
+        }
+        let Run { seed, verdict, events, .. } = *run;
+        Self { seed, verdict, events, failed, faults, figures: PricedFigures::of(run) }
+    }
+
+    pub(super) fn holds(&self) -> bool {
+        self.verdict == Verdict::Holds
+    }
+
+    /// Returns the finding of this run for a check of another run, unless it holds here.
+    pub(super) fn counterpart(&self, (place, finding): &(usize, Finding)) -> Option<&Finding> {
+        let is_same = |(other_place, other): &&(usize, Finding)| {
+            (other_place, &other.check, &other.subject.name, other.phase)
+                == (place, &finding.check, &finding.subject.name, finding.phase)
+        };
+        self.failed.iter().find(is_same).map(|(_, finding)| finding)
+    }
+
+    /// Whether this run refutes a check that `first` refutes.
+    pub(super) fn fails_like(&self, first: &Self) -> bool {
+        let mut refuted = first.failed.iter().filter(|(_, finding)| finding.is_refuted());
+        refuted.any(|check| self.counterpart(check).is_some_and(Finding::is_refuted))
+    }
+
+    /// Whether no check has a worse verdict than in the unchanged run.
+    pub(super) fn is_no_worse_than(&self, unchanged: &Self) -> bool {
+        let was_as_bad = |check: &(usize, Finding)| {
+            unchanged.counterpart(check).is_some_and(|was| was.is_refuted() || !check.1.is_refuted())
+        };
+        self.failed.iter().all(was_as_bad)
+    }
+
+    /// Whether the run was spared a fault that took effect in the unchanged run. Single generated faults miss by chance, so for
+    /// those it only compares the plans, and [`escapes_nemesis`] compares the effects over all seeds.
+    pub(super) fn escapes_fault_of(&self, unchanged: &Self) -> bool {
+        unchanged.faults.iter().filter(|(_, was)| was.effective > 0).any(|(name, was)| {
+            self.faults.get(name).is_none_or(|is| is.planned < was.planned || !is.is_generated && is.effective == 0)
+        })
+    }
+
+    /// Returns how far the run is from holding: 0 if it holds, and 1 if it is as far as `unchanged`. A check that only this run fails
+    /// counts half.
+    pub(super) fn distance(&self, unchanged: &Self) -> f64 {
+        let part = |check: &(usize, Finding)| match unchanged.counterpart(check) {
+            None => 0.5,
+            Some(was) => match (excess(was), excess(&check.1).filter(|_| check.1.is_refuted())) {
+                (Some(was), Some(is)) if was.is_infinite() && is.is_finite() => 0.5,
+                (Some(was), Some(is)) if was.is_finite() && was > 0.0 => (is / was).min(2.0),
+                _ => 1.0,
+            },
+        };
+        self.failed.iter().map(part).sum::<f64>() / unchanged.failed.len().max(1) as f64
+    }
+}
+
+/// Whether a nemesis took effect in an unchanged run, and in none of the changed ones.
+pub(super) fn escapes_nemesis<'a>(unchanged: &[Outcome], changed: impl Iterator<Item = &'a Outcome> + Clone) -> bool {
+    let mut effective = unchanged.iter().flat_map(|run| &run.faults).filter(|(_, group)| group.effective > 0);
+    effective.any(|(name, _)| !changed.clone().any(|run| run.faults.get(name).is_some_and(|it| it.effective > 0)))
+}
+
+/// Returns the distance between the measured value of a finding and its limit, which is zero if it has none.
+fn excess(finding: &Finding) -> Option<f64> {
+    let number = |measure| match measure {
+        Measure::Count(count) => count as f64,
+        Measure::Share(share) => share as f64 / 1e9,
+        Measure::Ratio(ratio) => ratio as f64 / 1e9,
+        Measure::Duration(span) => span.as_nanos() as f64,
+        Measure::Never => f64::INFINITY,
+    };
+    Some((number(finding.measured?.value) - finding.limit.map_or(0.0, |limit| number(limit.bound))).abs())
+}

@@ -1,0 +1,130 @@
+//! The values to try for one setting, derived from its schema.
+
+use serde_json::{Value, json};
+
+use partita_kernel::Span;
+use partita_scenario::{duration, per_second};
+
+use super::change::Tier;
+
+/// Counts up to this one, such as the size of a quorum, also change by one.
+const SMALL: i128 = 3;
+
+/// Another value of a setting.
+pub(super) struct Step {
+    pub(super) value: Value,
+    pub(super) tier: Tier,
+    /// Whether it is a larger number than the current one.
+    pub(super) is_up: bool,
+}
+
+impl Step {
+    pub(super) const fn choice(value: Value) -> Self {
+        Self { value, tier: Tier::Structure, is_up: false }
+    }
+}
+
+fn title(schema: &Value) -> &str {
+    schema["title"].as_str().unwrap_or_default()
+}
+
+/// Whether a schema describes a boolean, an enumeration or a quantity.
+pub(super) fn is_scalar(schema: &Value) -> bool {
+    matches!(schema["type"].as_str(), Some("boolean" | "integer" | "number"))
+        || schema["enum"].is_array()
+        || matches!(title(schema), "duration" | "duration above zero" | "ratio" | "rate")
+}
+
+/// Returns the values to try instead of `current`, which is `None` for a setting that is left out. `timeout` is the shortest one of a
+/// client, and gives the scale for a duration that has no value yet.
+pub(super) fn steps(schema: &Value, current: Option<&Value>, timeout: Span) -> Vec<Step> {
+    let mut steps = match (schema["type"].as_str(), title(schema), schema["enum"].as_array()) {
+        (_, _, Some(choices)) => choices.iter().cloned().map(Step::choice).collect(),
+        (Some("boolean"), ..) => vec![Step::choice(json!(current != Some(&json!(true))))],
+        (Some("integer"), ..) => integers(schema, current),
+        (Some("number"), ..) => {
+            let bound = |name, unset| schema[name].as_f64().unwrap_or(unset);
+            let (least, most) = (bound("minimum", f64::MIN), bound("maximum", f64::MAX));
+            scaled(current, Value::as_f64, 1.0_f64.clamp(least, most), |number| json!(number.clamp(least, most)))
+        }
+        (_, "ratio", _) => scaled(current, ratio, 0.2, |share| json!((share.min(1.0) * 1e6).round() / 1e6)),
+        (_, "rate", _) if current.is_some() => {
+            scaled(current, |rate| per_second(rate.as_str()?), 1.0, |rate| json!(format!("{rate}/s")))
+        }
+        (_, "duration" | "duration above zero", _) => durations(current, timeout),
+        _ => Vec::new(),
+    };
+    let mut seen: Vec<_> = current.into_iter().cloned().collect();
+    steps.retain(|step| {
+        let is_same =
+            |other: &Value| *other == step.value || ratio(other).is_some_and(|it| Some(it) == step.value.as_f64());
+        let is_new = !seen.iter().any(is_same);
+        seen.push(step.value.clone());
+        is_new
+    });
+    steps
+}
+
+fn ratio(value: &Value) -> Option<f64> {
+    value.as_f64().or_else(|| Some(value.as_str()?.strip_suffix('%')?.trim().parse::<f64>().ok()? / 100.0))
+}
+
+fn integers(schema: &Value, current: Option<&Value>) -> Vec<Step> {
+    let whole = |value: &Value| value.as_i64().map(i128::from).or_else(|| value.as_u64().map(i128::from));
+    let least = whole(&schema["minimum"]).unwrap_or(i64::MIN.into());
+    let most = whole(&schema["maximum"]).unwrap_or(u64::MAX.into());
+    let written = |number: i128| json!(number.clamp(least, most));
+    let Some(current) = current else { return vec![Step::choice(written(10))] };
+    let Some(now) = whole(current) else { return Vec::new() };
+    let (near, far) = (Tier::Number, Tier::Further);
+    let numbers = match now {
+        0 => vec![(1, Tier::Structure), (10, near)],
+        1..=SMALL => vec![(now + 1, Tier::Structure), (now - 1, Tier::Structure), (now + 2, near), (now * 8, far)],
+        _ => vec![(now * 2, near), (now / 2, near), (now * 8, far), (now / 8, far)],
+    };
+    numbers.into_iter().map(|(number, tier)| Step { value: written(number), tier, is_up: number > now }).collect()
+}
+
+/// Returns multiples of a number, or `first` if it is zero or left out.
+fn scaled(
+    current: Option<&Value>,
+    read: impl Fn(&Value) -> Option<f64>,
+    first: f64,
+    written: impl Fn(f64) -> Value,
+) -> Vec<Step> {
+    match current.map_or(Some(0.0), read) {
+        None => Vec::new(),
+        Some(0.0) => vec![Step::choice(written(first))],
+        Some(now) => [(2.0, Tier::Number), (0.5, Tier::Number), (8.0, Tier::Further), (0.125, Tier::Further)]
+            .into_iter()
+            .map(|(factor, tier)| Step { value: written(now * factor), tier, is_up: factor > 1.0 })
+            .collect(),
+    }
+}
+
+fn durations(current: Option<&Value>, timeout: Span) -> Vec<Step> {
+    let Some(now) = current.map_or(Some(Span::ZERO), |it| duration(it.as_str()?).ok()) else { return Vec::new() };
+    let (now, timeout) = (now.as_nanos(), timeout.as_nanos());
+    if now == 0 {
+        return [timeout / 4, timeout.saturating_mul(60)].into_iter().map(span).map(Step::choice).collect();
+    }
+    let up = |factor, tier| Step { value: span(now.saturating_mul(factor)), tier, is_up: true };
+    let down = |factor: u64, tier| Step { value: span(now / factor), tier, is_up: false };
+    vec![up(4, Tier::Number), down(4, Tier::Number), up(20, Tier::Further), down(20, Tier::Further)]
+}
+
+fn span(nanos: u64) -> Value {
+    json!(Span::from_nanos(nanos.max(1)).to_string())
+}
+
+/// Replaces each `"timeout/N"` in a declared value by that part of `timeout`.
+pub(super) fn with_times(declared: &Value, timeout: Span) -> Value {
+    let divisor = declared.as_str().and_then(|text| text.strip_prefix("timeout/")?.parse::<u64>().ok());
+    match (declared, divisor) {
+        (_, Some(divisor)) => span(timeout.as_nanos() / divisor),
+        (Value::Object(fields), _) => {
+            fields.iter().map(|(name, value)| (name.clone(), with_times(value, timeout))).collect()
+        }
+        _ => declared.clone(),
+    }
+}
