@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::check::finding::{Finding, Text};
-use crate::check::{Phase, counted};
+use crate::check::{Figure, Phase, counted};
 use crate::explore::remedies::{
     Action, Change, Cost, ENOUGH_SEEDS, Edit, Miss, NearMiss, Remedies, Remedy, SearchEnd,
 };
@@ -18,33 +18,40 @@ const COSTS: usize = 4;
 
 /// Describes one or two changes, such as `db: failover.fence false -> true`.
 pub(super) fn changes_words(changes: &[Change]) -> String {
-    changes.iter().map(change_words).collect::<Vec<_>>().join(", and ")
+    let describe = |(place, change): (usize, &Change)| {
+        let Change { owner, callee, .. } = change;
+        let is_said = changes[..place].last().is_some_and(|last| (&last.owner, &last.callee) == (owner, callee));
+        match callee {
+            _ if is_said => action_words(change),
+            Some(callee) => format!("{owner}, call to {callee}: {}", action_words(change)),
+            None => format!("{owner}: {}", action_words(change)),
+        }
+    };
+    changes.iter().enumerate().map(describe).collect::<Vec<_>>().join(", and ")
 }
 
-fn change_words(change: &Change) -> String {
-    let Change { owner, callee, setting, action, .. } = change;
-    let shown = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+/// Prints a value, and a string without its quotes.
+fn plain(value: &Value) -> String {
+    value.as_str().map_or_else(|| value.to_string(), str::to_owned)
+}
+
+fn action_words(Change { setting, action, .. }: &Change) -> String {
     // The list of guards needs no mention, but the probe or the compensation that has it does.
     let within = setting.rsplit_once('.').map_or_else(String::new, |(outer, _)| format!(" in {outer}"));
-    let deed = match action {
-        Action::Set { from: Some(from), to: Some(to) } => format!("{setting} {} -> {}", shown(from), shown(to)),
+    match action {
+        Action::Set { from: Some(from), to: Some(to) } => format!("{setting} {} -> {}", plain(from), plain(to)),
         Action::Set { from: None, to: Some(to) } if *to == json!({}) => format!("add {setting}"),
-        Action::Set { from: None, to: Some(to) } => format!("set {setting} to {}", shown(to)),
+        Action::Set { from: None, to: Some(to) } => format!("set {setting} to {}", plain(to)),
         Action::Set { to: None, .. } => format!("remove {setting}"),
         Action::Restore(safeguard) => format!("restore the safeguard {safeguard}"),
         Action::Add(guards) => format!("add {}{within}", Text::list(guards.iter().map(guard_words), usize::MAX)),
         Action::Remove(guard) => format!("remove {guard}{within}"),
         Action::Swap { outer, inner } => format!("move {inner} outside {outer}{within}"),
-    };
-    match callee {
-        Some(callee) => format!("{owner}, call to {callee}: {deed}"),
-        None => format!("{owner}: {deed}"),
     }
 }
 
 /// Names a guard with its settings: `retry`, `timeout 250ms` or `hedge (after p95)`.
 fn guard_words(guard: &Value) -> String {
-    let plain = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
     match guard.as_object().and_then(|fields| fields.iter().next()) {
         Some((kind, Value::Object(settings))) => {
             let settings: Vec<_> = settings.iter().map(|(name, value)| format!("{name} {}", plain(value))).collect();
@@ -56,7 +63,8 @@ fn guard_words(guard: &Value) -> String {
 }
 
 fn cost_words(Cost { before, after, .. }: &Cost) -> String {
-    format!("{} {} -> {}", label(before), in_prose(before.quantity), in_prose(*after))
+    let name = if before.name == "degraded" { "degraded_answers" } else { before.name };
+    format!("{} {} -> {}", label(&Figure { name, ..before.clone() }), in_prose(before.quantity), in_prose(*after))
 }
 
 /// Describes the price of a remedy.
@@ -72,9 +80,14 @@ pub(super) fn price_words(remedy: &Remedy) -> String {
 
 /// Says under which seeds a remedy holds.
 pub(super) fn evidence_words(found: &Remedies, remedy: &Remedy) -> String {
-    match remedy.only_seed {
+    let seeds = match remedy.only_seed {
         Some(seed) => format!("holds with seed {seed}, but the search ended before it had run the others"),
         None => format!("holds in {} of {}", remedy.holding, counted(found.seed_count(), "seed")),
+    };
+    if remedy.relies_on_timing {
+        format!("{seeds}, by timing alone: longer faults or delays may defeat it")
+    } else {
+        seeds
     }
 }
 
@@ -159,6 +172,7 @@ pub(crate) fn remedies_document(found: &Remedies) -> Value {
             "seeds": if remedy.only_seed.is_some() { 1 } else { found.seed_count() },
             "holding": remedy.holding,
             "adds_capacity": remedy.is_capacity(),
+            "relies_on_timing": remedy.relies_on_timing,
             "leaves_work_undone": remedy.price.iter().any(|cost| cost.is_undone_work),
             "price": remedy.price.iter().map(cost).collect::<Vec<_>>(),
             "evidence_words": evidence_words(found, remedy),

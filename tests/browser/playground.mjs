@@ -11,6 +11,7 @@ import { challenges } from './challenges.mjs';
 import { course } from './course.mjs';
 import { editor, editorPage } from './editor.mjs';
 import { runTests } from './suite.mjs';
+import { remedies } from './remedies.mjs';
 import { truth } from './truth.mjs';
 import { runInWorkbench, showPanel } from './workbench.mjs';
 
@@ -383,7 +384,7 @@ const failed = await withFolder(async (folder) => {
     const unwritten = await runTests('the editor', editor, { browser, folder, page: alone.page }, alone.complaints, only);
     await Promise.all([page, building.page, alone.page].map((done) => done.close()));
     const untaught = await runTests('the course', course, { browser, file }, [], only);
-    const untrue = await runInWorkbench(browser, file, 'Break, the tiles and the challenges', { ...breaking, ...truth, ...challenges }, only);
+    const untrue = await runInWorkbench(browser, file, 'Break, the tiles, Why? and the challenges', { ...breaking, ...truth, ...remedies, ...challenges }, only);
     return failed + untaught + unbuilt + unwritten + untrue;
 });
 await browser.stop();

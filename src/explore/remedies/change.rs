@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use partita_scenario::unescaped;
+use partita_scenario::{duration, unescaped};
 
 /// A value to set in the file, as by `--set`; `null` removes it.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -30,9 +30,20 @@ pub struct Change {
 }
 
 impl Change {
-    /// Whether both set the same setting, or make the same change to a list.
+    /// Whether `other` sets the same setting, or includes this change of a list.
     pub(super) fn is_like(&self, other: &Self) -> bool {
-        self.target == other.target && (self.action == other.action || matches!(self.action, Action::Set { .. }))
+        self.target == other.target
+            && match (&self.action, &other.action) {
+                (Action::Set { .. }, _) => true,
+                (Action::Add(these), Action::Add(those)) => these.iter().all(|guard| those.contains(guard)),
+                (this, that) => this == that,
+            }
+    }
+
+    /// Whether the change only gives a setting another duration.
+    pub(super) fn is_timing(&self) -> bool {
+        let is_duration = |value: &Value| value.as_str().is_some_and(|text| duration(text).is_ok());
+        matches!(&self.action, Action::Set { from: Some(from), to: Some(to) } if is_duration(from) && is_duration(to))
     }
 }
 

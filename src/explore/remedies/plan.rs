@@ -1,6 +1,7 @@
 //! The order in which candidates are screened: single changes on the witness's path, then pairs, then the other single changes.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::ops::RangeInclusive;
 
 use serde_json::Value;
 
@@ -38,15 +39,20 @@ pub(super) struct Rejected {
     pub(super) distance: f64,
 }
 
+enum Step {
+    Round(Vec<Candidate>),
+    /// Pairs of changes up to this tier. They are chosen when the single changes have shown which of them help.
+    Pairs(Tier),
+}
+
 /// The candidates that are still to be screened.
 pub(super) struct Plan {
     schema: Value,
     path: WitnessPath,
     pinned: BTreeSet<String>,
-    on_path: VecDeque<Vec<Candidate>>,
-    /// `None` until the single changes have shown which of them help.
-    pairs: Option<VecDeque<Vec<Candidate>>>,
-    off_path: VecDeque<Vec<Candidate>>,
+    steps: VecDeque<Step>,
+    /// The settings whose changes have been combined with others.
+    paired: BTreeSet<String>,
 }
 
 impl Plan {
@@ -56,7 +62,7 @@ impl Plan {
         let versions = Versions { file: &original.document.tree().to_value(), resolved: &scenario.resolved };
         let mut changes = candidates(&schema, versions, &pinned);
         changes.arrange_by_key(|change| (!path.names(&change.owner), change.tier));
-        // Other timings often just dodge the faults that show a bug, so there they come only after all structural changes have failed.
+        // Other timings often just dodge the faults that show a bug, so there they come only after all structural changes and their pairs have failed.
         let is_of_figure = matches!(run.verdict.class(), Some(Class::Availability | Class::Latency));
         let mut stages = BTreeMap::<_, Vec<_>>::new();
         for change in changes {
@@ -64,11 +70,16 @@ impl Plan {
             let stage = stages.entry((path.has(&change.owner), tier)).or_default();
             stage.push(Candidate { changes: vec![change], seed: 0 });
         }
-        let rounds = |is_on_path: bool| {
-            let stages = stages.iter().filter(move |((on_path, _), _)| *on_path == is_on_path);
-            stages.flat_map(|(_, stage)| stage.chunks(ROUND).map(<[_]>::to_vec)).collect()
+        let rounds = |is_on_path: bool, tiers: RangeInclusive<Tier>| {
+            let stages = stages.range((is_on_path, *tiers.start())..=(is_on_path, *tiers.end()));
+            stages.flat_map(|(_, stage)| stage.chunks(ROUND).map(|round| Step::Round(round.to_vec())))
         };
-        Self { on_path: rounds(true), pairs: None, off_path: rounds(false), schema, path, pinned }
+        let steps = rounds(true, Tier::Safeguard..=Tier::Structure)
+            .chain((!is_of_figure).then_some(Step::Pairs(Tier::Structure)))
+            .chain(rounds(true, Tier::Number..=Tier::Further))
+            .chain([Step::Pairs(Tier::Further)])
+            .chain(rounds(false, Tier::Safeguard..=Tier::Further));
+        Self { steps: steps.collect(), paired: BTreeSet::new(), schema, path, pinned }
     }
 
     /// Returns the services on the path whose number of replicas stays.
@@ -84,25 +95,38 @@ impl Plan {
         rejected: &[Rejected],
         (is_late, wants_capacity): (bool, bool),
     ) -> Option<Vec<Candidate>> {
-        if self.pairs.is_none() && (is_late || self.on_path.is_empty()) {
-            self.pairs = Some(self.pairs(original, rejected, wants_capacity));
+        loop {
+            let pairs = self.steps.iter().position(|step| matches!(step, Step::Pairs(_)));
+            match self.steps.remove(pairs.filter(|_| is_late).unwrap_or(0))? {
+                Step::Round(round) => return Some(round),
+                Step::Pairs(tier) => {
+                    for round in self.pairs(original, rejected, tier, wants_capacity).into_iter().rev() {
+                        self.steps.push_front(Step::Round(round));
+                    }
+                }
+            }
         }
-        let pairs = self.pairs.as_mut().and_then(VecDeque::pop_front);
-        pairs.or_else(|| self.on_path.pop_front()).or_else(|| self.off_path.pop_front())
     }
 
     /// Combines the changes that helped most with others. The partners are the candidates of the changed scenario, so they include
     /// the settings of a guard that was just added.
-    fn pairs(&self, original: &Original, rejected: &[Rejected], wants_capacity: bool) -> VecDeque<Vec<Candidate>> {
-        let is_wanted = |change: &Change| wants_capacity || !change.is_capacity;
-        let mut bases: Vec<_> =
-            rejected.iter().filter(|it| it.distance < HELPED && is_wanted(&it.candidate.changes[0])).collect();
-        bases.arrange_by(|one, other| one.distance.total_cmp(&other.distance));
-        let mut targets = BTreeSet::new();
-        bases.retain(|base| targets.insert(&base.candidate.changes[0].target));
+    fn pairs(
+        &mut self,
+        original: &Original,
+        rejected: &[Rejected],
+        tier: Tier,
+        wants_capacity: bool,
+    ) -> Vec<Vec<Candidate>> {
+        let is_wanted = |change: &Change| change.tier <= tier && (wants_capacity || !change.is_capacity);
+        let singles = || rejected.iter().filter(|it| it.candidate.changes.len() == 1);
+        let mut helped: Vec<_> =
+            singles().filter(|it| it.distance < HELPED && is_wanted(&it.candidate.changes[0])).collect();
+        helped.arrange_by(|one, other| one.distance.total_cmp(&other.distance));
+        let is_unpaired = |base: &&Rejected| self.paired.insert(base.candidate.changes[0].target.clone());
+        let bases: Vec<_> = helped.into_iter().filter(is_unpaired).take(BASES).collect();
         let alone = |change: &Change| {
             let is_same = |it: &Change| (&it.target, &it.action) == (&change.target, &change.action);
-            rejected.iter().find(|it| is_same(&it.candidate.changes[0])).map(|it| it.distance)
+            singles().find(|it| is_same(&it.candidate.changes[0])).map(|it| it.distance)
         };
         let round = |base: &Rejected| {
             let (first, seed) = (&base.candidate.changes[0], base.candidate.seed);
@@ -126,6 +150,6 @@ impl Plan {
             let pair = |(_, second)| Candidate { changes: vec![first.clone(), second], seed };
             Some(partners.into_iter().take(PARTNERS).map(pair).collect())
         };
-        bases.into_iter().take(BASES).filter_map(round).collect()
+        bases.into_iter().filter_map(round).collect()
     }
 }

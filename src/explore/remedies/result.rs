@@ -61,6 +61,8 @@ pub struct Remedy {
     pub only_seed: Option<u64>,
     /// Whether it was run with all seeds, and enough of them fail without it.
     pub is_confirmed: bool,
+    /// Whether it avoids a violation of safety by other durations alone, which longer faults may defeat.
+    pub relies_on_timing: bool,
     pub price: Vec<Cost>,
 }
 

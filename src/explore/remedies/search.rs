@@ -12,6 +12,7 @@ use std::sync::Arc;
 
 use serde_json::{Value, json};
 
+use partita_check::Class;
 use partita_check::finding::Finding;
 use partita_kernel::Arrange;
 use partita_scenario::{Document, Registry, Run, Scenario};
@@ -413,6 +414,8 @@ impl RemedySearch {
                 only_seed: (!has_all_seeds).then(|| runs[0].1.seed),
                 holding: runs.iter().filter(|(_, run)| run.holds()).count() as u64,
                 is_confirmed: has_all_seeds && failing >= ENOUGH_SEEDS,
+                relies_on_timing: self.unchanged[0].verdict.class() == Some(Class::Safety)
+                    && passed.candidate.changes.iter().all(Change::is_timing),
                 price: passed.price.clone(),
             }
         };

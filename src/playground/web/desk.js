@@ -36,7 +36,7 @@ import { LESSON_PARAMETER, addressOf } from './share.js';
 /** As many steps can be undone. */
 const MOST_STEPS = 200;
 
-/** Dispatches `text`, `page`, `busy` and `problems`; `opened` when it takes the screen for a scenario, and `hidden` when it gives it up. */
+/** Dispatches `text`, `page`, `busy` and `problems`; `opened` when it takes the screen for a scenario, and `hidden` when it gives it up. `build` and `why` ask for those panels. */
 export class Desk extends EventTarget {
     /**
      * @param {import('./engine.js').Engine} engine

@@ -4,7 +4,10 @@
 import { element, withCode } from '../../report/page/web/bus.js';
 import { contrast, contrastsOf } from '../../report/page/web/contrast.js';
 
-/** @typedef {(desk: import('./desk.js').Desk) => HTMLElement & { know?: (catalogue: import('./picker.js').Catalogue) => void }} Panel */
+/**
+ * A panel with `isOffered` has its tab only while that is true.
+ * @typedef {(desk: import('./desk.js').Desk) => HTMLElement & { know?: (catalogue: import('./picker.js').Catalogue) => void, isOffered?: () => boolean }} Panel
+ */
 
 export class Dock {
     /**
@@ -38,6 +41,10 @@ export class Dock {
         desk.on(['busy', 'text', 'problems', 'page'], () => this.draw());
         desk.on(['opened', 'hidden'], () => (this.element.hidden = !desk.isShown));
         desk.on(['build'], () => this.show('Build'));
+        desk.on(['why'], () => {
+            this.show('Why?');
+            this.draw();
+        });
         // Present needs the room of the open panel, which comes back afterwards.
         let closedPanel = -1;
         document.addEventListener('presenting', (event) => {
@@ -90,6 +97,8 @@ export class Dock {
 
     draw() {
         const { desk } = this;
+        this.panels.forEach(({ panel }, index) => (this.tabs[index].hidden = panel.isOffered?.() === false));
+        if (this.tabs[this.opened]?.hidden) this.open(-1);
         this.undo.toggleAttribute('disabled', desk.past.length === 0);
         this.redo.toggleAttribute('disabled', desk.future.length === 0);
         this.compare.hidden = !desk.isChanged && !desk.before;

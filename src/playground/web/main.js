@@ -15,6 +15,7 @@ import { seeds } from './seeds.js';
 import { heldBy } from './share.js';
 import { sheet } from './sheet.js';
 import { touch } from './touch.js';
+import { why } from './why.js';
 
 /** The scenario that is shown in place of one whose link is damaged. */
 const FIRST = 'first/majority-register';
@@ -31,7 +32,7 @@ async function start() {
     const course = new Course(desk, () => picker.open());
     const picker = new Picker(desk, (position) => void course.go(position));
     lead.append(picker.button, lessonButton(desk, course));
-    const dock = new Dock(desk, { Change: controls, Break: touch, Build: build, Seeds: seeds, File: sheet });
+    const dock = new Dock(desk, { Change: controls, Break: touch, Build: build, Seeds: seeds, File: sheet, 'Why?': why });
     // For a hand on the keys; else everything on the page comes first.
     lead.prepend(element('button', { class: 'tool skip', onclick: () => (dock.tabs[dock.opened] ?? dock.tabs[0]).focus() }, 'To the controls'));
     document.body.replaceChildren(course.element, place, dock.element, menu(desk), picker.dialog);

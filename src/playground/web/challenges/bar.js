@@ -11,7 +11,7 @@ import { CHALLENGES, challengeOf, taskOf } from './list.js';
 import { openChallenges, startChallenge } from './picker.js';
 import { PRICE_LIST, priceOf } from './price.js';
 import { brokenRule } from './rules.js';
-import { recordWin } from './wins.js';
+import { giveUp, isOver, recordWin } from './wins.js';
 
 /**
  * @typedef {import('./list.js').Challenge} Challenge
@@ -57,7 +57,8 @@ export class ChallengeBar {
         this.seeds = element('div', { class: 'trials', role: 'progressbar', 'aria-label': 'Runs judged', 'aria-valuemax': SEEDS });
         this.judgeButton = element('button', { class: 'judge', 'data-challenge-tool': 'judge', onclick: () => void this.judge() }, `Test ${SEEDS} runs`);
         this.result = element('p', { class: 'result', role: 'status' });
-        const tools = [barButton('hint', 'Hint', () => this.toggleHint()), barButton('reset', 'Start over', () => void desk.write(this.challenge?.text ?? desk.held.text)), barButton('all', 'All challenges', () => openChallenges(desk))];
+        this.giveUpButton = barButton('give-up', 'Give up', () => this.giveUp());
+        const tools = [barButton('hint', 'Hint', () => this.toggleHint()), this.giveUpButton, barButton('reset', 'Start over', () => void desk.write(this.challenge?.text ?? desk.held.text)), barButton('all', 'All challenges', () => openChallenges(desk))];
         this.element = element('section', { class: 'challenge', 'aria-label': 'The challenge', hidden: true }, this.task, this.goals, element('div', { class: 'judging' }, this.judgeButton, this.seeds), this.result, element('div', { class: 'helps' }, ...tools));
         hand.addEventListener('system', () => this.draw());
         desk.on(['busy', 'text', 'problems'], () => this.draw());
@@ -74,6 +75,13 @@ export class ChallengeBar {
 
     toggleHint() {
         this.wantsHint = !this.wantsHint;
+        this.draw();
+    }
+
+    /** Opens "Why?", which a challenge does not offer before. */
+    giveUp() {
+        giveUp(this.desk.held.name);
+        this.desk.tell('why');
         this.draw();
     }
 
@@ -122,6 +130,7 @@ export class ChallengeBar {
         this.goals.lastElementChild?.setAttribute('title', PRICE_LIST);
         this.seeds.setAttribute('aria-valuenow', String(this.trials.length));
         this.seeds.replaceChildren(...Array.from({ length: SEEDS }, (_, place) => element('span', { class: this.trials[place] ? (this.trials[place].isPassed ? 'met' : 'unmet') : 'open' })));
+        this.giveUpButton.hidden = isOver(challenge.name) || this.desk.verdict !== 'refuted';
         this.judgeButton.setAttribute('aria-disabled', String(this.isJudging || obstacle !== ''));
         this.element.classList.toggle('won', isWon(challenge, price, this.trials));
         const parts = obstacle ? [`${obstacle} Undo the change, or start over.`] : this.resultOf(challenge, hand.system);

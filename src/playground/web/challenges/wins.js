@@ -1,5 +1,5 @@
 // @ts-check
-// The lowest price at which each challenge was won in this browser.
+// The lowest price at which each challenge was won in this browser, and the challenges that were given up.
 
 const KEY = 'partita.challenges';
 
@@ -29,4 +29,17 @@ export function recordWin(name, price) {
     } catch {
         // The win lasts until the page is closed.
     }
+}
+
+/** The challenges that were given up in this visit. @type {Set<string>} */
+const givenUp = new Set();
+
+/** @param {string} name */
+export function giveUp(name) {
+    givenUp.add(name);
+}
+
+/** Whether a challenge was won or given up, so that its solution may be shown. @param {string} name */
+export function isOver(name) {
+    return givenUp.has(name) || bestPrice(name) !== undefined;
 }

@@ -1,0 +1,108 @@
+// @ts-check
+// The panel "Why?": searches for remedies of a refuted run, and applies one.
+
+import { element } from '../../report/page/web/bus.js';
+import { challengeOf } from './challenges/list.js';
+import { isOver } from './challenges/wins.js';
+import { Stopped, Trapped } from './engine.js';
+
+/**
+ * The result of a search, as `search` in the JSON of `partita why`.
+ * @typedef {{ change: string, edits: { pointer: string, value: any }[], evidence_words: string }} Row
+ * @typedef {Row & { confirmed: boolean, price_words: string }} Remedy
+ * @typedef {{ remedies: Remedy[], closest: Row[], runs: number, seeds_words: string, closing_words: string }} Search
+ */
+
+/**
+ * Runs the search to its end. A panic ends the engine, so the search starts again without the trial that panicked.
+ * @param {Pick<import('./engine.js').Engine, 'ask'>} engine
+ * @param {import('./desk.js').Held} of
+ * @param {(progress: { spent: number, search: Search }) => void} tell
+ */
+export async function searchRemedies(engine, of, tell) {
+    /** @type {number[]} */
+    const panicked = [];
+    for (;;) {
+        let trial = -1;
+        try {
+            return await engine.ask({ why: { of, panicked } }, (progress) => {
+                trial = progress.trial;
+                if (trial >= (panicked.at(-1) ?? 0)) tell(progress);
+            });
+        } catch (error) {
+            if (!(error instanceof Trapped) || trial < 0 || panicked.includes(trial)) throw error;
+            panicked.push(trial);
+        }
+    }
+}
+
+/** @param {import('./desk.js').Desk} desk */
+export function why(desk) {
+    /** It works beside the desk's engine, so the scenario can be changed meanwhile. @type {import('./engine.js').Engine | null} */
+    let engine = null;
+    /** The scenario that the results are about. @type {import('./desk.js').Held | null} */
+    let about = null;
+    const bar = /** @type {HTMLProgressElement} */ (element('progress', { max: 1, 'aria-label': 'Share of the budget that is spent' }));
+    const runs = element('span', { class: 'quiet' });
+    const working = element('p', { class: 'line', hidden: true }, bar, ' ', runs, ' ', element('button', { class: 'tool', 'data-why': 'stop', onclick: () => engine?.stop() }, 'Stop the search'));
+    const again = element('button', { class: 'tool', 'data-why': 'start', onclick: () => void start() }, 'Search for remedies');
+    const cause = element('p', { class: 'found' });
+    const rows = element('ul', { class: 'remedies' });
+    const closing = element('p', { class: 'found', role: 'status' });
+    const place = element('div', { class: 'why' }, cause, working, rows, closing, again);
+    const isCurrent = () => about?.name === desk.held.name && about.text === desk.held.text && about.seed === desk.held.seed;
+
+    /** @param {string} state @param {string} label @param {Row} row @param {string} facts */
+    function rowOf(state, label, { change, edits }, facts) {
+        const apply = () => void desk.change(edits.map(({ pointer, value }) => ({ at: pointer, value })));
+        const button = element('button', { class: 'tool', 'data-why': 'apply', 'aria-label': `Apply: ${change}`, onclick: apply }, 'Apply');
+        return element('li', { 'data-remedy': state }, button, element('div', {}, element('strong', {}, `${label}: `), change, element('div', { class: 'quiet' }, facts)));
+    }
+
+    /** @param {Search} search */
+    function drawRows({ remedies, closest }) {
+        const ofRemedy = (/** @type {Remedy} */ it) => rowOf(it.confirmed ? 'confirmed' : 'unconfirmed', it.confirmed ? 'Remedy' : 'Not confirmed', it, `${it.evidence_words}; price: ${it.price_words}`);
+        const next = element('ul', {}, ...remedies.map(ofRemedy), ...closest.map((it) => rowOf('closest', 'Not enough', it, it.evidence_words)));
+        // Unchanged rows stay, so that their buttons keep the focus.
+        if (next.textContent !== rows.textContent) rows.replaceChildren(...next.childNodes);
+    }
+
+    function clear() {
+        engine?.stop();
+        about = null;
+        [cause, rows, closing].forEach((part) => part.replaceChildren());
+        [working.hidden, again.hidden] = [true, false];
+    }
+
+    async function start() {
+        clear();
+        const of = (about = { ...desk.held });
+        cause.textContent = desk.page?.runs.at(-1)?.checks.find(({ verdict }) => verdict.name === 'refuted')?.mainCause.join(' ') ?? '';
+        [working.hidden, again.hidden, bar.value, runs.textContent] = [false, true, 0, ''];
+        /** @type {Search | undefined} */
+        let search;
+        let failure = '';
+        try {
+            const reply = await searchRemedies((engine ??= desk.engine.twin()), of, (progress) => {
+                if (about !== of) return;
+                search = progress.search;
+                [bar.value, runs.textContent] = [progress.spent, `${search.runs} runs`];
+                drawRows(search);
+            });
+            [search, failure] = [reply.search, reply.problems?.[0].says ?? ''];
+        } catch (error) {
+            if (about === of) again.hidden = false;
+            if (!(error instanceof Stopped)) failure = String(error);
+        }
+        if (about !== of) return;
+        working.hidden = true;
+        if (search) drawRows(search);
+        const rules = challengeOf(of.name) ? ' The search knows neither the rules nor the prices of the challenge.' : '';
+        closing.textContent = failure || (search ? `${search.seeds_words} ${search.closing_words}${rules}` : '');
+    }
+
+    desk.on(['text', 'hidden'], () => about && !(isCurrent() && desk.isShown) && clear());
+    place.addEventListener('shown', () => isCurrent() || void start());
+    const isOffered = () => desk.page !== null && desk.verdict === 'refuted' && desk.problems.length === 0 && (!challengeOf(desk.held.name) || isOver(desk.held.name));
+    return Object.assign(place, { isOffered });
+}
