@@ -130,7 +130,12 @@ fn faults(scenario: &Value) -> Vec<(String, Span, Span)> {
         let (kind, settings) = entry.as_object()?.iter().find(|(_, value)| value.get("at").is_some())?;
         let time = |name: &str| duration(settings.get(name)?.as_str()?).ok();
         let start = time("at")?;
-        Some((entry["id"].as_str().unwrap_or(kind).to_owned(), start, start + time("for").unwrap_or(Span::ZERO)))
+        let muted = if entry["muted"] == true { " (muted)" } else { "" };
+        Some((
+            format!("{}{muted}", entry["id"].as_str().unwrap_or(kind)),
+            start,
+            start + time("for").unwrap_or(Span::ZERO),
+        ))
     };
     scenario["faults"].as_array().into_iter().flatten().filter_map(fault).collect()
 }

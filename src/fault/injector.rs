@@ -2,12 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_host::{Cut, NodeId, NodeSet, Simulation, Tally, class};
-use partita_kernel::{EventClass, Gather, Purpose, Stream, Streams, Time};
+use partita_host::{Cut, MessageDeed, MessageFault, NodeId, NodeSet, Simulation, Tally, class};
+use partita_kernel::{EventClass, Gather, Purpose, Span, Stream, Streams, Time};
 
-use super::budget::{Out, cut_off, granted, within};
+use super::budget::{Keep, Out, cut_off, granted, within};
 use super::found::{Found, hit_by_cut, note_states};
 use super::link_hit::LinkHit;
+use super::links::LinkEffect;
 use super::mistake::{PlanError, PlanMistake};
 use super::nodes::NodeEffect;
 use super::nodes::affected;
@@ -77,6 +78,8 @@ pub(super) struct Tracked {
     /// The states of its targets when it hit them.
     pub(super) found: Found,
     pub(super) ended: Option<Time>,
+    /// Whether it only keeps its window, and has no effect.
+    is_muted: bool,
 }
 
 /// The targets of a fault that has started.
@@ -86,6 +89,8 @@ pub(super) enum Hit {
     Disturbed(LinkHit),
     Nodes(NodeSet),
     Staged(StagedHit),
+    /// A muted fault has no targets.
+    Muted,
 }
 
 pub(super) const CHOICES: Purpose = Purpose::new("fault");
@@ -99,7 +104,7 @@ impl Injector {
         validate(&plan, simulation)?;
         let mut streams = Streams::new(seed);
         let track = |fault: Fault| match streams.open(CHOICES, &fault.id) {
-            Ok(stream) => Ok(Tracked { fault, stream, lookout: None, hit: None, found: Found::new(), ended: None }),
+            Ok(stream) => Ok(Tracked::new(fault, stream, None)),
             Err(clash) => Err(PlanError { fault: fault.id, mistake: PlanMistake::StreamClash(clash) }),
         };
         let faults = plan.faults.into_iter().map(track).collect::<Result<Vec<_>, _>>()?;
@@ -113,6 +118,14 @@ impl Injector {
         Self { horizon, ..self }
     }
 
+    /// Mutes the faults with these ids: each starts and ends as planned, and has no effect.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn muting(mut self, ids: &BTreeSet<String>) -> Self {
+        self.faults.iter_mut().for_each(|tracked| tracked.is_muted = ids.contains(&tracked.fault.id));
+        self
+    }
+
     /// Asks the simulation for a token at the start or trigger of every fault. Call it once, before the run. Faults of single
     /// messages need no token: they wait for their message from the beginning.
     pub fn schedule(&mut self, simulation: &mut Simulation) {
@@ -124,7 +137,7 @@ impl Injector {
                 _ if tracked.fault.what.is_one_message() => self.start(simulation, number),
                 Start::At(at) => {
                     let at = *at;
-                    if let Some(taken) = tracked.fault.what.backup_taken() {
+                    if let Some(taken) = tracked.fault.what.backup_taken().filter(|_| !tracked.is_muted) {
                         self.request_token(simulation, class, taken, number);
                     }
                     self.request_token(simulation, class, at, number);
@@ -158,13 +171,19 @@ impl Injector {
 
     /// Starts, continues or ends the next fault of a class, whose token has come: `FAULT_END`, `FAULT_START` or `CLOCK`.
     pub fn token(&mut self, simulation: &mut Simulation, class: EventClass) {
+        self.handle_token(simulation, class);
+    }
+
+    /// Like [`Self::token`]. Returns whether the token belonged to a muted fault, so that nothing should react to it.
+    #[doc(hidden)]
+    pub fn handle_token(&mut self, simulation: &mut Simulation, class: EventClass) -> bool {
         self.collect_triggers(simulation);
-        let Some(due) = self.due.get_mut(&class) else { return };
+        let Some(due) = self.due.get_mut(&class) else { return false };
         // Tokens of cancelled faults still come after `heal_all`.
         if due.first().is_none_or(|&(at, ..)| at > simulation.now()) {
-            return;
+            return false;
         }
-        let Some((_, _, number)) = due.pop_first() else { return };
+        let Some((_, _, number)) = due.pop_first() else { return false };
         match &self.faults[number] {
             // It has taken its last step.
             Tracked { ended: Some(_), .. } => {}
@@ -175,6 +194,7 @@ impl Injector {
             }
             _ => self.start(simulation, number),
         }
+        self.faults[number].is_muted
     }
 
     /// Backs up all disks that a fault may restore.
@@ -190,7 +210,7 @@ impl Injector {
         match hit {
             Hit::Disturbed(hit) => hit.step(id, simulation, found),
             Hit::Staged(hit) => hit.step(id, simulation, found),
-            Hit::Links(_) | Hit::Nodes(_) => {}
+            Hit::Links(_) | Hit::Nodes(_) | Hit::Muted => {}
         }
         self.plan_next(simulation, number);
     }
@@ -202,7 +222,7 @@ impl Injector {
         let next = match hit {
             Hit::Disturbed(hit) => hit.next(),
             Hit::Staged(hit) => hit.next(),
-            Hit::Links(_) | Hit::Nodes(_) => None,
+            Hit::Links(_) | Hit::Nodes(_) | Hit::Muted => None,
         };
         if let Some(next) = next {
             self.request_token(simulation, class, next, number);
@@ -216,6 +236,12 @@ impl Injector {
         let tracked = &mut self.faults[number];
         let id = tracked.fault.host_id();
         let now = simulation.now();
+        if tracked.is_muted {
+            if let Some(span) = tracked.start_muted(simulation, budget.as_ref()) {
+                self.request_token(simulation, class::FAULT_END, now + span, number);
+            }
+            return;
+        }
         match &tracked.fault.what {
             Effect::Partition { shape, cut_at } => {
                 let mut cut = shape.resolve(simulation, &mut tracked.stream);
@@ -277,7 +303,7 @@ impl Injector {
                 Some(Hit::Staged(hit)) if fault.what.ends_by_itself() => rolling.push(hit.to_come()),
                 Some(Hit::Staged(hit)) => nodes.extend(hit.targets().iter()),
                 Some(Hit::Disturbed(hit)) => nodes.extend(hit.out(simulation).iter()),
-                None => {}
+                Some(Hit::Muted) | None => {}
             }
         }
         Out { nodes: nodes.into_iter().collect(), rolling }
@@ -291,6 +317,7 @@ impl Injector {
                 nodes.iter().for_each(|node| what.undo(simulation, id, node));
             }
             (Some(Hit::Staged(hit)), _) => hit.end(id, simulation),
+            (Some(Hit::Muted), what) if !what.is_one_message() => {}
             _ => simulation.heal(id),
         }
         tracked.ended = Some(simulation.now());
@@ -329,20 +356,20 @@ impl Injector {
                 tally: simulation.tally(id),
                 dropped: simulation.killed(id),
                 started,
-                may_miss: tracked.fault.may_miss,
+                may_miss: tracked.fault.may_miss || tracked.is_muted,
                 nemesis: tracked.fault.nemesis.clone(),
             }
         };
         self.faults.iter().map(report).collect()
     }
 
-    /// The plan with every choice made explicit, which replays to the same run under any seed. Faults that have not started
-    /// are unchanged.
+    /// The plan with every choice made explicit, which replays to the same run under any seed. Faults that are muted or
+    /// have not started are unchanged.
     #[must_use]
     pub fn resolved(&self) -> Plan {
         let resolve = |tracked: &Tracked| {
             let mut fault = tracked.fault.clone();
-            if tracked.hit.is_some() {
+            if tracked.hit.is_some() && !tracked.is_muted {
                 fault.keep = None;
             }
             match (&tracked.hit, &mut fault.what) {
@@ -363,6 +390,29 @@ impl Injector {
 }
 
 impl Tracked {
+    pub(super) const fn new(fault: Fault, stream: Stream, hit: Option<Hit>) -> Self {
+        Self { fault, stream, lookout: None, hit, found: Found::new(), ended: None, is_muted: false }
+    }
+
+    /// Opens the window of a muted fault, and returns its length if it has one.
+    fn start_muted(&mut self, simulation: &mut Simulation, budget: Option<&(Keep, Out)>) -> Option<Span> {
+        self.hit = Some(Hit::Muted);
+        match &self.fault.what {
+            // Its window is the instant at which its message is sent.
+            Effect::Links(LinkEffect::Message(what)) => {
+                let harmless = MessageFault { deed: MessageDeed::Delay(Span::ZERO), ..what.clone() };
+                simulation.await_message(self.fault.host_id(), harmless);
+                self.fault.lasts
+            }
+            // A rolling fault ends with its last turn.
+            what @ Effect::Staged { stages, program } if what.ends_by_itself() => {
+                let turns = program.timetable(stages, None, budget, simulation, &mut self.stream);
+                Some(turns.iter().map(|turn| turn.until).max().unwrap_or_default())
+            }
+            _ => self.fault.span(),
+        }
+    }
+
     /// The class of the tokens for its start and its steps: clocks change last.
     pub(super) const fn class(&self) -> EventClass {
         if matches!(self.fault.what.profile().targets, Targets::Clocks) { class::CLOCK } else { class::FAULT_START }
@@ -380,6 +430,7 @@ impl Hit {
             Self::Links(cut) => cut.ends(),
             Self::Disturbed(hit) => hit.targets.clone(),
             Self::Staged(hit) => hit.targets(),
+            Self::Muted => NodeSet::default(),
         };
         nodes.iter().collect()
     }

@@ -5,7 +5,6 @@
 use partita_host::{Delivery, MessageDeed, MessageFault, NodeId, Simulation};
 use partita_kernel::{Span, Streams, Time};
 
-use super::found::Found;
 use super::injector::{CHOICES, Hit, Injector, Tracked};
 use super::link_hit::LinkHit;
 use super::{Effect, Fault, LinkEffect, Selector, Start, Which};
@@ -113,7 +112,7 @@ impl Injector {
         simulation.hold_back(fault.host_id(), &fault.id, delivery, by);
         // It draws nothing. Its stream is opened apart, since a second one of its name would be refused.
         if let Ok(stream) = Streams::new(self.seed).open(CHOICES, &fault.id) {
-            self.faults.push(Tracked { fault, stream, lookout: None, hit, found: Found::new(), ended: None });
+            self.faults.push(Tracked::new(fault, stream, hit));
         }
     }
 }

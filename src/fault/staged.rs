@@ -223,6 +223,30 @@ impl Program {
         }
     }
 
+    /// Returns the turns of a fault that starts now.
+    pub(super) fn timetable(
+        &self,
+        stages: &Stages,
+        lasts: Option<Span>,
+        budget: Option<&(Keep, Out)>,
+        simulation: &Simulation,
+        draws: &mut impl Draw,
+    ) -> Vec<Stage> {
+        match stages {
+            Stages::Explicit(stages) => {
+                let listed = stages.iter().map(|stage| stage.node).collect();
+                let nodes = self.within(budget, listed, simulation, draws);
+                stages.iter().copied().filter(|stage| nodes.contains(stage.node)).collect()
+            }
+            Stages::Drawn(selector) => {
+                let chosen = selector.resolve(simulation, draws);
+                let nodes = super::nodes::affected(&chosen, self.effect(), simulation);
+                let nodes = self.within(budget, nodes, simulation, draws);
+                self.draw(&nodes, lasts.unwrap_or_default(), draws)
+            }
+        }
+    }
+
     /// The nodes of `wanted` that the budget leaves.
     fn within(
         &self,
@@ -320,19 +344,7 @@ impl StagedHit {
         found: &mut Found,
     ) -> Self {
         let what = program.effect();
-        let stages = match stages {
-            Stages::Explicit(stages) => {
-                let listed = stages.iter().map(|stage| stage.node).collect();
-                let nodes = program.within(budget, listed, simulation, draws);
-                stages.iter().copied().filter(|stage| nodes.contains(stage.node)).collect()
-            }
-            Stages::Drawn(selector) => {
-                let chosen = selector.resolve(simulation, draws);
-                let nodes = super::nodes::affected(&chosen, what, simulation);
-                let nodes = program.within(budget, nodes, simulation, draws);
-                program.draw(&nodes, lasts.unwrap_or_default(), draws)
-            }
-        };
+        let stages = program.timetable(stages, lasts, budget, simulation, draws);
         let now = simulation.now();
         let both = |stage: &Stage| [(now + stage.from, true, stage.node), (now + stage.until, false, stage.node)];
         let steps = stages.iter().flat_map(both).gather();

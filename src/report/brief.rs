@@ -212,6 +212,9 @@ fn fault_lines(run: &Run, width: usize) -> Part {
         if !fault.started && fault.start.is_some() && run.ended_early.is_some() {
             return format!("{when}: {} \"{}\" was due, but the run ended first", fault.kind, fault.id);
         }
+        if run.details().is_muted(fault) {
+            return format!("{when}: {} \"{}\" is muted", fault.kind, fault.id);
+        }
         let idle = if fault.touched == 0 { "; had no effect" } else { "" };
         format!("{when}: {} \"{}\" of {}{idle}", fault.kind, fault.id, targets(run, fault))
     };

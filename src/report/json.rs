@@ -143,6 +143,7 @@ fn fault(run: &Run, fault: &FaultReport) -> Value {
         "touched": integer(fault.touched),
         "touches": touches(fault),
         "dropped": integer(fault.dropped),
+        "muted": run.details().is_muted(fault),
     })
 }
 

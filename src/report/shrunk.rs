@@ -225,6 +225,9 @@ fn settings<'a>(run: &'a Run, fault: &FaultReport) -> &'a Value {
 
 /// What a fault does, and its targets.
 fn hit(run: &Run, fault: &FaultReport) -> String {
+    if run.details().is_muted(fault) {
+        return format!("{} \"{}\" is muted", fault.kind, fault.id);
+    }
     let settings = settings(run, fault);
     if fault.kind == "message" {
         let word = |field: &str| settings[field].as_str().unwrap_or("message");

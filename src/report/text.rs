@@ -197,6 +197,10 @@ pub(super) fn broke(text: &mut String, run: &Run) {
         }
         let names: Vec<_> = fault.targets.iter().map(|&node| run.name(node)).collect();
         let end = fault.end.map_or("the end".to_owned(), |end| end.to_string());
+        if run.details().is_muted(fault) {
+            let _ = writeln!(text, "{head:<9} {} \"{}\" from {start} to {end}: muted", fault.kind, fault.id);
+            continue;
+        }
         let _ = writeln!(
             text,
             "{head:<9} {} \"{}\" from {} to {end}: {}; {}{}",

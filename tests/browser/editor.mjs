@@ -66,7 +66,7 @@ const SUGGESTED = [
     ['"title": "A partition, and a store with a leader",', '|', 'title settle'],
     ['"faults": [', '"faults": [|', FAULTS],
     ['"faults": [', '"faults": [{ | },', 'partition crash restart pause'],
-    ['"id": "split",', '"id": "split", |', 'may_miss nemesis keep note .'],
+    ['"id": "split",', '"id": "split", |', 'may_miss muted nemesis keep note .'],
     ['"for": "10s"', '|', 'to cut for note .'],
     ['"at": "10s"', '"at": "|"', '10s 250ms { leader } { role } { message }'],
     ['["store-0", "store-1", "left"]', '["store-0", "|", "left"]', 'store-1 store-2 store-3 store-4 right .'],

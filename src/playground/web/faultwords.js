@@ -73,5 +73,5 @@ export function faultInWords(fault) {
     const told = Object.entries(rest).filter(([name]) => !UNTOLD.includes(name)).map((setting) => settingInWords(kind, setting));
     const { at = '0s', for: length } = settings;
     const start = typeof at === 'string' ? `At ${at}` : `On ${plain(at)}`;
-    return `${start}${length ? ` for ${plain(length)}` : ''}: ${[spaced(kind), target, told.length > 0 && `(${told.join(', ')})`].filter(Boolean).join(' ')}`;
+    return `${start}${length ? ` for ${plain(length)}` : ''}: ${[spaced(kind), target, told.length > 0 && `(${told.join(', ')})`, fault?.muted === true && '(muted)'].filter(Boolean).join(' ')}`;
 }

@@ -211,6 +211,7 @@ fn faults(run: &Run) -> Vec<Value> {
             "id": fault.id,
             "kind": fault.kind,
             "started": fault.started,
+            "muted": run.details().is_muted(fault),
             "start": instant(fault.start),
             "end": instant(fault.end),
             "targets": fault.targets.iter().map(|node| node.0).collect::<Vec<_>>(),

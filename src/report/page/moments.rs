@@ -165,7 +165,8 @@ fn faults(run: &Run, is_about_leaders: bool) -> Vec<Scene> {
     let mut moments = Vec::new();
     // The end of a fault after the last operation makes no difference.
     let last = run.load_operations().last().map_or(run.simulated, |operation| operation.invoked);
-    for (index, fault) in run.faults.iter().enumerate().filter(|(_, fault)| fault.started).take(FAULTS) {
+    let acted = run.faults.iter().enumerate().filter(|(_, fault)| fault.started && !run.details().is_muted(fault));
+    for (index, fault) in acted.take(FAULTS) {
         let Some(start) = fault.start else { continue };
         let begins = if start == Time::ZERO { "is active from the start" } else { "begins" };
         let says = format!("{} \"{}\" {begins}: {}.", capital(fault.kind), fault.id, targets(run, fault));

@@ -96,13 +96,14 @@ impl TraceHeader {
 }
 
 fn faults(run: &Run) -> Vec<TracedFault> {
+    let acted = |fault: &crate::fault::FaultReport| fault.started && !run.details().is_muted(fault);
     let fault = |fault: &crate::fault::FaultReport| TracedFault {
         id: fault.id.clone(),
         number: digest(stable_hash_str(&fault.id)),
         kind: fault.kind.to_owned(),
         targets: fault.targets.iter().map(|node| node.0).collect(),
-        start_ns: fault.start.filter(|_| fault.started).map(|start| start.as_nanos()),
-        end_ns: fault.end.filter(|_| fault.started).map(|end| end.as_nanos()),
+        start_ns: fault.start.filter(|_| acted(fault)).map(|start| start.as_nanos()),
+        end_ns: fault.end.filter(|_| acted(fault)).map(|end| end.as_nanos()),
     };
     run.faults.iter().map(fault).collect()
 }

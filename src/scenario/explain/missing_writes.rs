@@ -123,7 +123,8 @@ impl ServiceEvidence<'_> {
             return self.why_undelivered(&write.request, &way, store);
         }
         let is_blank = |replicas: &[Replica]| !replicas.is_empty() && replicas.iter().all(|it| it.entries.is_empty());
-        let has_faults = !scenario.plan.faults.is_empty() || !scenario.nemeses.is_empty() || scenario.chaos.is_some();
+        let has_faults =
+            scenario.unmuted_faults().next().is_some() || !scenario.nemeses.is_empty() || scenario.chaos.is_some();
         if replicas.is_some_and(is_blank) && !has_faults {
             return Some(WriteLoss::BlankReplicas);
         }

@@ -18,7 +18,7 @@ pub(crate) fn notes(run: &FinishedRun<'_>) -> Vec<String> {
     let mut notes = tolerance_notes(scenario, &run.frozen, simulation);
     notes.extend(disk_notes(simulation));
     notes.extend(warnings::sentences(&scenario.warnings));
-    notes.extend(chaos_note(&run.faults));
+    notes.extend(chaos_note(run.unmuted_faults()));
     notes.extend(scenario.notes_on_unjudged_writes());
     notes.extend(life_cycle_notes(scenario, &run.life_cycles));
     notes.extend(idle_points_note(simulation, &scenario.points));
@@ -41,7 +41,7 @@ fn tolerance_notes(scenario: &Scenario, frozen: &[NodeId], simulation: &Simulati
                 || what.may_hit(simulation).iter().any(|node| replicas.contains(node))
         };
         // In a replay, generated faults are scripted and carry the name of their nemesis. Chaos injects only tolerated faults.
-        let scripted = scenario.plan.faults.iter().filter(|fault| fault.nemesis.as_deref() != Some(CHAOS));
+        let scripted = scenario.unmuted_faults().filter(|fault| fault.nemesis.as_deref() != Some(CHAOS));
         let scripted = scripted.map(|fault| (fault.nemesis.as_ref().unwrap_or(&fault.id).as_str(), &fault.what));
         let generated = scenario.nemeses.iter().map(|it| (it.nemesis.name.as_str(), &it.nemesis.what));
         let mut said = BTreeSet::new();
@@ -84,9 +84,9 @@ fn disk_notes(simulation: &Simulation) -> Vec<String> {
 
 /// Returns the note on the chaos fault families that had no effect. Chaos is allowed to miss, so these families do not change
 /// the verdict, but they tested nothing.
-fn chaos_note(faults: &[FaultReport]) -> Option<String> {
+fn chaos_note<'a>(faults: impl Iterator<Item = &'a FaultReport>) -> Option<String> {
     let mut families: BTreeMap<&str, u64> = BTreeMap::new();
-    for fault in faults.iter().filter(|fault| fault.nemesis.as_deref() == Some(CHAOS)) {
+    for fault in faults.filter(|fault| fault.nemesis.as_deref() == Some(CHAOS)) {
         let family = fault.id.rsplit_once('-').map_or(fault.id.as_str(), |(family, _)| family);
         *families.entry(family).or_default() += fault.touched;
     }

@@ -111,7 +111,7 @@ impl Run {
     pub fn turns(&self, scenario: &Scenario) -> Vec<Turn> {
         let slices = slices(&self.judged().map(|(_, operation)| operation).collect::<Vec<_>>());
         let mut turns = self.singles();
-        if !self.faults.iter().any(|fault| fault.kind == "surge") {
+        if !self.faults.iter().any(|fault| fault.kind == "surge" && !fault.targets.is_empty()) {
             turns.extend(load(&slices));
         }
         turns.extend(self.circuits());
@@ -295,7 +295,8 @@ impl Run {
             return Vec::new();
         }
         let mut turns = Vec::new();
-        let ends = self.faults.iter().filter(|fault| fault.started).map(|fault| fault.end);
+        let ends =
+            self.faults.iter().filter(|fault| fault.started && !fault.targets.is_empty()).map(|fault| fault.end);
         let healed: Option<Time> = ends.collect::<Option<Vec<_>>>().and_then(|ends| ends.into_iter().max());
         let last = busy().next_back().unwrap_or(worst);
         if let Some(healed) = healed.filter(|&healed| healed < last.from && !last.serves(50)) {

@@ -180,6 +180,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         node_links,
         services,
         clients,
+        muted: faults::muted(&written.breaks.faults, &plan),
         plan,
         nemeses,
         chaos: written.breaks.chaos.chaos,

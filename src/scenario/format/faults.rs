@@ -10,8 +10,10 @@ mod replicas;
 mod settings;
 mod staged;
 
+use std::collections::BTreeSet;
+
 use partita_fault::{Effect, Fault, Keep, MOST_TURNS, Plan, Program, Stages};
-use partita_kernel::{Span, Time};
+use partita_kernel::{Gather, Span, Time};
 
 use crate::format::layout::Layout;
 use crate::format::trigger::Begins;
@@ -31,6 +33,7 @@ pub(crate) struct WrittenFault {
     begins: Begins,
     lasts: Option<Span>,
     may_miss: bool,
+    is_muted: bool,
     nemesis: Option<String>,
     keep: Option<Spanned<Keep>>,
     place: Place,
@@ -66,6 +69,12 @@ pub(crate) fn faults(services: Services) -> Shape<Vec<Option<WrittenFault>>> {
             "Whether it may touch nothing; otherwise a fault that touches nothing makes the run inconclusive.",
             boolean(),
         );
+        let muted = fields.maybe(
+            "muted",
+            "Whether it does nothing. It keeps its window, so that `before`, `during` and `after` stay the same, and it \
+             may miss.",
+            boolean(),
+        );
         let nemesis = fields.maybe(
             "nemesis",
             "In resolved scenarios: the nemesis that generated it. At least one fault of each nemesis must touch \
@@ -78,7 +87,8 @@ pub(crate) fn faults(services: Services) -> Shape<Vec<Option<WrittenFault>>> {
         fields.check(|here, _| place = Some(here.clone()));
         let (what, (begins, lasts)) = read?;
         let (may_miss, nemesis, keep) = (may_miss?.unwrap_or_default(), nemesis?, keep?);
-        Some(WrittenFault { id: id?, what, begins, lasts, may_miss, nemesis, keep, place: place? })
+        let is_muted = muted?.unwrap_or_default();
+        Some(WrittenFault { id: id?, what, begins, lasts, may_miss, is_muted, nemesis, keep, place: place? })
     });
     list(fault.lenient())
 }
@@ -105,11 +115,13 @@ pub(crate) fn keep(fields: &mut Fields<'_>) -> Option<Option<Spanned<Keep>>> {
 /// Builds the fault plan from the written faults. Reports unknown names, duplicate ids, and ids that could collide with
 /// those of the faults that one of the `nemeses` generates.
 pub(crate) fn plan(written: &[WrittenFault], nemeses: &[&str], layout: &mut Layout, problems: &mut Problems) -> Plan {
-    let mut ids = std::collections::BTreeSet::new();
+    let mut ids = BTreeSet::new();
     let mut faults = Vec::new();
     for fault in written {
         let before = problems.len();
-        let what = fault.what.resolve(&mut Names { layout, problems });
+        // The settings of a muted upgrade are checked, but do not become a version of their service.
+        let mut discarded = fault.is_muted.then(|| layout.clone());
+        let what = fault.what.resolve(&mut Names { layout: discarded.as_mut().unwrap_or(layout), problems });
         let id = match &fault.id {
             Some(id) => {
                 if !ids.insert(id.value.clone()) {
@@ -156,6 +168,12 @@ pub(crate) fn plan(written: &[WrittenFault], nemeses: &[&str], layout: &mut Layo
     Plan { faults }
 }
 
+/// Returns the ids of the muted faults of a plan that was built from `written`.
+pub(crate) fn muted(written: &[WrittenFault], plan: &Plan) -> BTreeSet<String> {
+    let faults = written.iter().zip(&plan.faults);
+    faults.filter(|(written, _)| written.is_muted).map(|(_, fault)| fault.id.clone()).gather()
+}
+
 /// Reports inconsistencies between the fields of a fault.
 pub(crate) fn check(fault: &Fault, place: &Place, layout: &Layout, problems: &mut Problems) {
     if let (true, Err(mistake)) = (layout.is_whole(), partita_fault::check(fault, layout)) {
@@ -186,7 +204,7 @@ pub(crate) fn budget(keep: Option<&Spanned<Keep>>, what: &Effect, problems: &mut
 }
 
 /// Whether an id is already assigned to an earlier fault, or is the explicit id of any fault in the file.
-fn taken(written: &[WrittenFault], ids: &std::collections::BTreeSet<String>, id: &str) -> bool {
+fn taken(written: &[WrittenFault], ids: &BTreeSet<String>, id: &str) -> bool {
     ids.contains(id) || written.iter().filter_map(|fault| fault.id.as_ref()).any(|named| named.value == id)
 }
 

@@ -39,7 +39,7 @@ pub(crate) fn gaps(run: &FinishedRun<'_>) -> Vec<Finding> {
     let mut findings: Vec<_> = ended_early.iter().map(|end| early_end(end, simulation)).collect();
     let must_touch = |fault: &&FaultReport| !fault.may_miss && fault.nemesis.is_none();
     findings.extend(faults.iter().filter(must_touch).filter(|fault| fault.touched == 0).map(idle_fault));
-    findings.extend(idle_nemeses(scenario, faults));
+    findings.extend(idle_nemeses(scenario, &run.unmuted_faults().collect::<Vec<_>>()));
     let has_to_be_taken =
         |name: &str| scenario.points.iter().any(|switch| switch.name == name && switch.has_to_be_taken());
     findings.extend(
@@ -136,7 +136,7 @@ fn idle_fault(fault: &FaultReport) -> Finding {
 }
 
 /// Returns the findings on nemeses whose faults all had no effect. A single fault of a nemesis may miss.
-fn idle_nemeses(scenario: &Scenario, faults: &[FaultReport]) -> Vec<Finding> {
+fn idle_nemeses(scenario: &Scenario, faults: &[&FaultReport]) -> Vec<Finding> {
     let nemeses = scenario.nemeses.iter().map(|generator| (generator.nemesis.name.as_str(), 0));
     // A swarm may leave every family out.
     let chaos = matches!(scenario.chaos, Some(Chaos::Preset(_))).then_some((CHAOS, 0));

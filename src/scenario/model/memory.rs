@@ -41,7 +41,7 @@ pub(crate) struct Forecast<'a> {
 impl<'a> Forecast<'a> {
     /// The forecast for a run with the surges of this plan.
     pub(crate) fn new(scenario: &'a Scenario, plan: &Plan) -> Self {
-        let operations = scenario.clients.iter().map(|client| operations(client, scenario.duration, plan));
+        let operations = scenario.clients.iter().map(|client| operations(client, scenario, plan));
         Self { scenario, operations: operations.collect() }
     }
 
@@ -87,16 +87,16 @@ impl<'a> Forecast<'a> {
 }
 
 /// The mean number of operations of a client with an open load, including those of the surges that have a fixed start.
-fn operations(client: &ClientSpec, duration: Span, plan: &Plan) -> u64 {
+fn operations(client: &ClientSpec, scenario: &Scenario, plan: &Plan) -> u64 {
     let Workload::Generated(Generated { arrivals: Arrivals::Open { rate, .. }, start, .. }) =
         &client.written.workload
     else {
         return 0;
     };
-    let end = Time::ZERO + duration;
+    let end = Time::ZERO + scenario.duration;
     // The instants at which the load changes, each with the factor of the change.
     let mut changes = vec![(end, 1.0)];
-    for fault in &plan.faults {
+    for fault in plan.faults.iter().filter(|fault| !scenario.muted.contains(&fault.id)) {
         if let Effect::Nodes { whom: Selector::Nodes(nodes), what: NodeEffect::Surge { factor_ppb } } = &fault.what
             && let Some(from) = fault.start.instant().filter(|_| nodes.contains(&client.node))
         {

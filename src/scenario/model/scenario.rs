@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use serde_json::Value;
 
 use partita_check::Budget;
-use partita_fault::Plan;
+use partita_fault::{Fault, Plan};
 use partita_host::{Limits, Link, MachineUpgrade, NodeId, PrioritySettings, ZoneId};
 use partita_kernel::{Gather, Span, Time};
 use partita_store::{Declaration, HealthChecks};
@@ -86,6 +86,8 @@ pub struct Scenario {
     pub(crate) services: Vec<ServiceSpec>,
     pub(crate) clients: Vec<ClientSpec>,
     pub(crate) plan: Plan,
+    /// The ids of the faults of the plan that only keep their windows.
+    pub(crate) muted: BTreeSet<String>,
     pub(crate) nemeses: Vec<Generator>,
     pub(crate) chaos: Option<Chaos>,
     /// The kinds of service, which are needed to read the new settings that a fault gives a service.
@@ -211,6 +213,11 @@ impl Scenario {
     #[must_use]
     pub fn plotted(&self) -> &[String] {
         &self.plotted
+    }
+
+    /// Returns the faults of the file that are not muted.
+    pub(crate) fn unmuted_faults(&self) -> impl Iterator<Item = &Fault> {
+        self.plan.faults.iter().filter(|fault| !self.muted.contains(&fault.id))
     }
 
     /// The budget of each check of its runs.

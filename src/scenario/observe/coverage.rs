@@ -141,7 +141,7 @@ impl Scenario {
         let Ok(simulation) = self.simulation(options, chaos.as_ref()) else { return coverable };
         let homes = self.homes();
         let is_first = |fault: &Fault| fault.start.instant() == Some(Time::ZERO);
-        let scripted = self.plan.faults.iter().map(|fault| (&fault.what, is_first(fault)));
+        let scripted = self.unmuted_faults().map(|fault| (&fault.what, is_first(fault)));
         let generators = self.nemeses.iter().chain(chaos.iter().flat_map(|chaos| &chaos.generators));
         for (what, is_first) in scripted.chain(generators.map(|generator| (&generator.nemesis.what, false))) {
             coverable.hits.extend(self.hits(what, is_first, &simulation, &homes));

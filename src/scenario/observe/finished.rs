@@ -107,6 +107,11 @@ impl<'a> FinishedRun<'a> {
         }
     }
 
+    /// Returns the reports of the faults that are not muted.
+    pub(crate) fn unmuted_faults(&self) -> impl Iterator<Item = &FaultReport> {
+        self.faults.iter().filter(|fault| !self.scenario.muted.contains(&fault.id))
+    }
+
     pub(crate) const fn history(&self) -> &History {
         &self.recording.history
     }

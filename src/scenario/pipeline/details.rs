@@ -1,9 +1,10 @@
 //! The results for which the frozen [`Run`] has no field. They are attached to its recording.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::Check;
+use partita_fault::FaultReport;
 use partita_host::{EndpointId, ReplicaLoad, SpanTrees};
 use partita_load::History;
 
@@ -28,6 +29,8 @@ pub struct RunDetails {
     pub endpoint_names: BTreeMap<EndpointId, String>,
     /// The endpoint of each call by its number, if the run kept its trace.
     pub endpoints_of_calls: Vec<Option<EndpointId>>,
+    /// The ids of the muted faults.
+    pub(crate) muted: BTreeSet<String>,
 }
 
 /// The details of a run whose recording a user has built.
@@ -40,9 +43,16 @@ static NO_DETAILS: RunDetails = RunDetails {
     replica_loads: Vec::new(),
     endpoint_names: BTreeMap::new(),
     endpoints_of_calls: Vec::new(),
+    muted: BTreeSet::new(),
 };
 
 impl RunDetails {
+    /// Whether a fault only kept its window.
+    #[must_use]
+    pub fn is_muted(&self, fault: &FaultReport) -> bool {
+        self.muted.contains(&fault.id)
+    }
+
     /// Returns the finding that a check was rendered from. For a check that a user has built or edited, the finding wraps its strings.
     #[must_use]
     pub fn finding(&self, check: &Check) -> Cow<'_, ExplainedFinding> {

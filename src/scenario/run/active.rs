@@ -153,7 +153,8 @@ impl<'a> ActiveRun<'a> {
         simulation.limit_memory(if excess.is_some() { 0 } else { scenario.most_memory() });
         // A run whose faults do not heal continues until it has settled. With final reads, it settles twice.
         let horizon = scenario.drain_deadline() + scenario.settle.times(2);
-        let mut injector = Injector::new(plan, seed, &simulation).map_err(RunError::Plan)?.up_to(horizon);
+        let injector = Injector::new(plan, seed, &simulation).map_err(RunError::Plan)?;
+        let mut injector = injector.up_to(horizon).muting(&scenario.muted);
         let end = Time::ZERO + scenario.duration;
         let window_ends = [Time::ZERO + scenario.warm_up, end, end + Span::from_nanos(1)];
         simulation.plan_periods(&window_ends, scenario.hypothesis.within);
@@ -231,7 +232,10 @@ impl<'a> ActiveRun<'a> {
             }
             Step::Token { class, .. } => {
                 self.simulation.split_period();
-                self.injector.token(&mut self.simulation, class);
+                if self.injector.handle_token(&mut self.simulation, class) {
+                    // The token of a muted fault must not even end the load earlier within an instant.
+                    return None;
+                }
                 self.life_cycles.notice_starts(&mut self.simulation);
                 self.reach.look(&self.simulation);
                 self.load.follow_surges(&mut self.simulation);

@@ -175,10 +175,10 @@ function wrongWords(run, bus, operation) {
 function aboutFault(run, index) {
     const fault = run.faults[index];
     return [
-        element('p', { class: 'kind' }, 'fault'),
+        element('p', { class: 'kind' }, fault.muted ? 'muted fault' : 'fault'),
         element('h3', {}, `${fault.kind} “${fault.id}”`),
         facts([
-            ['from', fault.started ? exactly(fault.from) : 'never triggered'],
+            ['from', fault.hasWindow ? exactly(fault.from) : 'never triggered'],
             ['to', fault.isOpen ? 'the end' : exactly(fault.to)],
             ['targets', fault.targets.map((node) => nodeName(run, node)).join(', ') || 'none'],
             ['touched', fault.touches || '0'],

@@ -21,9 +21,10 @@
  *   Further values of an operation that an anomaly may show: the parts of a transaction, the value that a compare-and-set replaced,
  *   or the values of the witnesses that are among the elements or siblings of its answer.
  * @typedef {{ name: string, zone: string | null, service: string | null, shard: number | null, calls: string | null }} Node
- * @typedef {{ id: string, kind: string, started: boolean, from: number, to: number, isOpen: boolean, targets: number[],
+ * @typedef {{ id: string, kind: string, started: boolean, muted: boolean, hasWindow: boolean, from: number, to: number, isOpen: boolean, targets: number[],
  *   touched: number, touches: string, cuts: [number, number][], holds: [number, number][], settings: any }} Fault
- *   `cuts` are the links that it cuts, from one node to another, and `holds` those that it clogs.
+ *   `cuts` are the links that it cuts, from one node to another, and `holds` those that it clogs. A muted fault has a window, but
+ *   never counts as `started`, so that no view draws it as active.
  * @typedef {{ from: number, to: number }} Span
  * @typedef {{ from: number, to: number, role: string, epoch: number }} Role
  * @typedef {{ roles: Role[], down: (Span & { silent: boolean })[], paused: Span[] }} Lane
@@ -326,9 +327,11 @@ function readFault(fault, nodes, end) {
     const list = (/** @type {any} */ some) => (Array.isArray(some) ? some : []);
     const groups = list(settings.groups).flatMap((one, i) => list(settings.groups).flatMap((other, j) => (i === j ? [] : between(one, other))));
     const links = list(settings.links).flatMap(({ from, to }) => between(from, to));
-    const cuts = [...between(settings.from, settings.to), ...groups, ...links];
+    const cuts = fault.muted ? [] : [...between(settings.from, settings.to), ...groups, ...links];
     return {
         ...fault,
+        started: fault.started && !fault.muted,
+        hasWindow: fault.started,
         from: fault.start === null ? end : Number(fault.start),
         to: fault.end === null ? end : Number(fault.end),
         isOpen: fault.end === null,

@@ -107,8 +107,8 @@ function faultTable(run, bus) {
     const rows = run.faults.slice(0, 200).map((fault, index) => [
         element('button', { class: 'link', onclick: () => bus.set('selection', { kind: 'fault', index }) }, fault.id),
         fault.kind,
-        fault.started ? `${timeWords(fault.from, 1e6)} to ${fault.isOpen ? 'the end' : timeWords(fault.to, 1e6)}` : 'never triggered',
-        targetsInWords(run, fault),
+        fault.hasWindow ? `${timeWords(fault.from, 1e6)} to ${fault.isOpen ? 'the end' : timeWords(fault.to, 1e6)}` : 'never triggered',
+        fault.muted ? 'none: muted' : targetsInWords(run, fault),
         fault.touches || '0',
     ]);
     const more = run.faults.length - rows.length;
