@@ -11,6 +11,8 @@ mod determinism;
 mod exhaustive;
 mod figures;
 mod latencies;
+#[doc(hidden)]
+pub mod needed_faults;
 mod over_time;
 mod paired;
 mod quantiles;
