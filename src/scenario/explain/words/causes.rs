@@ -15,7 +15,13 @@ pub(crate) fn explanation(finding: &Finding, causes: &[Cause]) -> Text {
             _ => None,
         }))
     };
-    Text::paragraph(finding.explanations().enumerate().map(with_loss).chain(causes.iter().map(closing_sentences)))
+    let explains_loss = causes.iter().any(|cause| matches!(cause, Cause::LostWrite { .. }));
+    let closing = |cause: &Cause| match cause {
+        // The store's own finding would describe the same loss again.
+        Cause::Origin(Origin::Store { store, .. }) if explains_loss => text!("It began in {}.", Text::service(store)),
+        _ => closing_sentences(cause),
+    };
+    Text::paragraph(finding.explanations().enumerate().map(with_loss).chain(causes.iter().map(closing)))
 }
 
 /// Returns the links of a witness. The link of a lost write also names the clocks that ordered it before an older write.
