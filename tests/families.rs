@@ -207,6 +207,11 @@ fn every_family_touches_changes_heals_and_replays() {
         assert_eq!(again.digest().value(), first.digest().value(), "{fault}\nresolved to {text}");
         assert_eq!(again.faults, first.faults, "{fault}");
         assert_eq!(again.resolved, first.resolved, "{fault}: what is resolved stays so");
+        let mut muted = scenario.resolved.clone();
+        muted["faults"].as_array_mut().into_iter().flatten().for_each(|fault| fault["muted"] = json!(true));
+        let muted = run(&read(&muted.to_string()), 7);
+        assert!(outcome(&muted) == plain[store], "{fault} makes a difference although it is muted");
+        assert_eq!((muted.verdict, &muted.windows), (Verdict::Holds, &first.windows), "{fault}");
         let late = Time::ZERO + Span::from_millis(3_500);
         let mut last = first.history().operations.iter().filter(|operation| operation.invoked > late);
         assert!(last.all(|operation| operation.outcome.is_answered()), "{fault}: not all is well again");

@@ -169,6 +169,11 @@ fn every_fault_of_links_makes_a_difference_heals_and_replays() {
         assert_eq!(replayed.digest().value(), with.digest().value(), "{fault}: {:#}", with.resolved["faults"]);
         assert_eq!(replayed.resolved, with.resolved);
         assert_eq!(replayed.faults, with.faults);
+        let mut muted = fault.clone();
+        muted["muted"] = json!(true);
+        let muted = run(&scenario(&json!([muted])));
+        assert!(outcome(&muted) == outcome(&without), "{fault} makes a difference although it is muted");
+        assert_eq!((muted.verdict, &muted.windows), (Verdict::Holds, &with.windows), "{fault}");
     }
     let of_links: BTreeSet<_> =
         FAMILIES.iter().map(|family| family.name).skip_while(|&name| name != "partition").collect();

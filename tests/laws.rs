@@ -4,6 +4,7 @@
 //! scenario, which `partita run` accepts.
 
 mod applications;
+mod blame;
 mod bounds;
 mod capacity;
 mod completion;
@@ -13,6 +14,7 @@ mod guards;
 mod loads;
 mod locks;
 mod measures;
+mod muting;
 mod objects;
 mod replicas;
 mod replication;

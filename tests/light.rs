@@ -11,6 +11,7 @@ mod findings;
 mod kinds;
 mod laws;
 mod liveness;
+mod needed_faults;
 mod own_expectation;
 mod own_kind;
 mod own_library;

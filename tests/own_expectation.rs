@@ -131,6 +131,7 @@ fn every_command_knows_it() {
     check(&["schema", "--markdown"], 0, "`failures_in_a_row`");
     check(&["run", &path, "--report", &page], 1, "The longest series of failures had 5 operations.");
     assert!(std::fs::read_to_string(&page).expect("a page").contains("at most 2 failures in a row"));
+    check(&["run", &path], 1, "It holds without \"crash-1\".");
     check(&["run", &path, "--format", "json"], 1, "failures_in_a_row:b");
     check(&["sweep", &path, "--seeds", "0..3"], 1, "failures_in_a_row:b");
     let (_, stdout, stderr) = super::own_kind::run_with(&registry(), &["shrink", &path, "--out", &small]);

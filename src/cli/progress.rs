@@ -1,13 +1,14 @@
-//! A single run that shows its progress in a terminal, and can be interrupted.
+//! A run and its repeats, which show their progress in a terminal and can be interrupted.
 
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
 
 use indicatif::{ProgressBar, ProgressStyle};
 
+use crate::explore::needed_faults::{FaultSearch, NeededFaults, RepeatLimit};
 use crate::kernel::{Span, Time};
-use crate::scenario::{Run, RunOptions, Scenario};
+use crate::scenario::{Registry, Run, RunOptions, Scenario};
 
 use super::ending::{end_at_next_interrupt, wait_at_next_interrupt};
 use super::output::CommandError;
@@ -29,9 +30,41 @@ pub(super) fn watched_recording(
     records_requests: bool,
 ) -> Result<(Run, Duration), CommandError> {
     let scenario = scenario.clone().cancelled_by(wait_at_next_interrupt());
-    let (now, duration) = (&AtomicU64::new(0), scenario.duration);
+    let (now, duration) = (AtomicU64::new(0), scenario.duration);
+    let progress = || {
+        let now = now.load(Ordering::Relaxed);
+        (now, how_far(Time::from_nanos(now), duration))
+    };
+    let watch = |time: Time| now.store(time.as_nanos(), Ordering::Relaxed);
+    let run = with_bar(duration.as_nanos(), progress, || {
+        quietly(|| scenario.run_watched(options, records_requests, &watch))
+    });
+    end_at_next_interrupt();
+    run
+}
+
+/// Finds the faults that the refuted checks of a run need. An interrupt ends the search with the results so far.
+pub(super) fn watched_search(run: &Run, registry: &Registry) -> Vec<NeededFaults> {
+    let (limit, repeats) = (RepeatLimit::default(), AtomicUsize::new(0));
+    let (mut search, interrupt) = (FaultSearch::new(run, limit), wait_at_next_interrupt());
+    let progress = || {
+        let done = repeats.load(Ordering::Relaxed);
+        (done as u64, format!("muting faults: repeat {} of at most {}", done + 1, limit.runs))
+    };
+    let repeat = |scenario: Scenario| scenario.cancelled_by(interrupt).measure(run.seed);
+    with_bar(limit.runs as u64, progress, || {
+        while crate::explore::quietly(|| search.advance(registry, repeat)) {
+            repeats.store(search.repeats(), Ordering::Relaxed);
+        }
+    });
+    end_at_next_interrupt();
+    search.results()
+}
+
+/// Shows a bar while long work is under way. `progress` returns its position and its message.
+fn with_bar<T>(length: u64, progress: impl Fn() -> (u64, String) + Send, work: impl FnOnce() -> T) -> T {
     let (end, ended) = mpsc::channel::<()>();
-    let run = std::thread::scope(|scope| {
+    std::thread::scope(|scope| {
         scope.spawn(move || {
             let goes_on = |time| ended.recv_timeout(time) == Err(RecvTimeoutError::Timeout);
             if !goes_on(SILENCE) {
@@ -39,11 +72,11 @@ pub(super) fn watched_recording(
             }
             // The bar draws nothing unless the standard error is a terminal.
             let style = ProgressStyle::with_template("{bar:40} {msg}").expect("the template is right");
-            let bar = ProgressBar::new(duration.as_nanos()).with_style(style);
+            let bar = ProgressBar::new(length).with_style(style);
             loop {
-                let now = now.load(Ordering::Relaxed);
-                bar.set_position(now);
-                bar.set_message(how_far(Time::from_nanos(now), duration));
+                let (position, message) = progress();
+                bar.set_position(position);
+                bar.set_message(message);
                 if !goes_on(REDRAW) {
                     return bar.finish_and_clear();
                 }
@@ -51,12 +84,8 @@ pub(super) fn watched_recording(
         });
         // Dropping the sender ends the thread, also after a panic.
         let _end = end;
-        quietly(|| {
-            scenario.run_watched(options, records_requests, &|time| now.store(time.as_nanos(), Ordering::Relaxed))
-        })
-    });
-    end_at_next_interrupt();
-    run
+        work()
+    })
 }
 
 /// Describes how far a run has come.

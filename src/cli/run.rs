@@ -12,21 +12,21 @@ use crate::explore::{Detail, Row, check_determinism};
 use crate::host::End;
 use crate::kernel::Time;
 use crate::report::{
-    Audience, Runs, Side, TraceFile, TraceForm, details, document, history_edn, history_edn_of, history_lines,
-    history_lines_of, opening, outcome, page, results, trace_file,
+    Audience, Runs, Side, TraceFile, TraceForm, details_with_needed, document, history_edn, history_edn_of,
+    history_lines, history_lines_of, opening, outcome_with_needed, page, results, trace_file,
 };
 use crate::scenario::{Registry, Run, RunOptions, Scenario, scripted};
 
 use super::compare;
 use super::destinations::{self, Destination};
-use super::ending::{INTERRUPTED, interrupted};
+use super::ending::{INTERRUPTED, interrupted, wait_at_next_interrupt};
 use super::files::{self, Chosen};
 use super::journal;
 use super::layout::{HISTORY, HISTORY_EDN, Layout, MANIFEST, OBJECTS, RESOLVED, RESULTS, TIMING, TRACE};
 use super::nondeterminism::{self, DivergentRuns};
 use super::output::{CommandError, Output, OutputFormat};
 use super::paired::Compared;
-use super::progress::{how_far, watched, watched_recording};
+use super::progress::{how_far, watched, watched_recording, watched_search};
 use super::results_folder::{ResultsFolder, Staging};
 use super::timed::quietly;
 use super::trace;
@@ -34,7 +34,8 @@ use super::writing;
 
 /// Runs a scenario and prints its verdict.
 ///
-/// With two scenarios it compares them under one seed. A long run shows its progress in a terminal. Exit code: 0 holds, 1
+/// A refuted run is repeated up to 12 times with faults muted, to tell which of them it needs. With two scenarios it compares
+/// them under one seed. A long run shows its progress in a terminal. Exit code: 0 holds, 1
 /// refuted, 3 inconclusive, 4 nondeterministic; 130 if interrupted, with the results so far in the output files.
 #[derive(Args)]
 pub(super) struct RunArguments {
@@ -72,6 +73,9 @@ pub(super) struct RunArguments {
     /// Prints the full report: percentiles, message counts, all expectations and notes.
     #[arg(long)]
     details: bool,
+    /// Does not repeat a refuted run to test which faults it needs. JSON output never does.
+    #[arg(long)]
+    no_why: bool,
 }
 
 /// The default confidence level of intervals.
@@ -113,7 +117,7 @@ pub(super) fn run(
             return Ok(nondeterminism::report(divergent, None, arguments.format, output));
         }
         output.hint("the second run agreed in digest, verdict, history, metrics and final state");
-        return Ok(finish(files, &run, None, output));
+        return Ok(finish(registry, files, &run, None, output));
     }
     let keep_trace = !arguments.traces.is_empty() || arguments.report.is_some();
     // The short report of a run that holds needs no record of requests, which would triple the memory of a long run.
@@ -143,7 +147,7 @@ pub(super) fn run(
     if is_interrupted() {
         return Ok(keep_part(files, &run, elapsed, output));
     }
-    Ok(finish(files, &run, Some(elapsed), output))
+    Ok(finish(registry, files, &run, Some(elapsed), output))
 }
 
 /// Reports how far an interrupted run got, and writes the requested files. The report is not printed, because the scenario's
@@ -163,17 +167,31 @@ fn keep_part(files: RunFiles<'_>, run: &Run, elapsed: Duration, output: &mut Out
 }
 
 /// Writes the files, prints the report, and returns the exit code.
-fn finish(files: RunFiles<'_>, run: &Run, elapsed: Option<Duration>, output: &mut Output<'_>) -> u8 {
+fn finish(
+    registry: &Registry,
+    files: RunFiles<'_>,
+    run: &Run,
+    elapsed: Option<Duration>,
+    output: &mut Output<'_>,
+) -> u8 {
     let RunFiles { scenario, arguments, .. } = files;
     let digest = format!("{:016x}", run.digest().value());
     if let Some(kept) = files::kept_digest(&arguments.chosen.scenario).filter(|kept| *kept != digest) {
         let name = &arguments.chosen.scenario;
         output.hint(&format!("the run stored in {name} had a different digest: {kept}"));
     }
+    let is_text = arguments.format == OutputFormat::Human;
+    let searches = is_text && !arguments.no_why && matches!(run.verdict, Verdict::Refuted(_));
+    if searches {
+        // From here on, an interrupt only ends the repeats.
+        wait_at_next_interrupt();
+    }
     files.write(run, elapsed, false, output);
     match arguments.format {
         OutputFormat::Json => output.say(&format!("{:#}\n", document(&arguments.chosen.scenario, run))),
         OutputFormat::Human => {
+            let needed = if searches { watched_search(run, registry) } else { Vec::new() };
+            let is_interrupted = searches && interrupted().load(Ordering::Relaxed);
             let options: Vec<_> = arguments.chosen.changes.iter().flat_map(|change| ["--set", change]).collect();
             let audience = Audience {
                 program: &output.program,
@@ -182,13 +200,18 @@ fn finish(files: RunFiles<'_>, run: &Run, elapsed: Option<Duration>, output: &mu
                 colour: output.colour,
                 options: &options,
             };
-            let outcome = if arguments.details { details } else { outcome };
-            let (opening, outcome) = (opening(scenario, run.seed, &audience), outcome(scenario, run, &audience));
+            let outcome = if arguments.details { details_with_needed } else { outcome_with_needed };
+            let (opening, outcome) =
+                (opening(scenario, run.seed, &audience), outcome(scenario, run, &needed, &audience));
             output.say_in_colour(&opening);
-            if !scenario.answer_for(run.seed).is_empty() {
+            if !scenario.answer_for(run.seed).is_empty() && !is_interrupted {
                 output.ask("  [enter: the answer]");
             }
             output.say_in_colour(&outcome);
+            if is_interrupted {
+                output.hint("interrupted while testing which faults are needed; the run itself is complete");
+                return INTERRUPTED;
+            }
         }
     }
     run.verdict.exit_code()

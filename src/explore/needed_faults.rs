@@ -21,6 +21,7 @@ use partita_kernel::{Arrange, Gather};
 use partita_scenario::{Document, Registry, Run, RunError, Scenario};
 
 use subsets::{FaultSet, Knowledge};
+pub use subsets::{RepeatOutcome, SufficientSet};
 
 /// The bound of a search. It covers all checks together.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -34,25 +35,6 @@ impl Default for RepeatLimit {
     fn default() -> Self {
         Self { runs: 12, events: 20_000_000 }
     }
-}
-
-/// The result of one check in a repeat.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum RepeatOutcome {
-    Refuted,
-    Holds,
-    /// The repeat proves nothing: the check was inconclusive, or the run failed or ended early.
-    Inconclusive,
-}
-
-/// Faults that refute a check while all others are muted.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct SufficientSet {
-    /// The faults, ascending. The set is empty if the check needs no fault.
-    pub faults: Vec<usize>,
-    /// The outcome if any one of them is muted too: `Holds` if the check held each time, or else `Inconclusive`. It is `None` if
-    /// the search stopped before it had tried that, so that a smaller set may suffice.
-    pub with_one_less: Option<RepeatOutcome>,
 }
 
 /// What the repeats have shown about one refuted check. Each field is an observation, and none is inferred.

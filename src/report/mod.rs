@@ -18,6 +18,7 @@ mod json;
 mod load;
 mod many;
 mod means;
+mod needed;
 mod nondeterminism;
 mod page;
 mod paired;
@@ -68,16 +69,18 @@ pub use sweep::{sweep_document, sweep_story};
 #[cfg(feature = "cli")]
 pub(crate) use sweep_page::{SweepPage, sweep_page};
 pub use table::{Runs, requests, results, series};
+#[cfg(feature = "cli")]
+pub(crate) use text::details_with_needed;
 pub use text::{details, story};
 pub use tolerance::{tolerance_document, tolerance_story, tolerance_table};
 pub use trace::{Selection, TraceFile, TraceForm, difference, trace_file, why};
 #[cfg(any(feature = "cli", feature = "playground"))]
 pub(crate) use values::integer;
 pub(crate) use visible::visible;
+#[doc(hidden)]
+pub use {brief::outcome_with_needed, edn::history_edn_of, history::history_lines_of, needed::needed_sentences};
 #[cfg(feature = "cli")]
 pub(crate) use {dimensions::point_name, paired::paired_changed, paired::paired_table, sweep::sweep_text};
-#[doc(hidden)]
-pub use {edn::history_edn_of, history::history_lines_of};
 #[cfg(feature = "playground")]
 pub(crate) use {shrunk::shrunk_steps, values::digest};
 

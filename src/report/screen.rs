@@ -1,6 +1,9 @@
 //! Reports that fit a screen: each part has shorter forms, and the least important part gives way first.
 
+use crate::check::counted;
 use crate::kernel::Arrange;
+
+use super::audience::wrap;
 
 /// The lines of a usual terminal.
 pub(super) const LINES: usize = 24;
@@ -73,6 +76,22 @@ pub(super) fn height(text: &str, width: usize) -> usize {
 /// The columns of a line; marks of colours take none.
 pub(super) fn columns(line: &str) -> usize {
     line.chars().filter(|c| !matches!(c, '\u{fdd0}'..='\u{fdef}')).count()
+}
+
+/// Returns `1 more fault` or `2 more faults`.
+pub(super) fn more(count: usize, noun: &str) -> String {
+    counted(count, &format!("more {noun}"))
+}
+
+/// Joins a label and a text in one line, or wraps them if they are too long for one.
+pub(super) fn line(begins: &str, says: &str, width: usize) -> String {
+    let whole = format!("{begins}{says}");
+    if columns(&whole) <= width {
+        return whole + "\n";
+    }
+    let mut text = String::new();
+    wrap(&mut text, &whole, if begins.starts_with(' ') { "  " } else { "" }, width);
+    text
 }
 
 #[cfg(test)]

@@ -4,15 +4,17 @@
 use std::fmt::Write as _;
 
 use crate::check::{Check, Quantity, Subject, Verdict, counted};
+use crate::explore::needed_faults::NeededFaults;
 use crate::kernel::{Arrange, Span};
 use crate::load::{Operation, Outcome};
 use crate::scenario::{Run, Scenario};
 
-use super::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict, wrap};
+use super::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict, why_line, wrap};
 use super::brief::{opening, outcome, was_not_started};
 use super::figures::{early, quantity, words};
 use super::findings::{Printer, full_explanation};
 use super::history::is_custom_result;
+use super::needed::needed_sentences;
 use super::visible::Paint;
 
 /// How many operations of a refutation are shown.
@@ -27,6 +29,16 @@ pub fn story(scenario: &Scenario, run: &Run, audience: &Audience<'_>) -> String 
 /// All that a run says of itself in words.
 #[must_use]
 pub fn details(scenario: &Scenario, run: &Run, audience: &Audience<'_>) -> String {
+    details_with_needed(scenario, run, &[], audience)
+}
+
+/// Like [`details`], with what repeats of the run have shown about its faults.
+pub(crate) fn details_with_needed(
+    scenario: &Scenario,
+    run: &Run,
+    needed: &[NeededFaults],
+    audience: &Audience<'_>,
+) -> String {
     let mut text = String::new();
     let paint = Paint(audience.colour);
     if !was_not_started(run) {
@@ -42,7 +54,7 @@ pub fn details(scenario: &Scenario, run: &Run, audience: &Audience<'_>) -> Strin
         wrap(&mut text, &bottleneck, COLUMN, audience.width);
     }
     super::guards::lines(&mut text, run, audience.width);
-    judged(&mut text, run, audience, paint);
+    judged(&mut text, run, needed, audience, paint);
     let _ = writeln!(text, "\n{}  digest {:016x}", verdict(run.verdict, paint), run.digest().value());
     next_commands(&mut text, run, audience);
     for control in &scenario.controls {
@@ -228,7 +240,7 @@ fn took(text: &mut String, run: &Run, audience: &Audience<'_>) {
     }
 }
 
-fn judged(text: &mut String, run: &Run, audience: &Audience<'_>, paint: Paint) {
+fn judged(text: &mut String, run: &Run, needed: &[NeededFaults], audience: &Audience<'_>, paint: Paint) {
     text.push('\n');
     for check in &run.checks {
         let mark = match check.verdict {
@@ -248,6 +260,9 @@ fn judged(text: &mut String, run: &Run, audience: &Audience<'_>, paint: Paint) {
         if let Some(omissions) = printer.omissions(false) {
             wrap(text, &format!("Not judged: {omissions}."), "              ", audience.width);
         }
+    }
+    for statement in needed_sentences(run, needed) {
+        wrap(text, &statement, "", audience.width);
     }
     for note in &run.notes {
         wrap(text, &format!("note: {note}"), "", audience.width);
@@ -300,6 +315,9 @@ fn next_commands(text: &mut String, run: &Run, audience: &Audience<'_>) {
     let again = typed(audience, "run", Some(run.seed));
     if run.verdict != Verdict::Holds {
         let _ = writeln!(text, "again:    {again}");
+    }
+    if let Verdict::Refuted(_) = run.verdict {
+        text.push_str(&why_line(audience, Some(run.seed)));
     }
     text.push_str(&look_line(audience, Some(run.seed), ""));
     if let Verdict::Refuted(_) = run.verdict {

@@ -43,6 +43,28 @@ fn a_run_that_is_under_way_is_given_up() {
     assert!(!folder.files(".").contains(&"x.json".to_owned()));
 }
 
+/// The files are written before the repeats, and the report after them.
+#[test]
+fn interrupted_repeats_leave_the_report_of_the_run() {
+    let folder = Folder::new("interrupted-repeats");
+    // The client is down for all but the first second, so only the repeat without that fault is long.
+    let file = r#"{
+      "version": 1, "title": "Long repeat", "duration": "100h", "services": { "store": { "single": {} } },
+      "clients": { "c": { "calls": "store", "arrivals": { "closed": { "sessions": 1, "think": "10ms" } }, "operations": { "read": 1 } } },
+      "faults": [{ "crash": { "where": ["c"], "at": "1s" } }],
+      "hypothesis": { "always": [{ "figure": { "name": "operations", "at_least": 1000 } }] }
+    }"#;
+    folder.write("long.json", file);
+    let is_written = |_: &Child| folder.path("out/manifest.json").exists();
+    let printed = interrupted(&folder, "run long.json --out out", is_written);
+    assert!(
+        printed.stdout.contains("REFUTED") && printed.stdout.contains("needed faults stopped"),
+        "{}",
+        printed.stdout
+    );
+    assert!(printed.stderr.contains("the run itself is complete"), "{}", printed.stderr);
+}
+
 /// A corpus of a run that is small, and of one that is endless.
 fn corpus() -> String {
     let read = |text: &str| Scenario::parse("kept", text.as_bytes(), &Registry::standard()).expect("it is right");

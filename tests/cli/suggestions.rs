@@ -50,7 +50,7 @@ fn the_explorations_of_answers_and_of_the_help_find_a_failure() {
 }
 
 #[test]
-fn a_fault_without_an_effect_is_neither_an_expectation_nor_worth_halving() {
+fn a_fault_without_an_effect_is_no_expectation() {
     let printed = Folder::new("suggested-idle").run("run vacuous/idle-link", 3).stdout;
-    assert!(printed.contains(" 1 fault had no effect.") && !printed.contains("/for="), "{printed}");
+    assert!(printed.contains(" 1 fault had no effect."), "{printed}");
 }

@@ -33,6 +33,7 @@ pub fn scenario(case: u64) -> Json {
     super::shards::add_to(&mut file, case);
     super::locks::add_to(&mut file, case);
     generator.add_custom_operations(&mut file);
+    super::muting::add_to(&mut file, case);
     file
 }
 

@@ -7,7 +7,24 @@ use std::collections::BTreeSet;
 
 use partita_kernel::Gather;
 
-use super::{RepeatOutcome, SufficientSet};
+/// The result of one check in a repeat.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RepeatOutcome {
+    Refuted,
+    Holds,
+    /// The repeat proves nothing: the check was inconclusive, or the run failed or ended early.
+    Inconclusive,
+}
+
+/// Faults that refute a check while all others are muted.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct SufficientSet {
+    /// The faults, ascending. The set is empty if the check needs no fault.
+    pub faults: Vec<usize>,
+    /// The outcome if any one of them is muted too: `Holds` if the check held each time, or else `Inconclusive`. It is `None` if
+    /// the search stopped before it had tried that, so that a smaller set may suffice.
+    pub with_one_less: Option<RepeatOutcome>,
+}
 
 /// The faults that are active in a run.
 pub(super) type FaultSet = BTreeSet<usize>;

@@ -1,0 +1,87 @@
+//! The end of the short report: the verdict, and the next commands.
+
+use serde_json::Value;
+
+use crate::check::{Quantity, Verdict, counted};
+use crate::report::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict, why_line};
+use crate::report::screen::{Part, line};
+use crate::report::visible::Paint;
+use crate::scenario::{Run, Scenario, escaped};
+
+/// The verdict, and the next commands.
+pub(super) fn verdict_lines(
+    scenario: &Scenario,
+    (run, has_started): (&Run, bool),
+    audience: &Audience<'_>,
+    label: &str,
+) -> Part {
+    // The check of a fault without an effect is not among the expectations that the user wrote.
+    let (idle, written): (Vec<_>, Vec<_>) =
+        run.checks.iter().partition(|check| run.details().finding(check).finding.check == "touched");
+    let idle =
+        if idle.is_empty() { String::new() } else { format!(" {} had no effect.", counted(idle.len(), "fault")) };
+    let holds = match (written.iter().filter(|check| check.verdict == Verdict::Holds).count(), written.len()) {
+        _ if !has_started => "Nothing was tested.".to_owned(),
+        (_, 0) => "The scenario has no hypothesis.".to_owned(),
+        (1, 1) if scenario.only_measures() => "The scenario has no hypothesis.".to_owned(),
+        (1, 1) => "The expectation holds.".to_owned(),
+        (2, 2) => "Both expectations hold.".to_owned(),
+        (holding, all) if holding == all => format!("All {all} expectations hold."),
+        (0, 1) if run.verdict == Verdict::Inconclusive => "The expectation is undecided.".to_owned(),
+        (0, 1) => "The expectation does not hold.".to_owned(),
+        (1, all) => format!("1 of {all} expectations holds."),
+        (holding, all) => format!("{holding} of {all} expectations hold."),
+    };
+    let seed = (run.seed != scenario.seed).then_some(run.seed);
+    let verdict = match scenario.only_measures() && run.verdict == Verdict::Holds {
+        true => "MEASURED  ".to_owned(),
+        false => format!("{}  ", verdict(run.verdict, Paint(audience.colour))),
+    };
+    let text = line(&verdict, &format!("{holds}{idle}{} Use --details for more.", dead_letters(run)), audience.width);
+    if !has_started {
+        return Part::whole(text);
+    }
+    let look = look_line(audience, seed, label);
+    let forms = if let Verdict::Refuted(_) = run.verdict {
+        let (why, shrink) = (why_line(audience, seed), shrink_line(audience, seed, label));
+        vec![format!("{text}{why}{look}{shrink}"), format!("{text}{why}{look}"), text + &why]
+    } else {
+        let change = suggested_control_change(scenario)
+            .or_else(|| restored_safeguards(run).filter(|_| !scenario.has_parameters()));
+        let compare = |change: String| {
+            format!("change:   {} --set-b {}\n", typed(audience, "compare", seed), shell_word(&change))
+        };
+        vec![format!("{text}{look}{}", change.map(compare).unwrap_or_default()), text + &look]
+    };
+    Part { spare: forms.len(), forms, weight: 2 }
+}
+
+/// How many messages were given up, if some were.
+fn dead_letters(run: &Run) -> String {
+    let figures = run.figures.iter().filter(|it| it.name == "dead_letters");
+    let counts = figures.map(|it| if let Quantity::Count(count) = it.quantity { count } else { 0 });
+    match counts.sum::<u64>() {
+        0 => String::new(),
+        dead => format!(" Dead letters: {dead}."),
+    }
+}
+
+/// Returns the change that moves a control to its far end, for the first control that one short value sets.
+fn suggested_control_change(scenario: &Scenario) -> Option<String> {
+    const SHORT: usize = 20;
+    let single = scenario.controls.iter().filter(|control| control.at.len() == 1);
+    let mut changes = single.flat_map(|control| control.changes(control.far_end()));
+    changes.find(|(_, json)| json.len() <= SHORT).map(|(pointer, json)| format!("{pointer}={json}"))
+}
+
+/// Returns the change that puts back the safeguards of the first service that lacks some.
+fn restored_safeguards(run: &Run) -> Option<String> {
+    let services = run.resolved["services"].as_object()?.iter();
+    let mut unguarded = services.flat_map(|(name, service)| {
+        let lacks =
+            |(_, settings): &(&String, &Value)| settings["without"].as_array().is_some_and(|it| !it.is_empty());
+        let kinds = service.as_object().into_iter().flatten().filter(lacks);
+        kinds.map(|(kind, _)| format!("/services/{}/{kind}/without=[]", escaped(name)))
+    });
+    unguarded.next()
+}

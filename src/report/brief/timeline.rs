@@ -1,0 +1,96 @@
+//! The list of faults in the short report.
+
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+
+use serde_json::Value;
+
+use crate::check::Verdict;
+use crate::explore::needed_faults::{NeededFaults, named_faults};
+use crate::fault::FaultReport;
+use crate::kernel::{Arrange, Gather};
+use crate::report::audience::wrap;
+use crate::report::findings::brief;
+use crate::report::screen::{Part, more};
+use crate::scenario::Run;
+
+/// The largest number of faults that are shown, unless more are needed for a refutation.
+const FAULTS: usize = 4;
+
+/// Returns a line for each fault. The needed faults come first, and no screen is too small for them. A refuted run keeps at least
+/// one fault.
+pub(super) fn fault_lines(run: &Run, needed: &[NeededFaults], width: usize) -> Part {
+    let sets = || needed.iter().flat_map(|it| [&it.smallest].into_iter().chain(&it.alternative));
+    let proven: BTreeSet<_> = sets().filter(|set| set.with_one_less.is_some()).flat_map(|set| &set.faults).gather();
+    let narrowed: BTreeSet<_> = sets().flat_map(|set| &set.faults).gather();
+    let failed = run.checks.iter().filter(|check| check.verdict != Verdict::Holds);
+    let named: BTreeSet<_> = failed.flat_map(|check| named_faults(run, check)).gather();
+    let mut by_importance: Vec<usize> = (0..run.faults.len()).collect();
+    by_importance.arrange_by_key(|it| {
+        (!proven.contains(it), !narrowed.contains(it), !named.contains(it), run.faults[*it].touched == 0)
+    });
+    let form = |shown: usize| {
+        let (mut text, mut places) = (String::new(), by_importance[..shown].to_vec());
+        places.arrange_by_key(|place| (!proven.contains(place), *place));
+        places.into_iter().for_each(|place| wrap(&mut text, &describe(run, &run.faults[place]), "  ", width));
+        if run.faults.len() > shown {
+            let _ = writeln!(text, "  and {}", more(run.faults.len() - shown, "fault"));
+        }
+        text
+    };
+    let (least, all) = (proven.len().max(1), run.faults.len());
+    // Leaving out one fault saves nothing, because a line says that it is missing.
+    let most = if all <= FAULTS.max(least + 1) { all } else { FAULTS.max(least) };
+    let fewer = (least..most.min(all.saturating_sub(1))).rev();
+    let mut forms: Vec<_> = [most].into_iter().chain(fewer).map(form).collect();
+    if !matches!(run.verdict, Verdict::Refuted(_)) {
+        forms.push(String::new());
+    }
+    Part { spare: forms.len(), forms, weight: 1 }
+}
+
+fn describe(run: &Run, fault: &FaultReport) -> String {
+    let when = match (fault.start, fault.end) {
+        (None, _) => "never".to_owned(),
+        (Some(start), None) => format!("from {}", brief(start)),
+        (Some(start), Some(end)) if end == start => format!("at {}", brief(start)),
+        (Some(start), Some(end)) => format!("{} to {}", brief(start), brief(end)),
+    };
+    let course = if run.details().is_muted(fault) {
+        "is muted".to_owned()
+    } else if !fault.started && fault.start.is_some() && run.ended_early.is_some() {
+        "was due, but the run ended first".to_owned()
+    } else {
+        format!("of {}{}", targets(run, fault), if fault.touched == 0 { "; had no effect" } else { "" })
+    };
+    format!("{when}: {} \"{}\" {course}", fault.kind, fault.id)
+}
+
+/// The targets of a fault: the sides of a partition, or nodes.
+pub(in crate::report) fn targets(run: &Run, fault: &FaultReport) -> String {
+    let list = |names: Vec<&str>| match names.len() {
+        0 => "no node".to_owned(),
+        1..=6 => names.join(", "),
+        more => format!("{} and {} others", names[..4].join(", "), more - 4),
+    };
+    let plan = run.resolved["faults"].as_array();
+    let written = plan.and_then(|faults| faults.iter().find(|written| written["id"] == fault.id.as_str()));
+    match written.and_then(|written| sides(&written["partition"])) {
+        Some(sides) if sides.len() > 1 => sides.into_iter().map(list).collect::<Vec<_>>().join(" | "),
+        _ => list(fault.targets.iter().map(|&node| run.name(node)).collect()),
+    }
+}
+
+/// Returns the sides of a resolved partition: its groups, or the two ends of links that it cuts in both directions.
+fn sides(partition: &Value) -> Option<Vec<Vec<&str>>> {
+    fn names(side: &Value) -> Option<Vec<&str>> {
+        side.as_array()?.iter().map(Value::as_str).collect()
+    }
+    if let Some(groups) = partition["groups"].as_array() {
+        return groups.iter().map(names).collect();
+    }
+    let [there, back] = partition["links"].as_array()?.as_slice() else { return None };
+    let (one, mut other) = (names(&there["from"])?, names(&there["to"])?);
+    other.retain(|name| !one.contains(name));
+    (there["from"] == back["to"] && there["to"] == back["from"] && !other.is_empty()).then(|| vec![one, other])
+}

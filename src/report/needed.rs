@@ -1,0 +1,164 @@
+//! The results of repeats with muted faults, in words. Each clause states the outcome of a repeat, and none is inferred.
+
+use crate::check::finding::Text;
+use crate::check::{Check, Phase, Verdict, by_number, counted};
+use crate::explore::needed_faults::{NeededFaults, RepeatOutcome, SufficientSet};
+use crate::kernel::Arrange;
+use crate::scenario::Run;
+
+use super::findings::Printer;
+
+/// The largest number of faults in a list of names. More are counted.
+const NAMED: usize = 6;
+
+/// The families that are no failures, each with the noun for one of its faults.
+const NOUNS: [(&str, &str); 2] = [("surge", "added load"), ("switch", "change")];
+
+/// Returns a statement for each group of checks with the same result. That of the check which decides the verdict comes first.
+#[must_use]
+pub fn needed_sentences(run: &Run, needed: &[NeededFaults]) -> Vec<String> {
+    let mut ordered: Vec<_> = needed.iter().collect();
+    ordered.arrange_by_key(|it| run.checks[it.check].verdict != run.verdict);
+    let mut groups: Vec<Vec<&NeededFaults>> = Vec::new();
+    for result in ordered {
+        match groups.iter_mut().find(|group| is_alike(group[0], result)) {
+            Some(group) => group.push(result),
+            None => groups.push(vec![result]),
+        }
+    }
+    let failed = run.checks.iter().filter(|check| check.verdict != Verdict::Holds).count();
+    let describe = |group: &Vec<&NeededFaults>| {
+        let names = || Text::list(group.iter().map(|it| check_name(run, &run.checks[it.check])), usize::MAX);
+        match group.len() {
+            1 if failed == 1 => statement(run, group, "It"),
+            all if all == failed => statement(run, group, "Each"),
+            1 => format!("{}: {}", names(), statement(run, group, "It")),
+            _ => format!("{}: {}", names(), statement(run, group, "Each")),
+        }
+    };
+    groups.iter().map(describe).collect()
+}
+
+/// Whether one statement is true of two checks.
+fn is_alike(one: &NeededFaults, other: &NeededFaults) -> bool {
+    let outcomes = |it: &NeededFaults| (it.with_only_others, it.without_faults, it.stopped_after);
+    (&one.smallest, &one.alternative, outcomes(one)) == (&other.smallest, &other.alternative, outcomes(other))
+}
+
+/// Names a check, with its phase and its limit if another check has the same name.
+fn check_name(run: &Run, check: &Check) -> String {
+    let namesakes = || run.checks.iter().filter(|other| other.name == check.name);
+    let phase = (check.phase != Phase::Always || namesakes().any(|it| it.phase != check.phase))
+        .then(|| check.phase.to_string());
+    let limit = (namesakes().filter(|it| it.phase == check.phase).count() > 1).then(|| check.expected.clone());
+    match phase.into_iter().chain(limit).collect::<Vec<_>>().join(", ") {
+        details if details.is_empty() => check.name.clone(),
+        details => format!("{} ({details})", check.name),
+    }
+}
+
+/// Describes the result that the checks of a group share. `subject` is the pronoun for them.
+fn statement(run: &Run, group: &[&NeededFaults], subject: &str) -> String {
+    let result @ NeededFaults { smallest, alternative, others, with_only_others, .. } = group[0];
+    let (first, it) = (names(run, &smallest.faults), subject.to_lowercase());
+    let blamed: Vec<_> =
+        smallest.faults.iter().chain(alternative.iter().flat_map(|set| &set.faults)).copied().collect();
+    let not_needed = match others.len() {
+        0 => String::new(),
+        count => format!("; {} {} not needed", rest(run, others, &blamed), by_number(count, "is", "are")),
+    };
+    let findings = match (&smallest.faults[..], smallest.with_one_less, alternative, with_only_others) {
+        ([], ..) => {
+            // The same verdict may come from much less harm.
+            let finding =
+                result.finding_without_faults.as_ref().filter(|it| group.len() == 1 && it.measured.is_some());
+            let value = finding.map(|it| format!(": {}", Printer::short(it).observed())).unwrap_or_default();
+            format!("{subject} is also refuted without {}{value}.", rest(run, others, &[]))
+        }
+        (_, None, ..) if !others.is_empty() => format!("{subject} is still refuted with only {first}."),
+        (all, None, ..) => match result.without_faults {
+            Some(outcome) => format!("{subject} {} without {}.", verb(outcome), rest(run, all, &[])),
+            None => String::new(),
+        },
+        (_, _, Some(SufficientSet { faults, .. }), remaining) => {
+            let both = format!("{subject} is refuted with only {first}, and also with only {}", names(run, faults));
+            match remaining {
+                Some(RepeatOutcome::Refuted) => format!("{both}, and also without them."),
+                Some(outcome) => format!("{both}. {subject} {} without them{not_needed}.", verb(*outcome)),
+                None => format!("{both}{not_needed}."),
+            }
+        }
+        ([_], _, _, Some(outcome @ (RepeatOutcome::Holds | RepeatOutcome::Inconclusive))) => {
+            format!("{subject} {} without {first}{not_needed}.", verb(*outcome))
+        }
+        (faults, Some(with_one_less), _, remaining) => {
+            let fewer = match (faults.len(), with_one_less) {
+                (1, _) => String::new(),
+                (_, RepeatOutcome::Holds) => format!(", and {it} holds if any one of these is muted too"),
+                _ => ", and a repeat with fewer was inconclusive".to_owned(),
+            };
+            match remaining {
+                _ if others.is_empty() && with_one_less == RepeatOutcome::Holds => {
+                    format!("{subject} needs {first} together: {it} holds without any one of them.")
+                }
+                Some(RepeatOutcome::Refuted) => {
+                    let them = if faults.len() == 1 { first.as_str() } else { "them" };
+                    format!(
+                        "{subject} is refuted with only {first}{fewer}. {subject} is also refuted without {them}."
+                    )
+                }
+                _ => format!("{subject} is refuted with only {first}{fewer}{not_needed}."),
+            }
+        }
+    };
+    let stop = result.stopped_after.map(|repeats| match repeats {
+        0 => "The search for the needed faults stopped before it had repeated the run.".to_owned(),
+        _ => format!("The search for the needed faults stopped after {}.", counted(repeats, "repeat")),
+    });
+    Text::from(findings).then(stop).to_string()
+}
+
+const fn verb(outcome: RepeatOutcome) -> &'static str {
+    match outcome {
+        RepeatOutcome::Refuted => "is refuted",
+        RepeatOutcome::Holds => "holds",
+        RepeatOutcome::Inconclusive => "is inconclusive",
+    }
+}
+
+fn special_noun(run: &Run, fault: usize) -> Option<&'static str> {
+    NOUNS.iter().find(|(family, _)| *family == run.faults[fault].kind).map(|&(_, noun)| noun)
+}
+
+/// Lists faults by name, as in `"freeze" and the added load "rush"`, or counts them if they are many.
+fn names(run: &Run, faults: &[usize]) -> String {
+    if faults.len() > NAMED {
+        return format!("{} of the {} faults", faults.len(), run.faults.len());
+    }
+    let name = |&fault: &usize| match special_noun(run, fault) {
+        Some(noun) => format!("the {noun} \"{}\"", run.faults[fault].id),
+        None => format!("\"{}\"", run.faults[fault].id),
+    };
+    Text::list(faults.iter().map(name), NAMED).to_string()
+}
+
+/// Describes all faults besides the `blamed` ones, as in `the other two faults and the change`. A single one is named.
+fn rest(run: &Run, faults: &[usize], blamed: &[usize]) -> String {
+    const NUMBERS: [&str; 8] = ["two", "three", "four", "five", "six", "seven", "eight", "nine"];
+    if faults.len() == 1 {
+        return names(run, faults);
+    }
+    let group = |special: Option<&'static str>| {
+        let count = |faults: &[usize]| faults.iter().filter(|&&fault| special_noun(run, fault) == special).count();
+        let (noun, other) = (special.unwrap_or("fault"), if count(blamed) > 0 { "other " } else { "" });
+        match count(faults) {
+            0 => None,
+            1 => Some(format!("the {other}{noun}")),
+            many => Some(format!(
+                "the {other}{} {noun}s",
+                NUMBERS.get(many - 2).map_or(many.to_string(), |it| (*it).to_owned())
+            )),
+        }
+    };
+    Text::list([None].into_iter().chain(NOUNS.map(|(_, noun)| Some(noun))).filter_map(group), usize::MAX).to_string()
+}

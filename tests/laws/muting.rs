@@ -1,0 +1,35 @@
+//! A muted fault keeps its window, and does nothing else.
+
+use partita::kernel::{Draw, SplitMix64};
+use serde_json::{Value as Json, json};
+
+use super::{for_all, run};
+
+/// Adds a muted copy of a fault to some generated scenarios.
+pub fn add_to(file: &mut Json, case: u64) {
+    let mut draws = SplitMix64::new(!case ^ 0x6d75_7465);
+    let Some(faults) = file.get_mut("faults").and_then(Json::as_array_mut) else { return };
+    if let Some(mut copy) = draws.pick(faults).cloned().filter(|_| draws.below(5) == 0) {
+        (copy["id"], copy["muted"]) = (json!("silent"), json!(true));
+        faults.push(copy);
+    }
+}
+
+#[test]
+fn muting_gives_the_run_without_the_fault_and_the_windows_of_the_run_with_it() {
+    for_all(|file| {
+        let with = run(file);
+        let Some(place) = (with.seed as usize).checked_rem(with.faults.len()) else { return false };
+        let (mut muted, mut without) = (with.resolved.clone(), with.resolved.clone());
+        muted["faults"][place]["muted"] = json!(true);
+        without["faults"].as_array_mut().expect("a list").remove(place);
+        let (muted, without) = (run(&muted), run(&without));
+        assert!(muted.history() == without.history(), "fault {place} reaches the clients");
+        assert_eq!((muted.final_state, &muted.census), (without.final_state, &without.census), "fault {place}");
+        assert_eq!(muted.unavailable_by_design, without.unavailable_by_design);
+        assert_eq!((muted.verdict, &muted.notes), (without.verdict, &without.notes));
+        assert_eq!(muted.windows, with.windows);
+        assert_eq!((muted.faults[place].touched, &muted.faults[place].targets[..]), (0, &[][..]));
+        true
+    });
+}
