@@ -37,3 +37,4 @@ mod sweep_folders;
 mod sweep_says;
 mod tolerate;
 mod trace;
+mod why;

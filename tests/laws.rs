@@ -16,6 +16,7 @@ mod locks;
 mod measures;
 mod muting;
 mod objects;
+mod remedies;
 mod replicas;
 mod replication;
 mod requests;

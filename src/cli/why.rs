@@ -15,7 +15,7 @@ use super::ending::{INTERRUPTED, wait_at_next_interrupt};
 use super::files::{self, Chosen};
 use super::many::Jobs;
 use super::output::{CommandError, Output, OutputFormat};
-use super::progress::{how_far, watched};
+use super::progress::{how_far, watched, watched_search};
 
 /// The length of the progress bar, which shows the share of the budget that is spent.
 const STEPS: f64 = 1_000.0;
@@ -59,14 +59,15 @@ pub(super) fn why(
     let options: Vec<_> = changes.iter().flat_map(|change| ["--set", change]).collect();
     let audience =
         Audience { program: &program, scenario: name, width: output.width, colour: output.colour, options: &options };
-    let needed: Vec<String> = Vec::new();
+    let needed = watched_search(&run, registry);
+    wait_at_next_interrupt();
     let is_human = arguments.format == OutputFormat::Human;
     if is_human {
         output.say_in_colour(&why_head(&run, &needed, &audience));
     }
     let found = run.verdict.class().map(|_| {
         let budget = SearchBudget { runs: arguments.runs, events: arguments.events };
-        let mut search = RemedySearch::new(&document, registry, &scenario, &run, budget);
+        let mut search = RemedySearch::new(&document, registry, &scenario, &run, budget).with_control(&run, &needed);
         // The bar draws nothing unless the standard error is a terminal.
         let style = ProgressStyle::with_template("{bar:40} {percent}% of the budget, {msg}");
         let bar = ProgressBar::new(STEPS as u64).with_style(style.expect("the template is right"));

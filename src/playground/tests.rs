@@ -129,3 +129,17 @@ fn the_catalogue_has_the_operations_of_each_store() {
     assert_eq!(reply["answers"]["raft"], json!(["read", "write", "compare_and_set", "append", "insert"]));
     assert_eq!(reply["answers"]["transactional"], json!(["read", "write", "append", "transaction"]));
 }
+
+#[test]
+fn a_remedy_can_be_applied_and_a_trial_that_panicked_is_passed_over() {
+    let of = json!({ "name": "raft/duplicate-append" });
+    let (reply, told) = ask(&json!({ "why": { "of": of } }));
+    let edit = &reply["search"]["remedies"][0]["edits"][0];
+    let changes = json!([{ "at": edit["pointer"], "value": edit["value"] }]);
+    let (applied, _) = ask(&json!({ "run": { "sides": [{ "name": of["name"], "changes": changes }] } }));
+    assert_eq!(applied["sides"][0]["verdict"], "holds");
+    // The last trial confirms the remedy.
+    let (reply, _) = ask(&json!({ "why": { "of": of, "panicked": [told.len() - 1] } }));
+    let remedies = reply["search"]["remedies"].as_array().expect("the search ends");
+    assert!(remedies.iter().all(|remedy| remedy["edits"][0] != *edit));
+}

@@ -19,6 +19,9 @@ use super::prose::answered;
 use super::screen::{LINES, Part, fitted, height, more};
 use super::visible::Paint;
 
+#[cfg(feature = "cli")]
+pub(super) use checks::failure_lines;
+
 /// The largest numbers of clients and notes that are shown.
 const CLIENTS: usize = 5;
 const NOTES: usize = 3;

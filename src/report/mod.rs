@@ -83,10 +83,10 @@ pub use trace::{Selection, TraceFile, TraceForm, difference, trace_file, why};
 #[cfg(any(feature = "cli", feature = "playground"))]
 pub(crate) use values::integer;
 pub(crate) use visible::visible;
-#[doc(hidden)]
-pub use {brief::outcome_with_needed, edn::history_edn_of, history::history_lines_of, needed::needed_sentences};
 #[cfg(feature = "cli")]
 pub(crate) use why::{why_document, why_head, why_remedies};
+#[doc(hidden)]
+pub use {brief::outcome_with_needed, edn::history_edn_of, history::history_lines_of, needed::needed_sentences};
 #[cfg(feature = "cli")]
 pub(crate) use {dimensions::point_name, paired::paired_changed, paired::paired_table, sweep::sweep_text};
 #[cfg(feature = "playground")]

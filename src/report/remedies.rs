@@ -18,14 +18,14 @@ const COSTS: usize = 4;
 
 /// Describes one or two changes, such as `db: failover.fence false -> true`.
 pub(super) fn changes_words(changes: &[Change]) -> String {
+    let subject = |Change { owner, callee, context, .. }: &Change| match (callee, context) {
+        (Some(callee), Some(context)) => format!("{owner}, call to {callee} in {context}"),
+        (Some(callee), None) => format!("{owner}, call to {callee}"),
+        (None, _) => owner.clone(),
+    };
     let describe = |(place, change): (usize, &Change)| {
-        let Change { owner, callee, .. } = change;
-        let is_said = changes[..place].last().is_some_and(|last| (&last.owner, &last.callee) == (owner, callee));
-        match callee {
-            _ if is_said => action_words(change),
-            Some(callee) => format!("{owner}, call to {callee}: {}", action_words(change)),
-            None => format!("{owner}: {}", action_words(change)),
-        }
+        let is_said = changes[..place].last().is_some_and(|last| subject(last) == subject(change));
+        if is_said { action_words(change) } else { format!("{}: {}", subject(change), action_words(change)) }
     };
     changes.iter().enumerate().map(describe).collect::<Vec<_>>().join(", and ")
 }

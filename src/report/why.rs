@@ -4,22 +4,19 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::{Check, Class, Phase, Verdict};
+use crate::check::Verdict;
+use crate::explore::needed_faults::NeededFaults;
 use crate::explore::remedies::{Edit, Remedies, Remedy};
 use crate::scenario::Run;
 
 use super::audience::{Audience, shell_word, typed, verdict, wrap};
-use super::fallback;
-use super::findings::Printer;
+use super::brief::failure_lines;
 use super::json::document;
+use super::needed::needed_sentences;
 use super::remedies::{
     changes_words, closing_words, evidence_words, misses_words, price_words, remedies_document, seeds_words,
 };
 use super::visible::Paint;
-
-/// The numbers of checks, and of sentences of each explanation, that the report shows.
-const CHECKS: usize = 3;
-const SENTENCES: usize = 4;
 
 /// Returns the command that compares the scenario with its edited form under one seed, or else under all seeds of the search.
 fn command(audience: &Audience<'_>, found: &Remedies, edits: &[Edit], seed: Option<u64>) -> String {
@@ -33,42 +30,12 @@ fn command(audience: &Audience<'_>, found: &Remedies, edits: &[Edit], seed: Opti
     }
 }
 
-/// Describes the checks that decide the verdict, and says each cause once.
-fn checks(run: &Run, audience: &Audience<'_>) -> String {
-    let (mut text, paint, width) = (String::new(), Paint(audience.colour), audience.width);
-    let is_shown = |check: &&Check| check.verdict.name() == run.verdict.name();
-    let mut told = Vec::new();
-    for check in run.checks.iter().filter(is_shown).take(CHECKS) {
-        let explained = run.details().finding(check);
-        let (finding, printer) = (&explained.finding, Printer::short(&explained.finding));
-        let mark = if finding.is_refuted() { paint.red("refuted") } else { paint.yellow("inconclusive") };
-        let when = if check.phase == Phase::Always { String::new() } else { format!(" {}", check.phase) };
-        let is_said = finding.is_refuted() && (finding.states_expected || fallback::repeats_expected(finding));
-        let expected = if is_said { String::new() } else { format!("; expected {}", printer.expected()) };
-        let _ = writeln!(text, "{mark}{when}  {}: {}{expected}", check.name, printer.observed());
-        let mut sentences = printer.sentences(&match (explained.account(), check.verdict.class()) {
-            (Some(account), _) => account.clone(),
-            (None, Some(Class::Availability | Class::Latency)) => fallback::first_paragraph(explained.explanation()),
-            (None, _) => explained.explanation(),
-        });
-        sentences.truncate(SENTENCES);
-        if !told.contains(&sentences) {
-            wrap(&mut text, &sentences.concat(), "  ", width);
-            told.push(sentences);
-        }
-    }
-    let names: Vec<_> = run.checks.iter().filter(is_shown).skip(CHECKS).map(|check| check.name.as_str()).collect();
-    if !names.is_empty() {
-        wrap(&mut text, &format!("Also {}: {}", run.verdict.name(), names.join(", ")), "", width);
-    }
-    text
-}
-
-/// Returns the part of the report that is known before the search for remedies. `needed` has the sentences on the needed faults.
-pub(crate) fn why_head(run: &Run, needed: &[String], audience: &Audience<'_>) -> String {
+/// Returns the part of the report that is known before the search for remedies.
+pub(crate) fn why_head(run: &Run, needed: &[NeededFaults], audience: &Audience<'_>) -> String {
     let (paint, width) = (Paint(audience.colour), audience.width);
-    let mut text = if run.verdict == Verdict::Holds { String::new() } else { checks(run, audience) };
-    needed.iter().for_each(|sentence| wrap(&mut text, sentence, "  ", width));
+    let mut text: String =
+        failure_lines(run, (width, paint)).into_iter().flat_map(|part| part.forms.into_iter().next()).collect();
+    needed_sentences(run, needed).iter().for_each(|sentence| wrap(&mut text, sentence, "  ", width));
     let (headline, seed) = (verdict(run.verdict, paint), run.seed);
     match run.verdict {
         Verdict::Refuted(_) => {}
@@ -88,7 +55,7 @@ pub(crate) fn why_remedies(found: &Remedies, audience: &Audience<'_>) -> String 
     let (mut text, paint, width) = (String::new(), Paint(audience.colour), audience.width);
     wrap(&mut text, &seeds_words(found), "  ", width);
     if let Some(control) = &found.control {
-        let _ = writeln!(text, "  {}", command(audience, found, &control.edits, None));
+        let _ = writeln!(text, "    {}", command(audience, found, &control.edits, None));
     }
     let mut row = |mark: String, change: String, facts: String, command: String| {
         let _ = writeln!(text, "\n{mark}  {}", paint.bold(&change));
@@ -110,11 +77,15 @@ pub(crate) fn why_remedies(found: &Remedies, audience: &Audience<'_>) -> String 
 }
 
 /// Returns the report as JSON. `found` is `None` if the run is not refuted.
-pub(crate) fn why_document(run: &Run, needed: &[String], found: Option<&Remedies>, audience: &Audience<'_>) -> Value {
+pub(crate) fn why_document(
+    run: &Run,
+    needed: &[NeededFaults],
+    found: Option<&Remedies>,
+    audience: &Audience<'_>,
+) -> Value {
     let search = found.map(|found| {
         let mut search = remedies_document(found);
-        let remedies = found.remedies.iter().enumerate();
-        for (place, remedy) in remedies {
+        for (place, remedy) in found.remedies.iter().enumerate() {
             search["remedies"][place]["command"] = command(audience, found, &remedy.edits, remedy.only_seed).into();
         }
         for (place, near) in found.closest.iter().enumerate() {
@@ -125,10 +96,10 @@ pub(crate) fn why_document(run: &Run, needed: &[String], found: Option<&Remedies
         }
         search
     });
-    let mut run = document(audience.scenario, run);
-    let [seed, verdict, class, checks] = ["seed", "verdict", "class", "checks"].map(|field| run[field].take());
+    let mut whole = document(audience.scenario, run);
+    let [seed, verdict, class, checks] = ["seed", "verdict", "class", "checks"].map(|field| whole[field].take());
     json!({
         "version": 1, "scenario": audience.scenario, "seed": seed, "verdict": verdict, "class": class, "checks": checks,
-        "needed_words": needed, "search": search,
+        "needed_words": needed_sentences(run, needed), "search": search,
     })
 }

@@ -57,6 +57,10 @@ const TABLE: &[Row] = &[
             Report("--trace binary={}"),
         ],
     },
+    prints(
+        "why",
+        &[("small.json", 0), ("lost.json --runs 9", 1), ("lost.json --runs 9 --format json", 1), ("idle.json", 3)],
+    ),
     Row {
         command: "suite",
         verdicts: &[("small.json", 0), ("small.json lost.json", 1), ("lost.json --format json", 1)],

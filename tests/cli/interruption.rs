@@ -36,11 +36,30 @@ fn a_run_that_is_under_way_is_given_up() {
     check("sweep endless.json --seeds 0..9 --jobs 1", "interrupted: 0 runs are done, 9 are not");
     check("compare endless.json endless.json --seeds 0..9", "interrupted: 0 of 9 seeds have run under both");
     check("tolerate endless.json --vary /network/loss=0%..2%", "Interrupted; the results so far");
+    check("why endless.json", "interrupted in the first run");
     check("explore endless.json", "not even the scenario's own run: interrupted");
     check("shrink endless.json --out x.json", "interrupted before the first run of endless.json ended");
     folder.write("corpus.jsonl", corpus());
     check("corpus run corpus.jsonl", " of 2 runs replayed");
     assert!(!folder.files(".").contains(&"x.json".to_owned()));
+}
+
+#[test]
+fn an_interrupted_search_for_remedies_prints_what_it_has() {
+    let folder = Folder::new("interrupted-why");
+    let stdout = folder.path("stdout");
+    let mut command = folder.command("why patterns/refusals-cost-work --set /duration=\"2s\" --jobs 1");
+    let file = std::fs::File::create(&stdout).expect("a file");
+    let running = command.stdout(file).stderr(Stdio::piped()).spawn().expect("the binary runs");
+    // The refuted check is printed before the search starts.
+    while folder.read("stdout").is_empty() {
+        std::thread::yield_now();
+    }
+    assert!(
+        Command::new("sh").args(["-c", &format!("kill -INT {}", running.id())]).status().expect("a shell").success()
+    );
+    Printed::of(&end_of(running), "why", 130);
+    assert!(folder.read("stdout").contains("then it was stopped"), "{}", folder.read("stdout"));
 }
 
 /// The files are written before the repeats, and the report after them.

@@ -21,6 +21,10 @@ struct Place<'a> {
     owner: &'a str,
     callee: Option<String>,
     setting: String,
+    /// The name that the outermost list has for its elements, such as `health.readiness` for the steps of a probe.
+    context: Option<String>,
+    /// The kind of guard that is added nowhere within this place.
+    barred: Option<&'a str>,
     /// The pointer into the resolved scenario.
     pointer: String,
 }
@@ -55,7 +59,7 @@ pub(super) fn candidates(schema: &Value, versions: Versions<'_>, pinned: &BTreeS
     for part in ["services", "clients"] {
         for (owner, value) in members(part) {
             let pointer = format!("/{part}/{}", escaped(owner));
-            let place = Place { owner, callee: None, setting: String::new(), pointer };
+            let place = Place { owner, callee: None, setting: String::new(), context: None, barred: None, pointer };
             walk.setting(&schema["properties"][part]["additionalProperties"], Some(value), &place, true);
         }
     }
@@ -136,8 +140,12 @@ impl<'a> Walk<'a> {
                     self.step(schema, None, Step::choice(json!({})), place);
                 }
                 (Some("array"), Some(Value::Array(elements))) => {
+                    let outer = place.setting.rsplit_once('.').map_or("", |(outer, _)| outer);
+                    let context = place.context.clone().or_else(|| Some(outer.to_owned()));
+                    let barred = tuning["never_adds"].as_str().or(place.barred);
+                    let list = Place { setting: String::new(), context, barred, ..place.clone() };
                     for (index, element) in elements.iter().enumerate() {
-                        let place = Place { setting: String::new(), ..place.child(&index.to_string()) };
+                        let place = list.child(&index.to_string());
                         self.setting(&form["items"], Some(element), &place, true);
                     }
                 }
@@ -231,7 +239,7 @@ impl<'a> Walk<'a> {
         let kinds: Vec<_> = resolved.and_then(Value::as_array).into_iter().flatten().map(kind_of).collect();
         let rank = |kind: &str| declared["order"].as_array().into_iter().flatten().position(|it| it == kind);
         for added in declared["additions"].as_array().into_iter().flatten().filter_map(Value::as_array) {
-            if added.iter().any(|guard| kinds.contains(&kind_of(guard))) {
+            if added.iter().any(|guard| kinds.contains(&kind_of(guard)) || place.barred == Some(kind_of(guard))) {
                 continue;
             }
             let added: Vec<_> = added.iter().map(|guard| with_times(guard, self.timeout)).collect();
@@ -259,6 +267,7 @@ impl<'a> Walk<'a> {
         self.changes.push(Change {
             owner: place.owner.to_owned(),
             callee: place.callee.clone(),
+            context: place.context.clone().filter(|context| !context.is_empty()),
             setting: place.setting.clone(),
             action,
             is_capacity: false,

@@ -18,6 +18,8 @@ pub struct Change {
     pub owner: String,
     /// The called service, if the setting belongs to a call.
     pub callee: Option<String>,
+    /// The part of the service that makes the call, such as `health.readiness`; `None` for its steps.
+    pub context: Option<String>,
     /// The fields from the owner or the call to the setting, such as `failover.fence`.
     pub setting: String,
     pub action: Action,

@@ -10,6 +10,8 @@
 
 mod candidates;
 mod change;
+mod closest;
+mod merit;
 mod parallel;
 mod path;
 mod plan;

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 
 use serde_json::Value;
 
-use partita_check::Class;
+use partita_check::{Class, Verdict};
 use partita_kernel::Arrange;
 use partita_scenario::{Run, Scenario};
 
@@ -22,12 +22,19 @@ const PARTNERS: usize = 25;
 /// The distance below which a change has helped by more than chance.
 pub(super) const HELPED: f64 = 0.9;
 
+/// Whether a verdict is about a share or a latency, and not about a bug.
+pub(super) const fn is_of_figure(verdict: Verdict) -> bool {
+    matches!(verdict, Verdict::Refuted(Class::Availability | Class::Latency))
+}
+
 /// One or two changes to test.
 #[derive(Clone)]
 pub(super) struct Candidate {
     pub(super) changes: Vec<Change>,
     /// The seed to screen it with, as a place among the seeds of the search.
     pub(super) seed: usize,
+    /// Whether it is a pair whose second change has not helped by itself, and so may only reshuffle the events.
+    pub(super) may_be_luck: bool,
 }
 
 /// A candidate that is no remedy.
@@ -63,12 +70,12 @@ impl Plan {
         let mut changes = candidates(&schema, versions, &pinned);
         changes.arrange_by_key(|change| (!path.names(&change.owner), change.tier));
         // Other timings often just dodge the faults that show a bug, so there they come only after all structural changes and their pairs have failed.
-        let is_of_figure = matches!(run.verdict.class(), Some(Class::Availability | Class::Latency));
+        let is_of_figure = is_of_figure(run.verdict);
         let mut stages = BTreeMap::<_, Vec<_>>::new();
         for change in changes {
             let tier = if is_of_figure { change.tier.max(Tier::Number) } else { change.tier };
             let stage = stages.entry((path.has(&change.owner), tier)).or_default();
-            stage.push(Candidate { changes: vec![change], seed: 0 });
+            stage.push(Candidate { changes: vec![change], seed: 0, may_be_luck: false });
         }
         let rounds = |is_on_path: bool, tiers: RangeInclusive<Tier>| {
             let stages = stages.range((is_on_path, *tiers.start())..=(is_on_path, *tiers.end()));
@@ -128,7 +135,7 @@ impl Plan {
             let is_same = |it: &Change| (&it.target, &it.action) == (&change.target, &change.action);
             singles().find(|it| is_same(&it.candidate.changes[0])).map(|it| it.distance)
         };
-        let round = |base: &Rejected| {
+        let round = |(place, base): (usize, &&Rejected)| {
             let (first, seed) = (&base.candidate.changes[0], base.candidate.seed);
             let (document, scenario) = original.edited(std::slice::from_ref(&first.edit))?;
             let versions = Versions { file: &document.tree().to_value(), resolved: &scenario.resolved };
@@ -139,7 +146,8 @@ impl Plan {
                 None => is_new(change),
             };
             let partners = candidates(&self.schema, versions, &self.pinned).into_iter();
-            let partners = partners.filter(|it| it.target != first.target && is_wanted(it));
+            let is_repeated = |it: &Change| bases[..place].iter().any(|earlier| earlier.candidate.changes[0] == *it);
+            let partners = partners.filter(|it| it.target != first.target && is_wanted(it) && !is_repeated(it));
             let mut partners: Vec<_> =
                 partners.map(|it| (alone(&it), it)).filter(|(alone, it)| may_help(it, *alone)).collect();
             partners.arrange_by_key(|(alone, change)| match alone {
@@ -147,9 +155,13 @@ impl Plan {
                 None if change.tier == Tier::Structure => (1, 0, change.tier),
                 _ => (2, u64::from(change.owner != first.owner), change.tier),
             });
-            let pair = |(_, second)| Candidate { changes: vec![first.clone(), second], seed };
+            let pair = |(alone, second): (Option<f64>, _)| Candidate {
+                changes: vec![first.clone(), second],
+                seed,
+                may_be_luck: alone.is_none_or(|distance| distance >= HELPED),
+            };
             Some(partners.into_iter().take(PARTNERS).map(pair).collect())
         };
-        bases.into_iter().filter_map(round).collect()
+        bases.iter().enumerate().filter_map(round).collect()
     }
 }

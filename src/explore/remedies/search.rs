@@ -5,22 +5,26 @@
 //!
 //! A remedy is also run under the seeds that did not fail. Any change reshuffles the events, so a rare bug usually disappears from
 //! the failing seeds whatever is changed, and moves to others. If the bug showed in k of the seeds, a change that does not affect it
-//! passes all of them with a probability of about e^-k.
+//! passes all of them with a probability of about e^-k. For the same reason, the first change of a pair has to fail by itself
+//! under enough seeds, unless the second has been seen to help.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use serde_json::{Value, json};
 
 use partita_check::Class;
-use partita_check::finding::Finding;
 use partita_kernel::Arrange;
 use partita_scenario::{Document, Registry, Run, Scenario};
 
-use super::change::{Change, Edit, Versions, edits};
-use super::plan::{Candidate, HELPED, Plan, Rejected};
+use crate::needed_faults::NeededFaults;
+
+use super::change::{Action, Change, Edit, Versions, edits};
+use super::closest::{CLOSEST, closest};
+use super::merit::{Merit, Passed, loses_answers};
+use super::plan::{Candidate, Plan, Rejected, is_of_figure};
 use super::price::{Cost, price};
-use super::result::{Control, Miss, NearMiss, Remedies, Remedy, SearchEnd};
+use super::result::{Control, Remedies, Remedy, SearchEnd};
 use super::trial::{Original, Outcome, Trial, escapes_nemesis};
 
 /// The number of failing seeds that a remedy needs to be confirmed.
@@ -28,8 +32,6 @@ pub const ENOUGH_SEEDS: u64 = 5;
 /// The number of failing seeds that the search looks for, and the most seeds that it runs for that.
 const WANTED_SEEDS: u64 = 10;
 const MOST_SEEDS: usize = 200;
-/// The number of near misses in the result.
-const CLOSEST: usize = 3;
 /// A changed run may have this many times the events of the longest unchanged one, and this many more.
 const EVENTS_FACTOR: u64 = 10;
 const EVENTS_EXTRA: u64 = 200_000;
@@ -45,58 +47,24 @@ impl SearchBudget {
     pub const DEFAULT: Self = Self { runs: 1_000, events: 100_000_000 };
 }
 
-/// The classes of remedies, the best first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Merit {
-    Design,
-    Capacity,
-    /// It leaves work undone, as a fallback does.
-    Partial,
-}
-
-impl Merit {
-    fn of(changes: &[Change], price: &[Cost]) -> Self {
-        if price.iter().any(|cost| cost.is_undone_work) {
-            Self::Partial
-        } else if changes.iter().any(|change| change.is_capacity) {
-            Self::Capacity
-        } else {
-            Self::Design
-        }
-    }
-
-    /// The number of remedies of this class that the search reports.
-    const fn wanted(self) -> usize {
-        if matches!(self, Self::Design) { 3 } else { 1 }
-    }
-}
-
-/// A candidate that holds under the seeds that it was run with.
-struct Passed {
-    candidate: Candidate,
-    /// Its runs, each with the place of its seed.
-    runs: Vec<(usize, Outcome)>,
-    price: Vec<Cost>,
-}
-
-impl Passed {
-    fn merit(&self) -> Merit {
-        Merit::of(&self.candidate.changes, &self.price)
-    }
-
-    fn rank(&self) -> impl Ord + use<> {
-        let changes = &self.candidate.changes;
-        let loses_answers = self.price.iter().any(|cost| cost.before.name == "availability");
-        (self.merit(), loses_answers, changes.len(), !self.price.is_empty(), changes[0].tier)
-    }
-}
-
 /// The purpose of the next runs. Seeds are places in [`RemedySearch::unchanged`].
 enum Stage {
     Seeds,
-    Control { control: Control, seed: usize },
+    Control {
+        control: Control,
+        seed: usize,
+    },
     Screen,
-    Confirm { passed: Passed, seeds: VecDeque<usize> },
+    /// Runs the first change of a pair by itself, to see whether it needs the second.
+    Alone {
+        passed: Passed,
+        seed: usize,
+        failures: u64,
+    },
+    Confirm {
+        passed: Passed,
+        seeds: VecDeque<usize>,
+    },
     Ended(SearchEnd),
 }
 
@@ -121,6 +89,8 @@ pub struct RemedySearch {
     waiting: Vec<Passed>,
     found: Vec<Passed>,
     rejected: Vec<Rejected>,
+    /// The first changes of pairs that were run by themselves, and whether enough seeds failed with each.
+    tested_alone: Vec<(Change, bool)>,
     tried: u64,
 }
 
@@ -152,28 +122,36 @@ impl RemedySearch {
             waiting: Vec::new(),
             found: Vec::new(),
             rejected: Vec::new(),
+            tested_alone: Vec::new(),
             tried: 0,
         };
         search.check_budget();
         search
     }
 
-    /// Also runs all seeds with these faults of the file muted. Each is given by its place in `faults` and its id.
+    /// Also runs all seeds with the faults muted that the run needs. Generated faults differ from seed to seed, so it does that only
+    /// if all of them are in the file.
     #[must_use]
-    pub fn with_control(mut self, faults: Vec<(usize, String)>) -> Self {
-        let versions = Versions { file: &self.file, resolved: &self.resolved };
-        let mut edits: Vec<Edit> = Vec::new();
-        let mut resolved = self.resolved.clone();
-        for (place, _) in &faults {
+    pub fn with_control(mut self, run: &Run, needed: &[NeededFaults]) -> Self {
+        let sets = needed
+            .iter()
+            .filter(|it| it.stopped_after.is_none())
+            .flat_map(|it| it.alternative.iter().chain([&it.smallest]));
+        let faults: BTreeSet<_> = sets.flat_map(|set| set.faults.iter().copied()).collect();
+        if faults.last().is_none_or(|&last| self.resolved["faults"].get(last).is_none()) {
+            return self;
+        }
+        let (mut edits, mut resolved) = (Vec::<Edit>::new(), self.resolved.clone());
+        for &place in &faults {
             // If the faults are a parameter, each edit replaces the whole list, and has to include the earlier ones.
-            let edit =
-                Versions { resolved: &resolved, ..versions }.edit(&format!("/faults/{place}/muted"), json!(true));
+            let versions = Versions { file: &self.file, resolved: &resolved };
+            let edit = versions.edit(&format!("/faults/{place}/muted"), json!(true));
             resolved["faults"][place]["muted"] = json!(true);
             edits.retain(|earlier| earlier.pointer != edit.pointer);
             edits.push(edit);
         }
-        let faults: Vec<_> = faults.into_iter().map(|(_, id)| id).collect();
-        self.planned_control = (!faults.is_empty()).then_some(Control { faults, edits, failing: 0, inconclusive: 0 });
+        let faults = faults.into_iter().map(|place| run.faults[place].id.clone()).collect();
+        self.planned_control = Some(Control { faults, edits, failing: 0, inconclusive: 0 });
         self
     }
 
@@ -196,8 +174,15 @@ impl RemedySearch {
             Stage::Control { control, seed } => {
                 all(control.edits[..].into(), (*seed..self.unchanged.len()).collect())
             }
-            Stage::Screen => self.unscreened.iter().map(|it| trial(&self.limited(it), seed(it.seed))).collect(),
-            Stage::Confirm { passed, seeds } => all(self.limited(&passed.candidate), seeds.iter().copied().collect()),
+            Stage::Screen => {
+                self.unscreened.iter().map(|it| trial(&self.limited(&it.changes), seed(it.seed))).collect()
+            }
+            Stage::Confirm { passed, seeds } => {
+                all(self.limited(&passed.candidate.changes), seeds.iter().copied().collect())
+            }
+            Stage::Alone { passed, seed, .. } => {
+                all(self.limited(&passed.candidate.changes[..1]), (*seed..self.unchanged.len()).collect())
+            }
             Stage::Ended(_) => Vec::new(),
         }
     }
@@ -214,6 +199,7 @@ impl RemedySearch {
             Stage::Control { .. } => self.record_control(outcome),
             Stage::Screen => self.record_screening(outcome),
             Stage::Confirm { .. } => self.record_confirmation(outcome),
+            Stage::Alone { .. } => self.record_alone(outcome.as_ref()),
             Stage::Ended(_) => return false,
         };
         if !goes_on {
@@ -254,16 +240,13 @@ impl RemedySearch {
         (0..self.unchanged.len()).filter(|&seed| self.fails(seed)).count() as u64
     }
 
-    /// Returns the edits of a candidate, with a limit that ends a run whose events explode.
-    fn limited(&self, candidate: &Candidate) -> Arc<[Edit]> {
+    /// Returns the edits of some changes, with a limit that ends a run whose events explode.
+    fn limited(&self, changes: &[Change]) -> Arc<[Edit]> {
         let most =
             self.unchanged.iter().map(|run| run.events).max().unwrap_or_default() * EVENTS_FACTOR + EVENTS_EXTRA;
         let is_lower = self.resolved["limits"]["events"].as_u64().is_none_or(|own| most < own);
         let versions = Versions { file: &self.file, resolved: &self.resolved };
-        edits(&candidate.changes)
-            .into_iter()
-            .chain(is_lower.then(|| versions.edit("/limits/events", json!(most))))
-            .collect()
+        edits(changes).into_iter().chain(is_lower.then(|| versions.edit("/limits/events", json!(most)))).collect()
     }
 
     fn record_seed(&mut self, outcome: Option<Outcome>) -> bool {
@@ -299,12 +282,30 @@ impl RemedySearch {
             self.tried += 1;
             if self.passes(candidate.seed, &outcome) {
                 let runs = vec![(candidate.seed, outcome)];
-                self.waiting.push(Passed { price: self.price(&runs), candidate, runs });
+                let passed = Passed { price: self.price(&runs), candidate, runs };
+                if !self.withholds_load(&passed.candidate, &passed.price) {
+                    self.waiting.push(passed);
+                }
             } else {
                 self.reject(candidate, outcome);
             }
         }
         !self.unscreened.is_empty() && (self.waiting.is_empty() || self.can_afford(3))
+    }
+
+    fn record_alone(&mut self, outcome: Option<&Outcome>) -> bool {
+        let Stage::Alone { passed, seed, failures } = std::mem::replace(&mut self.stage, Stage::Screen) else {
+            return false;
+        };
+        let failures = failures + u64::from(outcome.is_some_and(|outcome| !self.passes(seed, outcome)));
+        let is_enough = failures >= ENOUGH_SEEDS.min(self.failing());
+        if is_enough || seed + 1 == self.unchanged.len() {
+            self.tested_alone.push((passed.candidate.changes[0].clone(), is_enough));
+            self.waiting.insert(0, passed);
+            return false;
+        }
+        self.stage = Stage::Alone { passed, seed: seed + 1, failures };
+        true
     }
 
     fn record_confirmation(&mut self, outcome: Option<Outcome>) -> bool {
@@ -336,9 +337,18 @@ impl RemedySearch {
         price(&runs.iter().map(|(seed, run)| [&self.unchanged[*seed].figures, &run.figures]).collect::<Vec<_>>())
     }
 
+    /// Whether a new guard hides a bug by refusing the requests that show it. That is a change of the load.
+    fn withholds_load(&self, candidate: &Candidate, price: &[Cost]) -> bool {
+        let adds_guard = candidate.changes.iter().any(|change| matches!(change.action, Action::Add(_)));
+        adds_guard && loses_answers(price) && !is_of_figure(self.unchanged[0].verdict)
+    }
+
     fn accept(&mut self, passed: Passed) {
-        if !escapes_nemesis(&self.unchanged, passed.runs.iter().map(|(_, run)| run)) {
-            self.found.push(Passed { price: self.price(&passed.runs), ..passed });
+        let passed = Passed { price: self.price(&passed.runs), ..passed };
+        if !self.withholds_load(&passed.candidate, &passed.price)
+            && !escapes_nemesis(&self.unchanged, passed.runs.iter().map(|(_, run)| run))
+        {
+            self.found.push(passed);
         }
     }
 
@@ -346,8 +356,9 @@ impl RemedySearch {
         let unchanged = &self.unchanged[candidate.seed];
         // A change that the faults miss has not helped, and neither has one that moves the failure to another seed.
         let is_moved = !self.fails(candidate.seed) && outcome.fails_like(&self.unchanged[0]);
-        let distance =
-            if is_moved || outcome.escapes_fault_of(unchanged) { 1.0 } else { outcome.distance(unchanged) };
+        let withholds_load = self.withholds_load(&candidate, &price(&[[&unchanged.figures, &outcome.figures]]));
+        let is_void = is_moved || withholds_load || outcome.escapes_fault_of(unchanged);
+        let distance = if is_void { 1.0 } else { outcome.distance(unchanged) };
         self.rejected.push(Rejected { candidate, outcome, distance });
     }
 
@@ -379,6 +390,13 @@ impl RemedySearch {
             };
             if self.count(passed.merit()) >= passed.merit().wanted() || self.found.iter().any(is_known) {
                 continue;
+            }
+            if passed.candidate.may_be_luck {
+                match self.tested_alone.iter().find(|(change, _)| *change == passed.candidate.changes[0]) {
+                    None => return Stage::Alone { passed, seed: 0, failures: 0 },
+                    Some((_, false)) => continue,
+                    Some((_, true)) => {}
+                }
             }
             let mut seeds: Vec<_> = (0..self.unchanged.len()).filter(|&seed| seed != passed.candidate.seed).collect();
             seeds.arrange_by_key(|&seed| !self.fails(seed));
@@ -433,7 +451,11 @@ impl RemedySearch {
             seeds: first..=first + (self.unchanged.len() as u64 - 1),
             failing,
             control: self.control.clone(),
-            closest: if self.count(Merit::Design) == 0 { self.closest() } else { Vec::new() },
+            closest: if self.count(Merit::Design) == 0 {
+                closest(&self.rejected, &self.unchanged, self.found.iter().map(|it| &it.candidate))
+            } else {
+                Vec::new()
+            },
             remedies,
             pinned: self.plan.pinned(),
             tried: self.tried,
@@ -441,40 +463,5 @@ impl RemedySearch {
             events: self.spent.events,
             end: if let Stage::Ended(end) = self.stage { Some(end) } else { None },
         }
-    }
-
-    /// Returns the changes that helped most, each setting once. A pair is listed only if it is better than either of its changes.
-    fn closest(&self) -> Vec<NearMiss> {
-        let alone = |change: &Change| {
-            let single =
-                self.rejected.iter().find(|it| matches!(&it.candidate.changes[..], [only] if only == change));
-            single.map_or(1.0, |it| it.distance)
-        };
-        let has_helped = |it: &&Rejected| match &it.candidate.changes[..] {
-            [first, second] => it.distance < HELPED * alone(first).min(alone(second)),
-            _ => it.distance < HELPED,
-        };
-        let mut helped: Vec<_> = self.rejected.iter().filter(has_helped).collect();
-        helped.arrange_by(|one, other| one.distance.total_cmp(&other.distance));
-        let mut targets: Vec<_> = self.found.iter().map(|found| &found.candidate.changes[0].target).collect();
-        helped.retain(|it| {
-            let is_new = !targets.contains(&&it.candidate.changes[0].target);
-            targets.push(&it.candidate.changes[0].target);
-            is_new
-        });
-        let near_miss = |Rejected { candidate, outcome, .. }: &Rejected| {
-            let unchanged = &self.unchanged[candidate.seed];
-            let miss = |check: &(usize, Finding)| Miss {
-                before: unchanged.counterpart(check).cloned(),
-                after: check.1.clone(),
-            };
-            NearMiss {
-                changes: candidate.changes.clone(),
-                edits: edits(&candidate.changes),
-                seed: outcome.seed,
-                misses: outcome.failed.iter().map(miss).collect(),
-            }
-        };
-        helped.into_iter().take(CLOSEST).map(near_miss).collect()
     }
 }

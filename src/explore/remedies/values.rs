@@ -47,7 +47,14 @@ pub(super) fn steps(schema: &Value, current: Option<&Value>, timeout: Span) -> V
             let (least, most) = (bound("minimum", f64::MIN), bound("maximum", f64::MAX));
             scaled(current, Value::as_f64, 1.0_f64.clamp(least, most), |number| json!(number.clamp(least, most)))
         }
-        (_, "ratio", _) => scaled(current, ratio, 0.2, |share| json!((share.min(1.0) * 1e6).round() / 1e6)),
+        (_, "ratio", _) => scaled(current, ratio, 0.2, |share| {
+            let parts = (share.min(1.0) * 1e6).round();
+            if current.is_some_and(Value::is_string) {
+                json!(format!("{}%", parts / 1e4))
+            } else {
+                json!(parts / 1e6)
+            }
+        }),
         (_, "rate", _) if current.is_some() => {
             scaled(current, |rate| per_second(rate.as_str()?), 1.0, |rate| json!(format!("{rate}/s")))
         }
@@ -57,7 +64,7 @@ pub(super) fn steps(schema: &Value, current: Option<&Value>, timeout: Span) -> V
     let mut seen: Vec<_> = current.into_iter().cloned().collect();
     steps.retain(|step| {
         let is_same =
-            |other: &Value| *other == step.value || ratio(other).is_some_and(|it| Some(it) == step.value.as_f64());
+            |other: &Value| *other == step.value || ratio(other).is_some_and(|it| Some(it) == ratio(&step.value));
         let is_new = !seen.iter().any(is_same);
         seen.push(step.value.clone());
         is_new
@@ -106,7 +113,11 @@ fn durations(current: Option<&Value>, timeout: Span) -> Vec<Step> {
     let Some(now) = current.map_or(Some(Span::ZERO), |it| duration(it.as_str()?).ok()) else { return Vec::new() };
     let (now, timeout) = (now.as_nanos(), timeout.as_nanos());
     if now == 0 {
-        return [timeout / 4, timeout.saturating_mul(60)].into_iter().map(span).map(Step::choice).collect();
+        return [timeout / 4, timeout / 10, timeout.saturating_mul(60)]
+            .into_iter()
+            .map(span)
+            .map(Step::choice)
+            .collect();
     }
     let up = |factor, tier| Step { value: span(now.saturating_mul(factor)), tier, is_up: true };
     let down = |factor: u64, tier| Step { value: span(now / factor), tier, is_up: false };

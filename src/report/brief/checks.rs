@@ -25,7 +25,7 @@ struct Failure<'r> {
 }
 
 /// Describes the checks that do not hold: one part for the cause that decides the verdict, and one for all others.
-pub(super) fn failure_lines(run: &Run, layout: (usize, Paint)) -> Vec<Part> {
+pub(in crate::report) fn failure_lines(run: &Run, layout: (usize, Paint)) -> Vec<Part> {
     let mut failed: Vec<&Check> = run.checks.iter().filter(|check| check.verdict != Verdict::Holds).collect();
     // A refutation matters more than a check that was not tested.
     if let Some(deciding) = failed.iter().position(|check| check.verdict == run.verdict) {

@@ -72,10 +72,11 @@ pub(super) fn health(fields: &mut Fields<'_>) -> Option<HealthSpec> {
 
 /// The settings that both probes have.
 fn probe(fields: &mut Fields<'_>) -> Option<(ProbeTiming, Vec<StepSpec>)> {
+    // A long delay or a fallback would switch the probe off, which is no remedy.
     let initial_delay = fields.optional(
         "initial_delay",
         "The time from the start of a process to its first probe.",
-        duration(),
+        duration().tuned(Tuning::Fixed),
         "0s",
     );
     let period = fields.optional("period", "The interval between probes.", positive_duration(), "10s");
@@ -89,7 +90,7 @@ fn probe(fields: &mut Fields<'_>) -> Option<(ProbeTiming, Vec<StepSpec>)> {
     let steps = fields.optional(
         "steps",
         "The work of a probe; a `call` sends a read that is in no history. Without steps it only waits for a core.",
-        steps(),
+        steps().tuned(Tuning::NeverAdds("fallback")),
         serde_json::json!([]),
     )?;
     if let Some(setting) = StepSpec::flattened(&steps).into_iter().find_map(unfit_for_probe) {

@@ -19,6 +19,8 @@ pub(crate) enum Tuning {
     ExtendedIf(&'static str),
     /// The object is changed if the file has it, but never added.
     NeverAdded,
+    /// A guard of this kind is added nowhere within the list.
+    NeverAdds(&'static str),
     /// The amount of a resource, which is only raised.
     Capacity,
     /// A capacity that adds nodes. It stays if the file names nodes of the service.
@@ -45,6 +47,7 @@ impl Tuning {
             Self::Only(fields) => ("only", json!(fields)),
             Self::ExtendedIf(field) => ("extended_if", json!(field)),
             Self::NeverAdded => ("values", json!([])),
+            Self::NeverAdds(kind) => ("never_adds", json!(kind)),
             Self::Capacity => ("resource", json!("capacity")),
             Self::Replicas => ("resource", json!("replicas")),
             Self::Limit => ("resource", json!("limit")),

@@ -1,0 +1,48 @@
+//! The changes that came closest to a remedy.
+
+use partita_check::finding::Finding;
+use partita_kernel::Arrange;
+
+use super::change::{Change, edits};
+use super::plan::{Candidate, HELPED, Rejected};
+use super::result::{Miss, NearMiss};
+use super::trial::Outcome;
+
+/// The largest number of changes in a result that are no tested remedies.
+pub(super) const CLOSEST: usize = 3;
+
+/// Returns the changes that helped most, each setting once. A pair is listed only if it is better than either of its changes.
+pub(super) fn closest<'a>(
+    rejected: &'a [Rejected],
+    unchanged: &[Outcome],
+    remedies: impl Iterator<Item = &'a Candidate>,
+) -> Vec<NearMiss> {
+    let alone = |change: &Change| {
+        let single = rejected.iter().find(|it| matches!(&it.candidate.changes[..], [only] if only == change));
+        single.map_or(1.0, |it| it.distance)
+    };
+    let has_helped = |it: &&Rejected| match &it.candidate.changes[..] {
+        [first, second] => it.distance < HELPED * alone(first).min(alone(second)),
+        _ => it.distance < HELPED,
+    };
+    let mut helped: Vec<_> = rejected.iter().filter(has_helped).collect();
+    helped.arrange_by(|one, other| one.distance.total_cmp(&other.distance));
+    let mut targets: Vec<_> = remedies.map(|remedy| &remedy.changes[0].target).collect();
+    helped.retain(|it| {
+        let is_new = !targets.contains(&&it.candidate.changes[0].target);
+        targets.push(&it.candidate.changes[0].target);
+        is_new
+    });
+    let near_miss = |Rejected { candidate, outcome, .. }: &Rejected| {
+        let unchanged = &unchanged[candidate.seed];
+        let miss =
+            |check: &(usize, Finding)| Miss { before: unchanged.counterpart(check).cloned(), after: check.1.clone() };
+        NearMiss {
+            changes: candidate.changes.clone(),
+            edits: edits(&candidate.changes),
+            seed: outcome.seed,
+            misses: outcome.failed.iter().map(miss).collect(),
+        }
+    };
+    helped.into_iter().take(CLOSEST).map(near_miss).collect()
+}

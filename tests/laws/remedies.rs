@@ -1,0 +1,130 @@
+//! Every row of `partita why` is true when its command is run, and no remedy makes the world kinder.
+
+use std::path::Path;
+
+use partita::scenario::{Document, Registry, Scenario};
+use serde_json::{Value as Json, json};
+
+use super::{cases, each_with, generator, read};
+
+/// A search costs as much as dozens of runs, so only one case in this many is used.
+const ONE_IN: usize = 6;
+
+/// Runs a printed command with JSON output.
+fn output_of(command: &str) -> Json {
+    let (mut words, mut quote) = (vec![String::new()], None);
+    for c in command.chars() {
+        match (quote, c) {
+            (None, '\'' | '"') => quote = Some(c),
+            (None, ' ') => words.push(String::new()),
+            _ if quote == Some(c) => quote = None,
+            _ => words.last_mut().expect("a word").push(c),
+        }
+    }
+    let arguments = words.into_iter().chain(["--format".into(), "json".into()]).map(Into::into);
+    let (mut stdout, mut stderr) = (Vec::new(), Vec::new());
+    partita::cli::run_with(&Registry::standard(), arguments, &mut stdout, &mut stderr, false);
+    serde_json::from_slice(&stdout).unwrap_or_else(|_| panic!("{command}: {}", String::from_utf8_lossy(&stderr)))
+}
+
+/// Returns the verdicts without and with the change, for each seed of a row's command.
+fn verdicts(compared: &Json) -> Vec<[&Json; 2]> {
+    let Some(groups) = compared["verdicts"].as_array() else {
+        return vec![[0, 1].map(|side| &compared["runs"][side]["verdict"])];
+    };
+    let pairs = groups.iter().map(|it| vec![[0, 1].map(|side| &it["verdicts"][side]); rows(&it["seeds"]).len()]);
+    pairs.flatten().collect()
+}
+
+fn rows(list: &Json) -> &[Json] {
+    list.as_array().map_or(&[], Vec::as_slice)
+}
+
+/// Returns the parts of a resolved scenario that no remedy may change.
+fn world(mut file: Json) -> Vec<Json> {
+    let mut parts: Vec<_> = ["faults", "nemesis", "swarm", "network", "hypothesis", "duration", "settle", "warm_up"]
+        .map(|part| file[part].clone())
+        .into();
+    for client in file["clients"].as_object().expect("clients").values() {
+        parts.extend(
+            ["calls", "arrivals", "operations", "endpoints", "keys", "timeout", "sessions"]
+                .map(|it| client[it].clone()),
+        );
+    }
+    for field in ["work", "wait", "call", "times", "optional", "apply", "disk", "cpu", "speed", "ready_after"] {
+        each_with(&mut file["services"], field, &mut |object| parts.push(object[field].clone()));
+    }
+    parts
+}
+
+fn check_remedy(file: &Json, search: &Json, remedy: &Json) {
+    let compared = output_of(remedy["command"].as_str().expect("a command"));
+    let verdicts = verdicts(&compared);
+    let count = |is_counted: &dyn Fn(&[&Json; 2]) -> bool| verdicts.iter().filter(|pair| is_counted(pair)).count();
+    assert_eq!(
+        json!([verdicts.len(), count(&|pair| pair[1] == "holds")]),
+        json!([remedy["seeds"], remedy["holding"]])
+    );
+    assert_eq!(count(&|pair| pair[0] == "holds" && pair[1] != "holds"), 0, "{remedy}");
+    let mended = count(&|pair| pair[0] == "refuted" && pair[1] == "holds");
+    if remedy["confirmed"] == true {
+        assert!(mended >= 5 && json!(mended) == search["seeds"]["failing"], "{remedy}");
+    }
+    for cost in rows(&remedy["price"]).iter().filter(|cost| cost["name"] == "availability" && verdicts.len() > 1) {
+        let column = format!("{}.availability", cost["client"].as_str().expect("a client"));
+        let figure = rows(&compared["figures"]).iter().find(|it| it["name"] == *column).expect("it differs");
+        for (side, name) in ["before", "after"].into_iter().enumerate() {
+            let [printed, measured] =
+                [&cost[name]["ratio"], &figure["means"][side]].map(|it| it.as_f64().expect("a share"));
+            assert!((printed - measured).abs() < 1e-6, "{cost} against {figure}");
+        }
+    }
+    let edits: Vec<_> = rows(&remedy["edits"])
+        .iter()
+        .map(|it| (it["pointer"].as_str().expect("a pointer"), it["value"].to_string()))
+        .collect();
+    let document = Document::from_value("generated", file).expect("not too deep");
+    let changed = document.set_all(edits.iter().map(|(pointer, json)| (*pointer, json.as_str()))).expect("edits");
+    let changed = Scenario::read(&changed, &Registry::standard()).expect("a scenario");
+    assert_eq!(world(changed.resolved), world(read(file).resolved), "{remedy}");
+}
+
+#[test]
+fn every_row_of_why_is_true_when_its_command_is_run() {
+    let (mut all, mut remedies) = (0, 0);
+    for case in cases().step_by(ONE_IN) {
+        let mut file = generator::scenario(case);
+        // With one expectation, the verdict of a run is that of the check which the report speaks of.
+        let expectation = match case / ONE_IN as u64 % 2 {
+            0 => json!({ "availability": { "at_least": "97%" } }),
+            _ => json!({ "latency": { "quantile": 0.8, "at_most": "60ms" } }),
+        };
+        file["hypothesis"] = json!({ "always": [expectation] });
+        let path =
+            Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("why-{}-{case}.json", env!("CARGO_CRATE_NAME")));
+        std::fs::write(&path, file.to_string()).expect("a file");
+        println!("case {case}: {}", path.display());
+        let search =
+            output_of(&format!("partita why '{}' --runs 90 --events 600000 --jobs 1", path.display()))["search"]
+                .take();
+        rows(&search["remedies"]).iter().for_each(|remedy| check_remedy(&file, &search, remedy));
+        for near in rows(&search["closest"]) {
+            let compared = output_of(near["command"].as_str().expect("a command"));
+            for check in rows(&near["checks"]) {
+                let is_it = |it: &Json| it["name"] == check["name"] && it["verdict"] == check["verdict"];
+                assert!(rows(&compared["runs"][1]["checks"]).iter().any(is_it), "{near}");
+            }
+        }
+        if let Some(command) = search["muted"]["command"].as_str() {
+            let compared = output_of(command);
+            let refuted = |side: usize| verdicts(&compared).iter().filter(|pair| pair[side] == "refuted").count();
+            assert_eq!(
+                json!([refuted(0), refuted(1)]),
+                json!([search["seeds"]["failing"], search["muted"]["failing"]])
+            );
+        }
+        (all, remedies) = (all + 1, remedies + rows(&search["remedies"]).len());
+    }
+    println!("{remedies} remedies in {all} cases");
+    assert!(all < 20 || remedies * 5 >= all, "only {remedies} remedies in {all} cases");
+}
