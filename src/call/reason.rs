@@ -62,6 +62,8 @@ const FIXED: [(Reason, &str); 19] = [
     (Reason::ClientCrashed, "its client crashed"),
     (Reason::OpenAtEnd, "open when the run ended"),
 ];
+/// The guards that refuse calls because earlier ones have failed.
+const REACT_TO_FAILURES: [&str; 3] = ["circuit_breaker", "throttle", "outlier_detection"];
 const NO_ANSWER_IN: &str = "no answer in ";
 const REFUSED_BY: &str = "refused by the guard ";
 const BUDGET_SPENT: &str = "; the budget for further attempts was spent";
@@ -94,6 +96,16 @@ impl Reason {
             Self::NoAnswerIn(_) => "no answer".to_owned(),
             Self::BudgetSpent(failure) => failure.kind() + BUDGET_SPENT,
             other => other.to_string(),
+        }
+    }
+
+    /// Returns the guard that refused the request, if that is a limit of the caller itself, such as a bulkhead. The other guards refuse
+    /// because the service has failed.
+    pub fn own_limit(&self) -> Option<&str> {
+        match self {
+            Self::RefusedBy(guard) if !REACT_TO_FAILURES.contains(&guard.as_str()) => Some(guard),
+            Self::BudgetSpent(failure) => failure.own_limit(),
+            _ => None,
         }
     }
 

@@ -14,7 +14,7 @@ use super::any_model::AnyModel;
 use super::consistency::Consistency;
 use super::contracts::QueueLimits;
 use super::convergence::Replica;
-use super::finding::{Finding, Text, text};
+use super::finding::{Finding, Text, UnservedDemand, text};
 use super::linearizable::{Budget, linearizable_as_asked_typed};
 use super::liveness::Recovery;
 use super::metrics::Reached;
@@ -303,8 +303,10 @@ impl Expectation {
 
     fn run_checker(&self, phase: Phase, evidence: &Evidence<'_>) -> Finding {
         match *self {
-            Self::Availability { at_least } => evidence.availability(phase, at_least),
-            Self::Latency { quantile, at_most } => evidence.latency(phase, quantile, at_most),
+            Self::Availability { at_least } => evidence.availability(phase, at_least, UnservedDemand::default()),
+            Self::Latency { quantile, at_most } => {
+                evidence.latency(phase, (quantile, at_most), UnservedDemand::default())
+            }
             Self::Linearizable => evidence.linearizable(match evidence.model {
                 Some(model) => model.linearizable_typed(evidence.history, evidence.budget),
                 None => linearizable_as_asked_typed(evidence.history, evidence.budget),

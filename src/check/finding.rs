@@ -9,6 +9,7 @@ mod measure;
 mod text;
 
 use partita_host::Key;
+use partita_kernel::Time;
 
 use crate::verdict::{Check, Class, Edge, Prefix, Verdict};
 use crate::window::Phase;
@@ -66,6 +67,17 @@ pub struct Omission {
     pub could_change_verdict: bool,
 }
 
+/// The demand that a history does not show, for a finding on availability or latency.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct UnservedDemand {
+    /// The number of operations that waited too long for a session and never got one. They count as unanswered.
+    pub never_started: u64,
+    /// The demand that is left out. The checker decides whether it could have changed the verdict.
+    pub left_out: Vec<Omission>,
+    /// Whether the subject is a service. Its degraded answers are listed, because no other part of a report may show them.
+    pub is_of_service: bool,
+}
+
 /// The evidence of a finding. Operations are indices into the history.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Witness {
@@ -78,6 +90,10 @@ pub struct Witness {
     pub prefix: Option<Prefix>,
     /// The number of acknowledged writes that refute the expectation because they had not reached their store at the end.
     pub late_writes: u64,
+    /// The number of operations that count as unanswered because they never got a session.
+    pub never_started: u64,
+    /// The times at which the first and the last unanswered or late operation were due, if all of them started.
+    pub failures_due: Option<(Time, Time)>,
 }
 
 /// An [`Edge`] whose sentence is still typed.
@@ -265,7 +281,7 @@ impl From<&Check> for Finding {
                 operations: check.operations.clone(),
                 links: check.edges.iter().map(Link::from).collect(),
                 prefix: check.prefix.clone(),
-                late_writes: 0,
+                ..Witness::default()
             },
             ..Self::new(check.verdict, Text::prose(&check.observed), Text::prose(&check.explanation))
         }

@@ -57,8 +57,8 @@ pub use durability::{FinalState, LostWrite, LostWrites, Resurrected, Resurrectio
 pub use expectation::{Evidence, Expectation, JudgedIsolation, Strain};
 #[doc(hidden)]
 pub use figures::{
-    ColumnPlace, CountedBy, FigureSpec, FigureUnit, figures_of_part, load_figures_from, performance_figures,
-    service_figures_since,
+    ColumnPlace, CountedBy, FigureSpec, FigureUnit, ServedCounts, figures_of_part, load_figures_from,
+    performance_figures, served_by_column, service_figures_since,
 };
 pub use figures::{Figure, Quantity, ServedByPhase, Subject, load_figures, served_by_phase, service_figures};
 pub use growing::{AppendLog, GrowOnlySet};

@@ -1,5 +1,7 @@
 //! Availability and latency, exact: integers only, order statistics instead of buckets.
 
+use std::borrow::Cow;
+
 use super::window::{Phase, Windows};
 use partita_kernel::Span;
 use partita_load::{History, Operation, Outcome};
@@ -81,6 +83,17 @@ impl Metrics {
         }
         metrics.latencies.sort_unstable();
         metrics
+    }
+
+    /// Also counts a number of operations that never started, as failed.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_never_started(&self, count: usize) -> Cow<'_, Self> {
+        let count = count as u64;
+        match count {
+            0 => Cow::Borrowed(self),
+            _ => Cow::Owned(Self { invoked: self.invoked + count, fail: self.fail + count, ..self.clone() }),
+        }
     }
 
     /// Returns the number of answered operations, including those answered with "no".

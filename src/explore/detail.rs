@@ -126,8 +126,10 @@ pub(super) fn within_run(run: &Run) -> [Option<WithinRun>; 2] {
     let answered = operations.iter().filter(|operation| operation.outcome.is_answered());
     let latencies: Vec<f64> =
         answered.map(|operation| operation.completed.since(operation.intended).as_nanos() as f64).collect();
-    let served: Vec<f64> =
-        operations.iter().map(|operation| if operation.outcome.is_answered() { 1e9 } else { 0.0 }).collect();
+    let mut due: Vec<_> = operations.iter().map(|it| (it.intended, it.outcome.is_answered())).collect();
+    due.extend(run.details().overdue.iter().map(|&(_, at)| (at, false)));
+    due.arrange_by_key(|&(at, _)| at);
+    let served: Vec<f64> = due.into_iter().map(|(_, is_answered)| if is_answered { 1e9 } else { 0.0 }).collect();
     [latencies, served].map(|observations| {
         let (mean, error) = batch_means(&observations)?;
         Some(WithinRun { mean: mean as u64, error: error as u64 })

@@ -73,7 +73,7 @@ pub fn figure_means<'a>(rows: impl Iterator<Item = &'a Row> + Clone, confidence:
 /// Returns the successes and trials behind a share, if the row has them. `of_all` is the figure of all clients that it equals.
 fn counts(row: &Row, column: &str, of_all: Option<&str>) -> Option<(u64, u64)> {
     if of_all == Some("availability") {
-        return Some((row.answered, row.invoked));
+        return Some((row.answered, row.due()));
     }
     let (subject, _) = column.rsplit_once('.')?;
     let whole = FigureSpec::named(figure_name(column))?.share_of?;

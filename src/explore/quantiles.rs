@@ -39,7 +39,7 @@ impl GroupedLatencies {
         let groups = rows.clone().count().min(MOST_GROUPS);
         let (mut cumulative, mut unanswered) = (vec![vec![0; values.len()]; groups], vec![0; groups]);
         for (group, row) in (0..groups).cycle().zip(rows) {
-            unanswered[group] += row.invoked.saturating_sub(row.answered);
+            unanswered[group] += row.due().saturating_sub(row.answered);
             for &(latency, count) in &row.latencies {
                 let place = values.partition_point(|&value| value < latency);
                 cumulative[group].get_mut(place).into_iter().for_each(|sum| *sum += count);

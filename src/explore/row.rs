@@ -5,7 +5,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use partita_check::{Check, Figure, FigureSpec, FigureUnit, Quantity, Subject, Verdict, may_be_one};
+use partita_check::{BILLION, Check, Figure, FigureSpec, FigureUnit, Quantity, Subject, Verdict, may_be_one};
 use partita_kernel::Span;
 use partita_scenario::{Covered, Run};
 
@@ -257,10 +257,20 @@ impl Row {
         Some((number, if is_number { Unit::Count } else { unit }))
     }
 
-    /// Answered over invoked; `None` without an operation.
+    /// The share of the operations that were answered, as in the figure `availability`; `None` without an operation.
     #[must_use]
     pub fn availability(&self) -> Option<f64> {
-        (self.invoked > 0).then(|| self.answered as f64 / self.invoked as f64)
+        (self.due() > 0).then(|| self.answered as f64 / self.due() as f64)
+    }
+
+    /// Returns the operations that availability counts: those that were invoked, and those that waited too long for a session. A row
+    /// has no field for the latter, so their number follows from the figure.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn due(&self) -> u64 {
+        let Measure::Share(share @ 1..) = self.measure("availability") else { return self.invoked };
+        let over = |whole: u64| (u128::from(self.answered) * u128::from(BILLION) / u128::from(whole.max(1))) as u64;
+        if over(self.invoked) == share { self.invoked } else { over(share) }
     }
 }
 

@@ -71,7 +71,7 @@ impl Summary {
         let runs: u64 = verdicts.values().sum();
         let inconclusive = verdicts.get(Verdict::Inconclusive.name()).copied().unwrap_or(0);
         let held = rows.clone().filter(|row| row.holds()).count() as u64;
-        let served: Vec<_> = rows.clone().map(|row| (row.answered, row.invoked)).collect();
+        let served: Vec<_> = rows.clone().map(|row| (row.answered, row.due())).collect();
         Self {
             runs,
             verdicts,
@@ -91,7 +91,7 @@ impl Summary {
 #[must_use]
 pub fn pooled<'a>(rows: impl Iterator<Item = &'a Row>) -> Latencies {
     let mut pooled = Latencies::default();
-    rows.for_each(|row| pooled.add_all(&row.latencies, row.invoked.saturating_sub(row.answered)));
+    rows.for_each(|row| pooled.add_all(&row.latencies, row.due().saturating_sub(row.answered)));
     pooled
 }
 

@@ -13,6 +13,7 @@ use partita_kernel::{Sampler, Span, SplitMix64, StreamClash, Streams, Time, stab
 use super::guarded::GuardedCalls;
 use super::operations::seen;
 use super::plan::{OperationSource, Planned};
+use super::recording::UnstartedOperation;
 use super::schedule::RateSchedule;
 use super::session::{ClientSessions, EndedOperation, OperationStep, RunningOperation, Session};
 use super::targets::ClientTargets;
@@ -59,8 +60,8 @@ pub(super) struct Client {
     next_session: u64,
     /// Whether it has crashed and is still down.
     is_down: bool,
-    /// Operations that never started because it crashed, or was down.
-    lost: Vec<Planned>,
+    /// Operations that never started because it crashed or was down, each with the time at which it was lost.
+    lost: Vec<(Planned, Time)>,
     /// The endpoints of the operations of its script, by their numbers.
     pub(super) endpoints: BTreeMap<u64, EndpointId>,
 }
@@ -167,14 +168,14 @@ impl Client {
         self.seen.clear();
         self.contexts.clear();
         self.guarded.iter_mut().for_each(|guarded| guarded.reset(&self.targets, now));
-        self.lost.extend(self.waiting.drain(..));
+        self.lost.extend(self.waiting.drain(..).map(|planned| (planned, now)));
         let mut ended = Vec::new();
         for (place, session) in self.sessions.iter_mut() {
             match session.end(place, Outcome::Info(Reason::ClientCrashed.to_string()), now) {
                 Some(end) => ended.push(end),
                 None => session.replaced += 1,
             }
-            self.lost.extend(session.waiting.drain(..));
+            self.lost.extend(session.waiting.drain(..).map(|planned| (planned, now)));
             session.driver = self.targets.connect(session.shard, place, self.policy);
             session.other_drivers.clear();
             session.id = self.next_session;
@@ -198,7 +199,8 @@ impl Client {
     /// Finds an idle session for an operation that arrives. If there is none, the operation waits; if it is down, it is lost.
     pub(super) fn place(&mut self, planned: Planned) -> Option<(u32, Planned)> {
         if self.is_down {
-            self.lost.push(planned);
+            let at = planned.at;
+            self.lost.push((planned, at));
             return None;
         }
         if let Some(place) = planned.session {
@@ -238,13 +240,15 @@ impl Client {
         session
     }
 
-    /// An operation that never started, for a script. One that may run on any session is given to the first, which is as
-    /// busy as all others are if the operation has to wait; it asks the first target of its session.
-    pub(super) fn listed(&self, planned: Planned) -> ScriptedOperation {
+    /// Describes an operation that never started, and waited for a session until a time. One that may run on any session is given to
+    /// the first, which is as busy as all others if the operation has to wait. It asks the first target of its session.
+    pub(super) fn unstarted(&self, planned: Planned, until: Time, is_client_down: bool) -> UnstartedOperation {
         let Planned { number, at, session, request, answers, asks, .. } = planned;
         let session = session.unwrap_or(0);
         let asks = asks.or_else(|| Some(self.targets.first_of(self.targets.shard_for(&request), session)));
-        ScriptedOperation { number, session: Some(session), at, request, answers, asks }
+        let planned = ScriptedOperation { number, session: Some(session), at, request, answers, asks };
+        // No operation starts after the end of the load, so a later wait is nobody's fault.
+        UnstartedOperation { client: self.index, planned, waited: until.min(self.stop).since(at), is_client_down }
     }
 
     /// Starts an operation on an idle session. Answers what to send, unless guards direct that.
@@ -533,15 +537,14 @@ impl Client {
         waiting
     }
 
-    /// Gives up what is under way, for the run is over, and hands out what has not started.
-    pub(super) fn close(&mut self, now: Time) -> (Vec<EndedOperation>, Vec<Planned>) {
-        let mut open = Vec::new();
-        let mut unstarted = std::mem::take(&mut self.lost);
-        unstarted.extend(self.waiting.drain(..));
+    /// Ends the open operations because the run is over, and returns them with those that have not started.
+    pub(super) fn close(&mut self, now: Time) -> (Vec<EndedOperation>, Vec<UnstartedOperation>) {
+        let (mut open, mut waiting) = (Vec::new(), std::mem::take(&mut self.waiting));
         for (place, session) in self.sessions.iter_mut() {
             open.extend(session.end(place, Outcome::Info(Reason::OpenAtEnd.to_string()), now));
-            unstarted.extend(session.waiting.drain(..));
+            waiting.extend(session.waiting.drain(..));
         }
-        (open, unstarted)
+        let lost = std::mem::take(&mut self.lost).into_iter().map(|(planned, at)| self.unstarted(planned, at, true));
+        (open, lost.chain(waiting.into_iter().map(|planned| self.unstarted(planned, now, false))).collect())
     }
 }

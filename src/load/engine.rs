@@ -362,11 +362,11 @@ impl Load {
         for (index, client) in (0..).zip(&mut self.clients) {
             let (open, waiting) = client.close(now);
             open.into_iter().for_each(|ended| self.recording.add(index, ended));
-            unstarted.extend(waiting.into_iter().map(|planned| (index, client.listed(planned))));
+            unstarted.extend(waiting);
         }
         for ((_, client, _), due) in self.due {
             if let Due::Arrival(planned) = due {
-                unstarted.push((client, self.clients[client as usize].listed(planned)));
+                unstarted.push(self.clients[client as usize].unstarted(planned, now, false));
             }
         }
         let names = self.clients.into_iter().map(|client| client.name).collect();

@@ -34,6 +34,8 @@ pub use operations::{Mix, OperationKind};
 pub use plan::SURGE;
 pub use recording::Recording;
 #[doc(hidden)]
+pub use recording::UnstartedOperation;
+#[doc(hidden)]
 pub use schedule::RateSchedule;
 pub use settings::{Answers, ClientSettings, Generated, Inserts, LoadError, ScriptedOperation, Workload};
 pub use transactions::{Objects, Transactions};

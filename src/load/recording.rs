@@ -7,7 +7,7 @@ use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
 use partita_host::{CallId, EndpointId, NodeId};
-use partita_kernel::{Arrange, Time, permute};
+use partita_kernel::{Arrange, Span, Time, permute};
 
 use super::plan::Planned;
 use super::session::EndedOperation;
@@ -25,11 +25,24 @@ pub struct Recording {
     /// For each operation of the history: its session, as its client counts them, and how many replicas it wanted to
     /// answer, if it said so itself.
     scripted: Vec<(u32, Option<u32>)>,
-    /// Operations that were meant to start and never did, with their clients: no session was free in time.
-    unstarted: Vec<(u32, ScriptedOperation)>,
+    unstarted: Vec<UnstartedOperation>,
     /// The endpoints of the operations that have one, by client and number.
     endpoints: BTreeMap<(u32, u64), EndpointId>,
     attachment: Attachment,
+}
+
+/// An operation that was due and never started, because its client was down or had no free session.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct UnstartedOperation {
+    /// The number of its client.
+    pub client: u32,
+    /// The operation, as a script has it.
+    pub planned: ScriptedOperation,
+    /// How long it waited for a session, until its client crashed or the load ended.
+    pub waited: Span,
+    /// Whether its client crashed while it waited, or was down when it was due.
+    pub is_client_down: bool,
 }
 
 /// Results of higher layers, for which their frozen types have no field. Recordings are equal whatever is attached to them.
@@ -110,8 +123,8 @@ impl Recording {
         self.history.operations.push(operation);
     }
 
-    /// Puts the operations in order, when all have ended. `unstarted` never did start, each with the number of its client.
-    pub(super) fn finish(mut self, clients: Vec<String>, unstarted: Vec<(u32, ScriptedOperation)>) -> Self {
+    /// Puts the operations in order, when all have ended.
+    pub(super) fn finish(mut self, clients: Vec<String>, unstarted: Vec<UnstartedOperation>) -> Self {
         let order = self.history.invocation_order();
         let operations = &mut self.history.operations;
         // In place: a long history leaves no room for a second one.
@@ -137,7 +150,8 @@ impl Recording {
         self.contacts.extend(later.contacts);
         self.calls.extend(later.calls);
         self.scripted.extend(later.scripted);
-        let unstarted = later.unstarted.into_iter().map(|(client, planned)| (first_client + client, planned));
+        let unstarted =
+            later.unstarted.into_iter().map(|it| UnstartedOperation { client: first_client + it.client, ..it });
         self.unstarted.extend(unstarted);
     }
 
@@ -162,6 +176,13 @@ impl Recording {
         self.unstarted.len()
     }
 
+    /// Returns the operations that [never started](Self::never_started).
+    #[doc(hidden)]
+    #[must_use]
+    pub fn unstarted(&self) -> &[UnstartedOperation] {
+        &self.unstarted
+    }
+
     /// What the client of this number was asked to do, operation by operation: as a script it replays to the same
     /// history and the same digest, if nothing else is changed. Each names its first target, so that it asks the same when
     /// others are taken out.
@@ -178,7 +199,7 @@ impl Recording {
                 answers,
                 asks: contacts.first().copied(),
             })
-            .chain(self.unstarted.iter().filter(|(of, _)| *of == client).map(|(_, planned)| planned.clone()))
+            .chain(self.unstarted.iter().filter(|it| it.client == client).map(|it| it.planned.clone()))
             .collect();
         script.arrange_by_key(|operation| (operation.at, operation.number));
         script

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::Value;
 
-use crate::check::{Check, Class, Phase, Quantity, Subject, Verdict, by_number, counted, served_by_phase};
+use crate::check::{Check, Class, Phase, Quantity, Subject, Verdict, counted};
 use crate::fault::FaultReport;
 use crate::host::End;
 use crate::kernel::{Arrange, Span, Time};
@@ -17,10 +17,10 @@ use super::figures::{quantity, words_of};
 use super::findings::{Printer, brief};
 use super::prose::answered;
 use super::screen::{LINES, Part, columns, fitted, height};
+use super::served::served;
 use super::visible::Paint;
 
-/// The largest numbers of clients, faults, operations and notes that are shown.
-const CLIENTS: usize = 5;
+/// The largest numbers of faults, operations and notes that are shown.
 const FAULTS: usize = 4;
 const OPERATIONS: usize = 4;
 const NOTES: usize = 3;
@@ -105,99 +105,6 @@ fn bottleneck(run: &Run, width: usize) -> Option<Part> {
     let mut text = String::new();
     wrap(&mut text, &super::load::bottleneck(run)?, "  ", width);
     Some(Part { forms: vec![text, String::new()], spare: 1, weight: 1 })
-}
-
-/// How many operations of each client were answered, before, during and after the faults.
-fn served(run: &Run, width: usize) -> Part {
-    let rows = served_by_phase(run.history(), &run.windows, run.clients());
-    let phases: Vec<Phase> = [Phase::Before, Phase::During, Phase::After]
-        .into_iter()
-        .filter(|&phase| rows.iter().any(|row| row.of(phase).is_some()))
-        .collect();
-    let heads = phases.iter().map(|phase| match phase {
-        Phase::Before if phases.len() == 1 => "total".to_owned(),
-        Phase::During => "during faults".to_owned(),
-        phase => phase.to_string(),
-    });
-    let mut lines: Vec<Vec<String>> = vec![std::iter::once(String::new()).chain(heads).collect()];
-    for row in &rows {
-        let cells = phases.iter().map(|&phase| match row.of(phase) {
-            Some((answered, all)) => format!("{answered} of {all}"),
-            None => "-".to_owned(),
-        });
-        lines.push(std::iter::once(format!("{} answered", row.name)).chain(cells).collect());
-    }
-    // Some operations are in no phase: those between faults, and those within the grace time after them.
-    let (answered, all) = (run.metrics.answered(), run.metrics.invoked);
-    let unstarted = match run.recording.never_started() {
-        0 => String::new(),
-        1 => " One more operation never started, because its client was down or had no free session.".to_owned(),
-        more => {
-            format!(" Another {more} operations never started, because their client was down or had no free session.")
-        }
-    };
-    // One line says it all.
-    if answered == all || phases.len() * rows.len() <= 1 {
-        let mut text = String::new();
-        let share = format!("{answered} of {} {}", counted(all, "operation"), by_number(answered, "was", "were"));
-        let says = match all {
-            0 => String::new(),
-            1 if answered == 1 => "The one operation was answered.".to_owned(),
-            _ if answered == all => format!("All {all} operations were answered."),
-            _ if fails_only_at_start(run) => format!(
-                "{share} answered. The others were sent before the first answer; \
-                 \"warm_up\" leaves them out."
-            ),
-            _ => format!("{share} answered."),
-        };
-        wrap(&mut text, (says + &unstarted).trim_start(), "  ", width);
-        return Part::whole(text);
-    }
-    let shown = |most: usize| {
-        let mut text = String::new();
-        table(&mut text, &lines[..=most.min(rows.len())], width);
-        if rows.len() > most {
-            let _ = writeln!(text, "  and {}", more(rows.len() - most, "client"));
-        }
-        if !unstarted.is_empty() {
-            wrap(&mut text, unstarted.trim_start(), "  ", width);
-        }
-        text
-    };
-    // One row less is no shorter: a line says that it is missing.
-    let fewer = (1..CLIENTS.min(rows.len().saturating_sub(1))).rev();
-    let forms = std::iter::once(CLIENTS.min(rows.len())).chain(fewer).map(shown).collect();
-    Part { forms, spare: 0, weight: 5 }
-}
-
-/// Columns, or where there is no room for them a line for each row.
-fn table(text: &mut String, lines: &[Vec<String>], width: usize) {
-    let columns = lines[0].len();
-    let widest = |column: usize| lines.iter().map(|line| line[column].chars().count()).max().unwrap_or_default();
-    let widths: Vec<usize> = (0..columns).map(widest).collect();
-    if 2 + widths.iter().sum::<usize>() + 3 * (columns - 1) > width {
-        for line in &lines[1..] {
-            let cells = lines[0].iter().zip(line).skip(1).filter(|(_, cell)| *cell != "-");
-            let cells: Vec<_> = cells.map(|(head, cell)| format!("{cell} ({head})")).collect();
-            wrap(text, &format!("{}: {}", line[0], cells.join(", ")), "  ", width);
-        }
-        return;
-    }
-    for line in lines {
-        let mut written = format!("  {:<1$}", line[0], widths[0]);
-        for (cell, width) in line.iter().zip(&widths).skip(1) {
-            let _ = write!(written, "   {cell:>width$}");
-        }
-        let _ = writeln!(text, "{}", written.trim_end());
-    }
-}
-
-/// Whether every unanswered operation was sent before the first answer, as while a service elects its first leader.
-fn fails_only_at_start(run: &Run) -> bool {
-    let of = |is_answered| run.load_operations().iter().filter(move |it| it.outcome.is_answered() == is_answered);
-    let first = of(true).map(|operation| operation.completed).min();
-    let is_early = |first| of(false).all(|it| it.invoked < first) && of(true).any(|it| it.invoked > first);
-    run.faults.is_empty() && first.is_some_and(is_early)
 }
 
 /// Returns a line for each fault.

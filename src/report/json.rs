@@ -2,8 +2,8 @@
 
 use serde_json::{Map, Value, json};
 
-use crate::check::Check;
 use crate::check::finding::Omission;
+use crate::check::{Check, Quantiles};
 use crate::fault::FaultReport;
 use crate::host::{End, Point};
 use crate::kernel::Span;
@@ -19,6 +19,7 @@ const VERSION: u32 = 1;
 /// The document of a run; `scenario` is what the scenario is called.
 #[must_use]
 pub fn document(scenario: &str, run: &Run) -> Value {
+    let served = run.metrics.with_never_started(run.details().overdue.len());
     json!({
         "version": VERSION,
         "scenario": scenario,
@@ -32,8 +33,8 @@ pub fn document(scenario: &str, run: &Run) -> Value {
         "events": integer(run.events),
         "messages": messages(run),
         "operations": operations(run),
-        "availability": run.metrics.availability().map(ratio),
-        "latency_ns": latencies(run),
+        "availability": served.availability().map(ratio),
+        "latency_ns": latencies(served.quantiles()),
         "figures": super::figures::all(run),
         "replicas": super::load::document(run),
         "guards": super::guards::document(run),
@@ -81,8 +82,7 @@ fn operations(run: &Run) -> Value {
     })
 }
 
-fn latencies(run: &Run) -> Value {
-    let quantiles = run.metrics.quantiles();
+fn latencies(quantiles: Quantiles) -> Value {
     // An operation that was never answered took for ever, which no number says.
     let nanoseconds =
         |span: Option<Span>| span.filter(|&span| span != Span::MAX).map(|span| integer(span.as_nanos()));

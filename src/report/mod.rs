@@ -24,6 +24,7 @@ mod paired;
 mod plot;
 mod prose;
 mod screen;
+mod served;
 mod shards;
 mod shrunk;
 mod side_by_side;

@@ -30,7 +30,7 @@ pub fn results(runs: Runs<'_>, confidence: f64) -> String {
     for row in runs.rows() {
         let [measured, appended] =
             [&measured, &appended].map(|columns| columns.iter().map(|column| cell(row.measure(column))));
-        let binomial = rate(row.answered, row.invoked, confidence);
+        let binomial = rate(row.answered, row.due(), confidence);
         let within = [
             within(row.latency, (1.0, f64::MAX), None, confidence),
             within(row.served, (1e-9, 1.0), binomial, confidence),

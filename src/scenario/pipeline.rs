@@ -145,6 +145,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail) -> 
         latency_note,
         mistakes,
         judged_histories,
+        overdue: std::mem::take(&mut finished.overdue),
         replica_loads,
         endpoint_names,
         endpoints_of_calls,

@@ -8,8 +8,8 @@ mod handler;
 
 use std::sync::Arc;
 
-use partita_call::{BalanceSpec, CallSite, Guard};
-use partita_host::{Context, Node};
+use partita_call::{BalanceSpec, CallSite, Guard, Reason};
+use partita_host::{Context, Headers, Node, NodeId, Request, Terms};
 use partita_kernel::Span;
 
 pub use cache::{Cache, CacheBeside, CacheBesideNode, CacheBesideTimer, CacheNode, CacheTimer, CacheWrites};
@@ -38,6 +38,20 @@ fn refreshed<'s, N: Node>(site: &'s mut Option<CallSite>, cx: &Context<'_, N>) -
     let site = site.as_mut()?;
     site.refresh(cx.directory());
     Some(site)
+}
+
+/// Notes an attempt that failed without being sent, so that the availability of its service can count it.
+fn note_withheld<N: Node>(
+    callee: NodeId,
+    (request, terms, headers): (Request, &Terms, Headers),
+    reason: &Reason,
+    cx: &mut Context<'_, N>,
+) {
+    cx.internals().note_withheld(
+        callee,
+        (request, terms.idempotency, headers),
+        (reason, reason.own_limit().is_none()),
+    );
 }
 
 /// The time for a call that inherits no deadline: its timeouts limit it, and without any the `default` does.

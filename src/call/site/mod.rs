@@ -20,7 +20,7 @@ use super::balance::{Balancer, ShardBalancers};
 use super::guard::{Attempts, Came, FailureKind, Feedback};
 use super::{Balance, BalanceSpec, Done, Guard, Reason};
 use memory::{GuardState, note_budget};
-use parts::{ActiveCall, Conclusion, Layer, LayerState, Transition, end_of_wait, rejection};
+use parts::{ActiveCall, Conclusion, Layer, LayerState, Transition, end_of_wait, rejection, withhold};
 
 pub use parts::{Directive, Ticket};
 
@@ -51,6 +51,8 @@ pub struct CallSite {
     last_failure: Option<FailureKind>,
     /// The waits and refusals of the last step, each with the number of its call.
     activities: Vec<(u64, Activity)>,
+    /// The attempts that failed in the last step without being sent.
+    withheld: Vec<(Ticket, Reason)>,
 }
 
 /// The call of the tickets of gates, whose part is the place of the guard.
@@ -80,6 +82,7 @@ impl CallSite {
             failures: VecDeque::new(),
             last_failure: None,
             activities: Vec::new(),
+            withheld: Vec::new(),
         }
     }
 
@@ -132,7 +135,7 @@ impl CallSite {
         now: Time,
         draws: &mut dyn Draw,
     ) -> u64 {
-        self.activities.clear();
+        self.begin_step();
         let number = self.begun;
         self.begun += 1;
         let call = ActiveCall {
@@ -157,7 +160,7 @@ impl CallSite {
 
     /// The time of a [`Directive::Wake`] has come.
     pub fn woken(&mut self, ticket: Ticket, now: Time, draws: &mut dyn Draw) {
-        self.activities.clear();
+        self.begin_step();
         if ticket.call == GATES {
             self.stirred.push(ticket.part as usize);
             return self.run((now, draws));
@@ -172,6 +175,9 @@ impl CallSite {
                 let is_late = until <= now;
                 self.activities
                     .push((ticket.call, end_of_wait(&self.guards[level], self.balancer.service(), is_late)));
+                if is_late {
+                    withhold(&mut self.withheld, ticket, &self.guards[level]);
+                }
                 match self.memories.get_mut(level) {
                     Some(GuardState::Gate(line)) if is_late => line.leave(&ticket),
                     Some(GuardState::Gate(line)) => line.turn_away(&ticket),
@@ -181,7 +187,7 @@ impl CallSite {
                     self.expire(ticket, now);
                 } else {
                     call.layers.remove(place);
-                    self.refuse(ticket.call, parent, level);
+                    self.refuse(ticket, parent, level);
                 }
             }
             LayerState::Repeats { .. } => self.repeat(ticket, (now, draws)),
@@ -192,7 +198,7 @@ impl CallSite {
 
     /// Gives up a call: its result does not matter any more, and nothing is reported.
     pub fn give_up(&mut self, call: u64, now: Time, draws: &mut dyn Draw) {
-        self.activities.clear();
+        self.begin_step();
         self.drop_within(call, None, Feedback::Nothing, now);
         self.calls.remove(call);
         self.run((now, draws));
@@ -211,6 +217,14 @@ impl CallSite {
     #[doc(hidden)]
     pub fn take_activities(&mut self) -> impl Iterator<Item = (u64, Activity)> {
         self.activities.drain(..)
+    }
+
+    /// Takes the attempts that failed in the last step without being sent: the number of each call, the first replica of its service,
+    /// and the reason.
+    #[doc(hidden)]
+    pub fn take_withheld(&mut self) -> impl Iterator<Item = (u64, NodeId, Reason)> {
+        let callee = self.balancer.service();
+        self.withheld.drain(..).map(move |(ticket, reason)| (ticket.call, callee, reason))
     }
 
     /// Whether the service may change something for any request, even for a read.
@@ -232,6 +246,13 @@ impl CallSite {
     #[doc(hidden)]
     pub const fn last_failure(&self) -> Option<FailureKind> {
         self.last_failure
+    }
+
+    /// Forgets what the driver did not take of the last step.
+    #[inline]
+    fn begin_step(&mut self) {
+        self.activities.clear();
+        self.withheld.clear();
     }
 
     #[inline]
@@ -287,7 +308,7 @@ impl CallSite {
                         in_line = Some((until.min(line.end_of_wait(now)), line.again()));
                         LayerState::InLine
                     }
-                    Came::Refused(_) => return self.refuse(number, parent, level),
+                    Came::Refused(_) => return self.refuse(ticket, parent, level),
                 },
                 GuardState::Repeater(repeater, tally) => {
                     repeater.begin(now);
@@ -499,6 +520,9 @@ impl CallSite {
                 (LayerState::InLine, Some(GuardState::Gate(line))) => {
                     line.leave(&ticket);
                     let timed_out = feedback == Feedback::GivenUp;
+                    if timed_out {
+                        withhold(&mut self.withheld, ticket, &self.guards[level]);
+                    }
                     self.activities
                         .push((number, end_of_wait(&self.guards[level], self.balancer.service(), timed_out)));
                     self.directives.push_back(Directive::Forget { ticket });
@@ -531,6 +555,9 @@ impl CallSite {
             // A place can become free at the very instant at which the time of a waiting call ends.
             let is_late = permit.is_some() && call.layers[place].until <= now;
             self.activities.push((ticket.call, end_of_wait(&self.guards[level], self.balancer.service(), is_late)));
+            if is_late {
+                withhold(&mut self.withheld, ticket, &self.guards[level]);
+            }
             match permit {
                 Some(permit) => {
                     call.layers[place].state = LayerState::Admitted(permit);
@@ -538,15 +565,16 @@ impl CallSite {
                 }
                 None => {
                     let parent = call.layers.remove(place).parent;
-                    self.refuse(ticket.call, parent, level);
+                    self.refuse(ticket, parent, level);
                 }
             }
         }
     }
 
     /// The gate at this level refuses a call.
-    fn refuse(&mut self, call: u64, parent: Option<u32>, level: usize) {
-        let guard = &self.guards[level];
+    fn refuse(&mut self, ticket: Ticket, parent: Option<u32>, level: usize) {
+        let (call, guard) = (ticket.call, &self.guards[level]);
+        withhold(&mut self.withheld, ticket, guard);
         self.directives.push_back(Directive::Refused { figure: guard.refusals() });
         self.activities
             .push((call, Activity::Refused { guard: guard.name(), callee: Some(self.balancer.service()) }));

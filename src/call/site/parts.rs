@@ -137,6 +137,13 @@ pub(super) fn rejection(guard: &Guard) -> Conclusion {
     Conclusion::Failed(FailureKind::Rejected, Reason::RefusedBy(guard.name().to_owned()))
 }
 
+/// Lists an attempt that did not get past a guard. A wait that times out may end twice: by its own timer and by an outer timeout.
+pub(super) fn withhold(withheld: &mut Vec<(Ticket, Reason)>, ticket: Ticket, guard: &Guard) {
+    if withheld.last().is_none_or(|(last, _)| *last != ticket) {
+        withheld.push((ticket, Reason::RefusedBy(guard.name().to_owned())));
+    }
+}
+
 pub(super) const fn end_of_wait(guard: &Guard, callee: NodeId, timed_out: bool) -> Activity {
     Activity::GuardWaitEnded { guard: guard.name(), callee, timed_out }
 }

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use super::{AVAILABILITY_ALLOWANCE, Evidence, Finding, NAMED, share_finding};
-use crate::finding::{Measure, Text, text};
-use crate::metrics::{Metrics, reaches};
+use super::{AVAILABILITY_ALLOWANCE, Evidence, Expectation, Finding, NAMED, share_finding};
+use crate::finding::{Measure, Omission, Text, UnservedDemand, text};
+use crate::metrics::{Metrics, Reached, reaches};
 use crate::sentence::{by_number, clause};
 use crate::verdict::Class;
 use crate::window::Phase;
@@ -13,33 +13,104 @@ use partita_kernel::{Arrange, Span};
 /// A quantile needs `10/(1-q)` operations, so that it does not hang on a single one.
 const QUANTILE_ALLOWANCE: u64 = 10;
 
+impl Finding {
+    /// As [`Self::of`]; availability and latency also account for the demand that the history does not show.
+    #[must_use]
+    pub fn of_demand(
+        expectation: &Expectation,
+        phase: Phase,
+        evidence: &Evidence<'_>,
+        demand: UnservedDemand,
+    ) -> Self {
+        let finding = match *expectation {
+            Expectation::Availability { at_least } => evidence.availability(phase, at_least, demand),
+            Expectation::Latency { quantile, at_most } => evidence.latency(phase, (quantile, at_most), demand),
+            _ => return Self::of(expectation, phase, evidence),
+        };
+        finding.of_expectation(expectation, phase)
+    }
+}
+
+/// A target for a share of good operations, and the counts that it judges.
+#[derive(Clone, Copy)]
+struct ShareTest {
+    target: u64,
+    allowance: u64,
+    all: u64,
+    bad: u64,
+}
+
+impl ShareTest {
+    fn reached(self) -> Reached {
+        reaches(self.target, self.allowance, self.all, self.bad)
+    }
+
+    /// Marks the omissions if together they could have changed the result: as bad operations if the target is reached, and as good ones
+    /// otherwise.
+    fn weigh(self, omissions: Vec<Omission>) -> impl Iterator<Item = Omission> {
+        let more: u64 = omissions.iter().map(|omission| omission.count).sum();
+        let bad = self.bad + if self.reached() == Reached::Yes { more } else { 0 };
+        let could_change_verdict = Self { all: self.all + more, bad, ..self }.reached() != self.reached();
+        omissions.into_iter().map(move |omission| Omission { could_change_verdict, ..omission })
+    }
+}
+
 impl Evidence<'_> {
-    pub(super) fn availability(&self, phase: Phase, at_least: u64) -> Finding {
+    pub(super) fn availability(&self, phase: Phase, at_least: u64, demand: UnservedDemand) -> Finding {
         let metrics = Metrics::of(self.history, self.windows, phase);
-        if let Some(finding) = self.nothing_to_measure(phase, &metrics) {
-            return finding;
-        }
+        let metrics = metrics.with_never_started(demand.never_started as usize);
         let (answered, invoked) = (metrics.answered(), metrics.invoked);
+        let test =
+            ShareTest { target: at_least, allowance: AVAILABILITY_ALLOWANCE, all: invoked, bad: invoked - answered };
+        if let Some(finding) = self.nothing_to_measure(phase, &metrics) {
+            return self.accounted(finding, test, &[], demand);
+        }
         let share = Measure::Share(metrics.availability().unwrap_or_default());
-        let reached = reaches(at_least, AVAILABILITY_ALLOWANCE, invoked, invoked - answered);
-        let is_unanswered = |&index: &usize| !self.history.operations[index].outcome.is_answered();
-        let bad: Vec<usize> = self.operations_in(phase).filter(is_unanswered).take(NAMED).collect();
-        let others = bad.first().map(|&first| {
-            let why = self.reasons(self.operations_in(phase).filter(is_unanswered));
+        let operation = |index: usize| &self.history.operations[index];
+        let bad: Vec<usize> = self.operations_in(phase).filter(|&it| !operation(it).outcome.is_answered()).collect();
+        let others = (test.bad > 0).then(|| {
             let label = if answered == 0 { "The reasons" } else { "The others" };
-            text!("{}: {}. The first was {}.", label, why, clause(self.history, first))
+            let first = bad.first().map(|&first| text!("The first was {}.", clause(self.history, first)));
+            text!("{}: {}.", label, self.reasons(&bad, demand.never_started)).then(first)
         });
         let (due, were) = (Text::count(invoked, "operation"), by_number(answered, "was", "were"));
         let story = text!("Of {} due {}, {} {} answered.", due, phase.words(), answered, were).then(others);
-        let observed = text!("{} ({} of {})", share, answered, invoked);
-        share_finding(reached, Class::Availability, observed, story).measuring(share).with_operations(bad)
+        let degraded = self.operations_in(phase).filter(|&index| operation(index).is_degraded()).count() as u64;
+        let observed = text!(
+            "{} ({} of {}{})",
+            share,
+            answered,
+            invoked,
+            (degraded > 0).then(|| text!(", {} degraded", degraded))
+        );
+        let hidden = demand.is_of_service.then(|| Omission {
+            reason: "degraded",
+            count: degraded,
+            words: text!("{}, counted as answered", Text::count(degraded, "degraded answer")),
+            could_change_verdict: ShareTest { bad: test.bad + degraded, ..test }.reached() != test.reached(),
+        });
+        let finding = share_finding(test.reached(), Class::Availability, observed, story).measuring(share);
+        self.accounted(finding, test, &bad, demand).omitting(hidden)
+    }
+
+    /// Adds the witness and the account of the population to a finding. `bad` has the clearest operations first.
+    fn accounted(&self, finding: Finding, test: ShareTest, bad: &[usize], demand: UnservedDemand) -> Finding {
+        let mut finding = finding
+            .with_operations(bad.iter().copied().take(NAMED))
+            .judging(test.all)
+            .omitting(test.weigh(demand.left_out));
+        let due = bad.iter().map(|&index| self.history.operations[index].intended);
+        finding.witness.failures_due = due.clone().min().zip(due.max()).filter(|_| demand.never_started == 0);
+        finding.witness.never_started = demand.never_started;
+        finding
     }
 
     /// Lists the reasons of unanswered operations, the most frequent first: `680 times "the service is overloaded"`.
-    fn reasons(&self, operations: impl Iterator<Item = usize>) -> Text {
+    fn reasons(&self, operations: &[usize], never_started: u64) -> Text {
         const SHOWN: usize = 3;
         let mut counts: BTreeMap<String, u64> = BTreeMap::new();
-        for kind in operations.filter_map(|index| self.history.operations[index].outcome.kind_of_reason()) {
+        counts.extend((never_started > 0).then(|| ("it never got a session".to_owned(), never_started)));
+        for kind in operations.iter().filter_map(|&index| self.history.operations[index].outcome.kind_of_reason()) {
             *counts.entry(kind).or_default() += 1;
         }
         let mut reasons: Vec<_> = counts.into_iter().map(|(why, count)| (std::cmp::Reverse(count), why)).collect();
@@ -54,17 +125,18 @@ impl Evidence<'_> {
         Text::list(&told, SHOWN)
     }
 
-    pub(super) fn latency(&self, phase: Phase, quantile: u64, at_most: Span) -> Finding {
+    pub(super) fn latency(&self, phase: Phase, (quantile, at_most): (u64, Span), demand: UnservedDemand) -> Finding {
         let metrics = Metrics::of(self.history, self.windows, phase);
-        if let Some(finding) = self.nothing_to_measure(phase, &metrics) {
-            return finding;
-        }
+        let metrics = metrics.with_never_started(demand.never_started as usize);
         let (slow, invoked) = (metrics.slower_than(at_most), metrics.invoked);
+        let test = ShareTest { target: quantile, allowance: QUANTILE_ALLOWANCE, all: invoked, bad: slow };
+        if let Some(finding) = self.nothing_to_measure(phase, &metrics) {
+            return self.accounted(finding, test, &[], demand);
+        }
         let (latency, observed) = match metrics.latency(quantile) {
             None | Some(Span::MAX) => (Measure::Never, "never".into()),
             Some(latency) => (Measure::Duration(latency), text!("{} within {}", Text::share(quantile), latency)),
         };
-        let reached = reaches(quantile, QUANTILE_ALLOWANCE, invoked, slow);
         let lasted = |index: usize| {
             let operation = &self.history.operations[index];
             let span = operation.completed.since(operation.intended);
@@ -72,7 +144,6 @@ impl Evidence<'_> {
         };
         let mut bad: Vec<usize> = self.operations_in(phase).filter(|&index| lasted(index) > at_most).collect();
         bad.arrange_by_key(|&index| (std::cmp::Reverse(lasted(index)), index));
-        bad.truncate(NAMED);
         let slowest = bad.first().map(|&slowest| text!("; the slowest: {}", clause(self.history, slowest)));
         let story = text!(
             "Of {} due {}, {} took longer than {} or {} never answered{}.",
@@ -83,7 +154,11 @@ impl Evidence<'_> {
             by_number(slow, "was", "were"),
             slowest
         );
-        share_finding(reached, Class::Latency, observed, story).measuring(latency).with_operations(bad)
+        let unstarted =
+            (demand.never_started > 0).then(|| text!("{} of them never got a session.", demand.never_started));
+        let finding =
+            share_finding(test.reached(), Class::Latency, observed, story.then(unstarted)).measuring(latency);
+        self.accounted(finding, test, &bad, demand)
     }
 
     /// Returns an inconclusive finding if the phase has no operations.

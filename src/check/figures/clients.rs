@@ -1,6 +1,6 @@
 //! The outcomes, the availability and the latency of the clients' operations.
 
-use partita_kernel::Span;
+use partita_kernel::{Span, Time};
 use partita_load::{History, Operation};
 
 use super::{Figure, Quantity, Subject};
@@ -28,17 +28,26 @@ pub fn load_figures(
     unavailable_by_design: &[bool],
 ) -> Vec<Figure> {
     let metrics = Metrics::of(history, windows, Phase::Always);
-    load_figures_from(&metrics, history, windows, clients, unavailable_by_design)
+    load_figures_from(&metrics, history, windows, clients, (unavailable_by_design, &[]))
 }
 
-/// As [`load_figures`], from the `metrics` of all clients that the caller has already.
+/// The client and the due time of an operation that waited too long for a session and never got one.
+type Overdue = (u32, Time);
+
+/// Counts the overdue operations of a phase: those of one client, or else all.
+fn overdue_in(overdue: &[Overdue], windows: &Windows, phase: Phase, client: Option<u32>) -> usize {
+    overdue.iter().filter(|&&(of, at)| client.is_none_or(|it| it == of) && windows.contains(phase, at)).count()
+}
+
+/// As [`load_figures`], from the `metrics` of all clients that the caller has already. Availability and latency count the `overdue`
+/// operations as unanswered.
 #[must_use]
 pub fn load_figures_from(
     metrics: &Metrics,
     history: &History,
     windows: &Windows,
     clients: usize,
-    unavailable_by_design: &[bool],
+    (unavailable_by_design, overdue): (&[bool], &[Overdue]),
 ) -> Vec<Figure> {
     let measured = |index: usize| windows.contains(Phase::Always, history.operations[index].intended);
     let by_design = unavailable_by_design.iter().enumerate().filter(|&(index, &is)| is && measured(index)).count();
@@ -52,14 +61,23 @@ pub fn load_figures_from(
     ];
     let figure = |(name, count)| Figure { name, subject: Subject::Run, quantity: Quantity::Count(count) };
     let mut figures: Vec<Figure> = counts.map(figure).into();
-    figures.extend(served(&Subject::Run, metrics));
+    figures.extend(served(&Subject::Run, metrics, overdue_in(overdue, windows, Phase::Always, None)));
     let has_faults = !windows.of(Phase::During).is_empty();
     for (index, name) in (0..).zip(history.clients.iter().take(clients)) {
         let of = |phase| Metrics::of_client(history, windows, phase, index);
+        let overdue = |phase| overdue_in(overdue, windows, phase, Some(index));
         let own = (history.clients.len() > 1).then(|| of(Phase::Always));
-        figures.extend(served(&Subject::Client(name.clone()), own.as_ref().unwrap_or(metrics)));
+        figures.extend(served(
+            &Subject::Client(name.clone()),
+            own.as_ref().unwrap_or(metrics),
+            overdue(Phase::Always),
+        ));
         if has_faults {
-            figures.extend(served(&Subject::ClientDuringFaults(name.clone()), &of(Phase::During)));
+            figures.extend(served(
+                &Subject::ClientDuringFaults(name.clone()),
+                &of(Phase::During),
+                overdue(Phase::During),
+            ));
         }
     }
     figures
@@ -70,57 +88,113 @@ pub fn load_figures_from(
 pub struct ServedByPhase {
     /// The client.
     pub name: String,
-    /// The counts before, during and after the faults; `None` for a phase without operations.
-    phases: [Option<(u64, u64)>; 3],
+    columns: [ServedCounts; 4],
 }
+
+/// The numbers of operations that were due and that were answered, and of the degraded answers among those.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
+#[allow(missing_docs, reason = "hidden from users")]
+pub struct ServedCounts {
+    pub due: u64,
+    pub answered: u64,
+    pub degraded: u64,
+}
+
+impl std::iter::Sum for ServedCounts {
+    fn sum<I: Iterator<Item = Self>>(all: I) -> Self {
+        all.fold(Self::default(), |one, other| Self {
+            due: one.due + other.due,
+            answered: one.answered + other.answered,
+            degraded: one.degraded + other.degraded,
+        })
+    }
+}
+
+/// The phase of each column of [`ServedByPhase`]. `Always` stands for the operations that belong to no other phase.
+const COLUMNS: [Phase; 4] = [Phase::Before, Phase::During, Phase::Always, Phase::After];
 
 impl ServedByPhase {
     /// Returns the number of answered operations and the number of all operations that were due in a phase.
     #[must_use]
     pub const fn of(&self, phase: Phase) -> Option<(u64, u64)> {
-        match phase {
-            Phase::Before => self.phases[0],
-            Phase::During => self.phases[1],
-            Phase::After => self.phases[2],
-            Phase::Always => None,
-        }
+        let ServedCounts { due, answered, .. } = match phase {
+            Phase::Before => self.columns[0],
+            Phase::During => self.columns[1],
+            Phase::After => self.columns[3],
+            Phase::Always => return None,
+        };
+        if due > 0 { Some((answered, due)) } else { None }
+    }
+
+    /// Returns the counts before the faults, during them, between them or in the grace period, and after them. Each operation after the
+    /// warm-up is in one column.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn columns(&self) -> [ServedCounts; 4] {
+        self.columns
     }
 }
 
 /// How each of the first `clients` was served before, during and after the faults.
 #[must_use]
 pub fn served_by_phase(history: &History, windows: &Windows, clients: usize) -> Vec<ServedByPhase> {
-    let served = |(index, name): (u32, &String)| {
-        let phases = [Phase::Before, Phase::During, Phase::After].map(|phase| {
-            let metrics = Metrics::of_client(history, windows, phase, index);
-            (metrics.invoked > 0).then(|| (metrics.answered(), metrics.invoked))
-        });
-        ServedByPhase { name: name.clone(), phases }
-    };
-    (0..).zip(history.clients.iter().take(clients)).map(served).collect()
+    served_by_column(history, windows, clients, &[])
 }
 
-/// Returns the figures of one client's operations that pass a test, under a name of their own.
+/// As [`served_by_phase`], with the `overdue` operations counted as unanswered.
+#[must_use]
+pub fn served_by_column(
+    history: &History,
+    windows: &Windows,
+    clients: usize,
+    overdue: &[Overdue],
+) -> Vec<ServedByPhase> {
+    let row = |name: &String| ServedByPhase { name: name.clone(), columns: Default::default() };
+    let mut rows: Vec<_> = history.clients.iter().take(clients).map(row).collect();
+    let started =
+        history.operations.iter().map(|it| (it.client, it.intended, it.outcome.is_answered(), it.is_degraded()));
+    for (client, at, is_answered, is_degraded) in
+        started.chain(overdue.iter().map(|&(of, at)| (of, at, false, false)))
+    {
+        let column = [0, 1, 3, 2].into_iter().find(|&column| windows.contains(COLUMNS[column], at));
+        if let Some((row, column)) = rows.get_mut(client as usize).zip(column) {
+            let counts = &mut row.columns[column];
+            counts.due += 1;
+            counts.answered += u64::from(is_answered);
+            counts.degraded += u64::from(is_degraded);
+        }
+    }
+    rows
+}
+
+/// Returns the figures of one client's operations that pass a test, under a name of their own. `overdue` has the
+/// operations of that part which count as unanswered without having started.
 #[must_use]
 pub fn figures_of_part(
     name: &str,
     history: &History,
     windows: &Windows,
-    is_meant: &dyn Fn(&Operation) -> bool,
+    (is_meant, overdue): (&dyn Fn(&Operation) -> bool, &[Overdue]),
 ) -> Vec<Figure> {
     let of = |phase| Metrics::of_some(history, windows, phase, is_meant);
     let (subject, always) = (Subject::Client(name.to_owned()), of(Phase::Always));
     let mut figures =
         vec![Figure { name: "operations", subject: subject.clone(), quantity: Quantity::Count(always.invoked) }];
-    figures.extend(served(&subject, &always));
+    figures.extend(served(&subject, &always, overdue_in(overdue, windows, Phase::Always, None)));
     if !windows.of(Phase::During).is_empty() {
-        figures.extend(served(&Subject::ClientDuringFaults(name.to_owned()), &of(Phase::During)));
+        figures.extend(served(
+            &Subject::ClientDuringFaults(name.to_owned()),
+            &of(Phase::During),
+            overdue_in(overdue, windows, Phase::During, None),
+        ));
     }
     figures
 }
 
 /// The figures of availability and latency of a subject.
-fn served(subject: &Subject, metrics: &Metrics) -> [Figure; 6] {
+fn served(subject: &Subject, metrics: &Metrics, overdue: usize) -> [Figure; 6] {
+    let metrics = metrics.with_never_started(overdue);
     let Quantiles { p50, p90, p99, p999, max } = metrics.quantiles();
     let figure = |name, quantity| Figure { name, subject: subject.clone(), quantity };
     [

@@ -11,7 +11,9 @@ mod spec;
 
 use partita_kernel::Span;
 
-pub use clients::{ServedByPhase, figures_of_part, load_figures, load_figures_from, served_by_phase};
+pub use clients::{
+    ServedByPhase, ServedCounts, figures_of_part, load_figures, load_figures_from, served_by_column, served_by_phase,
+};
 pub use data::{service_figures, service_figures_since};
 pub use performance::performance_figures;
 pub use spec::{ColumnPlace, CountedBy, FigureSpec, FigureUnit};

@@ -191,6 +191,7 @@ pub(crate) struct OpenCalls {
     /// The headers of replies, until their callers take them.
     pub(crate) reply_headers: Table<CallId, Headers>,
     pub(crate) merges: Vec<(CallId, crate::MergedInsert)>,
+    pub(crate) withheld: Vec<super::withheld::WithheldCall>,
     notices: Vec<Notice>,
 }
 
@@ -264,6 +265,10 @@ impl OpenCalls {
 
     fn exchange(&mut self, id: CallId) -> Option<&mut Exchange> {
         self.exchanges.as_mut()?.get_mut(usize::try_from(id.0).unwrap_or(usize::MAX))
+    }
+
+    pub(crate) const fn are_kept(&self) -> bool {
+        self.exchanges.is_some()
     }
 
     pub(crate) fn exchanges(&self) -> &[Exchange] {
@@ -367,6 +372,7 @@ impl OpenCalls {
         self.made = 0;
         self.exchanges.iter_mut().for_each(Vec::clear);
         self.merges.clear();
+        self.withheld.clear();
         self.notices.clear();
     }
 }

@@ -12,3 +12,4 @@ pub(crate) mod read_preference;
 pub(crate) mod request;
 pub(crate) mod shards;
 pub(crate) mod terms;
+pub(crate) mod withheld;

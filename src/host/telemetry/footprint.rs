@@ -178,7 +178,8 @@ impl Simulation {
     #[must_use]
     pub fn footprint(&self) -> Footprint {
         let core = &self.core;
-        let load = Footprint::of_load(self.usage.operations, core.calls.exchanges().len() as u64);
+        let kept = core.calls.exchanges().len() + core.calls.withheld.len();
+        let load = Footprint::of_load(self.usage.operations, kept as u64);
         // Most branches wait for a call, and then count once.
         let open = core.measures.unfinished() + core.calls.open_count().max(core.branches.total);
         let pending = core.measures.pending_calls();

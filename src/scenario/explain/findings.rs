@@ -6,6 +6,7 @@ use partita_check::{Check, Edge, Quantity, Subject};
 use crate::explain::cause::Explainer;
 use crate::explain::cause::finding::{Cause, CauseSignature, ConsumerEvent};
 use crate::explain::compensations::write_fate;
+use crate::explain::first_election::first_election;
 use crate::explain::origin::{origin, own_causes};
 use crate::explain::words::causes;
 use crate::judge::lead::{Disagreement, Judged, Lead};
@@ -48,6 +49,12 @@ impl ExplainedFinding {
         causes::links(&self.finding, &self.causes)
     }
 
+    /// Whether all failures lie in the first election of a service.
+    #[must_use]
+    pub fn blames_first_election(&self) -> bool {
+        self.causes.iter().any(|cause| matches!(cause, Cause::FirstElection { .. }))
+    }
+
     /// Returns the signature of this finding's causes, which a shrunk scenario must preserve.
     #[must_use]
     pub fn signature(&self) -> Option<CauseSignature> {
@@ -80,7 +87,14 @@ pub(crate) fn explain(
     let last = match lead {
         None => None,
         Some(Lead::Requests(callers, symptom)) => {
-            explainer.and_then(|it| it.explain_requests(callers, phase, symptom)).map(Cause::Requests)
+            let election =
+                explainer.zip(finding.witness.failures_due).and_then(|(it, due)| first_election(it, callers, due));
+            let account = explainer
+                .filter(|_| finding.is_refuted())
+                .and_then(|it| it.explain_requests(callers, phase, symptom));
+            let account = account.map(|account| causes::completed(account, &finding, election.as_ref()));
+            causes.extend(election);
+            account.map(Cause::Requests)
         }
         Some(Lead::Wait(node, interval)) => explainer.map(|it| it.explain_wait((node, interval))),
         Some(Lead::Service { service, expectation, trail }) => {

@@ -5,6 +5,7 @@ pub(crate) mod clock_order;
 pub(crate) mod compensations;
 pub(crate) mod doubled_writes;
 pub(crate) mod findings;
+pub(crate) mod first_election;
 pub(crate) mod lost_update;
 pub(crate) mod missing_writes;
 pub(crate) mod mistakes;

@@ -1,11 +1,13 @@
 //! The findings of a run: one for each expectation of the hypothesis and each service that it concerns.
 
 use partita_check::finding::{Finding, FindingSubject};
-use partita_check::{Evidence, Expectation, Phase, Recovery, Windows};
+use partita_check::{Evidence, Expectation, Phase, Recovery, Verdict, Windows};
+use partita_kernel::Span;
 use partita_load::History;
 
 use crate::judge::agreement::FinalStates;
 use crate::judge::lead::{Judged, Lead, ServiceFinding, Symptom};
+use crate::judge::served::{Demand, demand_of};
 use crate::judge::{completeness, observations};
 use crate::model::descriptor::JudgedBy;
 use crate::model::hypothesis::Clause;
@@ -130,16 +132,24 @@ fn judge_callers(run: &FinishedRun<'_>, expectation: &Expectation, clause: &Clau
         let place = strain.as_ref().and_then(|strain| load.place_of(strain));
         (Finding::of_strain(expectation, phase, strain.as_ref()), place.map(|(node, when)| Lead::Wait(node, when)))
     } else {
-        let judge = |history: &History| {
-            Finding::of(expectation, phase, &history_evidence(scenario, history, windows, recovery.as_ref()))
+        let Demand { history, unserved } = match symptom(expectation) {
+            Some(Symptom::Unanswered) => demand_of(run, callers, phase, Span::MAX),
+            Some(Symptom::Late(limit)) => demand_of(run, callers, phase, limit),
+            _ => Demand { history: callers.history(scenario, recording, simulation), unserved: Default::default() },
         };
-        let finding = match callers.history(scenario, recording, simulation) {
+        let judge = |history: &History| {
+            let evidence = history_evidence(scenario, history, windows, recovery.as_ref());
+            Finding::of_demand(expectation, phase, &evidence, unserved)
+        };
+        let finding = match history {
             None => judge(&recording.history),
             Some((history, places)) => judge(&history).renumbered(&places),
         };
         (finding, symptom(expectation).map(|symptom| Lead::Requests(callers, symptom)))
     };
-    let lead = lead.filter(|_| finding.is_refuted());
+    // Failures also have a cause if they make a check inconclusive, as those before the first fault do.
+    let has_failures = finding.verdict != Verdict::Holds && finding.witness.failures_due.is_some();
+    let lead = lead.filter(|_| finding.is_refuted() || has_failures);
     Judged { finding: finding.about(observations::subject_of(clause, callers)), lead }
 }
 

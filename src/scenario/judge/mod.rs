@@ -9,6 +9,7 @@ pub(crate) mod hypothesis;
 pub(crate) mod lead;
 pub(crate) mod observations;
 pub(crate) mod parts;
+pub(crate) mod served;
 pub(crate) mod service;
 pub(crate) mod shards;
 pub(crate) mod stores;

@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 
 use partita_check::{Figure, Windows, figures_of_part};
-use partita_host::{EndpointId, Simulation};
+use partita_host::{EndpointId, Headers, Request, Simulation};
 use partita_kernel::Gather;
-use partita_load::{History, Operation, Recording};
+use partita_load::{History, Operation, Recording, UnstartedOperation};
 
 use crate::model::hypothesis::Clause;
 use crate::model::scenario::Scenario;
-use crate::observe::hops;
 use crate::observe::load::{Named, is_operation};
+use crate::observe::{demand, hops};
 
 /// Returns the figures of each endpoint of each client. Their subject is a client named `client/endpoint`.
 pub(crate) fn figures(scenario: &Scenario, recording: &Recording, windows: &Windows) -> Vec<Figure> {
@@ -26,7 +26,10 @@ pub(crate) fn figures(scenario: &Scenario, recording: &Recording, windows: &Wind
             };
             let is_meant = |operation: &Operation| callers.contains(scenario, recording, operation);
             let name = format!("{}/{endpoint}", client.name);
-            figures.extend(figures_of_part(&name, &recording.history, windows, &is_meant));
+            let overdue =
+                demand::overdue(scenario, recording).filter(|it| callers.contains_unstarted(scenario, recording, it));
+            let overdue: Vec<_> = overdue.map(|it| (it.client, it.planned.at)).collect();
+            figures.extend(figures_of_part(&name, &recording.history, windows, (&is_meant, &overdue)));
         }
     }
     figures
@@ -61,17 +64,43 @@ impl CallerFilter {
 
     /// Whether a client's operation matches the filter.
     pub(crate) fn contains(self, scenario: &Scenario, recording: &Recording, operation: &Operation) -> bool {
+        self.matches(scenario, recording, (operation.client, operation.number, &operation.request))
+    }
+
+    /// Whether an operation that never started matches the filter.
+    pub(crate) fn contains_unstarted(
+        self,
+        scenario: &Scenario,
+        recording: &Recording,
+        it: &UnstartedOperation,
+    ) -> bool {
+        self.matches(scenario, recording, (it.client, it.planned.number, &it.planned.request))
+    }
+
+    fn matches(
+        self,
+        scenario: &Scenario,
+        recording: &Recording,
+        (client, number, request): (u32, u64, &Request),
+    ) -> bool {
         let is_of_caller = match self.loaded() {
             None => true,
             Some(Named::Shard(service, shard)) => {
-                scenario.service_of(operation.client) == Some(service)
-                    && scenario.services[service].shard_for(&operation.request) == shard
+                scenario.service_of(client) == Some(service) && scenario.services[service].shard_for(request) == shard
             }
-            Some(Named::Client(client)) => operation.client == client,
-            Some(Named::Service(service)) => scenario.service_of(operation.client) == Some(service),
+            Some(Named::Client(named)) => client == named,
+            Some(Named::Service(service)) => scenario.service_of(client) == Some(service),
         };
-        is_of_caller
-            && self.endpoint.is_none_or(|it| recording.endpoint(operation.client, operation.number) == Some(it))
+        is_of_caller && self.endpoint.is_none_or(|it| recording.endpoint(client, number) == Some(it))
+    }
+
+    /// Returns a test of whether a call to the named service matches the filter.
+    pub(crate) fn of_calls(self, scenario: &Scenario, service: usize) -> impl Fn(&Request, Headers) -> bool {
+        move |request, headers| {
+            is_operation(request)
+                && self.shard.is_none_or(|it| scenario.services[service].shard_for(request) == it)
+                && self.endpoint.is_none_or(|it| headers.endpoint() == Some(it))
+        }
     }
 
     /// Returns the history of the matching operations and their indices in the run's history, or `None` if the filter selects
@@ -95,11 +124,7 @@ impl CallerFilter {
         let Some(Named::Service(service)) = self.named else {
             return Some((own, places.into_iter().map(Some).collect()));
         };
-        let calls = hops::history(scenario, service, simulation, |request, headers| {
-            is_operation(request)
-                && self.shard.is_none_or(|it| scenario.services[service].shard_for(request) == it)
-                && self.endpoint.is_none_or(|it| headers.endpoint() == Some(it))
-        });
+        let calls = hops::history(scenario, service, simulation, self.of_calls(scenario, service));
         Some(hops::with_calls(own, &places, calls))
     }
 }

@@ -21,8 +21,13 @@ impl FinishedRun<'_> {
     fn all_figures(&self, services: &[ServiceEvidence<'_>]) -> Vec<Figure> {
         let Self { scenario, simulation, recording, windows, metrics, .. } = self;
         let (history, now) = (self.history(), simulation.now());
-        let mut figures =
-            load_figures_from(metrics, history, windows, scenario.clients.len(), &self.unavailable_by_design);
+        let mut figures = load_figures_from(
+            metrics,
+            history,
+            windows,
+            scenario.clients.len(),
+            (&self.unavailable_by_design, &self.overdue),
+        );
         figures.extend(measures::figures(&self.load_in(Phase::Always), &self.guards));
         figures.extend(self.life_cycles.figures(scenario, now));
         figures.extend(endpoints::figures(scenario, recording, windows));

@@ -9,8 +9,8 @@ use partita_load::{History, Recording};
 
 use crate::model::observations::BatchProgress;
 use crate::model::scenario::{Home, Scenario};
-use crate::observe::batches;
 use crate::observe::guard_uses::{GuardUse, guard_uses};
+use crate::observe::{batches, demand};
 use crate::run::active::{ActiveRun, Draws, RunStage};
 use crate::run::life_cycles::LifeCycles;
 use crate::run::reach::Reach;
@@ -53,6 +53,8 @@ pub(crate) struct FinishedRun<'a> {
     pub(crate) metrics: Metrics,
     /// For each operation: whether the faults made an answer impossible.
     pub(crate) unavailable_by_design: Vec<bool>,
+    /// The client and the due time of each operation after the warm-up that counts as unanswered because it never got a session.
+    pub(crate) overdue: Vec<(u32, Time)>,
     pub(crate) guards: Vec<GuardUse>,
     pub(crate) batches: Vec<BatchProgress<'a>>,
     /// Empty until [`Self::measure`] is called.
@@ -78,7 +80,9 @@ impl<'a> FinishedRun<'a> {
 
         let faults = injector.report(&simulation);
         let windows = windows(scenario, &faults);
+        let overdue = demand::overdue(scenario, &recording).map(|it| (it.client, it.planned.at));
         Self {
+            overdue: overdue.filter(|&(_, at)| windows.contains(Phase::Always, at)).collect(),
             final_reads: recording.history.operations.len() - load_operations,
             metrics: Metrics::of(&recording.history, &windows, Phase::Always),
             unavailable_by_design: reach.unavailable_by_design(scenario, &recording, now),

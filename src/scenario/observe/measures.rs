@@ -9,6 +9,7 @@ use partita_host::{CONNECTIONS, CallCounts, GROUP_LAG, MESSAGES, NodeId, REQUEST
 use partita_kernel::{Arrange, Span, Time};
 use partita_load::Operation;
 
+use crate::observe::demand;
 use crate::observe::endpoints::CallerFilter;
 use crate::observe::finished::FinishedRun;
 use crate::observe::guard_uses::GuardUse;
@@ -103,8 +104,10 @@ fn of_callers(load: &LoadWindow<'_>, service: usize, shard: Option<u32>) -> Name
     };
     // Final reads come after the window.
     let has_clients = scenario.clients.iter().any(|client| client.service == service);
-    for operation in if has_clients { &recording.history.operations[..] } else { &[] } {
-        if callers.contains(scenario, recording, operation) && load.counts(operation.intended) {
+    let operations = if has_clients { &recording.history.operations[..] } else { &[] };
+    for (index, operation) in operations.iter().enumerate() {
+        let is_meant = callers.contains(scenario, recording, operation) && load.counts(operation.intended);
+        if is_meant && demand::own_limit_of(recording, index).is_none() {
             asked += 1;
             answered += u64::from(operation.outcome.is_answered());
         }

@@ -2,6 +2,7 @@
 
 pub(crate) mod batches;
 pub(crate) mod coverage;
+pub(crate) mod demand;
 pub(crate) mod elections;
 pub(crate) mod endpoints;
 pub(crate) mod evidence;

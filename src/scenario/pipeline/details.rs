@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use partita_check::Check;
 use partita_host::{EndpointId, ReplicaLoad, SpanTrees};
+use partita_kernel::Time;
 use partita_load::History;
 
 use crate::explain::findings::ExplainedFinding;
@@ -23,6 +24,8 @@ pub struct RunDetails {
     pub mistakes: Vec<String>,
     /// The histories that an application's data checks judged, as tuples of service name, store names and history.
     pub judged_histories: Vec<(String, String, History)>,
+    /// The client and the due time of each operation after the warm-up that counts as unanswered because it never got a session.
+    pub overdue: Vec<(u32, Time)>,
     pub(crate) replica_loads: Vec<ReplicaLoad>,
     /// The names of all endpoints, if the run kept its trace.
     pub endpoint_names: BTreeMap<EndpointId, String>,
@@ -37,6 +40,7 @@ static NO_DETAILS: RunDetails = RunDetails {
     latency_note: None,
     mistakes: Vec::new(),
     judged_histories: Vec::new(),
+    overdue: Vec::new(),
     replica_loads: Vec::new(),
     endpoint_names: BTreeMap::new(),
     endpoints_of_calls: Vec::new(),

@@ -195,6 +195,11 @@ impl CacheNode {
     fn follow(&mut self, seen: Option<&CausalContext>, cx: &mut Context<'_, Self>) {
         if let Some(site) = &mut self.site {
             site.record(cx, |call| Some(self.calls.get(&call)?.forwarded.owner.into()));
+            for (call, callee, reason) in site.take_withheld() {
+                let Some(Fetch { forwarded, .. }) = self.calls.get(&call) else { continue };
+                let unsent = (forwarded.request.for_call(0), &forwarded.terms.for_call(0), forwarded.headers);
+                crate::note_withheld(callee, unsent, &reason, cx);
+            }
         }
         while let Some(directive) = self.site.as_mut().and_then(CallSite::next_directive) {
             match directive {

@@ -4,14 +4,14 @@ use partita_call::{CallSite, Directive, Done, FailureKind, Reason, Ticket};
 use partita_host::{CausalContext, Context, NodeId, Request, SpanId};
 use partita_kernel::{Span, Time};
 
-use super::super::{call_site, patience_without_deadline, refreshed};
+use super::super::{call_site, note_withheld, patience_without_deadline, refreshed};
 use super::draws::site_draws;
 use super::locked::GRACE;
 use super::node::{ActiveRequest, HandlerNode, HandlerTimer};
 use super::pool::PooledAttempt;
 use super::saga::can_be_undone;
 use super::side_call::{OutgoingRequest, outgoing};
-use super::strand::{Awaited, PartialAnswer};
+use super::strand::{Awaited, PartialAnswer, Strand};
 use super::{CallStep, Deadlines};
 
 /// The timeout of a call that has neither a deadline nor a `timeout` guard.
@@ -69,6 +69,16 @@ impl HandlerNode {
             let strand = |call| self.strands.get(*self.calling[place].get(call)?);
             let of_strand = |call| Some(span_of(&self.program.calls[place], self.jobs.get(strand(call)?.job)?));
             site.record(cx, |call| of_strand(call).or_else(|| Some(self.releases.get(&(place, call))?.1)));
+            for (call, callee, reason) in site.take_withheld() {
+                let of_strand = |strand: &Strand| {
+                    let (step, job) = (&self.program.calls[place], self.jobs.get(strand.job)?);
+                    Some(strand.sends().map_or_else(|| outgoing(step, (place, 0), job, cx), Clone::clone))
+                };
+                let release = self.releases.get(&(place, call)).map(|(release, _)| release.clone());
+                if let Some(unsent) = release.or_else(|| of_strand(strand(call)?)) {
+                    note_withheld(callee, (unsent.request, &unsent.terms, unsent.headers), &reason, cx);
+                }
+            }
         }
         while let Some(directive) = self.sites[place].as_mut().and_then(CallSite::next_directive) {
             match directive {

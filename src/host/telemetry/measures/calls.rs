@@ -29,7 +29,8 @@ pub struct CallCounts {
     /// Of a callee only: the operations, where calls with one idempotency key are one, and the calls for these operations.
     pub operations: u64,
     pub attempts: u64,
-    /// Of a callee only: the calls of other services, and how many of them were answered.
+    /// Of a callee only: the calls of other services, and how many of them were answered. These include the attempts that callers
+    /// withheld for want of the callee.
     pub inner_calls: u64,
     pub inner_calls_answered: u64,
     /// The same by operation.
@@ -81,7 +82,9 @@ const ATTEMPTS: u32 = 0;
 /// An attempt of the operation has got an answer; an attempt of another service has got one that counts for availability.
 const HAS_ANSWER: u32 = 1 << 31;
 const IS_SERVED: u32 = 1 << 30;
-const PERIOD: u32 = IS_SERVED - 1;
+/// The callers have withheld all attempts of the operation so far.
+const IS_UNSENT: u32 = 1 << 29;
+const PERIOD: u32 = IS_UNSENT - 1;
 
 #[derive(Clone, Copy, Debug)]
 struct MeasuredCall {
@@ -137,23 +140,34 @@ impl Core {
         }
         let (period, made, key, is_read) = (self.period(), self.now(), terms.idempotency, request.is_read());
         let call = MeasuredCall { caller, callee, key, made, period, is_read, has_reply: false, has_failed: false };
-        let (is_first, first_period) = match self.operation(&call) {
-            Some(state) if *state != 0 => (false, (*state & PERIOD) - 1),
-            Some(state) => {
-                *state = period + 1;
-                (true, period)
-            }
-            None => (true, period),
-        };
+        let before = self
+            .operation(&call)
+            .map_or(0, |state| std::mem::replace(state, if *state == 0 { period + 1 } else { *state & !IS_UNSENT }));
+        let (is_first, first_period) = if before == 0 { (true, period) } else { (false, (before & PERIOD) - 1) };
         let is_inner = self.is_inner(&call);
         self.measures.count_call(&call, |counts| counts.calls += 1).inner_calls += u64::from(is_inner);
         let counts = self.measures.received(callee, first_period);
         counts.attempts += 1;
-        counts.operations += u64::from(is_first);
+        counts.operations += u64::from(is_first || before & IS_UNSENT != 0);
         counts.inner_operations += u64::from(is_first && is_inner);
         if let Some(calls) = &mut self.measures.calls {
             calls.pending.insert(id, call);
         }
+    }
+
+    /// Counts an attempt of a service that failed for want of the callee, without being sent.
+    pub(crate) fn measure_withheld(&mut self, callee: NodeId, key: Option<IdempotencyKey>) {
+        if self.measures.calls.is_none() {
+            return;
+        }
+        let period = self.period();
+        let is_first = key.is_none_or(|key| {
+            let state = self.remembered(callee, key, ATTEMPTS);
+            std::mem::replace(state, if *state == 0 { (period + 1) | IS_UNSENT } else { *state }) == 0
+        });
+        let counts = self.measures.received(callee, period);
+        counts.inner_calls += 1;
+        counts.inner_operations += u64::from(is_first);
     }
 
     /// The callee replies, whether or not the caller still waits.

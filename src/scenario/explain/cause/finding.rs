@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use partita_check::finding::{Finding, Text};
 use partita_host::{CallLoss, SpanOutcome};
-use partita_kernel::Gather;
+use partita_kernel::{Gather, Time};
 
 use crate::explain::cause::critical_path::TimeUse;
 use crate::explain::clock_order::ClockInversion;
@@ -28,6 +28,11 @@ pub(crate) enum Cause {
     ConsumerEvents {
         service: String,
         counts: Vec<(ConsumerEvent, u64)>,
+    },
+    /// All failures were due before this service had elected its first leader, at this time.
+    FirstElection {
+        service: String,
+        at: Time,
     },
     /// A figure was too low under a load of this many operations.
     Shortfall {

@@ -2,7 +2,7 @@
 
 use partita_check::finding::{Finding, Link, Text, text};
 
-use crate::explain::cause::finding::{Cause, ConsumerEvent, Origin};
+use crate::explain::cause::finding::{Cause, ConsumerEvent, Origin, RequestAccount};
 use crate::explain::words::names::fault_names;
 use crate::explain::words::writes::{self, services};
 
@@ -15,7 +15,21 @@ pub(crate) fn explanation(finding: &Finding, causes: &[Cause]) -> Text {
             _ => None,
         }))
     };
-    Text::paragraph(finding.explanations().enumerate().map(with_loss).chain(causes.iter().map(closing_sentences)))
+    let has_account = causes.iter().any(|cause| matches!(cause, Cause::Requests(_)));
+    let (election, others): (Vec<_>, Vec<_>) =
+        causes.iter().partition(|it| matches!(it, Cause::FirstElection { .. }));
+    // The first election comes first, so that a short report does not cut it off. An account mentions it itself.
+    let election = election.into_iter().filter(|_| !has_account).map(closing_sentences);
+    let seen = finding.explanations().enumerate().map(with_loss);
+    Text::paragraph(election.chain(seen).chain(others.into_iter().map(closing_sentences)))
+}
+
+/// Adds to an account of requests what their trees do not show: the operations that never started, and the first election.
+pub(crate) fn completed(account: RequestAccount, finding: &Finding, election: Option<&Cause>) -> RequestAccount {
+    let unstarted = Some(finding.witness.never_started).filter(|&count| count > 0);
+    let unstarted = unstarted.map(|count| text!("{} never got a session.", Text::count(count, "further operation")));
+    let advice = election.map(|_| text!("All failures lie in the first election; \"warm_up\" leaves it out."));
+    RequestAccount { sentences: account.sentences.then(unstarted).then(advice), ..account }
 }
 
 /// Returns the links of a witness. The link of a lost write also names the clocks that ordered it before an older write.
@@ -32,6 +46,11 @@ pub(crate) fn links(finding: &Finding, causes: &[Cause]) -> Vec<Link> {
 fn closing_sentences(cause: &Cause) -> Text {
     match cause {
         Cause::Requests(_) | Cause::LostWrite { .. } | Cause::Shortfall { .. } => Text::default(),
+        Cause::FirstElection { service, at } => text!(
+            "All failures lie in the first election of {}, which ended at {}; \"warm_up\" leaves it out.",
+            Text::service(service),
+            at
+        ),
         Cause::BatchJob(account) => account.sentences.clone(),
         Cause::Wait { faults, .. } => {
             let was = if faults.len() == 1 { "was" } else { "were" };
