@@ -9,6 +9,7 @@ mod causes;
 mod change_feeds;
 mod connections;
 mod dead_letters;
+mod demand;
 mod endpoints;
 mod guards;
 mod health;

@@ -94,7 +94,7 @@ fn unstarted(run: &Run) -> String {
             format!("Another {more} operations never started, because their client was down or had no free session.")
         }
         (all, overdue) => format!(
-            "{} never started. The {overdue} that had waited for a session for longer than the timeout {} as unanswered.",
+            "{} never started; the {overdue} that had waited for a session beyond the timeout {} as unanswered.",
             counted(all, "operation"),
             by_number(overdue, "counts", "count"),
         ),
