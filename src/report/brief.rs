@@ -21,6 +21,9 @@ use super::visible::Paint;
 /// The largest number of notes, and of statements on the needed faults, that are shown.
 const NOTES: usize = 3;
 
+/// The place of the list of faults among the parts of a report.
+const TIMELINE: usize = 2;
+
 /// The fewest lines for what came out, however long the question is.
 const LEAST: usize = 13;
 
@@ -102,7 +105,13 @@ fn fitted_outcome(
     parts.extend(bottleneck(run, width));
     parts.extend(has_started.then(|| note_lines(run, width)));
     parts.push(ending::verdict_lines(scenario, (run, has_started), audience, label));
-    paint.finish(&fitted(parts, (lines, width)))
+    let mut text = fitted(parts.clone(), (lines, width));
+    // The list of faults is the last part to give way, unless it has faults that are known to be needed.
+    if has_started && needed.is_empty() && height(&text, width) > lines {
+        parts.remove(TIMELINE);
+        text = fitted(parts, (lines, width));
+    }
+    paint.finish(&text)
 }
 
 /// Says which faults the refuted checks need. No screen is too small for the first statement.

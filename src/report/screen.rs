@@ -9,6 +9,7 @@ use super::audience::wrap;
 pub(super) const LINES: usize = 24;
 
 /// A part of a report.
+#[derive(Clone)]
 pub(super) struct Part {
     /// From the whole text to the shortest that says what matters; an empty one leaves the part out. At least one.
     pub(super) forms: Vec<String>,

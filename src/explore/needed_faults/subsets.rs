@@ -26,6 +26,9 @@ pub struct SufficientSet {
     pub with_one_less: Option<RepeatOutcome>,
 }
 
+/// The largest set that is reduced by dropping one fault at a time.
+const FEW: usize = 7;
+
 /// The faults that are active in a run.
 pub(super) type FaultSet = BTreeSet<usize>;
 
@@ -136,6 +139,8 @@ impl Knowledge {
             Some(too_short) if too_short < self.suspects.len().min(2) && self.suspects.contains(&open[too_short]) => {
                 too_short + 1
             }
+            // A small set that needs several faults often needs most of them, and dropping one at a time proves that.
+            Some(_) if !required.is_empty() && set.len() <= FEW => open.len() - 1,
             Some(too_short) => too_short.midpoint(open.len()),
         };
         Some(required.iter().chain(&open[..length]).copied().gather())
@@ -181,6 +186,11 @@ mod tests {
             assert!(knowledge.partition().0.faults == [culprit] && repeats <= 11, "{culprit}: {repeats}");
             assert_eq!(search(200, &[culprit], any_of(&[&[culprit]])).1, 3);
         }
+    }
+
+    #[test]
+    fn seven_faults_that_are_all_needed_take_at_most_twelve_repeats() {
+        assert!(search(7, &[], any_of(&[&[0, 1, 2, 3, 4, 5, 6]])).1 <= 12);
     }
 
     #[test]

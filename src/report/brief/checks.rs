@@ -97,9 +97,10 @@ impl Failure<'_> {
         // Where an order is impossible, it takes all of them to see it.
         let (all, least) = (sentences.len(), if check.prefix.is_some() { most } else { most.min(2) });
         let mut bodies: Vec<_> = (least..=most).rev().map(|shown| body(all, shown)).collect();
-        bodies.extend((1..all).rev().map(|told| body(told, least)));
-        let too_long = bodies.iter().take_while(|body| height(body, width) > EXPLANATION_LINES).count();
-        bodies.drain(..too_long.min(bodies.len() - 1));
+        // The second sentence often has the cause, and then matters more than the operations.
+        let keeps_cause = |told| told == 1 && least > 0 && check.prefix.is_none();
+        bodies.extend((1..all).rev().map(|told| if keeps_cause(told) { body(2, 0) } else { body(told, least) }));
+        bodies.retain(|body| height(body, width) <= EXPLANATION_LINES);
         let shortest = body(all.min(1), 0);
         let all_headlines = headlines(1 + LISTED);
         let mut forms: Vec<_> =
