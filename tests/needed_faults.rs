@@ -108,7 +108,7 @@ fn the_report_states_which_faults_suffice() {
         (vec![&a], "95%", r#"It holds without "a"."#),
         (vec![&x, &a], "95%", r#"It holds without "a"; "x" is not needed."#),
         (vec![&x, &y, &a], "95%", r#"It holds without "a"; the other two faults are not needed."#),
-        (vec![&a, &b], "85%", r#"It needs "a" and "b" together: it holds without any one of them."#),
+        (vec![&a, &b], "85%", r#"It needs "a" and "b" together."#),
         (
             vec![&a, &x, &b],
             "85%",

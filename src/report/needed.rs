@@ -99,7 +99,7 @@ fn statement(run: &Run, group: &[&NeededFaults], subject: &str) -> String {
             };
             match remaining {
                 _ if others.is_empty() && with_one_less == RepeatOutcome::Holds => {
-                    format!("{subject} needs {first} together: {it} holds without any one of them.")
+                    format!("{subject} needs {first} together.")
                 }
                 Some(RepeatOutcome::Refuted) => {
                     let them = if faults.len() == 1 { first.as_str() } else { "them" };

@@ -62,26 +62,23 @@ impl<'a> Repeats<'a> {
         let (check, mut blamed) = (result.check, Faults::new());
         let start = ["It ", "The search"].iter().filter_map(|start| statement.find(start)).min().expect("a subject");
         let sentences = statement[start..].split(". ");
-        // A colon that introduces no clause introduces the measured value.
-        let sentences =
-            sentences.map(|it| if it.contains(": it ") { it } else { it.split(": ").next().unwrap_or(it) });
-        for clause in
-            sentences.flat_map(|it| it.split("; ")).flat_map(|it| it.split(", and ")).flat_map(|it| it.split(": "))
-        {
+        // A colon introduces the measured value.
+        let sentences = sentences.filter_map(|it| it.split(": ").next());
+        for clause in sentences.flat_map(|it| it.split("; ")).flat_map(|it| it.split(", and ")) {
             let place = |id: &str| self.original.faults.iter().position(|fault| fault.id == id).expect("a fault");
             let mut named: Faults = clause.split('"').skip(1).step_by(2).map(place).collect();
             let one_less = |fault: &usize| &blamed - &Faults::from([*fault]);
             if clause.contains("not needed") {
                 let rest = if named.is_empty() { &self.all() - &blamed } else { named };
                 assert_eq!(self.without(rest, check), "refuted", "{clause}");
-            } else if clause.contains("with only") || clause.contains("together") {
+            } else if clause.contains("with only") {
                 if named.is_empty() {
                     named = result.smallest.faults.iter().copied().collect();
                 }
                 assert_eq!(self.with_only(&named, check), "refuted", "{clause}");
                 blamed.extend(named);
-            } else if clause.contains("holds without any one of them") {
-                assert!(blamed.iter().all(|&fault| self.without([fault].into(), check) == "holds"), "{clause}");
+            } else if clause.contains("together") {
+                assert!(named.iter().all(|&fault| self.without([fault].into(), check) == "holds"), "{clause}");
             } else if clause.contains("holds if any one of these is muted too") {
                 assert!(blamed.iter().all(|it| self.with_only(&one_less(it), check) == "holds"), "{clause}");
             } else if clause.contains("a repeat with fewer was inconclusive") {
