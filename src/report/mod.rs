@@ -27,6 +27,7 @@ mod prose;
 #[cfg(any(feature = "cli", feature = "playground"))]
 mod remedies;
 mod screen;
+mod served;
 mod shards;
 mod shrunk;
 mod side_by_side;
