@@ -82,9 +82,11 @@ const ATTEMPTS: u32 = 0;
 /// An attempt of the operation has got an answer; an attempt of another service has got one that counts for availability.
 const HAS_ANSWER: u32 = 1 << 31;
 const IS_SERVED: u32 = 1 << 30;
-/// The callers have withheld all attempts of the operation so far.
-const IS_UNSENT: u32 = 1 << 29;
-const PERIOD: u32 = IS_UNSENT - 1;
+/// The caller withheld the first attempt. For availability, the operation then counts in the period in the field [`WITHHELD_IN`].
+const WAS_WITHHELD: u32 = 1 << 29;
+const PERIOD: u32 = WAS_WITHHELD - 1;
+
+const WITHHELD_IN: u32 = u32::MAX;
 
 #[derive(Clone, Copy, Debug)]
 struct MeasuredCall {
