@@ -142,16 +142,17 @@ impl Core {
         }
         let (period, made, key, is_read) = (self.period(), self.now(), terms.idempotency, request.is_read());
         let call = MeasuredCall { caller, callee, key, made, period, is_read, has_reply: false, has_failed: false };
-        let before = self
-            .operation(&call)
-            .map_or(0, |state| std::mem::replace(state, if *state == 0 { period + 1 } else { *state & !IS_UNSENT }));
-        let (is_first, first_period) = if before == 0 { (true, period) } else { (false, (before & PERIOD) - 1) };
+        let before = self.operation(&call).map_or(0, |state| {
+            std::mem::replace(state, if *state & PERIOD == 0 { *state | (period + 1) } else { *state })
+        });
+        let (is_first, first_period) =
+            if before & PERIOD == 0 { (true, period) } else { (false, (before & PERIOD) - 1) };
         let is_inner = self.is_inner(&call);
         self.measures.count_call(&call, |counts| counts.calls += 1).inner_calls += u64::from(is_inner);
         let counts = self.measures.received(callee, first_period);
         counts.attempts += 1;
-        counts.operations += u64::from(is_first || before & IS_UNSENT != 0);
-        counts.inner_operations += u64::from(is_first && is_inner);
+        counts.operations += u64::from(is_first);
+        counts.inner_operations += u64::from(before == 0 && is_inner);
         if let Some(calls) = &mut self.measures.calls {
             calls.pending.insert(id, call);
         }
@@ -163,10 +164,11 @@ impl Core {
             return;
         }
         let period = self.period();
-        let is_first = key.is_none_or(|key| {
-            let state = self.remembered(callee, key, ATTEMPTS);
-            std::mem::replace(state, if *state == 0 { (period + 1) | IS_UNSENT } else { *state }) == 0
-        });
+        let is_first = key.is_none_or(|key| *self.remembered(callee, key, ATTEMPTS) == 0);
+        if let Some(key) = key.filter(|_| is_first) {
+            *self.remembered(callee, key, ATTEMPTS) = WAS_WITHHELD;
+            *self.remembered(callee, key, WITHHELD_IN) = period;
+        }
         let counts = self.measures.received(callee, period);
         counts.inner_calls += 1;
         counts.inner_operations += u64::from(is_first);
@@ -226,7 +228,10 @@ impl Core {
         received.inner_calls -= u64::from(is_replaced);
         if is_served {
             received.inner_calls_answered += 1;
-            let first = self.measures.received(call.callee, (before & PERIOD) - 1);
+            let withheld = call.key.filter(|_| before & WAS_WITHHELD != 0);
+            let period =
+                withheld.map_or((before & PERIOD) - 1, |key| *self.remembered(call.callee, key, WITHHELD_IN));
+            let first = self.measures.received(call.callee, period);
             first.inner_operations_answered += u64::from(before & IS_SERVED == 0);
         }
     }
