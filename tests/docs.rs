@@ -109,6 +109,7 @@ fn what_the_pages_quote_is_printed() {
         "docs/health-checks.md",
         "docs/services.md",
         "docs/suites.md",
+        "docs/remedies.md",
     ] {
         let text = std::fs::read_to_string(root().join(page)).expect("the page");
         let folder = folder(page, &text);
