@@ -135,12 +135,12 @@ impl Knowledge {
         // Bisect for the shortest prefix of the open faults that suffices together with the required ones.
         let covered = |tried: &&FaultSet| open.iter().take_while(|fault| tried.contains(fault)).count();
         let length = match insufficient.iter().filter(|tried| required.is_subset(tried)).map(covered).max() {
+            // A small set that needs several faults often needs most of them, and dropping one at a time proves that.
+            known if set.len() <= FEW && required.len() > usize::from(known.is_none()) => open.len() - 1,
             None => 0,
             Some(too_short) if too_short < self.suspects.len().min(2) && self.suspects.contains(&open[too_short]) => {
                 too_short + 1
             }
-            // A small set that needs several faults often needs most of them, and dropping one at a time proves that.
-            Some(_) if !required.is_empty() && set.len() <= FEW => open.len() - 1,
             Some(too_short) => too_short.midpoint(open.len()),
         };
         Some(required.iter().chain(&open[..length]).copied().gather())
