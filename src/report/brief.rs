@@ -101,10 +101,10 @@ fn fitted_outcome(
     }
     parts.extend(checks::failure_lines(run, (width, paint)));
     parts.push(needed_lines(run, needed, width));
-    parts.extend(checks::omission_lines(run, (width, paint)));
     parts.extend(bottleneck(run, width));
     parts.extend(has_started.then(|| note_lines(run, width)));
-    parts.push(ending::verdict_lines(scenario, (run, has_started), audience, label));
+    let ending = ending::verdict_lines(scenario, (run, has_started), audience, label);
+    parts.push(ending.below(&checks::omission_lines(run, (width, paint))));
     let mut text = fitted(parts.clone(), (lines, width));
     // The list of faults is the last part to give way, unless it has faults that are known to be needed.
     if has_started && needed.is_empty() && height(&text, width) > lines {

@@ -24,6 +24,14 @@ impl Part {
     pub(super) fn whole(text: String) -> Self {
         Self { forms: vec![text], spare: 0, weight: u8::MAX }
     }
+
+    /// Puts a text directly above this part, without a blank line. Its `forms` give way after those of the part.
+    pub(super) fn below(self, forms: &[String]) -> Self {
+        let (Some((whole, shorter)), Some(shortest)) = (forms.split_first(), self.forms.last()) else { return self };
+        let first = self.forms.iter().map(|form| format!("{whole}{form}"));
+        let forms = first.chain(shorter.iter().map(|above| format!("{above}{shortest}"))).collect();
+        Self { forms, spare: self.spare + shorter.len(), ..self }
+    }
 }
 
 /// The parts below each other within a number of lines of a width, if their shortest forms are that short.

@@ -135,8 +135,8 @@ fn other_failures(run: &Run, failures: &[Failure<'_>], (width, paint): (usize, P
     Part { spare: forms.len(), forms, weight: 3 }
 }
 
-/// Says what checks left out, where that could have changed their verdicts. No screen is too small for the first line.
-pub(super) fn omission_lines(run: &Run, (width, paint): (usize, Paint)) -> Option<Part> {
+/// Says what checks left out, where that could have changed their verdicts. Returns the forms of that text, the longest first.
+pub(super) fn omission_lines(run: &Run, (width, paint): (usize, Paint)) -> Vec<String> {
     let describe = |check: &Check| {
         let omissions = Printer::short(&run.details().finding(check).finding).omissions(true)?;
         let when = if check.phase == Phase::Always { String::new() } else { format!(" {}", check.phase) };
@@ -154,8 +154,7 @@ pub(super) fn omission_lines(run: &Run, (width, paint): (usize, Paint)) -> Optio
         0 => lines.concat(),
         rest => format!("{}  and {} that left something out\n", lines[..shown].concat(), more(rest, "check")),
     };
-    let forms: Vec<_> = (1..=lines.len().min(LISTED)).rev().map(form).collect();
-    (!forms.is_empty()).then_some(Part { spare: forms.len(), forms, weight: 3 })
+    (1..=lines.len().min(LISTED)).rev().map(form).collect()
 }
 
 /// Operations in the order of their start, in milliseconds from the start of the run.
