@@ -364,3 +364,54 @@ fn overwritten_writes_that_a_disk_has_lost_are_counted() {
     assert!((39..=40).contains(&earlier));
     assert_eq!(count(&run, "lost_writes"), earlier);
 }
+
+/// `db-0` can send but hears no other node from 2 s on. Any node may take the client's writes.
+fn deaf(failover: &Json, lasts: &str) -> Json {
+    let mut file = file(&json!({ "heartbeat": "100ms", "wait_for": {}, "failover": failover }));
+    file["duration"] = json!("10s");
+    file["clients"]["c"].as_object_mut().expect("a client").remove("prefer");
+    file["clients"]["c"]["guards"] = json!([]);
+    file["faults"] = json!([{ "partition": { "from": ["db-1", "db-2"], "to": ["db-0"], "at": "2s", "for": lasts } }]);
+    file
+}
+
+/// The start of the first acknowledged write from 2 s on, in milliseconds.
+fn resumed(run: &Run) -> f64 {
+    acknowledged(run).into_iter().map(|(at, _)| at).find(|&at| at >= 2_000.0).unwrap_or(f64::INFINITY)
+}
+
+#[test]
+fn a_primary_that_may_not_answer_and_hears_nobody_is_replaced() {
+    // The lease ends at 2.9 s. The voters count heartbeats for another second, and then wait for 1 s.
+    let fenced = run(&deaf(&json!({ "after": "1s", "fence": true }), "7s"));
+    assert_eq!((fenced.verdict, count(&fenced, "failovers")), (Verdict::Holds, 1));
+    assert!((4_800.0..5_200.0).contains(&resumed(&fenced)), "{}", resumed(&fenced));
+    // Without a fence, a primary that restarts at 2.1 s may not answer either.
+    let mut file = deaf(&json!({ "after": "1s" }), "7s");
+    let restart = json!({ "crash": { "where": ["db-0"], "at": "2s", "for": "100ms" } });
+    file["faults"].as_array_mut().expect("faults").push(restart);
+    let restarted = run(&file);
+    assert_eq!((restarted.verdict, count(&restarted, "failovers")), (Verdict::Holds, 1));
+    assert!((4_000.0..4_400.0).contains(&resumed(&restarted)), "{}", resumed(&restarted));
+}
+
+#[test]
+fn an_isolated_primary_that_nobody_can_replace_regains_its_lease() {
+    // `db-1` alone is no majority. After the cut, one heartbeat ends the isolation and the next one renews the lease.
+    let mut file = deaf(&json!({ "after": "1s", "fence": true }), "4s");
+    file["faults"].as_array_mut().expect("faults").push(json!({ "crash": { "where": ["db-2"], "at": "1s" } }));
+    let run = run(&file);
+    assert_eq!((run.verdict, count(&run, "failovers")), (Verdict::Holds, 0));
+    assert!((6_000.0..6_300.0).contains(&resumed(&run)), "{}", resumed(&run));
+}
+
+#[test]
+fn a_voter_in_the_minority_of_a_fenced_primary_helps_to_replace_it() {
+    // Of four nodes, `db-0` reaches only `db-1`, whose vote the other two need. The times are those of a primary that hears nobody.
+    let mut file = deaf(&json!({ "after": "1s", "fence": true }), "7s");
+    file["services"]["db"]["primary_replica"]["replicas"] = json!(4);
+    file["faults"] = json!([{ "partition": { "groups": [["db-0"], ["db-2", "db-3"]], "at": "2s", "for": "7s" } }]);
+    let run = run(&file);
+    assert_eq!((run.verdict, count(&run, "failovers")), (Verdict::Holds, 1));
+    assert!(acknowledged(&run).iter().any(|(at, _)| (4_900.0..5_700.0).contains(at)));
+}

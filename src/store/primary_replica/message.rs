@@ -10,7 +10,7 @@ use super::settings::ReplicationStage;
 use super::wal::LogPrefix;
 
 /// A field of a message, with a detail that traces and digests leave out. A run in which the detail has no effect keeps its digest.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, Default)]
 pub struct Detailed<T, D>(pub(super) T, pub(super) D);
 
 impl<T: fmt::Debug, D> fmt::Debug for Detailed<T, D> {
@@ -25,6 +25,20 @@ impl<T: Hash, D> Hash for Detailed<T, D> {
     }
 }
 
+/// The time in a shipment, and whether the replica has restarted its wait for a failover since. Only then does it renew a lease.
+pub(super) type Echo = Detailed<u64, bool>;
+
+/// The standing of a primary, as it tells one voter. It is isolated if it may not answer, and no majority has answered its recent
+/// shipments.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Standing {
+    Connected,
+    /// It is isolated, but gets the answers of this voter.
+    InMinority,
+    /// It is isolated, and does not get the answers of this voter in time.
+    Deaf,
+}
+
 /// A part of the primary's log. Without entries it is a heartbeat.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Shipment {
@@ -33,7 +47,7 @@ pub struct Shipment {
     pub(super) previous: Detailed<WalPosition, LogPrefix>,
     pub(super) entries: Vec<SharedEntry>,
     /// The primary's monotonic clock. Replicas only echo it.
-    pub(super) sent_at: u64,
+    pub(super) sent_at: Detailed<u64, Standing>,
     /// Whether the replica has to answer at once, even if it lacks `previous`.
     pub(super) is_probe: bool,
 }
@@ -75,14 +89,14 @@ pub enum ReplicationMessage {
     /// `sent_at` is that of the newest shipment that has arrived.
     Progress {
         epoch: u64,
-        sent_at: u64,
+        sent_at: Echo,
         /// With a prefix of the replica's log, which the primary must have too.
         progress: Detailed<ReplicaProgress, LogPrefix>,
     },
     /// The answer to a probe that does not fit. The logs agree at most up to `last`.
     Missing {
         epoch: u64,
-        sent_at: u64,
+        sent_at: Echo,
         last: WalPosition,
     },
     /// The answer to a shipment of an older epoch.

@@ -126,7 +126,7 @@ impl Node for PrimaryReplicaNode {
             Message::Missing { epoch, sent_at, last } if epoch == own => {
                 self.note_contact(from, sent_at, cx);
                 if let NodeRole::Primary(primacy) = &mut self.role {
-                    primacy.shipper.rewind(from, (sent_at, last), &self.wal, cx);
+                    primacy.shipper.rewind(from, (sent_at.0, last), &self.wal, cx);
                     self.advance(cx);
                 }
             }
@@ -136,7 +136,10 @@ impl Node for PrimaryReplicaNode {
             Message::NewerEpoch { epoch } | Message::Opinion { epoch, .. } if epoch > own => {
                 self.follow(epoch, None, cx);
             }
-            Message::Poll => self.answer_poll(from, cx),
+            Message::Poll => {
+                self.upstream.note_poll(from);
+                self.answer_poll(from, cx);
+            }
             Message::Opinion { has_lost_primary, last, .. } => {
                 self.take_opinion(from, has_lost_primary.then_some(last), cx);
             }

@@ -2,6 +2,9 @@
 //!
 //! With a fence it answers only while it holds a lease. A voter that has heard a shipment votes for no other node for
 //! `failover.after`, so the lease runs from the sending of the newest shipment that a majority has answered.
+//!
+//! A primary that may not answer and hears no majority is isolated, and its shipments say so. After `failover.after` the voters stop
+//! counting them, so that a primary which can only send does not block a failover.
 
 use std::collections::VecDeque;
 
@@ -9,6 +12,7 @@ use partita_host::{Headers, Key, NodeId, NotDone, ReadPreference, Reply, Request
 use partita_kernel::Span;
 
 use super::entry::{LoggedWrite, SharedEntry, WalContent, WalEntry};
+use super::message::{Detailed, Echo};
 use super::settings::PrimaryReplicaSafeguard as Safeguard;
 use super::shipping::Shipper;
 use super::{Cx, FALLBACKS, NodeRole, PrimaryReplicaNode, ReplicationTimer};
@@ -119,6 +123,9 @@ impl PrimaryReplicaNode {
         if let NodeRole::Primary(primacy) = &mut self.role
             && cx.others().next().is_some()
         {
+            if let Some(silence) = self.settings.allowed_silence() {
+                primacy.shipper.judge_isolation(primacy.is_leading, silence, cx);
+            }
             primacy.shipper.heartbeat(&self.wal, cx);
             cx.set_timer(ReplicationTimer::Heartbeat, self.settings.heartbeat);
         }
@@ -162,11 +169,11 @@ impl PrimaryReplicaNode {
     }
 
     /// Notes that a voter has answered the shipment that was sent at this time.
-    pub(super) fn note_contact(&mut self, from: NodeId, sent_at: u64, cx: &mut Cx<'_>) {
+    pub(super) fn note_contact(&mut self, from: NodeId, Detailed(sent_at, renews): Echo, cx: &mut Cx<'_>) {
         let NodeRole::Primary(primacy) = &mut self.role else { return };
         if sent_at >= primacy.since {
             let at = if self.settings.has(Safeguard::LeaseFromSending) { sent_at } else { cx.monotonic_now() };
-            primacy.shipper.note_contact(from, at);
+            primacy.shipper.note_contact(from, at, renews);
             primacy.is_in_doubt = primacy.is_in_doubt && primacy.shipper.majority_contact(cx.majority()).is_none();
         }
     }
@@ -245,6 +252,9 @@ impl PrimaryReplicaNode {
             (false, true, Some(left)) => cx.set_timer(ReplicationTimer::LeaseEnd, left),
             (true, false, _) => cx.reached("the lease of a primary ran out"),
             _ => {}
+        }
+        if let Some(silence) = self.settings.allowed_silence() {
+            primacy.shipper.judge_isolation(may_answer, silence, cx);
         }
         if may_answer {
             cx.role("leader", self.wal.epoch());

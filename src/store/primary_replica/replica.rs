@@ -8,11 +8,11 @@
 
 use std::collections::BTreeMap;
 
-use partita_host::{ComputationId, NodeId};
+use partita_host::{ComputationId, NodeId, NodeSet};
 
 use super::entry::SharedEntry;
 use super::machine::Tables;
-use super::message::{Detailed, ReplicaProgress, ReplicationMessage as Message, Shipment};
+use super::message::{Detailed, Echo, ReplicaProgress, ReplicationMessage as Message, Shipment, Standing};
 use super::settings::PrimaryReplicaSafeguard as Safeguard;
 use super::shipping::WINDOW;
 use super::wal::LogPrefix;
@@ -25,10 +25,29 @@ pub(super) struct Upstream {
     /// The index up to which this log is known to equal the primary's.
     matched: u64,
     /// The time in the newest shipment.
-    sent_at: u64,
+    sent_at: Echo,
+    isolation: Option<Isolation>,
     reported: ReplicaProgress,
     /// Shipments that have overtaken earlier ones, by the index before their entries.
     early: BTreeMap<u64, Shipment>,
+}
+
+/// The shipments in a row which say that the primary is isolated. Times are on the monotonic clock.
+#[derive(Clone, Debug)]
+struct Isolation {
+    /// When the first and the last one arrived.
+    first: u64,
+    last: u64,
+    /// The replicas that have lost the primary meanwhile, and have polled this node.
+    pollers: NodeSet,
+}
+
+impl Upstream {
+    pub(super) fn note_poll(&mut self, from: NodeId) {
+        if let Some(isolation) = &mut self.isolation {
+            isolation.pollers.insert(from);
+        }
+    }
 }
 
 impl PrimaryReplicaNode {
@@ -42,11 +61,15 @@ impl PrimaryReplicaNode {
         if shipment.epoch > epoch || !is_replica {
             self.follow(shipment.epoch, Some(from), cx);
         }
-        self.hear_primary(cx);
         if self.upstream.epoch != shipment.epoch {
             self.upstream = Upstream { epoch: shipment.epoch, ..Upstream::default() };
         }
-        self.upstream.sent_at = self.upstream.sent_at.max(shipment.sent_at);
+        let Detailed(sent_at, standing) = shipment.sent_at;
+        let renews = self.trusts_primary(standing, cx);
+        if renews {
+            self.hear_primary(cx);
+        }
+        self.upstream.sent_at = Detailed(self.upstream.sent_at.0.max(sent_at), renews);
         if let Some(own) = self.rival_prefix(shipment) {
             self.send_progress(from, own, cx);
         } else if self.append_shipment(shipment, cx) {
@@ -60,10 +83,26 @@ impl PrimaryReplicaNode {
             self.report(shipment.is_probe, cx);
         } else if shipment.is_probe {
             let last = self.wal.last_possible_match(shipment.previous.0);
-            cx.send(from, Message::Missing { epoch: shipment.epoch, sent_at: shipment.sent_at, last });
+            cx.send(from, Message::Missing { epoch: shipment.epoch, sent_at: Detailed(sent_at, renews), last });
         } else if (self.upstream.early.len() as u64) < WINDOW {
             self.upstream.early.insert(shipment.previous.0.index, shipment.clone());
         }
+    }
+
+    /// Returns whether a shipment postpones a failover. An isolated primary has all of `failover.after` to regain its lease, as it
+    /// does when a partition has just healed. A node in the primary's minority gives it up only if its vote could complete a majority.
+    fn trusts_primary(&mut self, standing: Standing, cx: &mut Cx<'_>) -> bool {
+        let earlier = self.upstream.isolation.take();
+        let Some(failover) = self.settings.failover.filter(|_| standing != Standing::Connected) else { return true };
+        let (now, after) = (cx.monotonic_now(), failover.after.as_nanos());
+        let (first, pollers) = earlier
+            .filter(|it| now - it.last < after)
+            .map_or_else(|| (now, NodeSet::default()), |it| (it.first, it.pollers));
+        // Witnesses never poll, so each of them may have lost the primary too.
+        let voters = pollers.len() + failover.witnesses as usize + usize::from(!self.is_witness());
+        let is_vote_wanted = !pollers.is_empty() && voters >= cx.majority();
+        self.upstream.isolation = Some(Isolation { first, last: now, pollers });
+        now - first <= after || standing == Standing::InMinority && !is_vote_wanted
     }
 
     /// Returns the prefix of this log that has the same positions as the primary's but other entries, if a shipment shows one.

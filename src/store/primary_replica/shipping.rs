@@ -9,7 +9,7 @@ use partita_host::NodeId;
 use partita_kernel::Span;
 
 use super::entry::WalPosition;
-use super::message::{Detailed, ReplicaProgress, ReplicationMessage, Shipment};
+use super::message::{Detailed, ReplicaProgress, ReplicationMessage, Shipment, Standing};
 use super::settings::ReplicationWait;
 use super::wal::Wal;
 use super::{Cx, points};
@@ -38,6 +38,10 @@ struct ReplicaStream {
     rewound_at: u64,
     /// The latest time after which the node is known to have heard the primary.
     heard_at: Option<u64>,
+    /// The same, but only for answers that renew the lease.
+    renewed_at: Option<u64>,
+    /// The standing that shipments tell the node.
+    standing: Standing,
 }
 
 /// The streams of a primary. All times are on its monotonic clock.
@@ -59,6 +63,8 @@ impl Shipper {
             progress: ReplicaProgress::default(),
             rewound_at: now,
             heard_at: None,
+            renewed_at: None,
+            standing: Standing::Connected,
         };
         let streams = (0..).zip(cx.replicas()).filter(|&(_, node)| node != me).map(stream).collect();
         Self { streams, syncs: VecDeque::from([(wal.synced(), now)]) }
@@ -84,9 +90,26 @@ impl Shipper {
         }
     }
 
-    /// Notes that a node has heard the primary after this time.
-    pub(super) fn note_contact(&mut self, from: NodeId, at: u64) {
-        self.stream(from).into_iter().for_each(|stream| stream.heard_at = stream.heard_at.max(Some(at)));
+    /// Notes that a node has heard the primary after this time, and whether its answer renews the lease.
+    pub(super) fn note_contact(&mut self, from: NodeId, at: u64, renews: bool) {
+        let Some(stream) = self.stream(from) else { return };
+        stream.heard_at = stream.heard_at.max(Some(at));
+        stream.renewed_at = stream.renewed_at.max(renews.then_some(at));
+    }
+
+    /// Updates the standing that shipments tell. A node counts as answering if it has heard the primary within `silence`.
+    pub(super) fn judge_isolation(&mut self, may_answer: bool, silence: Span, cx: &mut Cx<'_>) {
+        let now = cx.monotonic_now();
+        let answers =
+            |stream: &ReplicaStream| stream.heard_at.is_some_and(|at| now.saturating_sub(at) < silence.as_nanos());
+        let is_connected = may_answer || self.streams.iter().filter(|it| answers(it)).count() + 1 >= cx.majority();
+        for stream in &mut self.streams {
+            stream.standing = match (is_connected, answers(stream)) {
+                (true, _) => Standing::Connected,
+                (false, true) => Standing::InMinority,
+                (false, false) => Standing::Deaf,
+            };
+        }
     }
 
     pub(super) fn note_progress(&mut self, from: NodeId, progress: ReplicaProgress, wal: &Wal, cx: &mut Cx<'_>) {
@@ -116,9 +139,9 @@ impl Shipper {
         kth_largest(indices, wait.replicas as usize).unwrap_or(0)
     }
 
-    /// Returns the latest time after which a majority has heard the primary, which counts too.
+    /// Returns the latest time after which a majority has renewed the lease of the primary, which counts too.
     pub(super) fn majority_contact(&self, majority: usize) -> Option<u64> {
-        kth_largest(self.streams.iter().filter_map(|stream| stream.heard_at), majority - 1)
+        kth_largest(self.streams.iter().filter_map(|stream| stream.renewed_at), majority - 1)
     }
 
     /// Returns when the entry after an index became durable, if it has and some replica may still need it.
@@ -170,7 +193,8 @@ impl ReplicaStream {
     fn send(&mut self, wal: &Wal, upto: u64, is_probe: bool, cx: &mut Cx<'_>) {
         let previous = Detailed(wal.position(self.sent), wal.prefix(self.sent));
         let entries = wal.between(self.sent, upto).to_vec();
-        let shipment = Shipment { epoch: wal.epoch(), previous, entries, sent_at: cx.monotonic_now(), is_probe };
+        let sent_at = Detailed(cx.monotonic_now(), self.standing);
+        let shipment = Shipment { epoch: wal.epoch(), previous, entries, sent_at, is_probe };
         cx.send(self.node, ReplicationMessage::Ship(shipment));
         self.sent = upto;
     }
