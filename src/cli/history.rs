@@ -1,6 +1,7 @@
 //! `partita history`: judges histories that were recorded elsewhere.
 
 mod contract;
+mod delay;
 mod found;
 mod isolation;
 mod judged;
@@ -287,6 +288,7 @@ const NIL_HINT: &str =
     "One of these reads returned nil: if nil means an unknown value, as in Knossos, add --nil unknown.";
 const INITIAL_HINT: &str =
     "A read returned a value that was never written: if it is the initial value, add --initial VALUE.";
+const UNTIMED_HINT: &str = "The file has no usable times, so these times and durations only count events.";
 
 /// The explanation for a file that was not judged in time.
 const LATE: &str = "the time limit expired before it was read and judged";
@@ -435,7 +437,8 @@ impl HistoryArguments {
             NilName::Value => Nil::Value,
             NilName::Unknown => Nil::Unknown,
         };
-        let mut imported = import::read(&bytes, format, self.model.objects(), nil).map_err(|error| {
+        let read = import::read_with_uncertainty(&bytes, format, self.model.objects(), nil);
+        let (mut imported, uncertainty) = read.map_err(|error| {
             let right = if error.is_other { found::beside(path) } else { None };
             let hint =
                 right.map_or_else(String::new, |right| format!("\n  help: the history is {}", right.display()));
@@ -447,6 +450,10 @@ impl HistoryArguments {
             Inquiry::Contract(contract) => {
                 Said::Operations { answer: contract.judge(&imported.history), prefix: None }
             }
+            Inquiry::Operations(Consistency::DeltaAtomic(limit)) => Said::Operations {
+                answer: delay::within(limit, uncertainty, (&imported.history, &initial), budget),
+                prefix: None,
+            },
             Inquiry::Operations(consistency) => {
                 let (answer, prefix) = self.answer(consistency, (&imported, &initial), budget);
                 Said::Operations { answer, prefix }
@@ -459,7 +466,13 @@ impl HistoryArguments {
             }
         };
         let vacuous = vacuous(&imported.history, self.model.objects());
-        let hints = self.hints(&said, &imported.history);
+        let mut hints = self.hints(&said, &imported.history);
+        let names_durations = matches!(
+            task,
+            Inquiry::Operations(Consistency::DeltaAtomic(_))
+                | Inquiry::Contract(Contract::SetFull { is_strict: true })
+        );
+        hints.extend((names_durations && uncertainty.is_none() && said.is_refuted()).then_some(UNTIMED_HINT));
         let details = match task {
             Inquiry::Contract(contract) if self.format == Printed::Json => contract.details(&imported.history),
             _ => None,

@@ -15,7 +15,8 @@ use super::edn::{Edn, EdnForm};
 use super::event::{EventStage, ImportedEvent, Process};
 use super::flaw::Flaw;
 use super::meaning::{DEQUEUE, DRAIN};
-use partita_kernel::{Arrange, Time};
+use super::times::EventTimes;
+use partita_kernel::Arrange;
 
 /// An invocation, and its end as far as it is known. Places are those of events in the file.
 pub(super) struct ImportedCall {
@@ -142,14 +143,14 @@ pub(super) fn calls(events: impl Iterator<Item = Result<ImportedEvent, Flaw>>) -
     let mut clock = EventTimes::new();
     for (place, event) in events.enumerate() {
         let event = event?;
-        clock.tick(event.time);
+        clock.tick(event.time, !matches!(event.process, Process::Other));
         match event.process {
             Process::Other => {}
             Process::Client(process) => pairing.of_process(process, place, event)?,
             Process::Unnamed => pairing.of_unnamed(place, event)?,
         }
     }
-    let notes = pairing.notes();
+    let notes = pairing.notes().into_iter().chain(clock.note()).collect();
     let mut calls = pairing.finish();
     calls.arrange_by_key(|call| (call.from, call.number));
     Ok(ImportedCalls { calls, clock, notes })
@@ -286,44 +287,5 @@ fn is_answered_by(asked: &EdnForm, answer: &EdnForm) -> bool {
             is_of_length && asked.iter().zip(answer).all(|(asked, answer)| is_answered_by(asked, answer))
         }
         _ => asked.untagged() == answer.untagged(),
-    }
-}
-
-/// When events happened: the times of the file if each event has one and none is before the one before it, else one
-/// nanosecond apart. Events of one time are put a nanosecond apart too: the file says which came first.
-pub(super) struct EventTimes {
-    times: Option<Vec<u64>>,
-    /// The latest time in the file.
-    latest: u64,
-    events: usize,
-}
-
-impl EventTimes {
-    const fn new() -> Self {
-        Self { times: Some(Vec::new()), latest: 0, events: 0 }
-    }
-
-    fn tick(&mut self, time: Option<u64>) {
-        self.events += 1;
-        let usable = time.filter(|&time| time >= self.latest);
-        let (Some(times), Some(time)) = (&mut self.times, usable) else {
-            self.times = None;
-            return;
-        };
-        self.latest = time;
-        let next = times.last().map_or(0, |&last| last + 1);
-        times.push(time.max(next));
-    }
-
-    pub(super) fn is_timed(&self) -> bool {
-        self.times.is_some()
-    }
-
-    pub(super) fn at(&self, place: usize) -> Time {
-        Time::from_nanos(self.times.as_ref().map_or(place as u64, |times| times[place]))
-    }
-
-    pub(super) fn last(&self) -> Time {
-        self.at(self.events.saturating_sub(1))
     }
 }

@@ -15,16 +15,16 @@ use super::teller::{Clients, Teller, name, still_open};
 use super::transactions::MicroModel;
 use super::words::Words;
 use partita_host::{Request, Value};
-use partita_kernel::Arrange;
+use partita_kernel::{Arrange, Span};
 use partita_load::{History, Operation, Outcome};
 
-/// The operations of these events, which are in the order in which they happened.
+/// The operations of these events, which are in the order in which they happened, and the uncertainty of their times.
 pub(super) fn history(
     events: impl Iterator<Item = Result<ImportedEvent, Flaw>>,
     words: Words,
     kind: ObjectKind,
     nil: Nil,
-) -> Result<Imported, Flaw> {
+) -> Result<(Imported, Option<Span>), Flaw> {
     let ImportedCalls { calls, clock, notes } = calls(events)?;
     let mut teller =
         Teller { clock: &clock, clients: Clients::default(), operations: Vec::with_capacity(calls.len()) };
@@ -36,7 +36,8 @@ pub(super) fn history(
     let Teller { clients, mut operations, .. } = teller;
     operations.arrange_by_key(|operation| (operation.invoked, operation.client, operation.number));
     let history = History { clients: clients.names, operations };
-    Ok(Imported { history, format: Format::Edn, is_timed: clock.is_timed(), names: keys.into_names(), words, notes })
+    let (is_timed, names) = (clock.is_timed(), keys.into_names());
+    Ok((Imported { history, format: Format::Edn, is_timed, names, words, notes }, clock.uncertainty()))
 }
 
 impl Teller<'_> {

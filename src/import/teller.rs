@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::calls::{EventTimes, ImportedCall};
+use super::calls::ImportedCall;
+use super::times::EventTimes;
 use partita_host::Request;
 use partita_load::{Operation, Outcome};
 

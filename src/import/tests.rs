@@ -479,7 +479,7 @@ fn nil_may_mean_that_nobody_knows() {
 }
 
 #[test]
-fn times_that_run_backwards_are_not_used() {
+fn small_steps_back_are_levelled_and_large_ones_make_the_times_unusable() {
     let text = |first: u64, second: u64| {
         format!(
             "{{:process 0 :type :invoke :f :read :time {first}}} {{:process 0 :type :ok :f :read :time {second}}}"
@@ -492,7 +492,8 @@ fn times_that_run_backwards_are_not_used() {
     };
     assert_eq!(times(7, 9), (true, 7, 9));
     assert_eq!(times(7, 7), (true, 7, 8));
-    assert_eq!(times(7, 6), (false, 0, 1));
+    assert_eq!(times(7, 6), (true, 7, 8));
+    assert_eq!(times(1_000_000_007, 6), (false, 0, 1));
 }
 
 proptest! {

@@ -515,3 +515,41 @@ fn an_application_exports_the_histories_of_its_data_checks() {
     folder.run("run first/one-node --out o", 0);
     assert!(!folder.files("o").iter().any(|name| name == "objects"));
 }
+
+#[test]
+fn a_delay_is_judged_by_real_times_or_not_at_all() {
+    // The read of process 1 begins 60 s after its value was overwritten. The next event is `back` nanoseconds before it.
+    let file = |back: Option<u64>| {
+        let events = [
+            (0, "invoke", "write", "1", 1_000),
+            (0, "ok", "write", "1", 1_001),
+            (0, "invoke", "write", "2", 1_999),
+            (0, "ok", "write", "2", 2_000),
+            (1, "invoke", "read", "nil", 62_000),
+            (2, "invoke", "read", "nil", 62_000),
+            (1, "ok", "read", "1", 62_001),
+            (2, "ok", "read", "2", 62_002),
+        ];
+        let line = |(process, stage, function, value, millis): (u64, &str, &str, &str, u64)| {
+            let steps_back = u64::from((process, stage) == (2, "invoke"));
+            let time =
+                back.map_or_else(String::new, |back| format!(":time {}", millis * 1_000_000 - back * steps_back));
+            format!("{{:process {process} :type :{stage} :f :{function} :value {value} {time}}}\n")
+        };
+        "{:process :nemesis :type :info :f :start}\n".to_owned() + &events.map(line).concat()
+    };
+    let folder = Folder::new("history-delay");
+    folder.write("small.edn", &file(Some(20_000))).write("large.edn", &file(Some(5_000_000_000)));
+    folder.write("none.edn", &file(None)).write("fine.edn", FINE);
+    let judge = |file: &str, limit: &str, code, says: &str| {
+        folder.check(&format!("history {file}.edn --consistency delta-atomic={limit}"), code, says, "");
+    };
+    judge("small", "10ms", 1, ":time steps back at 1 event, by at most 20us");
+    judge("small", "61s", 0, "holds");
+    judge("small", "60000010us", 3, "too close");
+    judge("large", "10ms", 3, "no usable times");
+    judge("none", "10ms", 3, "no usable times");
+    judge("none", "0s", 1, "only count events");
+    // A linearizable history satisfies every limit.
+    judge("fine", "10ms", 0, "holds");
+}

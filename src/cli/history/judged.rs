@@ -50,6 +50,11 @@ impl Said {
         }
     }
 
+    /// Whether the single operations of a history are refuted.
+    pub(super) const fn is_refuted(&self) -> bool {
+        matches!(self, Self::Operations { answer: Consistent::No { .. }, .. })
+    }
+
     /// Whether something was read that was never written.
     pub(super) fn has_garbage(&self) -> bool {
         match self {
