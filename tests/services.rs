@@ -10,6 +10,7 @@ mod change_feeds;
 mod connections;
 mod dead_letters;
 mod demand;
+mod dropped_writes;
 mod endpoints;
 mod guards;
 mod health;

@@ -86,8 +86,8 @@ pub struct WriteAnomaly {
 pub struct WriteAnomalies {
     /// The anomalies, sorted by their writes.
     pub found: Vec<WriteAnomaly>,
-    /// The number of writes that could have shown an anomaly.
-    pub(super) examined: usize,
+    /// The writes that could have shown an anomaly, in no particular order.
+    pub examined: Vec<usize>,
 }
 
 impl WriteAnomaly {
@@ -128,7 +128,7 @@ pub fn lost_writes(history: &History, end: &FinalState) -> LostWrites {
     let WriteAnomalies { found, examined } = lost_writes_describing(history, end, &|_| true);
     let printed =
         |it: WriteAnomaly| LostWrite { write: it.write, shown_by: it.read, evidence: it.evidence.to_string() };
-    LostWrites { lost: found.into_iter().map(printed).collect(), examined }
+    LostWrites { lost: found.into_iter().map(printed).collect(), examined: examined.len() }
 }
 
 /// As [`lost_writes`], with evidence only for the selected writes. The sentences cost more than the check.
@@ -185,7 +185,7 @@ pub fn resurrected(history: &History, end: &FinalState) -> Resurrected {
     let WriteAnomalies { found, examined } = resurrected_typed(history, end);
     let printed =
         |it: WriteAnomaly| Resurrection { write: it.write, seen_by: it.read, evidence: it.evidence.to_string() };
-    Resurrected { found: found.into_iter().map(printed).collect(), examined }
+    Resurrected { found: found.into_iter().map(printed).collect(), examined: examined.len() }
 }
 
 pub(super) fn resurrected_typed(history: &History, end: &FinalState) -> WriteAnomalies {
@@ -210,12 +210,12 @@ pub(super) fn resurrected_typed(history: &History, end: &FinalState) -> WriteAno
                     _ => None,
                 };
                 let there: Vec<bool> = values.iter().filter_map(|&value| is_there(value)).collect();
-                answer.examined += usize::from(!there.is_empty());
+                answer.examined.extend((!there.is_empty()).then_some(write));
                 if there.contains(&true) {
                     answer.found.push(WriteAnomaly::new(write, None, told(text!(", but at the end "))));
                 }
             } else if let Some(&read) = seen.get(&write) {
-                answer.examined += 1;
+                answer.examined.push(write);
                 if held.are_older(write) {
                     let read_told = clause(history, read);
                     let says = text!(", which was seen: {}; but at the end ", read_told);
@@ -379,7 +379,7 @@ impl WriteAnomalies {
         let newest = held.max_by_key(|value| object.written_at(value)).unwrap_or(&Value::Nil);
         let held = HeldValues::new(object, &values);
         for write in writes {
-            self.examined += 1;
+            self.examined.push(write);
             if held.are_older(write) {
                 let mut lost = WriteAnomaly::new(write, None, Text::default());
                 if selected(write) {
@@ -407,7 +407,7 @@ impl WriteAnomalies {
         for write in writes {
             let is_older = |&read: &usize| object.seen(read).is_some_and(|value| object.is_older(value, write));
             let mut later = last.iter().filter(|(read, _)| object.precedes(write, *read)).peekable();
-            self.examined += usize::from(later.peek().is_some());
+            self.examined.extend(later.peek().map(|_| write));
             let shown = later.find(|(_, overlapping)| overlapping.iter().all(is_older));
             if let Some((read, value)) = shown.and_then(|&(read, _)| Some((read, object.seen(read)?))) {
                 self.add((write, Some(read)), selected, &|| {

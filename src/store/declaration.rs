@@ -27,6 +27,7 @@ pub struct Declaration {
     scales: bool,
     applies_once: bool,
     acknowledges_before_work: bool,
+    notes_completions: bool,
     never_computes: bool,
     discards_writes: bool,
     /// If it follows read preferences: the number of nodes with data in each group, and the number of all its nodes.
@@ -356,6 +357,16 @@ impl Declaration {
 
     pub fn dead_letters_to(&self) -> Option<&str> {
         self.dead_letters_to.as_deref()
+    }
+
+    /// As a worker, it tells the host which messages it has completed.
+    #[must_use]
+    pub fn noting_completions(self) -> Self {
+        Self { notes_completions: true, ..self }
+    }
+
+    pub const fn notes_completions(&self) -> bool {
+        self.notes_completions
     }
 
     pub const fn acknowledges_before_work(&self) -> bool {

@@ -121,7 +121,12 @@ fn each_branch_of_all_is_judged() {
 fn dead_letters_are_the_reason_for_an_empty_store() {
     let services = fan_out(json!({ "visibility_timeout": "100ms", "max_receives": 1 }));
     let run = four_writes(&services, json!(["lost_writes"]));
-    let parts = ["4 lost writes", "No write reached \"ledger\"", "\"to-bill\" has 4 dead letters", "!hides_objects"];
+    let parts = [
+        "4 lost writes",
+        "No write reached \"ledger\"",
+        "\"to-bill\" gave it up after 1 delivery, and has 4 dead letters",
+        "!hides_objects",
+    ];
     assert_says(&run, "lost_writes", UNSAFE, &parts);
     assert_eq!(figure(&run, "lost_writes", &of_service("api")), Some(Quantity::Count(4)));
     let allowed = four_writes(&services, json!([{ "lost_writes": { "at_most": 4 } }]));

@@ -62,7 +62,7 @@ impl WriteAnomalies {
                 && shown_by.is_none_or(|read| object.precedes(index, read))
         };
         let mut acknowledged: Vec<usize> = object.operations.iter().copied().filter(is_acknowledged).collect();
-        self.examined += acknowledged.len();
+        self.examined.extend(&acknowledged);
         let sum = acknowledged.iter().fold(0i64, |sum, &index| sum.saturating_add(size(delta(index))));
         acknowledged.arrange_by_key(|&index| (size(delta(index)), operations[index].completed));
         let mut missing = sum.saturating_sub(shown);

@@ -48,7 +48,7 @@ impl Evidence<'_> {
             return Finding::inconclusive(observed, "No write was acknowledged, so none could be lost.")
                 .counting(answer.found.len());
         }
-        if verdict == Verdict::Holds && answer.examined == 0 {
+        if verdict == Verdict::Holds && answer.examined.is_empty() {
             let why = "No replica was alive at the end, and no read began after a write was acknowledged.";
             return Finding::inconclusive(observed, why).counting(answer.found.len());
         }

@@ -41,7 +41,7 @@ impl Evidence<'_> {
     /// Says how many acknowledged writes were not read later; `None` if all were.
     fn unread_writes(&self) -> Option<Text> {
         let all = self.history.operations.iter().filter(|operation| can_be_lost(operation)).count();
-        let unread = all - lost_writes_describing(self.history, &FinalState::default(), &|_| false).examined;
+        let unread = all - lost_writes_describing(self.history, &FinalState::default(), &|_| false).examined.len();
         let were = by_number(unread, "was", "were");
         (unread > 0)
             .then(|| text!("{} of {} {} not read later", unread, Text::count(all, "acknowledged write"), were))

@@ -130,14 +130,14 @@ impl Evidence<'_> {
         answer.found.retain(|found| self.counts(phase, found.write));
         let observed = text!("{} resurrected", answer.found.len());
         let verdict = count_verdict(answer.found.len(), at_most);
-        if verdict == Verdict::Holds && answer.examined == 0 {
+        if verdict == Verdict::Holds && answer.examined.is_empty() {
             let why = "No write failed and none was read, or no replica was alive at the end: nothing could be resurrected.";
             return Finding::inconclusive(observed, why).counting(answer.found.len());
         }
         let explanation = match answer.found.first() {
             None => text!(
                 "Of {} that failed or were read, none led to a resurrected value.",
-                Text::count(answer.examined, "write")
+                Text::count(answer.examined.len(), "write")
             ),
             Some(first) => text!("The first: {}", first.evidence),
         };

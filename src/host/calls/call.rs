@@ -192,6 +192,7 @@ pub(crate) struct OpenCalls {
     pub(crate) reply_headers: Table<CallId, Headers>,
     pub(crate) merges: Vec<(CallId, crate::MergedInsert)>,
     pub(crate) withheld: Vec<super::withheld::WithheldCall>,
+    pub(crate) completions: Vec<(NodeId, u64)>,
     notices: Vec<Notice>,
 }
 
@@ -373,6 +374,7 @@ impl OpenCalls {
         self.exchanges.iter_mut().for_each(Vec::clear);
         self.merges.clear();
         self.withheld.clear();
+        self.completions.clear();
         self.notices.clear();
     }
 }

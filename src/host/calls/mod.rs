@@ -2,6 +2,7 @@
 
 pub(crate) mod call;
 pub(crate) mod call_packet;
+pub(crate) mod completions;
 pub(crate) mod connections;
 pub(crate) mod directory;
 pub(crate) mod groups;

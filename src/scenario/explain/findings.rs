@@ -99,6 +99,7 @@ pub(crate) fn explain(
         Some(Lead::Wait(node, interval)) => explainer.map(|it| it.explain_wait((node, interval))),
         Some(Lead::Service { service, expectation, trail }) => {
             services.iter().find(|it| it.place() == service).and_then(|service| {
+                let service = service.for_expectation(&expectation);
                 causes = own_causes(service, &finding, &trail);
                 origin(services, service, (&expectation, &run.windows), &finding)
             })

@@ -2,7 +2,7 @@
 
 use partita_check::{LEADER, Replica};
 use partita_host::{NodeId, NotDone, Reply, Request, Value};
-use partita_kernel::Time;
+use partita_kernel::{Time, stable_hash};
 use partita_load::Operation;
 
 use crate::explain::lost_update::LostUpdate;
@@ -65,14 +65,14 @@ pub(crate) enum Progress {
 /// An obstacle that keeps a write from reaching its store.
 #[derive(Clone, Debug)]
 pub(crate) enum Obstacle {
-    /// A queue that acknowledged the write has dead letters at the end.
-    DeadLetters { queue: String, count: u64 },
+    /// A queue that acknowledged the write has dead letters at the end. `deliveries` is known if the write is one of them.
+    DeadLetters { queue: String, count: u64, deliveries: Option<u32> },
     /// The last attempt to forward the write was a move to this dead-letter queue.
     DeadLetterMove { queue: String, is_acknowledged: bool, has_workers: bool },
     /// A consumer fetched the write, and commits before it does the work.
     EarlyCommit { consumer: String },
     /// A consumer fetched the write, and skipped messages after failures.
-    Skipped { consumer: String, count: u64 },
+    Skipped { consumer: String, group: String, count: u64 },
     /// A topic deleted messages that a group had not committed.
     Expired { source: String, group: String, count: u64 },
     /// A service does not support the operation.
@@ -92,7 +92,7 @@ pub(crate) enum Obstacle {
 impl ServiceEvidence<'_> {
     /// Returns the deliveries of a write on its way from this service to a store, or to any store.
     pub(crate) fn way(&self, write: &Request, store: Option<usize>) -> Vec<WriteDelivery<'_>> {
-        let (routes, behind) = (&self.scenario.routes, self.scenario.routes.behind(self.service));
+        let (routes, behind) = (&self.scenario.routes, self.behind());
         let is_on_the_way = |delivery: &&WriteDelivery<'_>| {
             behind.contains(&delivery.to) && store.is_none_or(|store| routes.behind(delivery.to).contains(&store))
         };
@@ -183,7 +183,7 @@ impl ServiceEvidence<'_> {
     }
 
     fn why_undelivered(&self, write: &Request, way: &[WriteDelivery<'_>], store: Option<usize>) -> Option<WriteLoss> {
-        let of_groups = self.losses_of_groups(way, store);
+        let of_groups = self.losses_of_groups(write, way, store);
         if way.is_empty() && of_groups.is_empty() {
             return None;
         }
@@ -194,17 +194,34 @@ impl ServiceEvidence<'_> {
             None => Progress::NoStore,
         };
         let mut queues: Vec<usize> = way.iter().filter(|it| it.is_acknowledged()).map(|it| it.to).collect();
+        queues.extend(self.source().filter(|source| self.deliveries().acknowledged_by(write).contains(source)));
         queues.sort_unstable();
         queues.dedup();
         let dead_letters = queues.into_iter().filter_map(|queue| {
             let count = self.deliveries().counted(queue, DEAD_LETTERS);
-            (count > 0).then(|| Obstacle::DeadLetters { queue: self.name_of(queue), count })
+            let deliveries = || self.deliveries_until_given_up(write, queue);
+            (count > 0).then(|| Obstacle::DeadLetters { queue: self.name_of(queue), count, deliveries: deliveries() })
         });
         let others = [self.dead_letter_move(write), self.rejection(way), self.not_passed_on(write, way)];
         Some(WriteLoss::Undelivered(
             progress,
             dead_letters.chain(of_groups).chain(others.into_iter().flatten()).collect(),
         ))
+    }
+
+    /// Returns the limit on deliveries of a queue, if the queue delivered a write that often and no worker completed it.
+    fn deliveries_until_given_up(&self, write: &Request, queue: usize) -> Option<u32> {
+        let declaration = |service: usize| self.scenario.services[service].what.declaration();
+        // A queue without a disk may have lost the write during its last delivery.
+        let limit = declaration(queue).max_deliveries().filter(|_| self.scenario.services[queue].what.recovers())?;
+        let is_last = |it: &WriteDelivery<'_>| {
+            it.from == Some(queue)
+                && matches!(&it.call.ended, Some((_, Ok(Reply::Message(message)))) if message.deliveries == limit)
+                && declaration(it.to).notes_completions()
+                && !declaration(it.to).acknowledges_before_work()
+        };
+        let is_completed = self.completed_by(self.scenario.routes.workers(queue)).contains(&stable_hash(write));
+        (!is_completed && self.deliveries().of(write).iter().any(is_last)).then_some(limit)
     }
 
     /// Finds a service that has rejected a write for its kind or version, and will do so again.
@@ -225,7 +242,7 @@ impl ServiceEvidence<'_> {
     }
 
     fn dead_letter_move(&self, write: &Request) -> Option<Obstacle> {
-        let (scenario, behind) = (self.scenario, self.scenario.routes.behind(self.service));
+        let (scenario, behind) = (self.scenario, self.behind().into_iter().chain(self.source()).collect::<Vec<_>>());
         let is_move = |it: &&WriteDelivery<'_>| {
             let from = it.from.filter(|from| behind.contains(from) && !it.is_from_queue());
             from.is_some_and(|from| scenario.services[from].what.declaration().dead_letters_to().is_some())
@@ -240,12 +257,12 @@ impl ServiceEvidence<'_> {
     }
 
     /// Finds the consumer groups upstream of a store at which a lost write stopped.
-    fn losses_of_groups(&self, way: &[WriteDelivery<'_>], store: Option<usize>) -> Vec<Obstacle> {
-        let scenario = self.scenario;
+    fn losses_of_groups(&self, write: &Request, way: &[WriteDelivery<'_>], store: Option<usize>) -> Vec<Obstacle> {
+        let (scenario, acknowledging) = (self.scenario, self.deliveries().acknowledged_by(write));
         let loss = |place: usize| {
             let (source, group) = scenario.subscription(place)?;
             let is_passed_on = way.iter().any(|it| it.from == Some(place) && it.is_acknowledged());
-            let is_published = place == self.service || way.iter().any(|it| it.to == source && it.is_acknowledged());
+            let is_published = acknowledging.contains(&source);
             if is_passed_on || !is_published || store.is_some_and(|it| !scenario.routes.stores(place).contains(&it)) {
                 return None;
             }
@@ -254,13 +271,13 @@ impl ServiceEvidence<'_> {
             if is_fetched && scenario.services[place].what.declaration().acknowledges_before_work() {
                 Some(Obstacle::EarlyCommit { consumer })
             } else if let Some(count) = counted(SKIPPED_MESSAGES).filter(|_| is_fetched) {
-                Some(Obstacle::Skipped { consumer, count })
+                Some(Obstacle::Skipped { consumer, group: group.to_owned(), count })
             } else {
                 let count = counted(EXPIRED_MESSAGES)?;
                 Some(Obstacle::Expired { source: self.name_of(source), group: group.to_owned(), count })
             }
         };
-        scenario.routes.behind(self.service).into_iter().filter_map(loss).collect()
+        self.behind().into_iter().filter_map(loss).collect()
     }
 
     fn not_passed_on(&self, write: &Request, way: &[WriteDelivery<'_>]) -> Option<Obstacle> {

@@ -95,7 +95,7 @@ impl<'s, 'a> OriginSearch<'s, 'a> {
             return None;
         }
         let routes = &self.scenario.routes;
-        let callees = self.callees(service.place());
+        let callees = self.callees(service);
         if callees.is_empty() {
             return blame.filter(|_| routes.is_store(service.place()));
         }
@@ -112,7 +112,7 @@ impl<'s, 'a> OriginSearch<'s, 'a> {
                 Conduct::Kept => {}
             }
         }
-        let own = self.scenario.only_source(service.place()).into_iter().chain([service.place()]);
+        let own = service.source().into_iter().chain(service.members().iter().copied());
         let suspects = own.chain(routes.workers(service.place()).iter().copied());
         is_known.then(|| Origin::InFrontOf {
             suspects: suspects.map(|suspect| service.name_of(suspect)).collect(),
@@ -126,17 +126,18 @@ impl<'s, 'a> OriginSearch<'s, 'a> {
     }
 
     /// Returns the services with objects that a service or its workers have called.
-    fn callees(&self, service: usize) -> Vec<&'s ServiceEvidence<'a>> {
-        let routes = &self.scenario.routes;
+    fn callees(&self, evidence: &ServiceEvidence<'_>) -> Vec<&'s ServiceEvidence<'a>> {
+        let (routes, service, members) = (&self.scenario.routes, evidence.place(), evidence.members());
         let workers = routes.workers(service);
         let next: BTreeSet<usize> =
-            workers.iter().chain([&service]).flat_map(|&caller| routes.next(caller)).copied().gather();
+            workers.iter().chain(members).flat_map(|&caller| routes.next(caller)).copied().gather();
         let callers =
-            || workers.iter().chain([&service]).map(|&caller| self.scenario.services[caller].what.declaration());
+            || workers.iter().chain(members).map(|&caller| self.scenario.services[caller].what.declaration());
         let locks: Vec<usize> = callers().flat_map(|it| it.locks()).filter_map(|name| routes.place(name)).collect();
         let is_callee =
             |place| next.contains(&place) && !locks.contains(&place) && !workers.contains(&place) && place != service;
-        self.services.iter().filter(|it| is_callee(it.place()) && it.operations() > 0).collect()
+        let callees = self.services.iter().filter(|it| is_callee(it.place()) && it.operations() > 0);
+        callees.map(|callee| callee.for_expectation(self.expectation)).collect()
     }
 
     fn conduct(&self, service: &ServiceEvidence<'_>) -> Conduct {

@@ -31,7 +31,7 @@ impl ServiceEvidence<'_> {
                 |&element: &i64| Some((element, *removed.get(&(*key, element)).filter(|at| **at < read.invoked)?));
             elements.iter().find_map(gone).map(|(element, at)| (place, read, *key, element, at))
         };
-        let places = places(scenario, recording, (self.service, scope));
+        let places = places(scenario, recording, (self.service, scope), self.source());
         let (place, read, key, element, at) = places.into_iter().find_map(stale)?;
         let explanation = text!(
             "{} began at {} and found the element {} in {}, but {} had acknowledged its compensation at {}.",

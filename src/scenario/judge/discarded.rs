@@ -1,5 +1,5 @@
-//! Writes that a store has acknowledged and then discarded in a failover. They are lost even if their register was overwritten since,
-//! which neither the history nor the final state would show.
+//! Writes that are lost even if their register was overwritten since, which neither the history nor the final state would show: a
+//! store discarded them in a failover, or the consumers of a queue or topic dropped them.
 
 use std::collections::BTreeSet;
 
@@ -17,18 +17,24 @@ pub(crate) fn with_discarded(checked: Finding, history: &History, discarded: &BT
     if discarded.first().is_none_or(|first| found.is_some_and(|found| found < first)) {
         return checked;
     }
-    let link = |&from: &usize| {
+    let refuted = Finding { verdict: Verdict::Refuted(Class::Safety), ..checked };
+    naming(refuted, history, discarded.iter().map(|&write| (write, "is not in the latest log".into())))
+}
+
+/// Replaces the explanation and the witness of a finding by these lost writes, each with a clause on its fate.
+pub(crate) fn naming(finding: Finding, history: &History, lost: impl Iterator<Item = (usize, Text)>) -> Finding {
+    let link = |(from, fate): (usize, Text)| {
         let write = &history.operations[from];
         let (id, Operation { request, completed, .. }) = (history.id(write), write);
-        let words = text!("{} ({}) was acknowledged at {}, and is not in the latest log.", id, request, completed);
+        let words = text!("{} ({}) was acknowledged at {}, and {}.", id, request, completed, fate);
         Link { from, to: None, kind: "lost", key: request.key(), words, final_state: Text::default() }
     };
-    let operations: Vec<_> = discarded.iter().copied().take(NAMED).collect();
-    let links: Vec<_> = operations.iter().map(link).collect();
+    let links: Vec<_> = lost.take(NAMED).map(link).collect();
+    let Some(first) = links.first() else { return finding };
     Finding {
-        verdict: Verdict::Refuted(Class::Safety),
-        explanation: text!("The first lost write: {}", links[0].words),
-        witness: Witness { operations, links, ..Witness::default() },
-        ..checked
+        explanation: text!("The first lost write: {}", first.words),
+        further_explanations: Vec::new(),
+        witness: Witness { operations: links.iter().map(|link| link.from).collect(), links, ..Witness::default() },
+        ..finding
     }
 }

@@ -8,6 +8,7 @@ pub(crate) mod exports;
 pub(crate) mod hypothesis;
 pub(crate) mod lead;
 pub(crate) mod observations;
+pub(crate) mod omissions;
 pub(crate) mod parts;
 pub(crate) mod served;
 pub(crate) mod service;

@@ -26,6 +26,16 @@ impl ServiceEvidence<'_> {
 
     /// Judges an expectation for this service alone. If clients also call other services, the finding names this service.
     pub(crate) fn judge(&self, phase: Phase, expectation: &Expectation, windows: &Windows) -> ServiceFinding {
+        let evidence = self.for_expectation(expectation);
+        let ServiceFinding { finding, trail } = evidence.judge_scope(phase, expectation, windows);
+        let counts = |time| phase == Phase::Always || windows.contains(phase, time);
+        let left_out =
+            matches!(expectation, Expectation::LostWrites { .. }).then(|| evidence.writes_without_store(counts));
+        ServiceFinding { finding: finding.omitting(left_out), trail }
+    }
+
+    /// Judges an expectation for the requests in the scope of this evidence.
+    pub(super) fn judge_scope(&self, phase: Phase, expectation: &Expectation, windows: &Windows) -> ServiceFinding {
         if !self.parts.is_empty() && (!expectation.is_of_replicas() || *expectation == Expectation::Convergence) {
             return self.judge_parts(phase, expectation, windows);
         }

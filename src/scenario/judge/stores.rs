@@ -7,8 +7,9 @@ use std::collections::BTreeMap;
 use partita_check::finding::{Finding, Measure, Text, Witness, text};
 use partita_check::{Class, Evidence, Expectation, Phase, Verdict};
 
-use crate::judge::discarded::with_discarded;
+use crate::judge::discarded::{naming, with_discarded};
 use crate::judge::lead::{LateWrites, LostWrite, ServiceFinding, ServiceTrail};
+use crate::judge::omissions::measured_count;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::stores::{MissingWrites, StoreEvidence};
 
@@ -37,7 +38,13 @@ impl ServiceEvidence<'_> {
             finding: self.judge_store(phase, expectation, it, evidence),
             lost: None,
         };
-        self.gravest(stores.iter().filter(is_judged).map(judge).collect())
+        let ServiceFinding { mut finding, trail } =
+            self.gravest(stores.iter().filter(is_judged).map(judge).collect());
+        if let Expectation::Doubled { at_most } = *expectation {
+            let slack = at_most.saturating_sub(measured_count(&finding));
+            finding = self.account_for_repeats(finding, slack);
+        }
+        ServiceFinding { finding, trail }
     }
 
     fn judge_store(
@@ -91,11 +98,11 @@ impl ServiceEvidence<'_> {
         evidence: &Evidence<'_>,
     ) -> ServiceFinding {
         let operations = &self.history().operations;
-        let counts =
-            |write: usize| phase == Phase::Always || evidence.windows.contains(phase, operations[write].intended);
-        let MissingWrites { mut lost, mut late } = self.missing_writes(stores);
-        lost.retain(|&write| counts(write));
-        late.retain(|write, _| counts(*write) && !lost.contains(write));
+        let counts = |time| phase == Phase::Always || evidence.windows.contains(phase, time);
+        let mut missing = self.missing_writes(stores);
+        missing.lost.retain(|&write| counts(operations[write].intended));
+        missing.late.retain(|write, _| counts(operations[*write].intended) && !missing.lost.contains(write));
+        let MissingWrites { lost, late, .. } = &missing;
         let (is_lost, is_missing) = (lost.len() as u64 > at_most, (lost.len() + late.len()) as u64 > at_most);
         // Once the stores together exceed the limit, each store that lacks a write shares the blame.
         let store_limit = Expectation::LostWrites { at_most: if is_missing { 0 } else { at_most } };
@@ -105,7 +112,7 @@ impl ServiceEvidence<'_> {
             let store = StoreEvidence { history, replicas: store.replicas.as_deref().map(Cow::Borrowed), ..*store };
             let mut finding = self.judge_store(phase, &store_limit, &store, evidence);
             if is_lost {
-                let discarded = &self.discarded_writes(&store.history, store.store) & &lost;
+                let discarded = &self.discarded_writes(&store.history, store.store) & lost;
                 finding = with_discarded(finding, &store.history, &discarded);
             }
             if store.is_ambiguous && (finding.verdict != Verdict::Holds || store.store.is_none()) {
@@ -118,9 +125,10 @@ impl ServiceEvidence<'_> {
             let lost = first.map(|&write| LostWrite { write, store: store.store, replicas: replicas() });
             StoreFinding { store: store.store, finding, lost }
         };
-        let ServiceFinding { finding, trail } = self.gravest(stores.iter().map(judge).collect());
+        let of_stores = self.gravest(stores.iter().map(judge).collect());
+        let ServiceFinding { finding, trail } = self.with_overwritten(of_stores, &missing, is_lost);
         let ServiceFinding { finding, trail } = if is_missing && !is_lost {
-            self.late_writes_finding((lost.len(), at_most), &late, stores.len(), finding.witness)
+            self.late_writes_finding((lost.len(), at_most), late, stores.len(), finding.witness)
         } else if finding.verdict == Verdict::Inconclusive {
             ServiceFinding { finding, trail }
         } else {
@@ -128,7 +136,31 @@ impl ServiceEvidence<'_> {
             let finding = Finding { observed: Text::count(count, "lost write"), ..finding.counting(count) };
             ServiceFinding { finding, trail }
         };
+        let slack = at_most.saturating_sub((lost.len() + late.len()) as u64);
+        let finding = self.account_for_writes(finding, &missing, counts, slack);
         ServiceFinding { finding: finding.of_expectation(&Expectation::LostWrites { at_most }, phase), trail }
+    }
+
+    /// Names the dropped writes instead of the stores' own witness, if the first lost write is one that the final state hides.
+    fn with_overwritten(
+        &self,
+        of_stores: ServiceFinding,
+        missing: &MissingWrites,
+        is_refuted: bool,
+    ) -> ServiceFinding {
+        let overwritten = |write: &usize| Some((*write, *missing.overwritten.get(write)?));
+        let Some((write, store)) = missing.lost.first().and_then(overwritten) else { return of_stores };
+        let finding = match of_stores.finding.verdict {
+            _ if is_refuted => Finding { verdict: Verdict::Refuted(Class::Safety), ..of_stores.finding },
+            Verdict::Holds => of_stores.finding,
+            _ => return of_stores,
+        };
+        let fate = |(write, store)| (write, text!("{} never applied it", self.quoted(store)));
+        let lost = is_refuted.then_some(LostWrite { write, store: Some(store), replicas: None });
+        ServiceFinding {
+            finding: naming(finding, self.history(), missing.lost.iter().filter_map(overwritten).map(fate)),
+            trail: ServiceTrail { lost: vec![lost], ..ServiceTrail::default() },
+        }
     }
 
     /// Returns the finding for missing writes that exceed the limit only because some are still pending upstream of their

@@ -11,7 +11,7 @@ use partita_store::SideCalls;
 use crate::model::deployable::Deployable;
 use crate::model::descriptor::JudgedBy;
 use crate::model::routes::{any_write, keeps_messages};
-use crate::model::scenario::{Scenario, ServiceSpec};
+use crate::model::scenario::{ClientSpec, Scenario, ServiceSpec};
 
 impl Scenario {
     /// For each service, the stores that a write has to reach once that service has acknowledged it. It leaves out the stores that
@@ -128,8 +128,14 @@ impl Scenario {
         let looks_behind = |(_, expectation): &(_, Expectation)| {
             matches!(expectation, Expectation::Age { .. } | Expectation::Convergence)
         };
+        // Only the calls show that a message was dropped, once its register has been overwritten.
+        let queues_writes = |client: &ClientSpec| {
+            !self.consumers_of(&self.routes.behind(client.service)).is_empty()
+                && client.examples().iter().any(|it| matches!(it.request, Request::Write { .. }))
+        };
         self.has_calls_between_services()
             && (self.called().into_iter().chain(named).any(is_entangled)
+                || self.clients.iter().any(queues_writes)
                 || self.hypothesis.expectations.iter().any(looks_behind))
     }
 

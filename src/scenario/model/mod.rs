@@ -3,6 +3,7 @@
 pub(crate) mod backends;
 pub(crate) mod client;
 pub(crate) mod connections;
+pub(crate) mod consumers;
 pub(crate) mod controls;
 pub(crate) mod deployable;
 pub(crate) mod descriptor;

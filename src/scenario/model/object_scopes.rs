@@ -23,6 +23,8 @@ pub(crate) struct ObjectScope {
 pub(crate) struct ObjectScopes {
     pub(crate) whole: ObjectScope,
     pub(crate) parts: Vec<ObjectScope>,
+    /// The scope of all consumers that share the service's messages, unless the service takes none or is its group by itself.
+    pub(crate) of_consumers: Option<ObjectScope>,
 }
 
 /// Returns the message that a store's change feed emits for a request, if any.

@@ -22,10 +22,20 @@ impl Scenario {
                 let (answering, stores) = (self.routes.answering_stores(service), self.routes.stores(service));
                 let (answering, stores) = (answering.into_iter().gather(), stores.into_iter().gather());
                 let whole = ObjectScope { requests: None, holder: self.holder(service), answering, stores };
-                ObjectScopes { whole, parts: Vec::new() }
+                ObjectScopes { whole, parts: Vec::new(), of_consumers: None }
             }
         };
-        (0..self.services.len()).map(of_service).collect()
+        let mut scopes: Vec<_> = (0..self.services.len()).map(of_service).collect();
+        for service in 0..scopes.len() {
+            let Some(consumers) = self.consumers_with(service).filter(|_| self.only_source(service).is_none()) else {
+                continue;
+            };
+            let mut shared = scopes[service].whole.clone();
+            consumers.members.iter().for_each(|&member| shared.add(scopes[member].whole.clone()));
+            shared.requests = shared.requests.filter(|_| visits.is_some());
+            scopes[service].of_consumers = Some(shared);
+        }
+        scopes
     }
 
     /// Returns a note for each service whose data checks leave out writes of its clients.
@@ -83,7 +93,7 @@ impl Scenario {
         if parts.len() == 1 {
             parts.clear();
         }
-        ObjectScopes { whole, parts }
+        ObjectScopes { whole, parts, of_consumers: None }
     }
 
     /// Returns the scope of one request; `None` if no store answers it.

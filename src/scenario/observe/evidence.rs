@@ -2,7 +2,10 @@
 //! final state of the stores behind it.
 
 pub(crate) mod deliveries;
+mod drop_search;
+pub(crate) mod dropped;
 mod figures;
+pub(crate) mod repeats;
 pub(crate) mod stores;
 pub(crate) mod undos;
 
@@ -10,16 +13,20 @@ use std::borrow::Cow;
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
-use partita_check::{AnyModel, Declared, JudgedIsolation, Replica};
+use partita_check::{AnyModel, Declared, Expectation, JudgedIsolation, Replica};
 use partita_host::{Request, RoleTaken, Simulation, Violation};
 use partita_kernel::{Gather, stable_hash};
 use partita_load::{History, Operation, Recording};
 
+use crate::model::consumers::Consumers;
+use crate::model::descriptor::JudgedBy;
+use crate::model::hypothesis::Clause;
 use crate::model::object_scopes::{ObjectScope, ObjectScopes};
 use crate::model::scenario::Scenario;
 use crate::observe::hops;
 use crate::run::replicas::live_replicas;
 use deliveries::Deliveries;
+use dropped::DroppedWrites;
 use undos::UndoneWrites;
 pub(crate) use undos::element_of;
 
@@ -38,6 +45,10 @@ pub(crate) struct ServiceEvidence<'a> {
     pub(crate) scope: &'a ObjectScope,
     /// The evidence for each group of endpoints with the same stores, if there are several groups.
     pub(crate) parts: Vec<Self>,
+    /// The consumers whose messages belong to the history, if the evidence stands for a group or for the workers of a queue.
+    pub(crate) consumers: Option<Consumers>,
+    /// The evidence for the lost writes of a service that shares its messages with other handlers, or also has callers.
+    of_consumers: Option<Box<Self>>,
     pub(crate) recording: &'a Recording,
     /// The service's own history. It is built lazily, because most checks and figures need only the services that clients call.
     pub(crate) own: OnceCell<OwnHistory<'a>>,
@@ -55,6 +66,7 @@ pub(crate) struct ServiceEvidence<'a> {
     /// The deliveries of all writes. They are collected lazily, because only explanations and services with several stores need
     /// them.
     pub(crate) deliveries: OnceCell<Deliveries<'a>>,
+    dropped: OnceCell<DroppedWrites>,
 }
 
 /// The operations of all callers on the objects of one service.
@@ -76,9 +88,14 @@ impl<'a> ServiceEvidence<'a> {
             calls.operations.retain(|operation| !operation.is_degraded());
             let undone = UndoneWrites::at(scenario, simulation, scope.stores.iter().copied());
             let mut calls = UndoneWrites::at(scenario, simulation, [service]).withdraw(calls);
-            let places = places(scenario, recording, (service, scope));
+            let mut places = places(scenario, recording, (service, scope), self.source());
             let mut others = hops::bypassing_writes(scenario, (service, scope), simulation);
-            if let Some(source) = scenario.only_source(service) {
+            if let Some(source) = self.source() {
+                // A read during the load may miss a message that is acknowledged and still on its way, so only final reads count.
+                let is_read_of_load =
+                    |it: &Operation| it.request.is_read() && (it.client as usize) < scenario.clients.len();
+                places.retain(|&place| !is_read_of_load(&whole.operations[place]));
+                calls.operations.retain(|operation| !operation.request.is_read());
                 let messages = hops::history(scenario, source, simulation, |request, headers| {
                     scope.has_message(headers.endpoint(), request)
                 });
@@ -97,6 +114,26 @@ impl<'a> ServiceEvidence<'a> {
             }
             OwnHistory { history: Cow::Owned(history), places: Some(places) }
         })
+    }
+
+    /// Returns the evidence by which an expectation is judged. A consumer's lost writes are those of its whole group.
+    pub(crate) fn for_expectation(&self, expectation: &Expectation) -> &Self {
+        self.of_consumers.as_deref().filter(|_| matches!(expectation, Expectation::LostWrites { .. })).unwrap_or(self)
+    }
+
+    /// Returns the queue, topic or store whose messages belong to the history.
+    pub(crate) fn source(&self) -> Option<usize> {
+        self.consumers.as_ref().map(|consumers| consumers.source)
+    }
+
+    /// Returns the services that the evidence stands for.
+    pub(crate) fn members(&self) -> &[usize] {
+        self.consumers.as_ref().map_or(std::slice::from_ref(&self.service), |consumers| &consumers.members)
+    }
+
+    /// Returns the [members](Self::members), and the services that their requests may reach.
+    pub(crate) fn behind(&self) -> BTreeSet<usize> {
+        self.members().iter().flat_map(|&member| self.scenario.routes.behind(member)).gather()
     }
 
     /// Returns the operations of the service's callers, plus the writes that reached its stores by other routes.
@@ -137,6 +174,8 @@ impl<'a> ServiceEvidence<'a> {
                 service,
                 scope,
                 parts: Vec::new(),
+                consumers: scenario.only_source(service).and_then(|_| scenario.consumers_with(service)),
+                of_consumers: None,
                 recording,
                 own: OnceCell::new(),
                 replicas,
@@ -148,11 +187,21 @@ impl<'a> ServiceEvidence<'a> {
                 model,
                 isolation,
                 deliveries: OnceCell::new(),
+                dropped: OnceCell::new(),
             }
         };
+        let is_of_losses =
+            |clause: &Clause| matches!(clause.what.judged_by, JudgedBy::EachService(Expectation::LostWrites { .. }));
         let evidence = |service: usize| {
-            let ObjectScopes { whole, parts } = &scenario.object_scopes[service];
-            Self { parts: parts.iter().map(|part| of_scope(service, part)).collect(), ..of_scope(service, whole) }
+            let ObjectScopes { whole, parts, of_consumers } = &scenario.object_scopes[service];
+            let is_needed = || called.contains(&service) || scenario.hypothesis.clauses().iter().any(is_of_losses);
+            let shared =
+                |scope| Box::new(Self { consumers: scenario.consumers_with(service), ..of_scope(service, scope) });
+            Self {
+                parts: parts.iter().map(|part| of_scope(service, part)).collect(),
+                of_consumers: of_consumers.as_ref().filter(|_| is_needed()).map(shared),
+                ..of_scope(service, whole)
+            }
         };
         called.iter().copied().chain(others).map(evidence).collect()
     }
@@ -195,15 +244,16 @@ impl<'a> ServiceEvidence<'a> {
     }
 }
 
-/// Returns the indices, in the run's history, of the operations on the objects of one service.
+/// Returns the indices, in the run's history, of the operations on the objects of one service, and of the messages that
+/// it takes from `source`.
 pub(crate) fn places(
     scenario: &Scenario,
     recording: &Recording,
     (service, scope): (usize, &ObjectScope),
+    source: Option<usize>,
 ) -> Vec<usize> {
     let (history, is_about_objects) = (&recording.history, scenario.about_objects(service));
     let called = scenario.services_of_clients();
-    let source = scenario.only_source(service);
     let is_meant = |&index: &usize| {
         let operation = &history.operations[index];
         let Some(&called) = called.get(operation.client as usize) else { return false };

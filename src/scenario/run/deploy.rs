@@ -50,11 +50,13 @@ impl Scenario {
             builder.prioritize(priorities);
         }
         let needs = self.hypothesis.needs();
-        let watched = Watched { invariants: needs.invariants, order: needs.order };
+        let behind_queues = self.stores_of_queued_writes();
         let others =
             |number: usize| chaos.and_then(|chaos| chaos.others.get(number)).unwrap_or(&self.services[number].others);
         for (number, service) in self.services.iter().enumerate() {
             let ServiceSpec { name, what, machine, placement, .. } = service;
+            let watched =
+                Watched { invariants: needs.invariants, order: needs.order || behind_queues.contains(&number) };
             let nodes = what.deploy(name, placement, &machine.host, watched, others(number), &mut builder);
             builder.clock_stepout(nodes, machine.stepout);
         }

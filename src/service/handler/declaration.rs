@@ -56,7 +56,7 @@ pub(super) fn declaration(handler: &HandlerSpec) -> Declaration {
             declaration.in_group(&consumer.group, consumer.follows_changes).counting(super::consumer::COUNTS);
     }
     let Some(work) = &handler.work else { return declaration };
-    let declaration = declaration.counting(work.remembers_for.map(|_| "recognised"));
+    let declaration = declaration.noting_completions().counting(work.remembers_for.map(|_| "recognised"));
     if work.acknowledges_before { declaration.acknowledging_before_work() } else { declaration }
 }
 

@@ -213,17 +213,20 @@ impl HandlerNode {
             cx.count("answered_too_late");
         }
         cx.resume(job.span);
-        let key = job.terms.idempotency;
+        let (key, is_done) = (job.terms.idempotency, matches!(reply, Reply::Ok(_) | Reply::No(_)));
+        if is_done && matches!(job.origin, Origin::Queue { .. } | Origin::Group { .. }) {
+            cx.internals().note_completion(&job.request);
+        }
         match (job.origin, seen) {
             (Origin::Caller(id), Some(seen)) => cx.reply_seen(id, reply, seen),
             (Origin::Caller(id), None) => cx.reply(id, reply),
             // A message that could not be done comes back.
-            (Origin::Queue { node, receipt, heartbeats }, _) if matches!(reply, Reply::Ok(_) | Reply::No(_)) => {
+            (Origin::Queue { node, receipt, heartbeats }, _) if is_done => {
                 let node = self.end_heartbeats(heartbeats, cx).unwrap_or(node);
                 self.remember(key, cx);
                 receipt.into_iter().for_each(|receipt| self.acknowledge(node, receipt, cx));
             }
-            (Origin::Group { .. }, _) if matches!(reply, Reply::Ok(_) | Reply::No(_)) => {
+            (Origin::Group { .. }, _) if is_done => {
                 self.remember(key, cx);
                 return self.jobs.remove(number).map_or((), |job| self.release((number, job), (feedback, true), cx));
             }

@@ -85,8 +85,11 @@ fn lost_update(LostUpdate { stored, writer, read, overwritten, lease }: &LostUpd
 pub(crate) fn obstacle(obstacle: &Obstacle, writes: usize) -> Text {
     let name = Text::service;
     match obstacle {
-        Obstacle::DeadLetters { queue, count } => {
-            text!("{} has {} at the end.", name(queue), Text::count(*count, "dead letter"))
+        Obstacle::DeadLetters { queue, count, deliveries } => {
+            let noun = |times: u32| if times == 1 { "delivery" } else { "deliveries" };
+            let given_up =
+                deliveries.map(|times| text!("gave it up after {} {}, and ", u64::from(times), noun(times)));
+            text!("{} {}has {} at the end.", name(queue), given_up, Text::count(*count, "dead letter"))
         }
         Obstacle::DeadLetterMove { queue, is_acknowledged, has_workers } => {
             let (write, queue) = (if writes == 1 { "It" } else { "One of them" }, name(queue));
@@ -101,9 +104,10 @@ pub(crate) fn obstacle(obstacle: &Obstacle, writes: usize) -> Text {
         Obstacle::EarlyCommit { consumer } => {
             text!("{} fetched it, and commits each batch before the work.", name(consumer))
         }
-        Obstacle::Skipped { consumer, count } => text!(
-            "{} fetched it, and skipped {} after a failure: see its `on_failure`.",
+        Obstacle::Skipped { consumer, group, count } => text!(
+            "{} fetched it for the group \"{}\", and skipped {} after a failure: see its `on_failure`.",
             name(consumer),
+            group,
             Text::count(*count, "message")
         ),
         Obstacle::Expired { source, group, count } => text!(

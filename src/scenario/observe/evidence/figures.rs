@@ -8,11 +8,21 @@ impl ServiceEvidence<'_> {
     /// Returns the figures of this service's data. The `converged` callback receives the replicas and whether they agree, and
     /// returns the time to convergence.
     pub(crate) fn figures(&self, converged: impl FnOnce(&[Replica], bool) -> Quantity) -> Vec<Figure> {
-        if self.parts.is_empty() {
+        let mut figures = if self.parts.is_empty() {
             self.own_figures(converged, Some(Time::ZERO + self.scenario.warm_up))
         } else {
             self.figures_of_parts()
+        };
+        if let Some(consumers) = &self.of_consumers
+            && let Some(lost) = figures.iter_mut().find(|figure| figure.name == "lost_writes")
+        {
+            lost.quantity = consumers.lost_writes();
         }
+        figures
+    }
+
+    fn lost_writes(&self) -> Quantity {
+        Quantity::Count(self.missing_writes(&self.stores()).lost.len() as u64)
     }
 
     fn own_figures(
@@ -31,10 +41,13 @@ impl ServiceEvidence<'_> {
         // Services in front of stores may hold writes back, or spread them over several stores.
         let is_exact = |lost: &Figure| {
             let may_discard = self.scenario.services[self.scope.holder].what.declaration().discards_writes();
-            lost.quantity == Quantity::Count(0) && self.has_one_store() && !may_discard
+            lost.quantity == Quantity::Count(0)
+                && self.has_one_store()
+                && !may_discard
+                && self.dropped_writes().lost.is_empty()
         };
         if let Some(lost) = figures.iter_mut().find(|figure| figure.name == "lost_writes" && !is_exact(figure)) {
-            lost.quantity = Quantity::Count(self.missing_writes(&self.stores()).lost.len() as u64);
+            lost.quantity = self.lost_writes();
         }
         figures
     }

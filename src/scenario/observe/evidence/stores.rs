@@ -31,6 +31,15 @@ pub(crate) struct MissingWrites {
     pub(crate) lost: BTreeSet<usize>,
     /// The writes that are still pending upstream of their store, each with that store.
     pub(crate) late: BTreeMap<usize, Option<usize>>,
+    /// The lost writes that consumers dropped and that the final state does not show as lost, each with the store that lacks it.
+    pub(crate) overwritten: BTreeMap<usize, usize>,
+    /// The writes that were compared with the final state or a later read of every store that had to receive them.
+    pub(crate) compared: BTreeSet<usize>,
+}
+
+/// Returns the stores that a write has to reach, whichever of these services takes it.
+pub(super) fn required_by_all(required: &[BTreeSet<usize>], services: &[usize]) -> BTreeSet<usize> {
+    services.iter().map(|&it| required[it].clone()).reduce(|one, other| &one & &other).unwrap_or_default()
 }
 
 fn is_acknowledged_write(operation: &Operation) -> bool {
@@ -48,7 +57,7 @@ fn without_answers(history: &History, is_left_out: impl Fn(&Operation) -> bool) 
 
 /// Returns the hashes of the requests that live nodes upstream of `store` (of any store, if `None`) have acknowledged but not
 /// yet forwarded.
-fn captured(scenario: &Scenario, simulation: &Simulation, store: Option<usize>) -> BTreeSet<u64> {
+pub(super) fn captured(scenario: &Scenario, simulation: &Simulation, store: Option<usize>) -> BTreeSet<u64> {
     let routes = &scenario.routes;
     let leads_there = |place| !routes.is_store(place) && store.is_none_or(|to| routes.stores(place).contains(&to));
     let in_front = (0..scenario.services.len()).filter(|&place| leads_there(place));
@@ -73,17 +82,19 @@ pub(crate) fn captured_at(
 }
 
 impl StoreEvidence<'_> {
-    fn lost(&self, history: &History, service: &ServiceEvidence<'_>) -> BTreeSet<usize> {
+    /// Returns the writes that the store lacks, and all writes for which there is evidence.
+    fn lost(&self, history: &History, service: &ServiceEvidence<'_>) -> (BTreeSet<usize>, Vec<usize>) {
         let end = FinalState::new(self.replicas.as_deref().unwrap_or_default());
-        let absent = lost_writes_describing(history, &end, &|_| false).found.into_iter().map(|lost| lost.write);
-        absent.chain(service.discarded_writes(history, self.store)).gather()
+        let answer = lost_writes_describing(history, &end, &|_| false);
+        let absent = answer.found.into_iter().map(|lost| lost.write);
+        (absent.chain(service.discarded_writes(history, self.store)).gather(), answer.examined)
     }
 }
 
 impl<'a> ServiceEvidence<'a> {
     /// Returns the evidence for each store that had to receive a write, or for the only store.
     pub(crate) fn stores(&self) -> Vec<StoreEvidence<'_>> {
-        let Self { scenario, simulation, service, .. } = *self;
+        let Self { scenario, simulation, .. } = *self;
         let (stores, history) = (self.scope.stores.iter().copied().collect::<Vec<_>>(), self.history());
         let holder = self.scope.holder;
         let as_one = || StoreEvidence {
@@ -95,16 +106,15 @@ impl<'a> ServiceEvidence<'a> {
         if self.has_one_store() {
             return vec![as_one()];
         }
-        let (deliveries, required, behind) =
-            (self.deliveries(), scenario.required_stores(), scenario.routes.behind(service));
-        let source = scenario.only_source(service);
+        let (deliveries, required, behind) = (self.deliveries(), scenario.required_stores(), self.behind());
+        let of_members = required_by_all(&required, self.members());
         // For each acknowledged request, record the number of operations that made it and the stores that had to receive it.
         let mut writes: BTreeMap<u64, (&Request, usize, BTreeSet<usize>)> = BTreeMap::new();
         for Operation { request, .. } in history.operations.iter().filter(|it| is_acknowledged_write(it)) {
             let due = || {
-                let mut services = deliveries.acknowledged_by(request);
-                services.extend(source.filter(|source| services.contains(source)).map(|_| service));
-                services.intersection(&behind).flat_map(|&service| &required[service]).copied().gather()
+                let services = deliveries.acknowledged_by(request);
+                let as_message = self.source().filter(|source| services.contains(source)).map(|_| &of_members);
+                services.intersection(&behind).map(|&it| &required[it]).chain(as_message).flatten().copied().gather()
             };
             writes.entry(stable_hash(request)).or_insert_with(|| (request, 0, due())).1 += 1;
         }
@@ -117,7 +127,7 @@ impl<'a> ServiceEvidence<'a> {
             let is_unclear = |(request, operations, _): &(&Request, usize, _)| {
                 let arrived = deliveries.of(request).iter().filter(|it| Some(it.to) == store && it.is_acknowledged());
                 let keys: BTreeSet<_> = arrived.map(|it| it.call.asked.1.idempotency).gather();
-                *operations > 1 && keys.len() < *operations && store.is_none_or(|it| !required[service].contains(&it))
+                *operations > 1 && keys.len() < *operations && store.is_none_or(|it| !of_members.contains(&it))
             };
             let mut due = writes.values().filter(|(.., due)| is_due(due)).peekable();
             due.peek()?;
@@ -149,14 +159,25 @@ impl<'a> ServiceEvidence<'a> {
 
     /// The acknowledged writes that a store lacks.
     pub(crate) fn missing_writes(&self, stores: &[StoreEvidence<'_>]) -> MissingWrites {
-        let mut missing = MissingWrites::default();
-        for evidence in stores.iter().filter(|evidence| !evidence.is_ambiguous) {
-            let absent = evidence.lost(&evidence.history, self);
+        let (mut missing, mut unseen) = (MissingWrites::default(), BTreeSet::new());
+        for evidence in stores {
+            let (absent, compared) = evidence.lost(&evidence.history, self);
+            let mut compared: BTreeSet<_> = compared.into_iter().gather();
+            let due = evidence.history.operations.iter().enumerate().filter(|(_, it)| is_acknowledged_write(it));
+            unseen.extend(due.map(|(write, _)| write).filter(|write| !compared.contains(write)));
+            missing.compared.append(&mut compared);
+            if evidence.is_ambiguous {
+                unseen.extend(absent);
+                continue;
+            }
             let settled = if absent.is_empty() { None } else { self.without_captured(evidence) };
-            let lost = settled.map_or_else(|| absent.clone(), |history| evidence.lost(&history, self));
+            let lost = settled.map_or_else(|| absent.clone(), |history| evidence.lost(&history, self).0);
             missing.late.extend(absent.difference(&lost).map(|&write| (write, evidence.store)));
             missing.lost.extend(lost);
         }
+        missing.compared.retain(|write| !unseen.contains(write));
+        let dropped = self.dropped_writes().lost.iter().map(|(&write, &store)| (write, store));
+        missing.overwritten = dropped.filter(|&(write, _)| missing.lost.insert(write)).gather();
         missing
     }
 

@@ -1,0 +1,133 @@
+//! What `lost_writes` and `doubled` leave out.
+
+use std::collections::BTreeMap;
+
+use partita_check::finding::{Finding, Measure, Omission, Text, text};
+use partita_check::{Verdict, by_number};
+use partita_host::Request;
+use partita_kernel::Time;
+use partita_load::{Operation, Outcome};
+
+use crate::observe::evidence::ServiceEvidence;
+use crate::observe::evidence::dropped::Doubt;
+use crate::observe::evidence::repeats::RemovedRepeats;
+use crate::observe::evidence::stores::MissingWrites;
+
+/// Why `lost_writes` does not judge an acknowledged write.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Unjudged {
+    Pending,
+    UnknownEffect,
+    PartlyApplied,
+    NoEvidence,
+    Transaction,
+    NoStore,
+}
+
+impl Unjudged {
+    fn omission(self, count: usize, could_change_verdict: bool) -> Omission {
+        let (writes, was) = (Text::count(count, "acknowledged write"), by_number(count, "was", "were"));
+        let (reason, words) = match self {
+            Self::Pending => ("still_queued", text!("{} that {} still queued at the end", writes, was)),
+            Self::UnknownEffect => {
+                ("unknown_effect", text!("{} that {} given up after an attempt with an unknown outcome", writes, was))
+            }
+            Self::PartlyApplied => {
+                ("partly_applied", text!("{} that {} given up, and reached only some stores", writes, was))
+            }
+            Self::NoEvidence => ("no_evidence", text!("{} that no final state or later read can confirm", writes)),
+            Self::Transaction => {
+                ("transaction", text!("{} with writes", Text::count(count, "committed transaction")))
+            }
+            Self::NoStore => ("no_store", text!("{} whose answer no store provides", writes)),
+        };
+        Omission { reason, count: count as u64, words, could_change_verdict }
+    }
+}
+
+fn is_acknowledged_write(operation: &Operation) -> bool {
+    let is_write = match operation.request {
+        Request::Write { .. } | Request::CompareAndSet { .. } | Request::Append { .. } | Request::Insert { .. } => {
+            true
+        }
+        Request::Add { delta, .. } => delta != 0,
+        Request::Transaction(_) => !operation.request.is_read(),
+        _ => false,
+    };
+    is_write && matches!(operation.outcome, Outcome::Ok(_))
+}
+
+impl ServiceEvidence<'_> {
+    /// Accounts for the acknowledged writes that were due at a time that `counts`. `slack` is the number of further lost writes that
+    /// the limit allows.
+    pub(crate) fn account_for_writes(
+        &self,
+        finding: Finding,
+        missing: &MissingWrites,
+        counts: impl Fn(Time) -> bool,
+        slack: u64,
+    ) -> Finding {
+        let (mut judged, mut unjudged) = (0, BTreeMap::<Unjudged, usize>::new());
+        let operations = self.history().operations.iter().enumerate();
+        for (index, write) in operations.filter(|(_, it)| is_acknowledged_write(it) && counts(it.intended)) {
+            let reason = match self.dropped_writes().undecided.get(&index) {
+                _ if missing.lost.contains(&index) || missing.late.contains_key(&index) => None,
+                Some(Doubt::Pending) => Some(Unjudged::Pending),
+                Some(Doubt::UnknownEffect) => Some(Unjudged::UnknownEffect),
+                Some(Doubt::PartlyApplied) => Some(Unjudged::PartlyApplied),
+                None if missing.compared.contains(&index) => None,
+                None if matches!(write.request, Request::Transaction(_)) => Some(Unjudged::Transaction),
+                None => Some(Unjudged::NoEvidence),
+            };
+            match reason {
+                Some(reason) => *unjudged.entry(reason).or_default() += 1,
+                None => judged += 1,
+            }
+        }
+        let is_decisive = finding.verdict == Verdict::Holds && unjudged.values().sum::<usize>() as u64 > slack;
+        finding
+            .judging(judged)
+            .omitting(unjudged.into_iter().map(|(reason, count)| reason.omission(count, is_decisive)))
+    }
+
+    /// Returns the acknowledged writes of the service's clients that are outside its scope. No store has to receive them, so they
+    /// cannot change a verdict.
+    pub(crate) fn writes_without_store(&self, counts: impl Fn(Time) -> bool) -> Omission {
+        let called = self.scenario.services_of_clients();
+        let is_left_out = |it: &&Operation| {
+            called
+                .get(it.client as usize)
+                .is_some_and(|&called| called == self.service || Some(called) == self.source())
+                && is_acknowledged_write(it)
+                && counts(it.intended)
+                && !self.scope.contains(self.recording.endpoint(it.client, it.number), &it.request)
+        };
+        Unjudged::NoStore.omission(self.recording.history.operations.iter().filter(is_left_out).count(), false)
+    }
+
+    /// Lists the repeats that topics removed. `slack` is the number of further doubled elements that the limit allows.
+    pub(crate) fn account_for_repeats(&self, finding: Finding, slack: u64) -> Finding {
+        let removed = self.removed_repeats();
+        let hidden: usize = removed.iter().filter(|it| it.would_double).map(|it| it.appends).sum();
+        let is_decisive = finding.verdict == Verdict::Holds && hidden as u64 > slack;
+        let omission = |RemovedRepeats { topic, appends, would_double }| Omission {
+            reason: "deduplicated",
+            count: appends as u64,
+            words: text!(
+                "{} that {} got more than once, and whose repeats its `deduplicate_for` removed",
+                Text::count(appends, "append"),
+                self.quoted(topic)
+            ),
+            could_change_verdict: is_decisive && would_double,
+        };
+        finding.omitting(removed.into_iter().map(omission))
+    }
+}
+
+/// Returns the count that a finding has measured, or 0.
+pub(crate) fn measured_count(finding: &Finding) -> u64 {
+    match finding.measured.map(|number| number.value) {
+        Some(Measure::Count(count)) => count,
+        _ => 0,
+    }
+}
