@@ -539,8 +539,8 @@ fn a_delay_is_judged_by_real_times_or_not_at_all() {
         "{:process :nemesis :type :info :f :start}\n".to_owned() + &events.map(line).concat()
     };
     let folder = Folder::new("history-delay");
-    folder.write("small.edn", &file(Some(20_000))).write("large.edn", &file(Some(5_000_000_000)));
-    folder.write("none.edn", &file(None)).write("fine.edn", FINE);
+    folder.write("small.edn", file(Some(20_000))).write("large.edn", file(Some(5_000_000_000)));
+    folder.write("none.edn", file(None)).write("fine.edn", FINE);
     let judge = |file: &str, limit: &str, code, says: &str| {
         folder.check(&format!("history {file}.edn --consistency delta-atomic={limit}"), code, says, "");
     };
