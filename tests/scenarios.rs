@@ -59,7 +59,7 @@ outages/health-checks    refuted       availability availability             936
 outages/health-checks-longer-timeout holds         -       -                        c00c2a6a30c017c4
 outages/hot-shard        refuted       availability availability             f4df39ce61d2656b
 outages/hot-shard-finer-keys holds         -       -                        d25fc1eed222bb1b
-outages/lost-cache       refuted       availability availability             3391ab221fb0ac19
+outages/lost-cache       refuted       availability availability             bd920720edba15b7
 outages/lost-cache-read-only-misses holds         -       -                        81071475c7ea658b
 outages/metadata-retries refuted       availability availability             2b4b8560800cdc0b
 outages/metadata-retries-longer-timeout holds         -       -                        092ce62a2d983a27

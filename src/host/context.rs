@@ -204,6 +204,9 @@ impl<'a, N: Node> Context<'a, N> {
             return self.core.answer_probe(id.call, &reply);
         }
         self.core.measure_reply(id.call, &reply);
+        if let Reply::Message(delivery) = &reply {
+            self.core.note_worker(self.me, id, delivery);
+        }
         self.core.calls.note_answered(id.call, now, &reply);
         let body = Body::Call(self.core.posts.put(CallPacket::Answer { call: id.call, result: Ok(reply), seen }));
         self.core.outbox.push(Outgoing::Send { to: id.from, body });

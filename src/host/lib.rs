@@ -114,7 +114,7 @@ pub use telemetry::accounts::{GuardAccount, StateTime};
 #[doc(hidden)]
 pub use telemetry::footprint::Footprint;
 #[doc(hidden)]
-pub use telemetry::measures::CallCounts;
+pub use telemetry::measures::{CACHE_HITS, CACHE_MISSES, CacheCorrections, CallCounts};
 pub use telemetry::measures::{MessageEvent, ReplicaLoad};
 #[doc(hidden)]
 pub use telemetry::misuse::MisuseLog;

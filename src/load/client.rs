@@ -335,6 +335,19 @@ impl Client {
         of_sessions.into_iter().map(|(place, activity)| (self.span(place), activity)).collect()
     }
 
+    /// Takes the reads that its guards did not send in their last step: the key, the callee, and whether one of the client's own
+    /// limits was the reason.
+    pub(super) fn take_unsent_reads(&mut self) -> impl Iterator<Item = (IdempotencyKey, NodeId, bool)> {
+        let sessions = &self.sessions;
+        self.guarded.iter_mut().flat_map(GuardedCalls::take_withheld).filter_map(
+            move |(place, callee, is_own_limit)| {
+                let session = sessions.get(place)?;
+                let key = IdempotencyKey { session: session.id, number: session.began };
+                session.running.as_ref()?.step.request.is_read().then_some((key, callee, is_own_limit))
+            },
+        )
+    }
+
     /// Notes by which call a session asked.
     pub(super) fn asked(&mut self, place: u32, call: CallId) {
         if let Some(running) = self.sessions.get_mut(place).and_then(|session| session.running.as_mut()) {

@@ -408,6 +408,10 @@ impl Load {
             for (span, activity) in state.take_activities() {
                 simulation.record_activity(state.node, span, activity);
             }
+            let node = state.node;
+            for (key, callee, is_own_limit) in state.take_unsent_reads() {
+                simulation.note_unsent_client_read((node, callee), key, is_own_limit);
+            }
             let Some(directive) = state.next_directive() else { break };
             match directive {
                 Directive::Send { call, ticket, to, timeout } => {

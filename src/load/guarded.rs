@@ -115,6 +115,16 @@ impl GuardedCalls {
             .collect()
     }
 
+    /// Takes the attempts that its guards did not send in their last step: the session, the callee, and whether one of the client's
+    /// own limits was the reason.
+    pub(super) fn take_withheld(&mut self) -> impl Iterator<Item = (u32, NodeId, bool)> {
+        let sessions = &self.sessions;
+        let withheld = self.site.take_withheld();
+        withheld.filter_map(move |(call, callee, reason)| {
+            Some((*sessions.get(call)?, callee, reason.own_limit().is_some()))
+        })
+    }
+
     pub(super) fn next_directive(&mut self) -> Option<Directive> {
         self.site.next_directive()
     }

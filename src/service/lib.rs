@@ -8,9 +8,9 @@ mod handler;
 
 use std::sync::Arc;
 
-use partita_call::{BalanceSpec, CallSite, Guard, Reason};
+use partita_call::{BalanceSpec, CallSite, Guard, Reason, Ticket};
 use partita_host::{Context, Headers, Node, NodeId, Request, Terms};
-use partita_kernel::Span;
+use partita_kernel::{Span, stable_hash};
 
 pub use cache::{Cache, CacheBeside, CacheBesideNode, CacheBesideTimer, CacheNode, CacheTimer, CacheWrites};
 #[doc(hidden)]
@@ -40,18 +40,38 @@ fn refreshed<'s, N: Node>(site: &'s mut Option<CallSite>, cx: &Context<'_, N>) -
     Some(site)
 }
 
-/// Notes an attempt that failed without being sent, so that the availability of its service can count it.
+/// Notes an attempt that failed without being sent, so that the availability of its service and the hits of a cache can count it.
+/// `call` has the place of the call site, and the number of the call there.
 fn note_withheld<N: Node>(
-    callee: NodeId,
+    (callee, call): (NodeId, (usize, u64)),
     (request, terms, headers): (Request, &Terms, Headers),
     reason: &Reason,
     cx: &mut Context<'_, N>,
 ) {
+    if request.is_read() {
+        cx.internals().note_unsent_read(callee, call, reason.own_limit().is_some());
+    }
     cx.internals().note_withheld(
         callee,
         (request, terms.idempotency, headers),
         (reason, reason.own_limit().is_none()),
     );
+}
+
+/// Returns the id of the wait of an attempt at the call site with this place.
+fn wait_id(place: usize, ticket: Ticket) -> u64 {
+    stable_hash(&(place as u64, ticket))
+}
+
+/// Reports the waits that began or ended in the last step of the call site with this place.
+#[inline]
+fn measure_waits<N: Node>(site: &mut CallSite, place: usize, cx: &mut Context<'_, N>) {
+    for (ticket, has_joined) in site.take_line_changes() {
+        match has_joined {
+            true => cx.internals().begin_place_wait(wait_id(place, ticket)),
+            false => cx.internals().end_place_wait(wait_id(place, ticket)),
+        }
+    }
 }
 
 /// The time for a call that inherits no deadline: its timeouts limit it, and without any the `default` does.

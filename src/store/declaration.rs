@@ -4,6 +4,7 @@ use partita_host::ReadPreference;
 use partita_kernel::Span;
 
 use crate::health::HealthChecks;
+use crate::onward::CallPlan;
 use crate::protocol::{Dependency, Protocol};
 use crate::queue::QueueReplies;
 
@@ -22,6 +23,7 @@ use crate::queue::QueueReplies;
 pub struct Declaration {
     function: Function,
     calls: Vec<Dependency>,
+    call_plan: Option<CallPlan>,
     answers_from: Vec<String>,
     takes_from: Option<String>,
     scales: bool,
@@ -173,6 +175,23 @@ impl Declaration {
 /// What the upper layers read.
 #[doc(hidden)]
 impl Declaration {
+    #[must_use]
+    pub fn with_call_plan(self, plan: CallPlan) -> Self {
+        Self { call_plan: Some(plan), ..self }
+    }
+
+    /// Returns its calls for one request. Without a declared plan, it may make all of its calls.
+    pub fn call_plan(&self) -> CallPlan {
+        let call = |it: &Dependency| CallPlan::Call {
+            service: it.service.clone(),
+            attempts: it.attempts,
+            is_read: None,
+            endpoint: None,
+        };
+        let onward = self.calls.iter().filter(|it| Some(&it.service) != self.takes_from.as_ref());
+        self.call_plan.clone().unwrap_or_else(|| CallPlan::Each(onward.map(call).collect()))
+    }
+
     /// Its steps name these endpoints.
     #[must_use]
     pub fn with_endpoints(mut self, names: impl IntoIterator<Item = String>) -> Self {

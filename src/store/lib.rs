@@ -34,7 +34,7 @@ pub use health::{HealthChecks, ProbeTiming};
 pub use log::WriteAheadLog;
 pub use majority_register::{MajorityRegister, MajorityRegisterNode, MajorityRegisterSafeguard};
 #[doc(hidden)]
-pub use onward::{CallSelection, OnwardCall, OnwardCalls, Provenance, RoutedRequest};
+pub use onward::{CallPlan, CallSelection, OnwardCall, OnwardCalls, Provenance, RoutedRequest};
 #[doc(hidden)]
 pub use primary_replica::{FailoverRule, PrimaryReplica, PrimaryReplicaSafeguard, ReplicationStage, ReplicationWait};
 pub use protocol::{Crashes, Dependency, Promise, Protocol, RarePoint, Tolerance};

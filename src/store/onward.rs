@@ -64,3 +64,27 @@ impl OnwardCalls {
         Self { calls: services.into_iter().map(call).collect(), missing_branches: Vec::new() }
     }
 }
+
+/// The calls that a service makes for one request, with the choices between them.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
+pub enum CallPlan {
+    Call {
+        service: String,
+        /// The largest number of requests, with retries and repetitions.
+        attempts: u64,
+        /// `None` keeps the kind of the request.
+        is_read: Option<bool>,
+        /// `None` keeps the endpoint of the request.
+        endpoint: Option<EndpointId>,
+    },
+    /// All of these plans, in a row or in parallel.
+    Each(Vec<Self>),
+    /// Any one of these plans.
+    OneOf(Vec<Self>),
+    ByKind {
+        reads: Box<Self>,
+        writes: Box<Self>,
+    },
+    ByEndpoint(Vec<(EndpointId, Self)>),
+}

@@ -257,7 +257,7 @@ impl Generator {
             steps.push(json!({ "understands": self.between(0, 2) }));
         }
         steps.push(match if depth > 0 { self.between(0, 11) } else { 11 } {
-            0 => json!({ "all": [self.steps(depth - 1), self.steps(0)] }),
+            0 => json!({ "all": [self.steps(depth - 1), self.steps(0)], "required": self.seconds.is_multiple_of(2) }),
             1 => json!({ "by_request": { "reads": self.steps(depth - 1), "writes": self.steps(depth - 1) } }),
             2 => json!({ "if": { "switch": SWITCH, "then": self.steps(depth - 1), "else": self.steps(0) } }),
             _ => {

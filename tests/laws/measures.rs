@@ -69,6 +69,27 @@ fn a_figure_equals_what_the_expectation_of_its_name_observes() {
 }
 
 #[test]
+fn hits_equal_the_figures_and_each_judges_the_busiest_replica() {
+    for_all(|file| {
+        let mut file = file.clone();
+        file["hypothesis"] =
+            json!({ "always": [{ "hits": { "at_least": 0 } }, { "busy": { "at_most": 0, "each": true } }] });
+        let run = run(&file);
+        let total = |name: &str| -> u64 {
+            let counts = run.figures.iter().filter(|figure| figure.name == name);
+            counts.map(|figure| if let Quantity::Count(count) = figure.quantity { count } else { 0 }).sum()
+        };
+        let (hits, reads) = (total("cache_hits"), total("cache_hits") + total("cache_misses"));
+        let percent = |check: usize| run.checks[check].observed.trim_end_matches('%').parse::<f64>().unwrap_or(0.0);
+        assert_eq!(run.details().finding(&run.checks[0]).finding.judged, Some(reads));
+        assert!((percent(0) - hits as f64 * 100.0 / reads.max(1) as f64).abs() <= 0.01, "{hits} of {reads}");
+        let busiest = run.replica_loads().iter().filter_map(|load| load.busy_share()).max().unwrap_or(0);
+        assert!((percent(1) - busiest as f64 / 1e7).abs() <= 0.01, "{busiest}");
+        reads > 0 || busiest > 0
+    });
+}
+
+#[test]
 fn figures_do_not_depend_on_what_a_run_keeps_and_no_share_exceeds_one() {
     for_all(|file| {
         let mut file = file.clone();
@@ -135,7 +156,7 @@ fn the_integral_of_a_line_equals_the_sum_of_its_waits() {
     for_all(|file| {
         let (run, mut has_waited) = (traced(file), false);
         for service in file["services"].as_object().expect("services").keys() {
-            let lines = ["waiting", "waiting_for_core", "waiting_for_processor", "messages"];
+            let lines = ["waiting", "waiting_for_core", "waiting_for_processor", "waiting_for_place", "messages"];
             let mut integral = 0;
             for gauge in run.gauges.iter().filter(|gauge| gauge.of == *service && lines.contains(&gauge.name)) {
                 let ends = gauge.steps.iter().skip(1).map(|&(at, _)| at).chain([run.simulated]);

@@ -53,6 +53,8 @@ pub struct CallSite {
     activities: Vec<(u64, Activity)>,
     /// The attempts that failed in the last step without being sent.
     withheld: Vec<(Ticket, Reason)>,
+    /// The attempts that joined the line of a guard in the last step (`true`), or left it.
+    line_changes: Vec<(Ticket, bool)>,
 }
 
 /// The call of the tickets of gates, whose part is the place of the guard.
@@ -83,6 +85,7 @@ impl CallSite {
             last_failure: None,
             activities: Vec::new(),
             withheld: Vec::new(),
+            line_changes: Vec::new(),
         }
     }
 
@@ -173,6 +176,7 @@ impl CallSite {
                 let waited = now.since(call.layers[place].since);
                 self.directives.push_back(Directive::Waited { figure: self.guards[level].cost(), time: waited });
                 let is_late = until <= now;
+                self.line_changes.push((ticket, false));
                 self.activities
                     .push((ticket.call, end_of_wait(&self.guards[level], self.balancer.service(), is_late)));
                 if is_late {
@@ -227,6 +231,12 @@ impl CallSite {
         self.withheld.drain(..).map(move |(ticket, reason)| (ticket.call, callee, reason))
     }
 
+    /// Takes the attempts that joined the line of a guard in the last step (`true`), or left it. A departure may be listed twice.
+    #[doc(hidden)]
+    pub fn take_line_changes(&mut self) -> impl Iterator<Item = (Ticket, bool)> {
+        self.line_changes.drain(..)
+    }
+
     /// Whether the service may change something for any request, even for a read.
     #[doc(hidden)]
     pub fn has_side_writes(&self) -> bool {
@@ -253,6 +263,7 @@ impl CallSite {
     fn begin_step(&mut self) {
         self.activities.clear();
         self.withheld.clear();
+        self.line_changes.clear();
     }
 
     #[inline]
@@ -305,6 +316,7 @@ impl CallSite {
                     Came::Waits => {
                         let (guard, callee) = (self.guards[level].name(), self.balancer.service());
                         self.activities.push((number, Activity::GuardWaitBegan { guard, callee }));
+                        self.line_changes.push((ticket, true));
                         in_line = Some((until.min(line.end_of_wait(now)), line.again()));
                         LayerState::InLine
                     }
@@ -519,6 +531,7 @@ impl CallSite {
                 }
                 (LayerState::InLine, Some(GuardState::Gate(line))) => {
                     line.leave(&ticket);
+                    self.line_changes.push((ticket, false));
                     let timed_out = feedback == Feedback::GivenUp;
                     if timed_out {
                         withhold(&mut self.withheld, ticket, &self.guards[level]);
@@ -552,6 +565,7 @@ impl CallSite {
             let waited = now.since(call.layers[place].since);
             self.directives.push_back(Directive::Waited { figure: self.guards[level].cost(), time: waited });
             self.directives.push_back(Directive::Forget { ticket });
+            self.line_changes.push((ticket, false));
             // A place can become free at the very instant at which the time of a waiting call ends.
             let is_late = permit.is_some() && call.layers[place].until <= now;
             self.activities.push((ticket.call, end_of_wait(&self.guards[level], self.balancer.service(), is_late)));

@@ -10,6 +10,7 @@ impl<N: Node> Context<'_, N> {
     /// Increments a counter of this node, such as cache hits, for the figures of the run.
     pub fn count(&mut self, name: &'static str) {
         self.core.add(self.me, name, 1);
+        self.core.attribute_count(name);
         let now = self.core.agenda.now();
         self.core.readings.add(self.me, (ReadingKind::Event, name), now, 1);
     }

@@ -82,6 +82,9 @@ pub const RUN_QUEUE: &str = "waiting_for_processor";
 /// The name of a gauge: the number of computations that wait for a core.
 pub const FOR_CORE: &str = "waiting_for_core";
 
+/// The name of a gauge: the number of a node's own calls that wait for a pool, a bulkhead, another guard or a lock.
+pub(crate) const FOR_PLACE: &str = "waiting_for_place";
+
 /// The name of a reading: the core time of each computation, recorded at its end.
 pub const COMPUTED: &str = "computed";
 

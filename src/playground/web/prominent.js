@@ -36,6 +36,7 @@ export const MAIN = {
 /** The alternatives to which a further field belongs. By default it belongs to the step `call`, and elsewhere to all. @type {Record<string, string[]>} */
 export const OWNERS = {
     per_request: ['wait'],
+    required: ['all'],
     heartbeat: ['queue'],
     ...Object.fromEntries(['group', 'batch', 'commit_every', 'max_poll', 'session_timeout', 'on_failure'].map((name) => [name, ['topic', 'changes']])),
 };

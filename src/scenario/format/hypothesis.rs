@@ -3,7 +3,7 @@
 use partita_check::{Expectation, Phase};
 use partita_kernel::Span;
 
-use crate::format::expectations::{described, in_role, standard};
+use crate::format::expectations::{busy, described, in_role, standard};
 use crate::format::shard_names::shard;
 use crate::model::descriptor::{Descriptor, JudgedBy};
 use crate::model::hypothesis::{Clause, ClauseSubject, Hypothesis};
@@ -128,8 +128,12 @@ fn kinds(added: &[Kind<Descriptor>]) -> Vec<Kind<WrittenExpectation>> {
     }
     let variants = standard().into_iter().map(|it| mapped(it, |it| WrittenExpectation::Variant(it, None)));
     let in_role = mapped(in_role(), |(it, role)| WrittenExpectation::Variant(it, Some(role)));
+    let busy = mapped(busy(), |(it, is_per_replica)| match is_per_replica {
+        true => WrittenExpectation::Described(Descriptor { is_per_replica, ..Descriptor::from(&it) }),
+        false => WrittenExpectation::Variant(it, None),
+    });
     let of_descriptor = |it| mapped(it, WrittenExpectation::Described);
-    let built_in = variants.chain([in_role]).chain(described().into_iter().map(of_descriptor));
+    let built_in = variants.chain([in_role, busy]).chain(described().into_iter().map(of_descriptor));
     let kept = built_in.filter(|kind| added.iter().all(|other| other.name != kind.name));
     kept.chain(added.iter().cloned().map(of_descriptor)).collect()
 }

@@ -7,6 +7,7 @@ use partita_load::History;
 
 use crate::judge::agreement::FinalStates;
 use crate::judge::lead::{Judged, Lead, ServiceFinding, Symptom};
+use crate::judge::load::judge_load;
 use crate::judge::served::{Demand, demand_of};
 use crate::judge::{completeness, observations};
 use crate::model::descriptor::JudgedBy;
@@ -127,10 +128,7 @@ fn judge_callers(run: &FinishedRun<'_>, expectation: &Expectation, clause: &Clau
     let FinishedRun { scenario, recording, windows, recovery, simulation, .. } = run;
     let (phase, callers) = (clause.phase, CallerFilter::of(scenario, clause));
     let (finding, lead) = if expectation.is_of_strain() {
-        let load = run.load_in(phase);
-        let strain = load.strain(expectation, callers.loaded());
-        let place = strain.as_ref().and_then(|strain| load.place_of(strain));
-        (Finding::of_strain(expectation, phase, strain.as_ref()), place.map(|(node, when)| Lead::Wait(node, when)))
+        judge_load(run, (expectation, clause), callers.loaded())
     } else {
         let Demand { history, unserved } = match symptom(expectation) {
             Some(Symptom::Unanswered) => demand_of(run, callers, phase, Span::MAX),

@@ -7,6 +7,7 @@ pub(crate) mod discarded;
 pub(crate) mod exports;
 pub(crate) mod hypothesis;
 pub(crate) mod lead;
+pub(crate) mod load;
 pub(crate) mod observations;
 pub(crate) mod omissions;
 pub(crate) mod parts;

@@ -18,6 +18,8 @@ pub(crate) struct Descriptor {
     /// Whether it can be judged for a phase, and not only for the whole run.
     pub(crate) has_phases: bool,
     pub(crate) per_endpoint: PerEndpoint,
+    /// Whether the limit applies to each replica, and not to their mean.
+    pub(crate) is_per_replica: bool,
     pub(crate) needs: Needs,
     pub(crate) judged_by: JudgedBy,
 }
@@ -88,6 +90,7 @@ impl Descriptor {
             scope: Scope::ServiceOrClient,
             has_phases: true,
             per_endpoint: PerEndpoint::Always,
+            is_per_replica: false,
             needs: Needs { load: true, ..Needs::default() },
             judged_by: JudgedBy::Observations(Arc::new(judge)),
         }
@@ -139,6 +142,14 @@ impl From<&Expectation> for Descriptor {
         };
         let is_of_operations = expectation.is_of_load() && !expectation.is_of_strain();
         let per_endpoint = if is_of_operations { PerEndpoint::Always } else { PerEndpoint::Never };
-        Self { name: expectation.name().to_owned(), scope, has_phases: true, per_endpoint, needs, judged_by }
+        Self {
+            name: expectation.name().to_owned(),
+            scope,
+            has_phases: true,
+            per_endpoint,
+            is_per_replica: false,
+            needs,
+            judged_by,
+        }
     }
 }

@@ -9,8 +9,8 @@ use crate::reader::input::Spanned;
 /// The expectations of a run.
 #[derive(Clone, Debug, Default)]
 pub struct Hypothesis {
-    /// The expectations that are variants of [`Expectation`], with their phase, in the order of the file. `figure` and those added
-    /// to the [registry](crate::Registry::with_expectation) are judged too, but are not in this list.
+    /// The expectations that are variants of [`Expectation`], with their phase, in the order of the file. `figure`, `busy` with
+    /// `each`, and those added to the [registry](crate::Registry::with_expectation) are judged too, but are not in this list.
     pub expectations: Vec<(Phase, Expectation)>,
     /// The time from the end of the last fault to the start of the phase "after".
     pub within: Span,

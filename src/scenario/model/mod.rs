@@ -1,5 +1,6 @@
 //! The checked `Scenario`, and the routes between its services.
 
+pub(crate) mod amplification;
 pub(crate) mod backends;
 pub(crate) mod client;
 pub(crate) mod connections;

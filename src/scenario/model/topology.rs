@@ -11,6 +11,7 @@ use partita_kernel::{Arrange, Span};
 use partita_load::{Inserts, OperationKind};
 use partita_store::{CallSelection, RoutedRequest};
 
+use crate::model::amplification::Amplification;
 use crate::model::connections::Connections;
 use crate::model::paths::{FollowedSettings, Visit};
 use crate::model::scenario::{ClientSpec, Scenario, ServiceSpec};
@@ -97,9 +98,9 @@ pub struct LateCall {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Multiplied {
-    /// The path from a client to a service.
+    /// The path from a client to a service. If there are several, it is the one that most requests take.
     pub path: Vec<String>,
-    /// The largest number of requests at the end of the path for one operation.
+    /// The largest number of requests that this service gets for one operation, by all paths together.
     pub requests: u64,
 }
 
@@ -136,16 +137,6 @@ impl Scenario {
         let writes = asked.iter().any(|&name| name != OperationKind::Read.name());
         let is_asked = |request: &Request| is_any || if request.is_read() { reads } else { writes };
         kinds.into_iter().filter(|(_, request)| is_asked(request)).collect()
-    }
-
-    /// Returns each queue with each of its workers and the maximum number of deliveries of one message, or 1 if the queue has no
-    /// limit.
-    fn deliveries(&self) -> impl Iterator<Item = (String, &str, u64)> + '_ {
-        self.services.iter().filter_map(|worker| {
-            let queue = worker.what.takes_from()?;
-            let most = self.declaration(&queue)?.max_deliveries().map_or(1, u64::from);
-            Some((queue, worker.name.as_str(), most))
-        })
     }
 
     /// Returns the call graph of clients and services, with its analysis.
@@ -358,53 +349,21 @@ impl Scenario {
         late
     }
 
+    /// `calls` begins with the call of each client.
     fn multiplied(&self, calls: &[Connection]) -> Vec<Multiplied> {
-        let deliveries: Vec<_> = self.deliveries().collect();
-        let called = calls.iter().map(|call| (&*call.from, &*call.to, call.attempts));
-        let worked = deliveries.iter().map(|(queue, worker, most)| (&**queue, *worker, *most));
-        let mut edges = Edges::new();
-        called.chain(worked).for_each(|(from, to, times)| edges.entry(from).or_default().push((to, times)));
-        let of_client = |client: &str| {
-            let &(first, attempts) = edges.get(client)?.first()?;
+        let mut amplification = Amplification::new(self);
+        let of_client = |(client, call): (&ClientSpec, &Connection)| {
             // The path has at least two services: the client's own retries alone multiply nothing.
-            let mut known = BTreeMap::new();
-            let (requests, second) = heaviest_call(first, &edges, &mut known)?;
-            let further =
-                |service: &&str| known[*service].filter(|&(requests, _)| requests > 1).map(|(_, next)| next);
-            let path = [client, first].into_iter().chain(std::iter::successors(Some(second), further));
-            let requests = requests.saturating_mul(attempts);
-            (requests > 1).then(|| Multiplied { path: path.map(str::to_owned).collect(), requests })
+            let (requests, services) = amplification.of_client(client)?;
+            let requests = requests.saturating_mul(call.attempts);
+            let services = services.into_iter().map(|service| self.services[service].name.clone());
+            (requests > 1).then(|| Multiplied {
+                path: std::iter::once(client.name.clone()).chain(services).collect(),
+                requests,
+            })
         };
-        self.clients.iter().filter_map(|client| of_client(&client.name)).collect()
+        self.clients.iter().zip(calls).filter_map(of_client).collect()
     }
-}
-
-/// For each caller, the services that it calls, each with the largest number of requests for one call.
-type Edges<'n> = BTreeMap<&'n str, Vec<(&'n str, u64)>>;
-
-/// The call of a service that leads to the most requests: their number, and the called service. `None` if it calls nothing.
-type Heaviest<'n> = Option<(u64, &'n str)>;
-
-/// Finds the call of a service that leads to the most requests. The depth-first search visits each service once and ignores calls
-/// that close a cycle.
-fn heaviest_call<'n>(
-    service: &'n str,
-    edges: &Edges<'n>,
-    known: &mut BTreeMap<&'n str, Heaviest<'n>>,
-) -> Heaviest<'n> {
-    // No finished search has zero requests, so this marks the services on the current path.
-    let open = Some((0, service));
-    known.insert(service, open);
-    let mut heaviest: Heaviest<'n> = None;
-    for &(next, times) in edges.get(service).into_iter().flatten().rev() {
-        let behind = known.get(next).copied().unwrap_or_else(|| heaviest_call(next, edges, known));
-        let requests = times.saturating_mul(behind.map_or(1, |(requests, _)| requests));
-        if requests > heaviest.map_or(0, |(most, _)| most) {
-            heaviest = Some((requests, next));
-        }
-    }
-    known.insert(service, heaviest);
-    heaviest
 }
 
 /// Whether a service does not serve a caller.

@@ -7,16 +7,26 @@ use std::ops::Range;
 
 use partita_check::{Expectation, Interval, Phase, Strain};
 use partita_host::{
-    CONNECTIONS, CallCounts, EXPIRED_AT_WORK, GROUP_LAG, NodeId, REQUESTS, ReplicaLoad, ReplyTo, Request, shard_name,
+    CACHE_HITS, CACHE_MISSES, CONNECTIONS, CacheCorrections, CallCounts, EXPIRED_AT_WORK, GROUP_LAG, NodeId,
+    REQUESTS, ReplicaLoad, ReplyTo, Request, shard_name,
 };
 use partita_kernel::{Span, Time};
 
 use crate::model::scenario::Scenario;
 use crate::observe::finished::FinishedRun;
 
-/// The names of a cache's counters: hits are reads answered from memory, and misses are all other reads.
-pub(crate) const CACHE_HITS: &str = "cache_hits";
-pub(crate) const CACHE_MISSES: &str = "cache_misses";
+/// The reads from a cache, as its callers experienced them.
+#[derive(Clone, Copy)]
+pub(crate) struct CacheReads {
+    /// The reads that got an answer from memory.
+    pub(crate) hits: u64,
+    /// All other reads, except those that were held back.
+    pub(crate) misses: u64,
+    /// The misses that the cache did not serve at all.
+    pub(crate) unserved: u64,
+    /// The reads that a limit of their caller kept from the cache.
+    pub(crate) held_back: u64,
+}
 
 /// A client, service or shard that an expectation names.
 #[derive(Clone, Copy)]
@@ -70,15 +80,13 @@ impl<'a> LoadWindow<'a> {
                 Strain::Attempts { sent, operations }
             }
             (Expectation::Busy { .. }, _) => {
-                let loaded = self.services(named).filter(|&service| self.is_loaded(service));
-                let nodes: Vec<_> = loaded.flat_map(|service| self.replicas_meant(service, named)).collect();
-                let (computed, cores) = self.busy_nodes(&nodes)?;
+                let (computed, cores) = self.busy_nodes(&self.loaded_nodes(named))?;
                 Strain::Busy { computed, cores }
             }
             (Expectation::Wasted { .. }, _) => self.wasted(named),
             (Expectation::Hits { .. }, _) => {
-                let hits = self.count(named, CACHE_HITS);
-                Strain::Hits { hits, reads: hits + self.count(named, CACHE_MISSES) }
+                let CacheReads { hits, misses, .. } = self.cache_reads(named);
+                Strain::Hits { hits, reads: hits + misses }
             }
             (Expectation::Waiting { .. }, _) => {
                 let loads = self.loads(&self.nodes(named)).into_iter();
@@ -162,6 +170,33 @@ impl<'a> LoadWindow<'a> {
         self.services(named).flat_map(|service| self.replicas_meant(service, named)).collect()
     }
 
+    /// The same, without the services that had no load.
+    pub(crate) fn loaded_nodes(&self, named: Option<Named>) -> Vec<NodeId> {
+        let loaded = self.services(named).filter(|&service| self.is_loaded(service));
+        loaded.flat_map(|service| self.replicas_meant(service, named)).collect()
+    }
+
+    /// Returns the reads from the named cache, or from all caches.
+    pub(crate) fn cache_reads(&self, named: Option<Named>) -> CacheReads {
+        let (simulation, window) = (&self.run.simulation, self.window());
+        // Without the counts of a user's cache, only its failures would be known.
+        let counts_hits = |&service: &usize| {
+            let has_counted =
+                |node| simulation.counts_in(node, &[]).keys().any(|name| [CACHE_HITS, CACHE_MISSES].contains(name));
+            self.run.scenario.services[service].what.declaration().counts().iter().any(|name| name == CACHE_HITS)
+                || self.replicas_meant(service, None).any(has_counted)
+        };
+        let nodes = self.services(named).filter(counts_hits).flat_map(|service| self.replicas_meant(service, named));
+        let CacheCorrections { void_hits, void_misses, unserved, held_back, .. } =
+            nodes.map(|node| simulation.cache_corrections(node, &window)).sum();
+        CacheReads {
+            hits: self.count(named, CACHE_HITS).saturating_add_signed(-void_hits),
+            misses: self.count(named, CACHE_MISSES).saturating_add_signed(unserved - void_misses),
+            unserved: unserved.try_into().unwrap_or(0),
+            held_back: held_back.try_into().unwrap_or(0),
+        }
+    }
+
     pub(crate) fn loads(&self, nodes: &[NodeId]) -> Vec<ReplicaLoad> {
         let window = self.window();
         nodes.iter().map(|&node| self.run.simulation.load_in(node, &window)).collect()
@@ -194,9 +229,10 @@ impl<'a> LoadWindow<'a> {
         times.reduce(|one, other| (one.0 + other.0, one.1 + other.1))
     }
 
-    /// Returns the peak queue length at a node and the time at which it was first reached, or `None` if nothing waited.
+    /// Returns the peak length of the queues for a node itself and the time at which it was first reached, or `None` if nothing
+    /// waited for the node.
     pub(crate) fn most_waiting(&self, node: NodeId) -> Option<(u64, Time)> {
-        self.run.simulation.load_in(node, &self.window()).most_waiting
+        self.run.simulation.load_in(node, &self.window()).own_backlog.0
     }
 
     /// The largest number of open connections at one of these nodes; `None` if they have no limit, and so do not count them.

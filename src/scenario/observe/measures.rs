@@ -5,7 +5,10 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use partita_check::{BILLION, CountedBy, Figure, FigureSpec, Quantity, Strain, Subject};
-use partita_host::{CONNECTIONS, CallCounts, GROUP_LAG, MESSAGES, NodeId, REQUESTS, ReplicaLoad, WAITED, shard_name};
+use partita_host::{
+    CACHE_HITS, CACHE_MISSES, CONNECTIONS, CallCounts, GROUP_LAG, MESSAGES, NodeId, REQUESTS, ReplicaLoad, WAITED,
+    shard_name,
+};
 use partita_kernel::{Arrange, Span, Time};
 use partita_load::Operation;
 
@@ -13,7 +16,7 @@ use crate::observe::demand;
 use crate::observe::endpoints::CallerFilter;
 use crate::observe::finished::FinishedRun;
 use crate::observe::guard_uses::GuardUse;
-use crate::observe::load::{CACHE_HITS, CACHE_MISSES, LoadWindow, Named};
+use crate::observe::load::{LoadWindow, Named};
 
 /// The name of the figure for a shard's share of the requests to its service.
 pub(crate) const SHARE_OF_REQUESTS: &str = "share_of_requests";
@@ -179,7 +182,11 @@ fn node_counts(
             *known = span.max(*known);
         }
     }
-    let is_cache = sums.contains_key(CACHE_HITS) || sums.contains_key(CACHE_MISSES);
+    let reads = load.cache_reads(Some(named));
+    if reads.hits + reads.misses > 0 || sums.contains_key(CACHE_HITS) || sums.contains_key(CACHE_MISSES) {
+        sums.extend([(CACHE_HITS, reads.hits), (CACHE_MISSES, reads.misses)]);
+    }
+    let is_cache = sums.contains_key(CACHE_HITS);
     let own = || guards.iter().filter(|guard| guard.of == name);
     let services = &load.run.scenario.services;
     let declares = |count: &str| matches!(named, Named::Service(place) if services[place].what.declaration().counts().iter().any(|it| it == count));

@@ -28,13 +28,13 @@ impl Run {
         shares.filter(is_of_shard).map(|figure| figure.quantity).collect()
     }
 
-    /// The saturated replica with the most waiting time, if a replica was saturated.
+    /// The saturated replica with the most waiting time, if a replica was saturated. The waits of its own calls do not count.
     #[doc(hidden)]
     #[must_use]
     pub fn bottleneck(&self) -> Option<&ReplicaLoad> {
         let is_saturated = |load: &&ReplicaLoad| {
-            load.busy_share() >= Some(SATURATED) && load.most_waiting.is_some_and(|(most, _)| most > 1)
+            load.busy_share() >= Some(SATURATED) && load.own_backlog.0.is_some_and(|(most, _)| most > 1)
         };
-        self.replica_loads().iter().filter(is_saturated).max_by_key(|load| (load.time_in_line, Reverse(load.node)))
+        self.replica_loads().iter().filter(is_saturated).max_by_key(|load| (load.own_backlog.1, Reverse(load.node)))
     }
 }

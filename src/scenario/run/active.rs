@@ -161,6 +161,8 @@ impl<'a> ActiveRun<'a> {
         let notifying = (0..scenario.services.len()).filter(|&service| scenario.notifies(service));
         let notifying = notifying.flat_map(|service| simulation.replicas(&scenario.services[service].name)).collect();
         simulation.measure_calls(notifying);
+        let caches = scenario.services.iter().filter(|service| service.what.declaration().is_cache());
+        simulation.measure_caches(caches.flat_map(|service| simulation.replicas(&service.name)).collect());
         simulation.schedule_token(end, class::CHECK, END_OF_LOAD);
         injector.schedule(&mut simulation);
         load.schedule(&mut simulation);

@@ -10,7 +10,7 @@ use partita_host::{
 use partita_kernel::{Draw, Purpose, Span, Time};
 
 use super::super::circuits::{Circuits, has_breaker};
-use super::super::{call_site, patience_without_deadline, refreshed};
+use super::super::{call_site, measure_waits, patience_without_deadline, refreshed};
 use super::memory::{Lru, Remembered};
 use super::{Cache, CacheWrites, reply, sooner};
 
@@ -195,10 +195,11 @@ impl CacheNode {
     fn follow(&mut self, seen: Option<&CausalContext>, cx: &mut Context<'_, Self>) {
         if let Some(site) = &mut self.site {
             site.record(cx, |call| Some(self.calls.get(&call)?.forwarded.owner.into()));
+            measure_waits(site, 0, cx);
             for (call, callee, reason) in site.take_withheld() {
                 let Some(Fetch { forwarded, .. }) = self.calls.get(&call) else { continue };
                 let unsent = (forwarded.request.for_call(0), &forwarded.terms.for_call(0), forwarded.headers);
-                crate::note_withheld(callee, unsent, &reason, cx);
+                crate::note_withheld((callee, (0, call)), unsent, &reason, cx);
             }
         }
         while let Some(directive) = self.site.as_mut().and_then(CallSite::next_directive) {
@@ -210,6 +211,7 @@ impl CacheNode {
                     let id = cx.call_in_version(to, (request.for_call(0), *version), terms.for_call(0), timeout);
                     cx.leave_trail(id, *trail);
                     cx.attach_headers(id, *headers);
+                    cx.internals().name_read(id, Some((0, call)));
                     self.asked.insert(id, ticket);
                 }
                 Directive::Wake { ticket, after } => cx.set_timer(CacheTimer::Call(ticket), after),

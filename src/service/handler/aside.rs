@@ -46,6 +46,7 @@ impl HandlerNode {
         let (terms, expires) = (terms.for_call(LOOK + place as u64), job.expires);
         let left = Span::from_nanos(expires.saturating_sub(cx.monotonic_now()));
         let call = self.ask_cache(place, Request::Read { key }, (terms, left), cx);
+        call.into_iter().for_each(|call| cx.internals().name_read(call, None));
         self.await_cache(CacheCall { strand: number, place, key }, call)
     }
 

@@ -4,7 +4,7 @@ use partita_call::{CallSite, Directive, Done, FailureKind, Reason, Ticket};
 use partita_host::{CausalContext, Context, NodeId, Request, SpanId};
 use partita_kernel::{Span, Time};
 
-use super::super::{call_site, note_withheld, patience_without_deadline, refreshed};
+use super::super::{call_site, measure_waits, note_withheld, patience_without_deadline, refreshed};
 use super::draws::site_draws;
 use super::locked::GRACE;
 use super::node::{ActiveRequest, HandlerNode, HandlerTimer};
@@ -69,6 +69,7 @@ impl HandlerNode {
             let strand = |call| self.strands.get(*self.calling[place].get(call)?);
             let of_strand = |call| Some(span_of(&self.program.calls[place], self.jobs.get(strand(call)?.job)?));
             site.record(cx, |call| of_strand(call).or_else(|| Some(self.releases.get(&(place, call))?.1)));
+            measure_waits(site, place, cx);
             for (call, callee, reason) in site.take_withheld() {
                 let of_strand = |strand: &Strand| {
                     let (step, job) = (&self.program.calls[place], self.jobs.get(strand.job)?);
@@ -76,7 +77,12 @@ impl HandlerNode {
                 };
                 let release = self.releases.get(&(place, call)).map(|(release, _)| release.clone());
                 if let Some(unsent) = release.or_else(|| of_strand(strand(call)?)) {
-                    note_withheld(callee, (unsent.request, &unsent.terms, unsent.headers), &reason, cx);
+                    note_withheld(
+                        (callee, (place, call)),
+                        (unsent.request, &unsent.terms, unsent.headers),
+                        &reason,
+                        cx,
+                    );
                 }
             }
         }
@@ -135,6 +141,7 @@ impl HandlerNode {
         let id = cx.call_in_version(to, (request, step.version.unwrap_or(job.version)), terms, timeout);
         cx.leave_trail(id, job.trail);
         cx.attach_headers(id, headers);
+        cx.internals().name_read(id, Some((place, call)));
         if let Some((_, Some(merge))) = strand.detour.as_deref() {
             cx.internals().note_merge(id, merge.clone());
         }

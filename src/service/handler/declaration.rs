@@ -4,6 +4,7 @@ use partita_call::refusal_counts;
 use partita_host::EXPIRED_AT_WORK;
 use partita_store::{Declaration, SideCalls};
 
+use super::dependencies::call_plan;
 use super::locked::LOCK_WAITS_EXPIRED;
 use super::node::EXPIRED_IN_LINE;
 use super::saga::{COMPENSATIONS, FAILED_COMPENSATIONS};
@@ -25,6 +26,7 @@ pub(super) fn declaration(handler: &HandlerSpec) -> Declaration {
     let steps = StepSpec::flattened(&handler.steps);
     let mut declaration = Declaration::of(handler)
         .router()
+        .with_call_plan(call_plan(&handler.steps))
         .counting(COUNTS)
         .with_health(handler.health.as_ref().map(HealthSpec::declared));
     for step in &steps {

@@ -4,15 +4,15 @@ use std::collections::BTreeSet;
 
 use partita_call::{FailureKind, Fallback, Guard};
 use partita_host::{IdempotencyKey, Request, Value};
-use partita_store::{CallSelection, Dependency, OnwardCall, OnwardCalls, Provenance, RoutedRequest};
+use partita_store::{CallPlan, CallSelection, Dependency, OnwardCall, OnwardCalls, Provenance, RoutedRequest};
 
-use super::{Aside, CallStep, StepSpec};
+use super::{Aside, CallStep, GeneratedKind, StepSpec};
 
 /// Returns the service whose answer is the answer of these steps; `None` if that depends on the request, or none is called.
 pub(super) fn answering(steps: &[StepSpec]) -> Option<String> {
     steps.iter().rev().find_map(|step| match step {
         StepSpec::Call(call) => call.side.is_none().then(|| Some(call.service.clone())),
-        StepSpec::All(branches) => branches.first().and_then(|first| answering(first)).map(Some),
+        StepSpec::All { branches, .. } => branches.first().and_then(|first| answering(first)).map(Some),
         choice => {
             let branches = choice.branches().into_iter().filter(|steps| !always_fail(steps));
             let services: BTreeSet<_> = branches.map(answering).collect();
@@ -46,6 +46,35 @@ pub(super) fn all_calls(steps: &[StepSpec]) -> Vec<Dependency> {
         }));
     }
     dependencies
+}
+
+/// Returns the calls that these steps make for one request.
+pub(super) fn call_plan(steps: &[StepSpec]) -> CallPlan {
+    let of_step = |step: &StepSpec| match step {
+        StepSpec::ByKind { reads, writes } => {
+            CallPlan::ByKind { reads: Box::new(call_plan(reads)), writes: Box::new(call_plan(writes)) }
+        }
+        StepSpec::ByEndpoint(branches, _) => {
+            CallPlan::ByEndpoint(branches.iter().map(|(endpoint, steps)| (endpoint.id, call_plan(steps))).collect())
+        }
+        StepSpec::If { .. } | StepSpec::Chance { .. } => {
+            CallPlan::OneOf(step.branches().into_iter().map(call_plan).collect())
+        }
+        _ => {
+            let own = step.call().into_iter().flat_map(planned_calls);
+            CallPlan::Each(own.chain(step.branches().into_iter().map(call_plan)).collect())
+        }
+    };
+    CallPlan::Each(steps.iter().map(of_step).collect())
+}
+
+/// Returns the plan of a call, and of the lookups in the cache beside it.
+fn planned_calls(call: &CallStep) -> impl Iterator<Item = CallPlan> {
+    let kind = call.side.as_ref().and_then(|side| side.kind);
+    let is_read = if call.lock.is_some() { Some(false) } else { kind.map(|kind| kind == GeneratedKind::Read) };
+    let cache = call.cache.iter().map(|cache| (cache.service.clone(), most_repetitions(call)));
+    let calls = std::iter::once((call.service.clone(), dependency(call).attempts)).chain(cache);
+    calls.map(move |(service, attempts)| CallPlan::Call { service, attempts, is_read, endpoint: call.endpoint_id() })
 }
 
 fn most_repetitions(call: &CallStep) -> u64 {
@@ -130,8 +159,10 @@ impl<'s> CallSearch<'s> {
     fn branches(&mut self, step: &'s StepSpec) -> Vec<&'s [StepSpec]> {
         let is_possible = self.selection == CallSelection::Possible;
         match (step, self.asked) {
-            // Without another branch the answer is only degraded.
-            (StepSpec::All(branches), _) if !is_possible => branches.iter().take(1).map(Vec::as_slice).collect(),
+            // The first branch has the answer. Without another one, the answer is only degraded.
+            (StepSpec::All { branches, .. }, _) if !is_possible => {
+                branches.iter().take(1).map(Vec::as_slice).collect()
+            }
             (StepSpec::ByKind { reads, writes }, Some(asked)) => {
                 vec![if asked.request.is_read() { reads } else { writes }]
             }
@@ -168,6 +199,9 @@ impl<'s> CallSearch<'s> {
                 StepSpec::Locked(call, steps) => {
                     self.calls.push(call);
                     self.add(steps, asked);
+                }
+                StepSpec::All { branches, is_required: true } => {
+                    branches.iter().for_each(|branch| self.add(branch, asked));
                 }
                 _ => {
                     // A request does not need what a switch or chance may leave out.

@@ -93,7 +93,9 @@ fn converted(steps: &[HandlerStep]) -> Vec<StepSpec> {
             ..CallStep::to(service)
         })),
         HandlerStep::Understands(version) => StepSpec::Understands(version),
-        HandlerStep::All(branches) => StepSpec::All(branches.iter().map(|branch| converted(branch)).collect()),
+        HandlerStep::All(branches) => {
+            StepSpec::All { branches: branches.iter().map(|branch| converted(branch)).collect(), is_required: false }
+        }
         HandlerStep::If { switch, usual, then, otherwise } => {
             StepSpec::If { switch, usual, then: converted(&then), otherwise: converted(&otherwise) }
         }

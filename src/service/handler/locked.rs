@@ -109,6 +109,7 @@ impl HandlerNode {
         let left = claim.gives_up.saturating_sub(cx.monotonic_now());
         match done {
             Done::Ok(value) => {
+                cx.internals().end_place_wait(number);
                 // A lock of a user's own may have no tokens.
                 claim.grant =
                     self.last_answered.map(|call| (if let Value::Int(token) = value { token } else { 0 }, call));
@@ -125,6 +126,7 @@ impl HandlerNode {
                 let wait =
                     Span::from_nanos(draws.in_range(mean.div_ceil(2)..=mean.saturating_add(mean / 2)).min(left));
                 cx.record(job.span, Activity::LockWait(wait));
+                cx.internals().begin_place_wait(number);
                 cx.set_timer(HandlerTimer::Strand(number), wait);
                 strand.next -= 1;
             }
@@ -147,7 +149,10 @@ impl HandlerNode {
     pub(super) fn unlock(&mut self, (number, span): (u64, SpanId), count: usize, cx: &mut Context<'_, Self>) {
         for _ in 0..count {
             let Some(mut claim) = self.strands.get_mut(number).and_then(|strand| strand.locks.pop()) else { return };
-            let (place, Some((token, _))) = (claim.place, claim.grant) else { continue };
+            let (place, Some((token, _))) = (claim.place, claim.grant) else {
+                cx.internals().end_place_wait(number);
+                continue;
+            };
             let release = claim.next(Request::Release { key: claim.key, token });
             let patience = patience_without_deadline(&self.program.calls[place].guards, RELEASE_TIMEOUT);
             let mut draws = site_draws(&self.program.calls, place, release.terms.idempotency, cx);

@@ -220,7 +220,6 @@ impl HandlerNode {
         match (job.origin, seen) {
             (Origin::Caller(id), Some(seen)) => cx.reply_seen(id, reply, seen),
             (Origin::Caller(id), None) => cx.reply(id, reply),
-            // A message that could not be done comes back.
             (Origin::Queue { node, receipt, heartbeats }, _) if is_done => {
                 let node = self.end_heartbeats(heartbeats, cx).unwrap_or(node);
                 self.remember(key, cx);
@@ -230,6 +229,7 @@ impl HandlerNode {
                 self.remember(key, cx);
                 return self.jobs.remove(number).map_or((), |job| self.release((number, job), (feedback, true), cx));
             }
+            (Origin::Queue { node, receipt: Some(receipt), .. }, _) => cx.internals().abandon_message(node, receipt),
             (Origin::Queue { .. } | Origin::Group { .. } | Origin::Compensation { .. }, _) => {}
         }
         self.forget(number, feedback, cx);
@@ -281,6 +281,16 @@ impl HandlerNode {
         if left.len() < 2 {
             return;
         }
+        self.give_up(left, (job.terms.idempotency, now), cx);
+    }
+
+    /// Gives up the timers, computations and calls of strands that were removed. `key` is the idempotency key of their request.
+    pub(super) fn give_up(
+        &mut self,
+        left: Vec<(u64, Box<Strand>)>,
+        (key, now): (Option<IdempotencyKey>, Time),
+        cx: &mut Context<'_, Self>,
+    ) {
         left.iter().for_each(|(strand, _)| cx.cancel_timer(HandlerTimer::Strand(*strand)));
         let mut awaited: Vec<_> = left.into_iter().filter_map(|(_, strand)| strand.awaits).collect();
         awaited.sort_unstable();
@@ -295,7 +305,7 @@ impl HandlerNode {
                 Awaited::Cache => {}
                 Awaited::Call(place, call) => {
                     if self.calling[place].remove(call).is_some() {
-                        let mut draws = site_draws(&self.program.calls, place, job.terms.idempotency, cx);
+                        let mut draws = site_draws(&self.program.calls, place, key, cx);
                         refreshed(&mut self.sites[place], cx)
                             .into_iter()
                             .for_each(|site| site.give_up(call, now, &mut draws));

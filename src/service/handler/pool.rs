@@ -5,6 +5,7 @@ use partita_call::{Guard, Ticket};
 use partita_host::{Activity, CallError, CallId, Context, NodeId};
 use partita_kernel::Span;
 
+use super::super::wait_id;
 use super::node::{HandlerNode, HandlerTimer};
 
 /// The figure to which the wait adds.
@@ -34,6 +35,7 @@ impl HandlerNode {
         if let Some(attempt) = waiting {
             self.waiting_for_connection.insert((place, ticket), (attempt, now));
             cx.set_timer(HandlerTimer::of_call(place, ticket), Span::from_nanos(attempt.until - now));
+            cx.internals().begin_place_wait(wait_id(place, ticket));
             let began = Activity::GuardWaitBegan { guard: Guard::Pool(0).name(), callee: attempt.to };
             cx.record(self.span_of_call(place, attempt.call).unwrap_or_default(), began);
         }
@@ -64,6 +66,7 @@ impl HandlerNode {
             return false;
         };
         let now = cx.monotonic_now();
+        cx.internals().end_place_wait(wait_id(place, ticket));
         cx.spend(SHARE_IN_POOL, Span::from_nanos(now - since));
         let ended = Activity::GuardWaitEnded { guard: Guard::Pool(0).name(), callee: to, timed_out: until <= now };
         cx.record(self.span_of_call(place, call).unwrap_or_default(), ended);

@@ -25,8 +25,9 @@ pub(super) enum Instruction {
     Unlock,
     /// Fails if the request is of a later version.
     Understands(u32),
-    /// Begins strands here, the first of which has the answer. When all have joined, the next instruction follows.
-    Fork(Vec<usize>, usize),
+    /// Begins strands here, the first of which has the answer. When all have joined, it goes there. The flag is
+    /// `required`.
+    Fork(Vec<usize>, usize, bool),
     /// Makes the side call of this number, each repetition in a strand that begins at the next instruction. Then goes there.
     Side(usize, usize),
     /// Ends a strand.
@@ -105,7 +106,7 @@ impl HandlerProgram {
                     self.add_choice(|there| Instruction::UnlessChance(*share, there), then, otherwise);
                 }
                 StepSpec::ByEndpoint(branches, _) => self.add_endpoints(branches),
-                StepSpec::All(branches) => self.add_fork(branches),
+                StepSpec::All { branches, is_required } => self.add_fork(branches, *is_required),
                 StepSpec::ByKind { reads, writes } => self.add_choice(Instruction::IfWrite, reads, writes),
                 StepSpec::If { switch, usual, then, otherwise } => {
                     self.add_choice(|there| Instruction::IfOff(*switch, *usual, there), then, otherwise);
@@ -142,7 +143,7 @@ impl HandlerProgram {
             calls.extend(self.call_at(at));
             match &self.instructions[at] {
                 Instruction::Join | Instruction::Fail | Instruction::Answer => {}
-                Instruction::Fork(starts, after) => open.extend(starts.iter().chain([after])),
+                Instruction::Fork(starts, after, _) => open.extend(starts.iter().chain([after])),
                 Instruction::Side(_, there) | Instruction::IfOff(.., there) | Instruction::UnlessChance(_, there) => {
                     open.extend([at + 1, *there]);
                 }
@@ -169,7 +170,7 @@ impl HandlerProgram {
         ends.into_iter().for_each(|end| self.instructions[end] = Instruction::Jump(after));
     }
 
-    fn add_fork(&mut self, branches: &[Vec<StepSpec>]) {
+    fn add_fork(&mut self, branches: &[Vec<StepSpec>], is_required: bool) {
         let fork = self.reserve();
         let mut starts = Vec::with_capacity(branches.len());
         for branch in branches {
@@ -177,7 +178,7 @@ impl HandlerProgram {
             self.add(branch);
             self.instructions.push(Instruction::Join);
         }
-        self.instructions[fork] = Instruction::Fork(starts, self.instructions.len());
+        self.instructions[fork] = Instruction::Fork(starts, self.instructions.len(), is_required);
     }
 
     /// Adds two lists of steps, and before them the instruction that goes to the second one.

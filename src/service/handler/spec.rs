@@ -34,7 +34,11 @@ pub enum StepSpec {
     Wait(Sampler, Span),
     Call(Box<CallStep>),
     Understands(u32),
-    All(Vec<Vec<Self>>),
+    All {
+        branches: Vec<Vec<Self>>,
+        /// Whether the failure of any branch fails the step, and not only that of the first.
+        is_required: bool,
+    },
     If {
         switch: SwitchId,
         usual: bool,
@@ -150,7 +154,7 @@ impl StepSpec {
             Self::Work(_) | Self::Wait(..) | Self::Call(_) | Self::Understands(_) | Self::Fail => Vec::new(),
             Self::ByEndpoint(branches, _) => branches.iter().map(|(_, steps)| steps.as_slice()).collect(),
             Self::Locked(_, steps) => vec![steps],
-            Self::All(branches) => branches.iter().map(Vec::as_slice).collect(),
+            Self::All { branches, .. } => branches.iter().map(Vec::as_slice).collect(),
             Self::If { then: one, otherwise: other, .. }
             | Self::Chance { then: one, otherwise: other, .. }
             | Self::ByKind { reads: one, writes: other } => {

@@ -4,7 +4,7 @@ use partita_call::{FailureKind, Feedback, Reason};
 use partita_host::{
     Activity, CausalContext, ComputationId, Context, MergedInsert, NotDone, Reply, Request, Terms, Value,
 };
-use partita_kernel::{Draw, Purpose};
+use partita_kernel::{Draw, Purpose, Time};
 
 use super::Deadlines;
 use super::aside::Lease;
@@ -33,6 +33,8 @@ pub(super) struct Strand {
     pub(super) next: usize,
     /// How many strands it waits for.
     pub(super) forked: usize,
+    /// Whether its last `all` is `required`.
+    needs_all_branches: bool,
     /// The last side call that it has begun.
     pub(super) series: Option<CallSeries>,
     /// What it sends, if it is a repetition of a side call.
@@ -112,6 +114,7 @@ impl HandlerNode {
             parent,
             next,
             forked: 0,
+            needs_all_branches: false,
             series: None,
             outgoing: None,
             detour: None,
@@ -172,11 +175,11 @@ impl HandlerNode {
                         return self.fail(number, (&Reason::NotUnderstood.to_string(), None), cx);
                     }
                 }
-                Instruction::Fork(starts, after) => {
+                Instruction::Fork(starts, after, is_required) => {
                     if !cx.internals().begin_branches(starts.len()) {
                         return;
                     }
-                    (strand.next, strand.forked) = (*after, starts.len());
+                    (strand.next, strand.forked, strand.needs_all_branches) = (*after, starts.len(), *is_required);
                     let (job, answer) = (strand.job, strand.answer.clone());
                     let forked = starts.clone().into_iter().enumerate();
                     let forked: Vec<_> = forked
@@ -242,8 +245,8 @@ impl HandlerNode {
         }
     }
 
-    /// Ends a strand beside others, perhaps because it has `failed`; the last one lets their parent go on. Without the strand that has
-    /// the answer the parent fails, too; without another the answer is degraded.
+    /// Ends a parallel strand; the last one lets the parent go on. If the strand has `failed`, so does the parent if it needs that
+    /// strand, and otherwise the answer is degraded.
     fn join(&mut self, number: u64, failed: Option<StepFailure<'_>>, cx: &mut Context<'_, Self>) {
         let Some(Strand { parent: Some(parent), answer, .. }) = self.strands.remove(number).map(|strand| *strand)
         else {
@@ -265,6 +268,10 @@ impl HandlerNode {
         // A saga cannot do without a branch.
         let is_saga = self.jobs.get(waiting.job).is_some_and(|job| job.saga.has_begun);
         match failed {
+            Some(failure) if waiting.needs_all_branches => {
+                self.cancel_branches(parent, cx);
+                return self.fail(parent, failure, cx);
+            }
             Some(failure) if has_answer || is_saga => return self.fail(parent, failure, cx),
             Some(_) => waiting.answer.is_degraded = true,
             None if has_answer => {
@@ -277,6 +284,48 @@ impl HandlerNode {
         if waiting.forked == 0 {
             self.go_on(parent, cx);
         }
+    }
+
+    /// Returns the place of the call that a strand waits for, if that call may change something.
+    fn changing_call(&self, number: u64, job: &ActiveRequest) -> Option<usize> {
+        let strand = self.strands.get(number)?;
+        let Awaited::Call(place, _) = strand.awaits? else { return None };
+        let may_change = !strand.asks(job).0.is_read() || self.has_side_writes(place);
+        (may_change && self.program.calls[place].lock.is_none()).then_some(place)
+    }
+
+    /// Ends all strands below a strand. The request may go on, if an outer `all` can do without that strand.
+    fn cancel_branches(&mut self, parent: u64, cx: &mut Context<'_, Self>) {
+        let Some(number) = self.strands.get(parent).map(|strand| strand.job) else { return };
+        let Some(job) = self.jobs.get(number) else { return };
+        let (span, key) = (job.span, job.terms.idempotency);
+        // A strand has a higher number than its parent, so the list stays sorted.
+        let mut below = vec![parent];
+        for &strand in &job.strands {
+            if let Some(Parent::Fork(above, _) | Parent::Series(above)) =
+                self.strands.get(strand).and_then(|it| it.parent)
+                && below.binary_search(&above).is_ok()
+            {
+                below.push(strand);
+            }
+        }
+        let below = &below[1..];
+        let mut may_change = false;
+        cx.resume(span);
+        for &strand in below {
+            let Some(place) = self.changing_call(strand, job) else { continue };
+            may_change = true;
+            if self.strands.get(strand).is_some_and(|strand| !strand.asks(job).0.is_read()) {
+                self.let_forget(strand, place, cx);
+            }
+        }
+        self.jobs.get_mut(number).into_iter().for_each(|job| job.has_effect |= may_change);
+        below.iter().for_each(|&strand| self.give_lease_back(strand, cx));
+        below.iter().rev().for_each(|&strand| self.unlock((strand, span), usize::MAX, cx));
+        let left: Vec<_> = below.iter().filter_map(|&strand| Some((strand, self.strands.remove(strand)?))).collect();
+        cx.internals().end_branches(left.len());
+        self.give_up(left, (key, Time::from_nanos(cx.monotonic_now())), cx);
+        cx.resume(span);
     }
 
     /// Ends a strand that cannot go on. If no other takes its place, the request is answered with what is certain.
@@ -294,13 +343,7 @@ impl HandlerNode {
             return;
         };
         // Calls beside this one may still change something.
-        let is_changing = |strand: &Strand| match strand.awaits {
-            Some(Awaited::Call(place, _)) if self.program.calls[place].lock.is_none() => {
-                !strand.asks(active).0.is_read() || self.has_side_writes(place)
-            }
-            _ => false,
-        };
-        let may_change = strands.iter().filter_map(|&strand| self.strands.get(strand)).any(|it| is_changing(it));
+        let may_change = strands.iter().any(|&strand| self.changing_call(strand, active).is_some());
         let (reason, kind) = failure;
         let (reply, usual) = match *has_effect || may_change {
             true => (Reply::Unknown(reason.to_owned()), FailureKind::Lost),

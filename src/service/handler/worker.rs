@@ -111,8 +111,9 @@ impl HandlerNode {
             return self.call_queue(leader, receipt, cx);
         }
         match (result, receipt) {
+            (Ok(Reply::Ok(_) | Reply::No(_)), Some(_)) => {}
             // If an acknowledgement fails, the message comes back.
-            (_, Some(_)) => {}
+            (_, Some(receipt)) => cx.internals().abandon_message(replica, receipt),
             (Ok(Reply::Message(delivery)), None) => self.work_on(replica, (delivery, headers), cx),
             (Ok(Reply::No(_)) | Err(CallError::Timeout), None) => self.take(cx),
             (_, None) => {

@@ -140,6 +140,7 @@ impl Core {
         if self.measures.calls.is_none() || request.is_of_worker() || request.key() == Some(Key::PROBE) {
             return;
         }
+        self.follow_read(id, (caller, callee), request, terms.idempotency);
         let (period, made, key, is_read) = (self.period(), self.now(), terms.idempotency, request.is_read());
         let call = MeasuredCall { caller, callee, key, made, period, is_read, has_reply: false, has_failed: false };
         let before = self.operation(&call).map_or(0, |state| {
@@ -194,6 +195,8 @@ impl Core {
 
     /// The caller is about to learn the result of a call, if that is still open.
     pub(crate) fn measure_result(&mut self, id: CallId, result: &Result<Reply, CallError>) {
+        self.end_read_attempt(id, result);
+        self.end_delivery(id, result);
         let Some(calls) = &mut self.measures.calls else { return };
         let Some(pending) = calls.pending.get_mut(id).filter(|_| self.calls.is_open(id)) else { return };
         pending.has_failed = result.is_err();

@@ -3,11 +3,11 @@
 use super::level::TimeWeighted;
 use super::{TimeWindow, find, place_of};
 use crate::core::Core;
-use crate::telemetry::readings::{FOR_CORE, MESSAGES, REQUESTS, RUN_QUEUE, ReadingKind, WAITING};
+use crate::telemetry::readings::{FOR_CORE, FOR_PLACE, MESSAGES, REQUESTS, RUN_QUEUE, ReadingKind, WAITING};
 use crate::telemetry::sign::SeenSign;
 use crate::{Context, Node, NodeId, Simulation};
 
-/// The gauges that are lengths of lines.
+/// The gauges that are lengths of lines for the node itself.
 const LINES: [&str; 4] = [WAITING, FOR_CORE, RUN_QUEUE, MESSAGES];
 
 /// One gauge of a node.
@@ -20,7 +20,7 @@ pub(super) struct NodeGauge {
 }
 
 impl Core {
-    fn gauge(&self, node: NodeId, name: &str) -> Option<&TimeWeighted> {
+    pub(super) fn gauge(&self, node: NodeId, name: &str) -> Option<&TimeWeighted> {
         find(&self.measures.node(node)?.gauges, name).map(|gauge| &gauge.level)
     }
 
@@ -58,6 +58,9 @@ impl Core {
         let changed = |sum: u64| sum.saturating_sub(before).saturating_add(value);
         if is_line {
             accumulators.line.set(changed(accumulators.line.value()), now, periods);
+        }
+        if let Some(all) = accumulators.line_with_places.as_mut().filter(|_| is_line || name == FOR_PLACE) {
+            all.set(changed(all.value()), now, periods);
         }
         if is_backlog {
             self.measures.unfinished = changed(self.measures.unfinished);

@@ -7,7 +7,7 @@ use partita_kernel::{Span, Time};
 use super::periods::{contains, overlap};
 use super::{TimeWindow, find};
 use crate::core::Core;
-use crate::telemetry::readings::WAITED;
+use crate::telemetry::readings::{FOR_PLACE, WAITED};
 use crate::{NodeId, Simulation};
 
 /// The load of one replica in a part of a run.
@@ -20,7 +20,7 @@ pub struct ReplicaLoad {
     pub busy: Span,
     /// The time of all its cores while its process existed.
     pub core_time: Span,
-    /// The largest number of requests, events and messages that waited there, and when it was first reached; `None` if nothing waited.
+    /// The largest number of requests, calls, events and messages that waited there, and when it was first reached; `None` if nothing waited.
     pub most_waiting: Option<(u64, Time)>,
     /// The time from then until nothing waited; `None` if that never happened.
     pub backlog_gone_after: Option<Span>,
@@ -28,6 +28,9 @@ pub struct ReplicaLoad {
     pub waited: Option<(Span, Time)>,
     /// The sum of all waits, as far as they lie in that part of the run. A message of a queue counts until it is done.
     pub time_in_line: Span,
+    /// `most_waiting` and `time_in_line`, without the waits of the replica's own calls for guards and locks.
+    #[doc(hidden)]
+    pub own_backlog: (Option<(u64, Time)>, Span),
 }
 
 impl ReplicaLoad {
@@ -71,13 +74,19 @@ impl Simulation {
         // Events and computations have cores of their own, so that together they can do more work than there is time.
         let busy = accumulators.map_or(0, |node| node.busy.integral_in(window, now, periods));
         let busy = Span::from_nanos(u64::try_from(busy).unwrap_or(u64::MAX)).min(core_time);
-        let peak = accumulators.and_then(|node| node.line.highest_in(window, now, periods));
+        let own_peak = accumulators.and_then(|node| node.line.highest_in(window, now, periods));
+        let with_places = accumulators.and_then(|node| node.line_with_places.as_ref());
+        let peak = with_places.map_or(own_peak, |line| line.highest_in(window, now, periods));
         let ended = accumulators.and_then(|node| find(&node.durations, WAITED));
         let ended = ended.into_iter().flat_map(|waits| waits.within(periods, window)).flatten().copied();
-        let open = self.core.in_line(node).filter(|&(since, waits)| waits && contains(window, since));
-        let longest = ended.chain(open.map(|(since, _)| (now.since(since), Reverse(since)))).max();
+        let for_places = accumulators.into_iter().flat_map(|node| node.place_waits.values().copied());
+        let open = self.core.in_line(node).filter_map(|(since, waits)| waits.then_some(since)).chain(for_places);
+        let open = open.filter(|&since| contains(window, since));
+        let longest = ended.chain(open.map(|since| (now.since(since), Reverse(since)))).max();
         let left = accumulators.into_iter().flat_map(|node| node.time_in_line.within(periods, window)).copied();
         let in_line = left.chain(self.core.in_line(node).map(|(since, _)| overlap(window, since, now)));
+        let in_line = in_line.fold(Span::ZERO, |sum, span| sum + span);
+        let for_places = self.core.gauge(node, FOR_PLACE).map_or(0, |gauge| gauge.integral_in(window, now, periods));
         ReplicaLoad {
             node,
             busy,
@@ -85,7 +94,8 @@ impl Simulation {
             most_waiting: peak.map(|peak| (peak.value, peak.at)),
             backlog_gone_after: peak.map_or(Some(Span::ZERO), |peak| Some(peak.cleared?.since(peak.at))),
             waited: longest.filter(|(span, _)| !span.is_zero()).map(|(span, Reverse(since))| (span, since)),
-            time_in_line: in_line.fold(Span::ZERO, |sum, span| sum + span),
+            time_in_line: in_line + Span::from_nanos(u64::try_from(for_places).unwrap_or(u64::MAX)),
+            own_backlog: (own_peak.map(|peak| (peak.value, peak.at)), in_line),
         }
     }
 }

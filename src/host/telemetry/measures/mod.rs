@@ -4,23 +4,28 @@
 //! the run into periods wherever a window can start or end, and each accumulator keeps one value for each period. So their memory
 //! grows with the number of faults, and not with the number of requests.
 
+mod cache_reads;
 mod calls;
+mod deliveries;
 mod gauges;
 mod level;
 mod load;
 mod periods;
+mod places;
 mod waits;
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use partita_kernel::{Span, Time};
+use partita_kernel::{Span, Table, Time};
 
+pub use self::cache_reads::{CACHE_HITS, CACHE_MISSES, CacheCorrections};
 pub use self::calls::CallCounts;
 pub use self::load::ReplicaLoad;
 pub(crate) use self::periods::{TimeWindow, WHOLE_RUN};
 pub use self::waits::MessageEvent;
 
+use self::cache_reads::CacheReads;
 use self::calls::CallMeasures;
 use self::gauges::NodeGauge;
 use self::level::TimeWeighted;
@@ -28,7 +33,7 @@ use self::periods::{ByPeriod, Periods};
 use self::waits::TrackedMessages;
 use crate::core::Core;
 use crate::telemetry::readings::ReadingKind;
-use crate::{NodeId, Simulation};
+use crate::{CallId, NodeId, Simulation};
 
 /// The measures of all nodes.
 #[derive(Clone, Debug, Default)]
@@ -42,7 +47,10 @@ pub(crate) struct Accumulators {
     nodes: Vec<Option<Box<NodeAccumulators>>>,
     /// By the index of a service that tracks its messages.
     messages: BTreeMap<u32, TrackedMessages>,
+    /// The polls whose answer is on its way with a message, each with the replica of the queue and the receipt.
+    deliveries: Table<CallId, (NodeId, u64)>,
     calls: Option<CallMeasures>,
+    cache_reads: CacheReads,
     /// The requests and queued messages that all nodes have now.
     unfinished: u64,
 }
@@ -57,14 +65,19 @@ struct NodeAccumulators {
     gauges: Vec<(&'static str, NodeGauge)>,
     /// The handlers and computations that are running.
     busy: TimeWeighted,
-    /// The sum of the gauges of all lines.
+    /// The sum of the gauges of the lines for the node itself.
     line: TimeWeighted,
+    /// That sum plus the waits for places; `None` before the first such wait.
+    line_with_places: Option<TimeWeighted>,
+    /// The starts of the open waits for places.
+    place_waits: BTreeMap<u64, Time>,
     /// The time that those who have left a line spent in it.
     time_in_line: ByPeriod<Span>,
     /// The starts of the waits that the node has announced.
     waits: BTreeMap<u64, Time>,
     sent: ByPeriod<CallCounts>,
     received: ByPeriod<CallCounts>,
+    cache_corrections: ByPeriod<CacheCorrections>,
 }
 
 /// The place of a name among the few accumulators of a node. A name nearly always has the same address, which is quicker to compare.

@@ -1,9 +1,10 @@
 //! Waits: of requests at a node, which end with its process, and of messages in a queue, which may outlast it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use partita_kernel::Time;
 
+use super::deliveries::{LastDelivery, Worker};
 use crate::core::Core;
 use crate::telemetry::readings::{MESSAGES, WAITED};
 use crate::{Context, Node, NodeId, Simulation};
@@ -29,17 +30,28 @@ pub enum MessageEvent {
 pub(super) struct TrackedMessages {
     /// The replica that reported last. It has the gauge.
     holder: NodeId,
-    all: BTreeMap<u64, TrackedMessage>,
+    pub(super) all: BTreeMap<u64, TrackedMessage>,
     /// The highest id so far.
     newest: Option<u64>,
+    pub(super) last_delivery: Option<LastDelivery>,
+    /// The receipts of the deliveries that reached no worker, or that their worker has given up.
+    pub(super) abandoned: BTreeSet<u64>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct TrackedMessage {
+pub(super) struct TrackedMessage {
     since: Time,
     deliveries: u32,
     is_away: bool,
     is_durable: bool,
+    /// The worker to which the message is away, if that is known.
+    pub(super) worker: Option<Worker>,
+}
+
+impl TrackedMessage {
+    const fn new(since: Time, is_durable: bool) -> Self {
+        Self { since, deliveries: 0, is_away: false, is_durable, worker: None }
+    }
 }
 
 impl Core {
@@ -68,6 +80,7 @@ impl Core {
         }
         let waits = std::mem::take(&mut self.measures.node_mut(node).0.waits);
         waits.into_values().for_each(|since| self.end_wait(node, since));
+        self.end_place_waits(node);
         let Some(messages) = self.messages_held_by(node) else { return false };
         let lost: Vec<_> =
             messages.all.iter().filter(|(_, message)| !message.is_durable).map(|(&id, _)| id).collect();
@@ -87,6 +100,8 @@ impl Core {
             holder: node,
             all: BTreeMap::new(),
             newest: None,
+            last_delivery: None,
+            abandoned: BTreeSet::new(),
         })
     }
 
@@ -108,13 +123,16 @@ impl Core {
         self.set_gauge(node, MESSAGES, count);
     }
 
-    /// When each of those came that are in a line of a node now, and whether it still waits: a message that a worker has does not.
+    /// When each of those came that are in a line of a node now, and whether it still waits: a message that a live worker has does not.
     pub(super) fn in_line(&self, node: NodeId) -> impl Iterator<Item = (Time, bool)> {
         let part = &self.parts[node.0 as usize];
         let announced = self.measures.node(node).into_iter().flat_map(|node| node.waits.values().copied());
         let requests = announced.chain(part.run.waiting_since()).chain(part.computations.waiting_since());
         let messages = self.messages_held_by(node).into_iter().flat_map(|messages| messages.all.values());
-        requests.map(|since| (since, true)).chain(messages.map(|message| (message.since, !message.is_away)))
+        let waits = move |message: &TrackedMessage| {
+            !message.is_away || message.worker.is_some_and(|worker| self.is_abandoned(node, worker))
+        };
+        requests.map(|since| (since, true)).chain(messages.map(move |message| (message.since, waits(message))))
     }
 }
 
@@ -144,27 +162,36 @@ impl<N: Node> Context<'_, N> {
     }
 
     /// Reports what has happened to a message of a queue. From these reports the host keeps the gauge [`MESSAGES`], and measures
-    /// the age of a message at each delivery as [`WAITED`].
+    /// the age of a message at each delivery as [`WAITED`]. A message whose worker has died goes on waiting, provided that
+    /// the queue reports a delivery just before it replies with the message.
     ///
     /// `id` names the message within the service, so it counts once however many replicas have it, and keeps its age through restarts
     /// and changes of leader. Ids ascend. One replica at a time should report. Returns `false` if the event was reported before, as
     /// happens when a new leader applies the log again.
     pub fn track_message(&mut self, id: u64, event: MessageEvent) -> bool {
         let (node, now) = (self.me, self.core.now());
-        let TrackedMessages { all, newest, .. } = self.core.messages(node);
+        let TrackedMessages { all, newest, last_delivery, .. } = self.core.messages(node);
         let mut is_new = true;
         match (event, all.get_mut(&id)) {
             (MessageEvent::Stored | MessageEvent::Buffered, None) if Some(id) > *newest => {
                 *newest = Some(id);
-                let is_durable = event == MessageEvent::Stored;
-                all.insert(id, TrackedMessage { since: now, deliveries: 0, is_away: false, is_durable });
+                all.insert(id, TrackedMessage::new(now, event == MessageEvent::Stored));
             }
             (MessageEvent::Delivered(deliveries), Some(message)) if deliveries > message.deliveries => {
-                (message.deliveries, message.is_away) = (deliveries, true);
+                (message.deliveries, message.is_away, message.worker) = (deliveries, true, None);
+                *last_delivery = Some(LastDelivery { message: id, at: now });
                 let age = now.since(message.since);
                 self.core.measure(node, WAITED, age);
             }
-            (MessageEvent::Returned, Some(message)) => message.is_away = false,
+            (MessageEvent::Returned, Some(message)) => {
+                let (worker, age) = (message.worker.take(), now.since(message.since));
+                message.is_away = false;
+                // The message may become a dead letter, in which case no further delivery measures this wait.
+                if let Some(worker) = worker.filter(|&worker| self.core.is_abandoned(node, worker)) {
+                    self.core.messages(node).abandoned.remove(&worker.receipt);
+                    self.core.measure(node, WAITED, age);
+                }
+            }
             (MessageEvent::Removed, Some(_)) => self.core.remove_message(node, id),
             _ => is_new = false,
         }
@@ -180,7 +207,7 @@ impl<N: Node> Context<'_, N> {
         *newest = None;
         let recover = |id| {
             let since = before.remove(&id).map_or(now, |message| message.since);
-            (id, TrackedMessage { since, deliveries: 0, is_away: false, is_durable: true })
+            (id, TrackedMessage::new(since, true))
         };
         let recovered = ids.into_iter().map(recover).collect();
         for lost in std::mem::replace(before, recovered).into_values() {

@@ -47,6 +47,7 @@ fn descriptor(name: &str, comparison: StoreComparison) -> Descriptor {
         name: name.to_owned(),
         scope: Scope::AllClients,
         has_phases: comparison.is_by_operation,
+        is_per_replica: false,
         per_endpoint: if comparison.is_by_operation { PerEndpoint::Always } else { PerEndpoint::Never },
         needs: Needs::default(),
         judged_by: JudgedBy::Stores(comparison),

@@ -8,7 +8,7 @@ mod figure;
 mod lag;
 mod standard;
 
-pub(crate) use standard::{in_role, standard};
+pub(crate) use standard::{busy, in_role, standard};
 
 use crate::model::descriptor::Descriptor;
 use crate::reader::input::Kind;

@@ -5,7 +5,7 @@ use partita_check::{Consistency, Expectation, Guarantees, QueueAnomaly, QueueLim
 
 use crate::format::distribution::weight_ppb;
 use crate::reader::input::{
-    Fields, Kind, Spanned, bare, count, duration, integer, kind, non_empty_list, number, object, one_of,
+    Fields, Kind, Spanned, bare, boolean, count, duration, integer, kind, non_empty_list, number, object, one_of,
     positive_duration, ratio, service_name, text,
 };
 
@@ -38,7 +38,24 @@ pub(crate) fn in_role() -> Kind<(Expectation, Spanned<String>)> {
     )
 }
 
-/// All standard expectations except [`in_role`].
+/// The expectation that limits the use of cores, and whether it applies to each replica.
+pub(crate) fn busy() -> Kind<(Expectation, bool)> {
+    kind(
+        "busy",
+        "The share of the time in which the cores of a service are busy with `work` steps or events (`host.cpu`).",
+        object(|fields| {
+            let at_most = fields.required("at_most", "The largest share.", ratio());
+            let each = fields.maybe(
+                "each",
+                "Whether the limit applies to each replica; by default it applies to their mean.",
+                boolean(),
+            );
+            Some((Expectation::Busy { at_most: at_most? }, each? == Some(true)))
+        }),
+    )
+}
+
+/// All standard expectations except [`in_role`] and [`busy`].
 pub(crate) fn standard() -> Vec<Kind<Expectation>> {
     vec![
         kind(
@@ -82,14 +99,6 @@ pub(crate) fn standard() -> Vec<Kind<Expectation>> {
             }),
         ),
         kind(
-            "busy",
-            "The share of the time in which the cores of a service are busy with `work` steps or events (`host.cpu`).",
-            object(|fields| {
-                let at_most = fields.required("at_most", "The largest share.", ratio());
-                Some(Expectation::Busy { at_most: at_most? })
-            }),
-        ),
-        kind(
             "wasted",
             "The share of the answers that came after the caller had given up, or after another attempt had been answered: wasted work.",
             object(|fields| {
@@ -99,7 +108,7 @@ pub(crate) fn standard() -> Vec<Kind<Expectation>> {
         ),
         kind(
             "hits",
-            "The share of the reads that a cache answers from memory.",
+            "The share of the reads that a cache answers from memory. A read that finds it down or out of reach is a miss.",
             object(|fields| {
                 let at_least = fields.required("at_least", "The smallest share.", ratio());
                 Some(Expectation::Hits { at_least: at_least? })
@@ -107,8 +116,8 @@ pub(crate) fn standard() -> Vec<Kind<Expectation>> {
         ),
         kind(
             "waiting",
-            "The number of requests that wait at one replica, at its entry or for a core; for a queue, the number \
-             of its messages. With `\"at_most\": 0` in `after`: whether a backlog is gone in time.",
+            "The number of requests that wait at one replica, at its entry, for a core, or for a pool, a bulkhead \
+             or a lock; for a queue, the number of its messages. With `\"at_most\": 0` in `after`: whether a backlog is gone in time.",
             object(|fields| {
                 let at_most = fields.required("at_most", "The largest number.", count(0..=u64::MAX));
                 Some(Expectation::Waiting { at_most: at_most? })
@@ -116,7 +125,8 @@ pub(crate) fn standard() -> Vec<Kind<Expectation>> {
         ),
         kind(
             "waited",
-            "The longest single wait: of a request at an entry or for a core, or of a message in a queue.",
+            "The longest single wait: of a request at an entry, for a core, or for a pool, a bulkhead or a lock; or of a \
+             message in a queue, also while a dead worker holds it.",
             object(|fields| {
                 let at_most = fields.required("at_most", "The longest time.", duration());
                 Some(Expectation::Waited { at_most: at_most? })

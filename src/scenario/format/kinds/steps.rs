@@ -47,6 +47,12 @@ fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {
         "An additional `wait` for each request that the replica serves at that time, such as for a shared lock.",
         positive_duration(),
     );
+    let is_required = fields.maybe(
+        "required",
+        "Whether an `all` fails as soon as any of its lists fails. By default only the first list is needed, and without \
+         another one the answer is degraded.",
+        boolean(),
+    );
     let version = fields.maybe(
         "version",
         "The request format version that a `call` uses; by default that of the incoming request, initially 0. See \
@@ -93,6 +99,17 @@ fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {
         (step, None) => step,
         (_, Some(_)) => {
             fields.refuse("per_request", "this applies only to a \"wait\"");
+            return None;
+        }
+    };
+    let step = match (step, is_required?) {
+        (StepSpec::All { branches, .. }, Some(is_required)) => StepSpec::All { branches, is_required },
+        (step, None) => step,
+        (_, Some(_)) => {
+            fields.refuse(
+                "required",
+                "this applies only to an \"all\"; a \"call\" is required unless it is \"optional\"",
+            );
             return None;
         }
     };
@@ -158,8 +175,8 @@ fn kinds() -> Vec<Kind<StepSpec>> {
         kind(
             "all",
             "Lists of steps that run in parallel. The next step follows when all have ended; the first list \
-             provides the answer.",
-            non_empty_list(steps()).map(StepSpec::All),
+             provides the answer. See also `required`.",
+            non_empty_list(steps()).map(|branches| StepSpec::All { branches, is_required: false }),
         ),
         kind(
             "if",

@@ -1,0 +1,71 @@
+//! The workers that hold the messages of a queue.
+//!
+//! A queue hides a delivered message until its visibility timeout ends. If no worker has the message any more, it is waiting, although
+//! the queue does not know that.
+
+use partita_kernel::Time;
+
+use crate::core::Core;
+use crate::internals::Internals;
+use crate::{CallError, CallId, NodeId, QueuedRequest, Reply, RequestId};
+
+/// The process to which a message was delivered.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Worker {
+    node: NodeId,
+    incarnation: u64,
+    pub(super) receipt: u64,
+}
+
+/// The last delivery that a queue has tracked. The reply that carries the message follows at the same instant.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct LastDelivery {
+    pub(super) message: u64,
+    pub(super) at: Time,
+}
+
+impl Core {
+    /// Notes the worker whose poll a queue answers with a message.
+    pub(crate) fn note_worker(&mut self, queue: NodeId, poll: RequestId, delivery: &QueuedRequest) {
+        let (now, service) = (self.now(), self.nodes[queue.0 as usize].service);
+        let Some(messages) = self.measures.messages.get_mut(&service) else { return };
+        let last = messages.last_delivery.take().filter(|last| last.at == now);
+        let Some(message) = last.and_then(|last| messages.all.get_mut(&last.message)) else { return };
+        let (node, receipt) = (poll.from, delivery.receipt);
+        message.worker = Some(Worker { node, incarnation: self.parts[node.0 as usize].incarnation, receipt });
+        if self.calls.is_open(poll.call) {
+            messages.abandoned.remove(&receipt);
+            self.measures.deliveries.insert(poll.call, (queue, receipt));
+        } else {
+            messages.abandoned.insert(receipt);
+        }
+    }
+
+    /// Takes the result of a call. If a poll fails after the queue has answered it, the message has reached nobody.
+    #[inline]
+    pub(super) fn end_delivery(&mut self, call: CallId, result: &Result<Reply, CallError>) {
+        if let Some((queue, receipt)) = self.measures.deliveries.remove(call).filter(|_| result.is_err()) {
+            self.abandon_message(queue, receipt);
+        }
+    }
+
+    fn abandon_message(&mut self, queue: NodeId, receipt: u64) {
+        if let Some(messages) = self.measures.messages.get_mut(&self.nodes[queue.0 as usize].service) {
+            messages.abandoned.insert(receipt);
+        }
+    }
+
+    /// Whether the worker of a delivery has died, has never got the message, or has given it up.
+    pub(super) fn is_abandoned(&self, queue: NodeId, Worker { node, incarnation, receipt }: Worker) -> bool {
+        let messages = self.measures.messages.get(&self.nodes[queue.0 as usize].service);
+        self.parts[node.0 as usize].incarnation != incarnation
+            || messages.is_some_and(|messages| messages.abandoned.contains(&receipt))
+    }
+}
+
+impl Internals<'_> {
+    /// Notes that this worker will do nothing more for a message, which stays in the queue of that replica.
+    pub fn abandon_message(&mut self, queue: NodeId, receipt: u64) {
+        self.core.abandon_message(queue, receipt);
+    }
+}

@@ -1,0 +1,106 @@
+//! Judges the expectations of load, and lists what their measured values leave out.
+
+use std::cmp::Reverse;
+
+use partita_check::finding::{Finding, Omission, Text, text};
+use partita_check::{Expectation, Strain, Verdict, by_number};
+use partita_host::ReplicaLoad;
+
+use crate::judge::lead::Lead;
+use crate::model::hypothesis::Clause;
+use crate::observe::finished::FinishedRun;
+use crate::observe::load::{LoadWindow, Named};
+
+/// Judges an expectation of load for the named client, service or shard, or else for all.
+pub(crate) fn judge_load(
+    run: &FinishedRun<'_>,
+    (expectation, clause): (&Expectation, &Clause),
+    named: Option<Named>,
+) -> (Finding, Option<Lead>) {
+    let load = run.load_in(clause.phase);
+    let judge = |strain: &Strain| Finding::of_strain(expectation, clause.phase, Some(strain));
+    let strain = load.strain(expectation, named);
+    let finding = Finding::of_strain(expectation, clause.phase, strain.as_ref());
+    let finding = match expectation {
+        Expectation::Busy { .. } if clause.what.is_per_replica => busiest_replica(finding, &load, named, judge),
+        Expectation::Busy { .. } => with_busy_replicas(finding, &load, named, judge),
+        Expectation::Hits { .. } => with_absent_reads(finding, &load, named, judge),
+        _ => finding,
+    };
+    (finding, strain.and_then(|strain| load.place_of(&strain)).map(|(node, when)| Lead::Wait(node, when)))
+}
+
+/// Returns the loads of the replicas that ran, the busiest first.
+fn by_busy_share(load: &LoadWindow<'_>, named: Option<Named>) -> Vec<ReplicaLoad> {
+    let mut replicas = load.loads(&load.loaded_nodes(named));
+    replicas.retain(|replica| !replica.core_time.is_zero());
+    replicas.sort_unstable_by_key(|replica| (Reverse(replica.busy_share()), replica.node));
+    replicas
+}
+
+const fn busy_time(replica: &ReplicaLoad) -> Strain {
+    Strain::Busy { computed: replica.busy, cores: replica.core_time }
+}
+
+/// Replaces the finding on the mean of `busy` by that on the busiest replica.
+fn busiest_replica(
+    mean: Finding,
+    load: &LoadWindow<'_>,
+    named: Option<Named>,
+    judge: impl Fn(&Strain) -> Finding,
+) -> Finding {
+    let (replicas, expected) = (by_busy_share(load, named), text!("{} at each replica", mean.expected));
+    let Some(busiest) = replicas.first() else { return Finding { expected, ..mean } };
+    let (finding, name) = (judge(&busy_time(busiest)), Text::node(load.run.simulation.name(busiest.node)));
+    let explanation = finding.explanation.clone().then(Some(text!("That is the busiest replica, {}.", name)));
+    Finding { expected, explanation, ..finding }.judging(replicas.len() as u64)
+}
+
+/// Names the replicas above the limit, which the mean of `busy` hides.
+fn with_busy_replicas(
+    mean: Finding,
+    load: &LoadWindow<'_>,
+    named: Option<Named>,
+    judge: impl Fn(&Strain) -> Finding,
+) -> Finding {
+    let replicas = by_busy_share(load, named);
+    let above = replicas.iter().take_while(|replica| judge(&busy_time(replica)).verdict != Verdict::Holds).count();
+    let Some(busiest) = replicas.first().filter(|_| replicas.len() > 1) else { return mean };
+    let (name, share) = (Text::node(load.run.simulation.name(busiest.node)), judge(&busy_time(busiest)).observed);
+    let subject = match above {
+        1 => text!("1 replica above the limit, {} at {}", name, share),
+        _ => text!("{} replicas above the limit, the busiest {} at {}", above, name, share),
+    };
+    let words = text!("{} (`\"each\": true` judges each replica instead of the mean)", subject);
+    let could_change_verdict = mean.verdict == Verdict::Holds;
+    mean.omitting([Omission { reason: "busy_replica", count: above as u64, words, could_change_verdict }])
+}
+
+/// Adds the reads that the cache did not serve, and lists those that their callers held back.
+fn with_absent_reads(
+    finding: Finding,
+    load: &LoadWindow<'_>,
+    named: Option<Named>,
+    judge: impl Fn(&Strain) -> Finding,
+) -> Finding {
+    let reads = load.cache_reads(named);
+    let (judged, held_back) = (reads.hits + reads.misses, reads.held_back);
+    let could_change_verdict = [reads.hits, reads.hits + held_back]
+        .into_iter()
+        .any(|hits| judge(&Strain::Hits { hits, reads: judged + held_back }).verdict != finding.verdict);
+    let words = text!(
+        "{} that {} never sent because of the caller's own bulkhead, pool or limit",
+        Text::count(held_back, "read"),
+        by_number(held_back, "was", "were")
+    );
+    let unserved = (reads.unserved > 0).then(|| {
+        text!(
+            "{} found the cache down, out of reach or too slow, or {} refused because of its failures.",
+            Text::count(reads.unserved, "read"),
+            by_number(reads.unserved, "was", "were")
+        )
+    });
+    Finding { explanation: finding.explanation.clone().then(unserved), ..finding }
+        .judging(judged)
+        .omitting([Omission { reason: "own_limit", count: held_back, words, could_change_verdict }])
+}
