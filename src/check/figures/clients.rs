@@ -175,7 +175,8 @@ pub fn figures_of_part(
     name: &str,
     history: &History,
     windows: &Windows,
-    (is_meant, overdue): (&dyn Fn(&Operation) -> bool, &[Overdue]),
+    is_meant: &dyn Fn(&Operation) -> bool,
+    overdue: &[Overdue],
 ) -> Vec<Figure> {
     let of = |phase| Metrics::of_some(history, windows, phase, is_meant);
     let (subject, always) = (Subject::Client(name.to_owned()), of(Phase::Always));

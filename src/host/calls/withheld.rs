@@ -9,7 +9,7 @@ use partita_kernel::Time;
 
 /// An attempt that its caller did not send.
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
+#[non_exhaustive]
 pub struct WithheldCall {
     /// The node that wanted to call.
     pub caller: NodeId,

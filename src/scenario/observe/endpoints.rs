@@ -29,7 +29,7 @@ pub(crate) fn figures(scenario: &Scenario, recording: &Recording, windows: &Wind
             let overdue =
                 demand::overdue(scenario, recording).filter(|it| callers.contains_unstarted(scenario, recording, it));
             let overdue: Vec<_> = overdue.map(|it| (it.client, it.planned.at)).collect();
-            figures.extend(figures_of_part(&name, &recording.history, windows, (&is_meant, &overdue)));
+            figures.extend(figures_of_part(&name, &recording.history, windows, &is_meant, &overdue));
         }
     }
     figures
