@@ -1,8 +1,10 @@
 //! The checked `Scenario`, and the routes between its services.
 
+pub(crate) mod amplification;
 pub(crate) mod backends;
 pub(crate) mod client;
 pub(crate) mod connections;
+pub(crate) mod consumers;
 pub(crate) mod controls;
 pub(crate) mod deployable;
 pub(crate) mod descriptor;
