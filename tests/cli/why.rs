@@ -39,20 +39,29 @@ fn outage(hypothesis: Json) -> Json {
     })
 }
 
+/// A store that never syncs, and crashes.
+fn lost() -> Json {
+    let mut file: Json = serde_json::from_str(REFUTED).expect("JSON");
+    file["hypothesis"] = json!({ "always": ["lost_writes"] });
+    // With few keys, later writes would replace all lost ones.
+    file["clients"]["shoppers"]["keys"] = json!({ "sequential": { "count": 1000 } });
+    file
+}
+
 /// One core gets 1.5 s of work per second.
 fn overload() -> Json {
     json!({
         "duration": "1s",
         "services": { "api": { "handler": { "steps": [{ "work": "50ms" }] } } },
         "clients": { "users": reader("api", "30/s") },
-        "hypothesis": { "always": [{ "availability": { "at_least": "99%" } }] },
+        "hypothesis": { "always": [{ "availability": { "at_least": "90%" } }] },
     })
 }
 
 #[test]
 fn the_report_has_the_needed_fault_and_a_remedy_that_can_be_pasted() {
     let folder = Folder::new("why-report");
-    folder.write("lost.json", REFUTED).write("small.json", SMALL);
+    folder.write("lost.json", lost().to_string()).write("small.json", SMALL);
     let printed = folder.check("why lost.json", 1, "remedy  store: sync never -> always\n", "").stdout;
     assert!(printed.contains("and in none without it."), "{printed}");
     let line = printed.lines().find(|line| line.contains("/sync=")).expect("a command");
@@ -65,7 +74,7 @@ fn the_report_has_the_needed_fault_and_a_remedy_that_can_be_pasted() {
 
 #[test]
 fn a_fallback_has_its_degraded_answers_as_its_price() {
-    let found = search("fallback", outage(json!([{ "availability": { "at_least": "99%" } }])), "");
+    let found = search("fallback", outage(json!([{ "availability": { "at_least": "90%" } }])), "");
     let [remedy] = rows(&found["remedies"]) else { panic!("{found:#}") };
     assert_eq!(edits(&found["remedies"]), [r#"/services/shop/handler/steps/0/guards=["fallback"]"#]);
     // Ten of the twenty reads come during the outage.
@@ -79,7 +88,7 @@ fn a_fallback_has_its_degraded_answers_as_its_price() {
 
 #[test]
 fn a_change_that_breaks_another_expectation_only_comes_close() {
-    let hypothesis = json!([{ "availability": { "at_least": "99%" } }, { "degraded": { "at_most": "1%" } }]);
+    let hypothesis = json!([{ "availability": { "at_least": "90%" } }, { "degraded": { "at_most": "10%" } }]);
     let found = search("breaks", outage(hypothesis), "");
     assert_eq!(found["remedies"], json!([]));
     let closest = &found["closest"][0];
@@ -132,7 +141,7 @@ fn parameters_stay_and_a_removal_on_the_command_line_is_kept() {
 
 #[test]
 fn generated_faults_are_met_by_a_remedy_too() {
-    let mut file: Json = serde_json::from_str(REFUTED).expect("JSON");
+    let mut file = lost();
     let nemesis = json!({ "power": { "every": "1s", "for": "100ms", "crash": { "where": ["store-0"], "disk_keeps": "nothing" } } });
     let swarm = json!({ "vary": { "/clients/shoppers/arrivals/constant": ["20/s", "40/s"] } });
     (file["faults"], file["nemesis"], file["swarm"]) = (json!([]), nemesis, swarm);

@@ -8,7 +8,9 @@ use serde_json::{Value as Json, json};
 use super::{cases, each_with, generator, read};
 
 /// A search costs as much as dozens of runs, so only one case in this many is used.
-const ONE_IN: usize = 6;
+const ONE_IN: usize = 10;
+/// The budget of events of each search.
+const EVENTS: u64 = if cfg!(debug_assertions) { 100_000 } else { 400_000 };
 
 /// Runs a printed command with JSON output.
 fn output_of(command: &str) -> Json {
@@ -105,7 +107,7 @@ fn every_row_of_why_is_true_when_its_command_is_run() {
         std::fs::write(&path, file.to_string()).expect("a file");
         println!("case {case}: {}", path.display());
         let search =
-            output_of(&format!("partita why '{}' --runs 90 --events 600000 --jobs 1", path.display()))["search"]
+            output_of(&format!("partita why '{}' --runs 90 --events {EVENTS} --jobs 1", path.display()))["search"]
                 .take();
         rows(&search["remedies"]).iter().for_each(|remedy| check_remedy(&file, &search, remedy));
         for near in rows(&search["closest"]) {

@@ -120,7 +120,9 @@ impl<'a> Walk<'a> {
         if let Some((long, field)) = long_form(&forms).filter(|_| !value.is_some_and(Value::is_object)) {
             return self.short_form((long, field), value, place);
         }
-        let scalars: Vec<_> = forms.iter().filter(|form| is_scalar(form)).collect();
+        // The long form has the choice in one of its fields.
+        let is_long = long_form(&forms).is_some();
+        let scalars: Vec<_> = forms.iter().filter(|form| is_scalar(form) && !is_long).collect();
         // The bare names in a list of kinds, such as steps, are no choice of a setting.
         let is_element = place.pointer.rsplit('/').next().is_some_and(|token| token.parse::<usize>().is_ok());
         for form in scalars.iter().filter(|_| !is_element) {
@@ -232,12 +234,23 @@ impl<'a> Walk<'a> {
         self.add(place, action, step.value, tier).is_capacity = is_capacity;
     }
 
-    /// Adds the changes of a list of guards: one added, one removed, or two neighbours swapped.
+    /// Adds the changes of a list of guards: one removed, two neighbours swapped, or one added.
     fn stack(&mut self, declared: &Value, resolved: Option<&Value>, place: &Place<'_>) {
         let written = self.versions.file.pointer(&place.pointer).filter(|it| it.is_array()).or(resolved);
         let list = written.and_then(Value::as_array).cloned().unwrap_or_default();
         let kinds: Vec<_> = resolved.and_then(Value::as_array).into_iter().flatten().map(kind_of).collect();
         let rank = |kind: &str| declared["order"].as_array().into_iter().flatten().position(|it| it == kind);
+        for (index, kind) in kinds.iter().enumerate() {
+            let mut changed = list.clone();
+            changed.remove(index);
+            self.add(place, Action::Remove((*kind).to_owned()), changed.into(), Tier::Structure);
+            if let Some(inner) = kinds.get(index + 1) {
+                let mut changed = list.clone();
+                changed.swap(index, index + 1);
+                let action = Action::Swap { outer: (*kind).to_owned(), inner: (*inner).to_owned() };
+                self.add(place, action, changed.into(), Tier::Structure);
+            }
+        }
         for added in declared["additions"].as_array().into_iter().flatten().filter_map(Value::as_array) {
             if added.iter().any(|guard| kinds.contains(&kind_of(guard)) || place.barred == Some(kind_of(guard))) {
                 continue;
@@ -249,17 +262,6 @@ impl<'a> Walk<'a> {
                 changed.insert(inner.unwrap_or(changed.len()), guard.clone());
             }
             self.add(place, Action::Add(added), changed.into(), Tier::Structure);
-        }
-        for (index, kind) in kinds.iter().enumerate() {
-            let mut changed = list.clone();
-            changed.remove(index);
-            self.add(place, Action::Remove((*kind).to_owned()), changed.into(), Tier::Structure);
-            if let Some(inner) = kinds.get(index + 1) {
-                let mut changed = list.clone();
-                changed.swap(index, index + 1);
-                let action = Action::Swap { outer: (*kind).to_owned(), inner: (*inner).to_owned() };
-                self.add(place, action, changed.into(), Tier::Structure);
-            }
         }
     }
 

@@ -42,9 +42,10 @@ impl Change {
             }
     }
 
-    /// Whether the change only gives a setting another duration.
+    /// Whether the change only gives a setting another duration, and does not switch it on or off.
     pub(super) fn is_timing(&self) -> bool {
-        let is_duration = |value: &Value| value.as_str().is_some_and(|text| duration(text).is_ok());
+        let is_duration =
+            |value: &Value| value.as_str().is_some_and(|text| duration(text).is_ok_and(|span| !span.is_zero()));
         matches!(&self.action, Action::Set { from: Some(from), to: Some(to) } if is_duration(from) && is_duration(to))
     }
 }

@@ -18,7 +18,7 @@ impl Merit {
     fn of(changes: &[Change], price: &[Cost]) -> Self {
         if price.iter().any(|cost| cost.is_undone_work) {
             Self::Partial
-        } else if changes.iter().any(|change| change.is_capacity) {
+        } else if adds_capacity(changes, price) {
             Self::Capacity
         } else {
             Self::Design
@@ -52,4 +52,9 @@ impl Passed {
 
 pub(super) fn loses_answers(price: &[Cost]) -> bool {
     price.iter().any(|cost| cost.before.name == "availability")
+}
+
+/// Whether a change adds a resource or raises a limit, or makes an autoscaler use more replicas.
+pub(super) fn adds_capacity(changes: &[Change], price: &[Cost]) -> bool {
+    changes.iter().any(|change| change.is_capacity) || price.iter().any(|cost| cost.before.name == "replica_time")
 }

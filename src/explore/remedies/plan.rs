@@ -33,8 +33,6 @@ pub(super) struct Candidate {
     pub(super) changes: Vec<Change>,
     /// The seed to screen it with, as a place among the seeds of the search.
     pub(super) seed: usize,
-    /// Whether it is a pair whose second change has not helped by itself, and so may only reshuffle the events.
-    pub(super) may_be_luck: bool,
 }
 
 /// A candidate that is no remedy.
@@ -75,7 +73,7 @@ impl Plan {
         for change in changes {
             let tier = if is_of_figure { change.tier.max(Tier::Number) } else { change.tier };
             let stage = stages.entry((path.has(&change.owner), tier)).or_default();
-            stage.push(Candidate { changes: vec![change], seed: 0, may_be_luck: false });
+            stage.push(Candidate { changes: vec![change], seed: 0 });
         }
         let rounds = |is_on_path: bool, tiers: RangeInclusive<Tier>| {
             let stages = stages.range((is_on_path, *tiers.start())..=(is_on_path, *tiers.end()));
@@ -140,9 +138,8 @@ impl Plan {
             let (document, scenario) = original.edited(std::slice::from_ref(&first.edit))?;
             let versions = Versions { file: &document.tree().to_value(), resolved: &scenario.resolved };
             let is_new = |change: &Change| is_within(&change.target, &first.target);
-            // A change that fails only under some seeds would hold by chance with any partner, so its partner has to help too.
             let may_help = |change: &Change, alone: Option<f64>| match alone {
-                Some(distance) => distance < HELPED || seed == 0 && change.tier <= Tier::Number,
+                Some(distance) => distance < HELPED || change.tier <= Tier::Number,
                 None => is_new(change),
             };
             let partners = candidates(&self.schema, versions, &self.pinned).into_iter();
@@ -155,11 +152,7 @@ impl Plan {
                 None if change.tier == Tier::Structure => (1, 0, change.tier),
                 _ => (2, u64::from(change.owner != first.owner), change.tier),
             });
-            let pair = |(alone, second): (Option<f64>, _)| Candidate {
-                changes: vec![first.clone(), second],
-                seed,
-                may_be_luck: alone.is_none_or(|distance| distance >= HELPED),
-            };
+            let pair = |(_, second)| Candidate { changes: vec![first.clone(), second], seed };
             Some(partners.into_iter().take(PARTNERS).map(pair).collect())
         };
         bases.iter().enumerate().filter_map(round).collect()

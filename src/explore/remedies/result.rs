@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 use partita_check::finding::Finding;
 
 use super::change::{Change, Edit};
+use super::merit::adds_capacity;
 use super::price::Cost;
 
 /// The findings of a search so far.
@@ -67,10 +68,10 @@ pub struct Remedy {
 }
 
 impl Remedy {
-    /// Whether one of the changes adds a resource or raises a limit.
+    /// Whether it needs more resources or higher limits.
     #[must_use]
     pub fn is_capacity(&self) -> bool {
-        self.changes.iter().any(|change| change.is_capacity)
+        adds_capacity(&self.changes, &self.price)
     }
 }
 

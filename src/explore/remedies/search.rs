@@ -6,7 +6,7 @@
 //! A remedy is also run under the seeds that did not fail. Any change reshuffles the events, so a rare bug usually disappears from
 //! the failing seeds whatever is changed, and moves to others. If the bug showed in k of the seeds, a change that does not affect it
 //! passes all of them with a probability of about e^-k. For the same reason, the first change of a pair has to fail by itself
-//! under enough seeds, unless the second has been seen to help.
+//! under enough seeds: otherwise any second change might seem to complete it.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -391,7 +391,7 @@ impl RemedySearch {
             if self.count(passed.merit()) >= passed.merit().wanted() || self.found.iter().any(is_known) {
                 continue;
             }
-            if passed.candidate.may_be_luck {
+            if passed.candidate.changes.len() > 1 {
                 match self.tested_alone.iter().find(|(change, _)| *change == passed.candidate.changes[0]) {
                     None => return Stage::Alone { passed, seed: 0, failures: 0 },
                     Some((_, false)) => continue,

@@ -31,11 +31,11 @@ const ORDER: &[&str] = &[
     "timeout",
 ];
 
-/// The guards that a remedy may add to a call. The fallback comes first.
+/// The guards that a remedy may add to a call. The first two are not for clients.
 const ADDITIONS: &[&str] = &[
     r#"["fallback"]"#,
-    r#"["retry"]"#,
     r#"[{"timeout": "timeout/4"}]"#,
+    r#"["retry"]"#,
     r#"["retry", {"timeout": "timeout/4"}]"#,
     r#"[{"hedge": {"after": "p95"}}]"#,
     r#"[{"circuit_breaker": {"window": 20, "open_for": "2s"}}]"#,
@@ -44,9 +44,10 @@ const ADDITIONS: &[&str] = &[
     r#"[{"bulkhead": {"max_concurrent": 10}}]"#,
 ];
 
-/// The guards of a client. A remedy adds no fallback to them: a client that answers itself would make any system available.
+/// The guards of a client. A remedy adds no fallback, with which a client would make any system available, and no timeout by
+/// itself, which would shorten the client's own.
 pub(crate) fn client_guards() -> Shape<Arc<[Guard]>> {
-    guards().tuned(Tuning::Stack { order: ORDER, additions: &ADDITIONS[1..] })
+    guards().tuned(Tuning::Stack { order: ORDER, additions: &ADDITIONS[2..] })
 }
 
 /// The guards of a call, outermost first.
