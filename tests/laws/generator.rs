@@ -4,6 +4,7 @@
 //! load and the latencies, so that guards act in many runs and not in all.
 
 mod operations;
+pub mod surroundings;
 mod topics;
 
 use partita::kernel::{Draw, SplitMix64};
@@ -17,14 +18,7 @@ const SWITCH: &str = "feature";
 
 /// The scenario of a case, with faults in most cases and without a hypothesis.
 pub fn scenario(case: u64) -> Json {
-    let mut generator = Generator {
-        draws: SplitMix64::new(case),
-        seconds: 0,
-        services: Map::new(),
-        callable: Vec::new(),
-        queues: Vec::new(),
-        caches: Vec::new(),
-    };
+    let mut generator = Generator::new(case);
     let mut file = generator.file(case);
     super::applications::add_to(&mut file, case);
     super::capacity::add_to(&mut file, case);
@@ -49,6 +43,17 @@ struct Generator {
 }
 
 impl Generator {
+    fn new(case: u64) -> Self {
+        Self {
+            draws: SplitMix64::new(case),
+            seconds: 0,
+            services: Map::new(),
+            callable: Vec::new(),
+            queues: Vec::new(),
+            caches: Vec::new(),
+        }
+    }
+
     fn percent(&mut self, share: u64) -> bool {
         self.draws.below(100) < share
     }

@@ -52,7 +52,7 @@ impl Generator {
         }
     }
 
-    fn health(&mut self, callable: &[String], scales: bool) -> Json {
+    pub(super) fn health(&mut self, callable: &[String], scales: bool) -> Json {
         let (mut health, probes) = (json!({}), self.between(0, 3));
         if probes > 0 {
             health["readiness"] = self.probe(callable);
