@@ -22,6 +22,7 @@ mod locks;
 mod measures;
 mod notices;
 mod objects;
+mod omissions;
 mod overload;
 mod own_kinds;
 mod parallel;

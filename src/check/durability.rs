@@ -51,6 +51,11 @@ impl FinalState {
         self.holders(key).map(|(_, value)| value).collect()
     }
 
+    /// Whether a live replica holds the object or is to hold it.
+    pub(super) fn shows(&self, key: Key) -> bool {
+        self.holders(key).next().is_some()
+    }
+
     /// Describes what the holders of an object hold.
     fn holdings(&self, key: Key) -> Text {
         let (nodes, values): (Vec<_>, Vec<_>) = self.holders(key).map(|(node, value)| (node.clone(), value)).unzip();

@@ -1,5 +1,6 @@
 //! Expectations: the conditions that a hypothesis can set for a run, and their checks.
 
+mod account;
 mod availability;
 mod consistency;
 mod contracts;
@@ -307,10 +308,13 @@ impl Expectation {
             Self::Latency { quantile, at_most } => {
                 evidence.latency(phase, (quantile, at_most), UnservedDemand::default())
             }
-            Self::Linearizable => evidence.linearizable(match evidence.model {
-                Some(model) => model.linearizable_typed(evidence.history, evidence.budget),
-                None => linearizable_as_asked_typed(evidence.history, evidence.budget),
-            }),
+            Self::Linearizable => {
+                let answer = match evidence.model {
+                    Some(model) => model.linearizable_typed(evidence.history, evidence.budget),
+                    None => linearizable_as_asked_typed(evidence.history, evidence.budget),
+                };
+                evidence.linearizable(answer).judging(evidence.answered() as u64)
+            }
             Self::LostWrites { at_most } => evidence.lost_writes(phase, at_most),
             Self::StaleReads { at_most } => evidence.stale_reads(phase, at_most),
             Self::VersionsBehind { at_most } => evidence.versions_behind(phase, at_most),
@@ -325,7 +329,7 @@ impl Expectation {
                 Some(criterion) => evidence.isolation(criterion),
                 None => {
                     let answer = consistency.judge_typed(&Value::Nil, evidence.history, evidence.budget);
-                    evidence.consistent(consistency, answer)
+                    evidence.consistent(consistency, answer).judging(evidence.answered() as u64)
                 }
             },
             Self::Queue(limits) => evidence.queue(phase, limits),

@@ -165,6 +165,19 @@ impl Finding {
         self
     }
 
+    /// Adds what the findings on other stores, shards or endpoints have judged and left out.
+    #[must_use]
+    pub fn with_accounts_of<'a>(mut self, others: impl IntoIterator<Item = &'a Self>) -> Self {
+        for other in others {
+            self.judged = self.judged.into_iter().chain(other.judged).reduce(|one, other| one + other);
+            let is_open = !self.is_refuted();
+            let weighed =
+                |it: &Omission| Omission { could_change_verdict: it.could_change_verdict && is_open, ..it.clone() };
+            self.not_judged.extend(other.not_judged.iter().map(weighed));
+        }
+        self
+    }
+
     #[must_use]
     pub fn with_operations(mut self, operations: impl IntoIterator<Item = usize>) -> Self {
         self.witness.operations.extend(operations);

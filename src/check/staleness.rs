@@ -94,6 +94,31 @@ pub fn freshness(history: &History) -> Vec<Freshness> {
     all
 }
 
+/// Returns the reads of registers that would be stale if each write of unknown outcome had taken effect before its client gave up.
+pub(super) fn reads_of_unknown_writes(history: &History) -> Vec<StaleRead> {
+    let operation = |index: usize| &history.operations[index];
+    let is_unknown =
+        |it: &Operation| matches!((&it.outcome, written(it)), (Outcome::Info(_), Some(Written::Value(_))));
+    if !history.operations.iter().any(is_unknown) {
+        return Vec::new();
+    }
+    let (kinds, mut doubtful) = (Kinds::of(history), Vec::new());
+    for operations in objects(history).values().filter(|it| kinds.kind(it) == Some(InferredKind::Register)) {
+        let writes = Writes::new(history, operations);
+        let doubt = |&read: &usize| {
+            let (true, Outcome::Ok(found)) = (operation(read).request.is_read(), &operation(read).outcome) else {
+                return None;
+            };
+            writes.writers.of(found).iter().find(|&&source| is_unknown(operation(source)))?;
+            let newer = *writes.first_from.get(writes.between(found, operation(read))?.after)?;
+            let by = operation(read).invoked.since(operation(newer).completed);
+            precedes(operation(newer), operation(read)).then_some(StaleRead { read, overwritten_by: newer, by })
+        };
+        doubtful.extend(operations.iter().filter_map(doubt));
+    }
+    doubtful
+}
+
 /// The acknowledged writes of a log or a set that its last read does not show, kept up to date from read to read.
 #[derive(Default)]
 struct Absent {

@@ -6,17 +6,24 @@ use std::panic::catch_unwind;
 use std::sync::LazyLock;
 
 use partita::check::Verdict;
-use partita::check::finding::{Finding, Measure};
+use partita::check::finding::{Finding, Measure, Omission};
 use serde_json::Value as Json;
 
 use super::cases;
 use super::harms::{self, Cause, Harm, Planted, Tally};
 
-/// The reasons for which a check may leave out a part of a planted harm's run.
-const EXCLUSIONS: &[(&str, &[&str])] = &[
-    ("availability", &["own_limit", "not_started", "client_down"]),
-    ("latency", &["own_limit", "not_started", "client_down"]),
+/// The reasons for which a check may leave out a part of its population, and the checks that may give each. None of them excuses the
+/// harm that a tally is certain of.
+const EXCLUSIONS: [(&str, &[&str]); 5] = [
+    ("own_limit", &["availability", "latency"]),
+    ("no_session", &["availability", "latency"]),
+    ("client_down", &["availability", "latency"]),
+    ("no_answer", &["wasted"]),
+    ("unknown_dequeue", &["queue"]),
 ];
+
+/// The reasons that leave nothing out, and name a fact that the measured value hides.
+const HIDDEN_FACTS: [&str; 3] = ["degraded", "failing_writes", "unknown_write"];
 
 /// The check of one run, beside the independent tally.
 struct Judgement {
@@ -85,6 +92,10 @@ fn measured_harm(finding: &Finding) -> Option<f64> {
     })
 }
 
+fn left_out(finding: &Finding) -> impl Iterator<Item = &Omission> {
+    finding.not_judged.iter().filter(|omission| !HIDDEN_FACTS.contains(&omission.reason))
+}
+
 /// The margin for shares that are rounded to parts per billion.
 const ROUNDING: f64 = 1e-8;
 
@@ -100,9 +111,10 @@ fn harm_is_noticed() {
             if let Some(measured) = measured_harm(finding).filter(|measured| measured + ROUNDING < tally.harm) {
                 return Some(format!("the harm is {}, but the check measures {measured}", tally.harm));
             }
-            let is_allowed =
-                |reason| EXCLUSIONS.iter().any(|(of, all)| *of == harm.expectation() && all.contains(&reason));
-            let omission = finding.not_judged.iter().find(|omission| !is_allowed(omission.reason))?;
+            let is_allowed = |it: &&Omission| {
+                EXCLUSIONS.iter().any(|(reason, checks)| *reason == it.reason && checks.contains(&harm.expectation()))
+            };
+            let omission = left_out(finding).find(|omission| !is_allowed(omission))?;
             Some(format!("the check leaves out {}", omission.words))
         },
     );
@@ -113,8 +125,14 @@ fn the_same_system_holds_without_the_harm() {
     for_all_trials(
         |trial| vec![&trial.healthy],
         |harm, Judgement { finding, tally, .. }| {
-            let is_healthy = finding.verdict == Verdict::Holds && tally.harm <= harm.limit;
-            (!is_healthy).then(|| format!("the harm is {}, and the limit {}", tally.harm, harm.limit))
+            if finding.verdict != Verdict::Holds || tally.harm > harm.limit {
+                return Some(format!("the harm is {}, and the limit {}", tally.harm, harm.limit));
+            }
+            // Only the calls that a limit or a crash of their own caller has stopped can cast doubt on a healthy system.
+            let mut doubts = finding.not_judged.iter().filter(|omission| omission.could_change_verdict);
+            let doubt =
+                doubts.find(|omission| !["own_limit", "client_down", "no_session"].contains(&omission.reason))?;
+            Some(format!("the short report mentions {}", doubt.words))
         },
     );
 }
@@ -137,7 +155,7 @@ fn what_a_check_judged_and_left_out_adds_up_to_its_population() {
     for_all_trials(
         |trial| vec![&trial.healthy, &trial.harmed],
         |_, Judgement { finding, tally, .. }| {
-            let left_out: u64 = finding.not_judged.iter().map(|omission| omission.count).sum();
+            let left_out: u64 = left_out(finding).map(|omission| omission.count).sum();
             (finding.judged.map(|judged| (judged + left_out) as usize) != tally.population)
                 .then(|| format!("{:?} judged and {left_out} left out, of {:?}", finding.judged, tally.population))
         },

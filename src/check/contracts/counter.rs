@@ -97,12 +97,17 @@ fn is_counter(history: &History, operations: &[usize]) -> bool {
 
 /// Checks every sum that a counter returned against the additions and the given limits. Counters begin at `initial`.
 #[must_use]
-pub fn counter_bounds(
+pub fn counter_bounds(history: &History, initial: i64, limits: (Option<i64>, Option<i64>)) -> CounterReport {
+    judged_sums(history, initial, limits).0
+}
+
+/// As [`counter_bounds`], and the indices of the operations that returned a sum.
+pub(crate) fn judged_sums(
     history: &History,
     initial: i64,
     (at_least, at_most): (Option<i64>, Option<i64>),
-) -> CounterReport {
-    let mut report = CounterReport::default();
+) -> (CounterReport, Vec<usize>) {
+    let (mut report, mut judged) = (CounterReport::default(), Vec::new());
     for operations in objects(history).into_values().filter(|operations| is_counter(history, operations)) {
         // Certain additions are recorded at their completion time, possible additions at their invocation time.
         let [mut more, mut less, mut perhaps_more, mut perhaps_less] = [(); 4].map(|()| Sums::default());
@@ -140,11 +145,18 @@ pub fn counter_bounds(
             let is_possible = (possible.0..=possible.1).contains(&sum.into());
             let is_allowed = at_least.is_none_or(|least| least <= sum) && at_most.is_none_or(|most| sum <= most);
             report.sums += 1;
+            judged.push(index);
             if !(is_possible && is_allowed) {
                 report.out_of_bounds.push(OutOfBounds { operation: index, sum, possible });
             }
         }
     }
     report.out_of_bounds.arrange_by_key(|sum| sum.operation);
-    report
+    (report, judged)
+}
+
+/// Returns the operations on the objects that got additions and also other changes. [`counter_bounds`] skips these objects.
+pub(crate) fn on_mixed_counters(history: &History) -> impl Iterator<Item = usize> {
+    let is_addition = |&index: &usize| matches!(history.operations[index].request, Request::Add { .. });
+    objects(history).into_values().filter(move |it| !is_counter(history, it) && it.iter().any(is_addition)).flatten()
 }

@@ -16,8 +16,10 @@ mod unique_ids;
 
 pub use bank::{BankAnomaly, BankReport, bank};
 pub use counter::{CounterReport, OutOfBounds, counter_bounds};
+pub(crate) use counter::{judged_sums, on_mixed_counters};
 pub use long_fork::{LongForks, long_forks};
 pub use mutual_exclusion::{MutualExclusion, mutual_exclusion};
+pub(crate) use queue::queue_account;
 pub use queue::{QueueAnomaly, QueueLimits, QueueReport, queue_contract};
 pub use set_full::{ElementFate, SetElement, SetReport, set_full};
 pub use unique_ids::{GENERATE, UniqueIds, unique_ids};

@@ -174,16 +174,31 @@ impl QueueReport {
 /// using their first dequeue.
 #[must_use]
 pub fn queue_contract(history: &History, replicas: &[Replica]) -> QueueReport {
-    let mut report = QueueReport::default();
+    queue_account(history, replicas).0
+}
+
+/// The enqueues whose elements are missing, and not reported as lost.
+#[derive(Default)]
+pub(crate) struct MissingElements {
+    /// A dequeue of unknown outcome may have taken them.
+    pub(crate) excused: Vec<usize>,
+    /// They may still be in the queue.
+    pub(crate) left: Vec<usize>,
+}
+
+/// As [`queue_contract`], and the missing elements that it does not report as lost.
+pub(crate) fn queue_account(history: &History, replicas: &[Replica]) -> (QueueReport, MissingElements) {
+    let (mut report, mut missing) = (QueueReport::default(), MissingElements::default());
     for (key, operations) in objects(history) {
         let queue = QueueOperations::new(history, &operations);
         report.deliveries += queue.takings.values().map(|takings| takings.len() as u64).sum::<u64>();
         queue.count_takings(&mut report);
-        queue.find_lost(held(replicas, key), &mut report);
+        queue.find_lost(held(replicas, key), &mut report, &mut missing);
         queue.find_reordered(&mut report);
     }
     report.anomalies.arrange();
-    report
+    report.left = missing.left.len() as u64;
+    (report, missing)
 }
 
 /// The elements of a queue that live replicas hold at the end; `None` if there is no such replica.
@@ -295,7 +310,7 @@ impl<'h> QueueOperations<'h> {
         before + at_once.filter(|&&put| !self.precedes(taking, put)).count()
     }
 
-    fn find_lost(&self, held: Option<BTreeSet<i64>>, report: &mut QueueReport) {
+    fn find_lost(&self, held: Option<BTreeSet<i64>>, report: &mut QueueReport, missing: &mut MissingElements) {
         let mut lost = Vec::new();
         for (element, puts) in &self.puts {
             let mut acknowledged: Vec<usize> =
@@ -310,12 +325,13 @@ impl<'h> QueueOperations<'h> {
                     (Some(true), _) => {}
                     (Some(false), empty) => lost.push([vec![put], empty.into_iter().collect()].concat()),
                     (None, Some(empty)) => lost.push(vec![put, empty]),
-                    (None, None) => report.left += 1,
+                    (None, None) => missing.left.push(put),
                 }
             }
         }
         lost.arrange();
         let certain = lost.len().saturating_sub(self.unknown);
+        missing.excused.extend(lost[certain..].iter().map(|shown_by| shown_by[0]));
         report.anomalies.extend(lost.into_iter().take(certain).map(|shown_by| (QueueAnomaly::Lost, shown_by)));
     }
 

@@ -27,6 +27,10 @@ pub(super) fn undecided(reason: String) -> Finding {
 }
 
 impl Evidence<'_> {
+    pub(super) fn answered(&self) -> usize {
+        self.history.operations.iter().filter(|operation| operation.outcome.is_answered()).count()
+    }
+
     /// Turns the checker's answer into a finding. The service's own order of operations can only disprove a refutation: if that
     /// order does not explain the history, another order still may.
     pub(super) fn linearizable(&self, (answer, sentence): TypedLinearizability) -> Finding {
@@ -54,7 +58,7 @@ impl Evidence<'_> {
             }
             Linearizability::Unknown { why } => undecided(why),
             Linearizability::Linearizable => {
-                let answered = self.history.operations.iter().filter(|o| o.outcome.is_answered()).count();
+                let answered = self.answered();
                 let story = text!(
                     "{} {}.",
                     Text::count(answered, "answered operation"),

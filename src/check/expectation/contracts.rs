@@ -1,17 +1,31 @@
 //! Verdicts on the contracts of queues, counters and ids, and on roles.
 
+use partita_host::Request;
+use partita_load::{Operation, Outcome};
+
+use super::account::{TWO_KINDS, of_other_kinds};
 use super::{Evidence, NAMED};
-use crate::contracts::{QueueLimits, counter_bounds, mutual_exclusion, queue_contract, unique_ids};
-use crate::finding::{Finding, Measure, Text, text};
-use crate::roles::{InRole, RoleLimit, in_role};
+use crate::contracts::{
+    GENERATE, QueueAnomaly, QueueLimits, judged_sums, mutual_exclusion, on_mixed_counters, queue_account, unique_ids,
+};
+use crate::finding::{Finding, Measure, Omission, Text, text};
+use crate::roles::{InRole, RoleLimit, Together, in_role};
 use crate::verdict::Class;
 use crate::window::Phase;
 
+const fn may_have_added(operation: &Operation) -> bool {
+    matches!((&operation.request, &operation.outcome), (Request::Add { .. }, Outcome::Ok(_) | Outcome::Info(_)))
+}
+
 impl Evidence<'_> {
     pub(super) fn queue(&self, phase: Phase, limits: QueueLimits) -> Finding {
-        let report = queue_contract(self.history, self.replicas);
+        let (report, missing) = queue_account(self.history, self.replicas);
         let counts = |operation: usize| self.counts(phase, operation);
         let (observed, anomalies) = report.summary(counts);
+        let [excused, left] =
+            [missing.excused, missing.left].map(|all| all.into_iter().filter(|&it| counts(it)).count());
+        let exceeds = |more: usize| (report.of(QueueAnomaly::Lost, counts).count() + more) as u64 > limits.lost;
+        let is_on_queue = |request: &Request| matches!(request, Request::Enqueue { .. } | Request::Dequeue { .. });
         let finding = match report.broken_typed(self.history, limits, counts) {
             Some((anomaly, explanation, operations)) => Finding::refuted(Class::Safety, observed, explanation)
                 .with_operations(operations.iter().copied().take(NAMED))
@@ -19,8 +33,8 @@ impl Evidence<'_> {
             None if report.deliveries == 0 => {
                 Finding::inconclusive(observed, "No element was dequeued, so there was nothing to check.")
             }
-            None if report.left > limits.lost => {
-                let left = Text::count(report.left, "acknowledged element");
+            None if exceeds(left) => {
+                let left = Text::count(left, "acknowledged element");
                 let why = text!("{} may be lost or still queued: the queue was never found empty.", left);
                 Finding::inconclusive(observed, why)
             }
@@ -28,11 +42,29 @@ impl Evidence<'_> {
                 Finding::holds(&observed, text!("In {}: {}.", Text::count(report.deliveries, "dequeue"), observed))
             }
         };
-        Finding { measured: anomalies.map(|count| Measure::Count(count as u64).into()), ..finding }
+        let omission = |reason, count: usize, why: &'static str, could_change_verdict| Omission {
+            reason,
+            count: count as u64,
+            words: text!("{} that {}", Text::count(count, "missing element"), why),
+            could_change_verdict,
+        };
+        let omitted = [
+            omission(
+                "unknown_dequeue",
+                excused,
+                "a dequeue of unknown outcome may have taken",
+                exceeds(excused + left),
+            ),
+            omission("no_evidence", left, "may still be in the queue", false),
+        ];
+        let judged = self.succeeded(phase, is_on_queue).count() - excused - left;
+        let finding = Finding { measured: anomalies.map(|count| Measure::Count(count as u64).into()), ..finding };
+        finding.of_population((judged, "answered enqueue or dequeue"), phase, omitted)
     }
 
     pub(super) fn counter_bounds(&self, phase: Phase, limits: (Option<i64>, Option<i64>)) -> Finding {
-        let report = counter_bounds(self.history, 0, limits);
+        let (report, sums) = judged_sums(self.history, 0, limits);
+        let judged = sums.iter().filter(|&&sum| self.counts(phase, sum)).count();
         let bad: Vec<_> = report.out_of_bounds.iter().filter(|sum| self.counts(phase, sum.operation)).collect();
         let observed = text!("{} out of bounds", Text::count(bad.len(), "sum"));
         let finding = match bad.first() {
@@ -45,15 +77,24 @@ impl Evidence<'_> {
                 observed,
                 "No counter was read, or only counters with compensations, which are not judged.",
             ),
+            None if !self.history.operations.iter().any(may_have_added) => {
+                Finding::inconclusive(observed, "No addition took effect, so no counter changed.")
+            }
             None => {
-                let sums = Text::count(report.sums, "sum");
+                let sums = Text::count(judged, "sum");
                 Finding::holds(observed, text!("Each of {} lies within the bounds that the additions allow.", sums))
             }
         };
-        finding.counting(bad.len())
+        let is_read = |&index: &usize| {
+            let operation = &self.history.operations[index];
+            operation.request.is_read() && matches!(operation.outcome, Outcome::Ok(_)) && self.counts(phase, index)
+        };
+        let mixed = of_other_kinds(on_mixed_counters(self.history).filter(is_read).count(), "read", TWO_KINDS, true);
+        finding.counting(bad.len()).of_population((judged, "sum"), phase, [mixed])
     }
 
     pub(super) fn mutual_exclusion(&self, phase: Phase) -> Finding {
+        let judged = self.succeeded(phase, |request| matches!(request, Request::Acquire { .. })).count();
         let mut locks = mutual_exclusion(self.history);
         locks.together.retain(|&(late, _)| self.counts(phase, late));
         locks.tokens.retain(|&(late, _)| self.counts(phase, late));
@@ -63,12 +104,13 @@ impl Evidence<'_> {
                 (count, _) => (count, text!("{} while another one held the lock", Text::count(count, "acquisition"))),
             };
             let finding = Finding::refuted(Class::Safety, observed, explanation);
-            return finding.counting(count).with_operations(operations).with_anomaly(anomaly);
+            return finding.counting(count).with_operations(operations).with_anomaly(anomaly).judging(judged as u64);
         }
-        let taken = Text::count(locks.acquisitions, "time");
+        let taken = Text::count(judged, "time");
         let story = text!("Locks were taken {}, never while another session certainly held them.", taken);
         let finding = Finding::holds("one holder at a time", story);
-        if locks.is_shared { finding } else { finding.untested("No two sessions took the same lock.") }
+        let finding = if locks.is_shared { finding } else { finding.untested("No two sessions took the same lock.") };
+        finding.of_population((judged, "acquisition"), phase, [])
     }
 
     pub(super) fn unique_ids(&self, phase: Phase) -> Finding {
@@ -83,7 +125,9 @@ impl Evidence<'_> {
             }
             None => Finding::holds(observed, text!("{} ids were issued, all distinct.", ids.given)),
         };
-        finding.counting(ids.repeated.len())
+        let issued =
+            self.succeeded(phase, |request| matches!(request, Request::Custom { name, .. } if name == GENERATE));
+        finding.counting(ids.repeated.len()).of_population((issued.count(), "id"), phase, [])
     }
 
     pub(super) fn one_leader_per_epoch(&self, phase: Phase) -> Finding {
@@ -110,7 +154,7 @@ impl Evidence<'_> {
                 Finding::holds(observed, text!("Of {}, no two shared an epoch.", Text::count(taken.len(), "leader")))
             }
         };
-        finding.counting(epochs)
+        finding.counting(epochs).judging(taken.len() as u64)
     }
 
     pub(super) fn in_role(&self, phase: Phase, limit: &RoleLimit) -> Finding {
@@ -132,7 +176,32 @@ impl Evidence<'_> {
                 )
             }
         };
-        finding.counting(most)
+        finding.counting(most).of_population(
+            (taken.len(), "change of role"),
+            phase,
+            [self.earlier_excesses(phase, limit)],
+        )
+    }
+
+    /// Lists the times at which too many replicas came to share a role before a phase, and still did when it began.
+    fn earlier_excesses(&self, phase: Phase, limit: &RoleLimit) -> Omission {
+        let intervals =
+            if phase == Phase::Always || limit.per == Together::Epoch { &[] } else { self.windows.of(phase) };
+        let lasts = |it: &InRole<'_>| {
+            let Some(next) = intervals.get(intervals.partition_point(|interval| interval.end <= it.at())) else {
+                return false;
+            };
+            let remaining = it.replicas.iter().filter(|held| held.until.is_none_or(|until| until > next.start));
+            it.at() < next.start && remaining.count() as u64 > limit.at_most
+        };
+        let count =
+            if intervals.is_empty() { 0 } else { in_role(self.roles, limit).into_iter().filter(lasts).count() };
+        Omission {
+            reason: "earlier",
+            count: count as u64,
+            words: text!("{} that began before this phase and lasted into it", Text::count(count, "violation")),
+            could_change_verdict: true,
+        }
     }
 
     /// Returns advice if no node has declared any role.

@@ -17,9 +17,9 @@ impl Evidence<'_> {
         let own = OnceCell::new();
         let isolation = match self.isolation.unwrap_or(&own).get_or_init(judged) {
             Ok(isolation) => isolation,
-            Err(error) => return undecided(error.to_string()),
+            Err(error) => return undecided(error.to_string()).judging(self.committed() as u64),
         };
-        self.isolated(criterion, isolation)
+        self.isolated(criterion, isolation).judging(self.committed() as u64)
     }
 
     /// Turns the checker's answer into a finding.

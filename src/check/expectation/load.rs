@@ -73,7 +73,7 @@ impl Evidence<'_> {
         let degraded: Vec<usize> = reads.iter().copied().filter(is_degraded).collect();
         if reads.is_empty() {
             let why = text!("No read that was due {} was answered.", phase.words());
-            return Finding::inconclusive("nothing", why);
+            return Finding::inconclusive("nothing", why).judging(0);
         }
         let (part, whole) = (degraded.len() as u64, reads.len() as u64);
         let first = degraded.first().map(|&first| text!("; the first: {}", clause(self.history, first)));
@@ -92,7 +92,7 @@ impl Evidence<'_> {
             true => Finding::refuted(Class::Availability, observed, story)
                 .with_operations(degraded.into_iter().take(NAMED)),
         };
-        finding.measuring(share)
+        finding.measuring(share).judging(whole)
     }
 
     /// Checks for elements that appear more than once in a replica's log, although each was appended by one operation.

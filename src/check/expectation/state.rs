@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::{Evidence, Finding, NAMED, count_verdict};
 use crate::convergence::{Divergence, diverged_as_asked};
 use crate::durability::{FinalState, lost_writes_describing};
-use crate::finding::{Measure, Text, text};
+use crate::finding::{Measure, Omission, Text, text};
 use crate::liveness::Liveness;
 use crate::sentence::by_number;
 use crate::verdict::{Class, Verdict};
@@ -71,6 +71,20 @@ impl Evidence<'_> {
     }
 
     pub(super) fn convergence(&self) -> Finding {
+        let keys: BTreeSet<_> = self.replicas.iter().flat_map(|it| &it.entries).map(|entry| entry.0).gather();
+        let has_copies = |key| self.replicas.iter().filter(|it| !it.elsewhere.contains(key)).nth(1).is_some();
+        let compared = keys.iter().filter(|&key| has_copies(key)).count();
+        let single = Omission {
+            reason: "no_second_replica",
+            count: (keys.len() - compared) as u64,
+            words: text!("{} without a second live replica", Text::count(keys.len() - compared, "object")),
+            could_change_verdict: false,
+        };
+        self.compare_replicas(compared, keys.len()).judging(compared as u64).omitting([single])
+    }
+
+    /// Compares the live replicas, which hold `all` objects, and have several copies of `compared` of them.
+    fn compare_replicas(&self, compared: usize, all: usize) -> Finding {
         let diverged = diverged_as_asked(self.history, self.replicas);
         if let Some(Divergence { key, held }) = diverged.first() {
             let says = |(node, version, value): &(String, u64, partita_host::Value)| {
@@ -82,10 +96,8 @@ impl Evidence<'_> {
             let explanation = text!("At the end the replicas differ on {}: {}.", key, Text::list(&held, NAMED));
             return Finding::refuted(Class::Safety, observed, explanation).counting(diverged.len());
         }
-        let keys: BTreeSet<_> = self.replicas.iter().flat_map(|it| &it.entries).map(|entry| entry.0).gather();
-        let has_copies = |key| self.replicas.iter().filter(|it| !it.elsewhere.contains(key)).nth(1).is_some();
-        let objects = keys.iter().filter(|&key| self.replicas.len() < 2 || has_copies(key)).count();
-        if objects == 0 && !keys.is_empty() {
+        let objects = if self.replicas.len() < 2 { all } else { compared };
+        if objects == 0 && all > 0 {
             return Finding::inconclusive(
                 "nothing to compare",
                 "No object has two live replicas: nothing could differ.",

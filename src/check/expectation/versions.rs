@@ -2,19 +2,31 @@
 
 use std::cmp::Reverse;
 
+use super::account::{TWO_KINDS, of_other_kinds};
 use super::{AVAILABILITY_ALLOWANCE, Evidence, Finding, NAMED, count_verdict, share_finding};
 use crate::conflicts::conflicting_reads;
 use crate::durability::{FinalState, resurrected_typed};
-use crate::finding::{Measure, Text, text};
-use crate::metrics::{reaches, share_of};
+use crate::finding::{Measure, Omission, Text, text};
+use crate::metrics::{Reached, reaches, share_of};
+use crate::precedence::objects;
 use crate::sentence::clause;
-use crate::staleness::{StaleRead, freshness, stale_reads};
+use crate::staleness::{Freshness, StaleRead, freshness};
 use crate::vacuity::could_see_a_conflict;
 use crate::verdict::{Class, Verdict};
 use crate::window::Phase;
+use crate::writes::{Kinds, written};
 use partita_kernel::{Arrange, Span};
 
+/// The items of the checks of reads.
+const READ: &str = "answered read";
+
 impl Evidence<'_> {
+    fn freshness_in(&self, phase: Phase) -> Vec<Freshness> {
+        let mut reads = freshness(self.history);
+        reads.retain(|read| self.counts(phase, read.read));
+        reads
+    }
+
     /// A stale read and the write that it missed, in words.
     fn staleness(&self, stale: &StaleRead) -> Text {
         let (read, write) = (clause(self.history, stale.read), clause(self.history, stale.overwritten_by));
@@ -22,8 +34,8 @@ impl Evidence<'_> {
     }
 
     pub(super) fn stale_reads(&self, phase: Phase, at_most: u64) -> Finding {
-        let mut stale = stale_reads(self.history);
-        stale.retain(|stale| self.counts(phase, stale.read));
+        let reads = self.freshness_in(phase);
+        let mut stale: Vec<_> = reads.iter().filter_map(|read| read.stale).collect();
         stale.arrange_by_key(|stale| (Reverse(stale.by), stale.read));
         let story = match stale.first() {
             None => "Every read returned the last value acknowledged before it began, or a newer one.".into(),
@@ -32,7 +44,9 @@ impl Evidence<'_> {
         let observed = Text::count(stale.len(), "stale read");
         let verdict = count_verdict(stale.len(), at_most);
         let operations = stale.iter().flat_map(|stale| [stale.read, stale.overwritten_by]).take(NAMED);
-        self.unless_vacuous(Finding::new(verdict, observed, story).counting(stale.len()).with_operations(operations))
+        let omitted = self.omitted_reads(phase, &reads, |more| (stale.len() + more.len()) as u64 > at_most);
+        let finding = Finding::new(verdict, observed, story).counting(stale.len()).with_operations(operations);
+        self.unless_vacuous(finding).of_population((reads.len(), READ), phase, omitted)
     }
 
     pub(super) fn conflicting_reads(&self, phase: Phase, at_most: u64) -> Finding {
@@ -40,33 +54,37 @@ impl Evidence<'_> {
         reads.retain(|&read| self.counts(phase, read));
         let observed = Text::count(reads.len(), "conflicting read");
         let verdict = count_verdict(reads.len(), at_most);
-        let explanation = match reads.first() {
+        let finding = match reads.first() {
             None if !could_see_a_conflict(self.history) => {
-                return Finding::inconclusive(observed, "No read could have seen writes of two sessions at once.")
-                    .counting(0);
+                Finding::inconclusive(observed, "No read could have seen writes of two sessions at once.")
             }
-            None => "Every read found one value.".into(),
-            Some(&first) => text!("The first: {}.", clause(self.history, first)),
+            None => Finding::holds(observed, "Every read found one value."),
+            Some(&first) => Finding::new(verdict, observed, text!("The first: {}.", clause(self.history, first))),
         };
-        Finding::new(verdict, observed, explanation)
-            .counting(reads.len())
-            .with_operations(reads.into_iter().take(NAMED))
+        let omitted = self.omitted_transactions(phase, |split| {
+            let all = conflicting_reads(&split.history).into_iter();
+            all.filter(|&read| self.counts(phase, split.origin(read))).count() as u64 > at_most
+        });
+        let finding = finding.counting(reads.len()).with_operations(reads.into_iter().take(NAMED));
+        finding.of_population((self.single_reads(phase).count(), READ), phase, [omitted])
     }
 
     pub(super) fn t_visibility(&self, phase: Phase, after: Span, at_least: u64) -> Finding {
-        let reads = freshness(self.history);
-        let reads: Vec<_> = reads
-            .iter()
-            .filter(|read| self.counts(phase, read.read) && read.first_write.is_some_and(|since| since >= after))
-            .collect();
-        if reads.is_empty() {
-            let why = text!("No answered read began {} or more after a write of its object was acknowledged.", after);
-            return Finding::inconclusive("nothing", why);
-        }
+        let compared = self.freshness_in(phase);
+        let reads: Vec<_> =
+            compared.iter().filter(|read| read.first_write.is_some_and(|since| since >= after)).collect();
         let mut stale: Vec<_> =
             reads.iter().filter_map(|read| read.stale).filter(|stale| stale.by >= after).collect();
         stale.arrange_by_key(|stale| (Reverse(stale.by), stale.read));
         let (all, bad) = (reads.len() as u64, stale.len() as u64);
+        let omitted = self.omitted_reads(phase, &compared, |more| {
+            let bad = bad + more.iter().filter(|stale| stale.by >= after).count() as u64;
+            reaches(at_least, AVAILABILITY_ALLOWANCE, all.max(bad), bad) == Reached::No
+        });
+        if reads.is_empty() {
+            let why = text!("No answered read began {} or more after a write of its object was acknowledged.", after);
+            return Finding::inconclusive("nothing", why).of_population((0, READ), phase, omitted);
+        }
         let reached = reaches(at_least, AVAILABILITY_ALLOWANCE, all, bad);
         let worst = stale.first().map(|worst| text!("; the worst: {}", self.staleness(worst)));
         let story = text!(
@@ -80,14 +98,13 @@ impl Evidence<'_> {
         let share = Measure::Share(share_of(all - bad, all));
         let observed = text!("{} ({} of {})", share, all - bad, all);
         let operations = stale.iter().flat_map(|stale| [stale.read, stale.overwritten_by]).take(NAMED);
-        self.unless_vacuous(
-            share_finding(reached, Class::Safety, observed, story).measuring(share).with_operations(operations),
-        )
+        let finding =
+            share_finding(reached, Class::Safety, observed, story).measuring(share).with_operations(operations);
+        self.unless_vacuous(finding).of_population((reads.len(), READ), phase, omitted)
     }
 
     pub(super) fn versions_behind(&self, phase: Phase, at_most: u64) -> Finding {
-        let mut reads = freshness(self.history);
-        reads.retain(|read| self.counts(phase, read.read));
+        let reads = self.freshness_in(phase);
         let worst = reads.iter().max_by_key(|read| (read.versions_behind, std::cmp::Reverse(read.read)));
         let behind = worst.map_or(0, |worst| worst.versions_behind);
         let stale = worst.and_then(|worst| Some((worst.read, worst.stale?)));
@@ -106,13 +123,13 @@ impl Evidence<'_> {
         let verdict = if behind > at_most { Verdict::Refuted(Class::Safety) } else { Verdict::Holds };
         let operations = stale.into_iter().flat_map(|(read, stale)| [read, stale.overwritten_by]);
         let finding = Finding::new(verdict, text!("{} behind", Text::count(behind, "version")), story);
-        self.unless_vacuous(finding.measuring(Measure::Count(behind)).with_operations(operations))
+        let finding = self.unless_vacuous(finding.measuring(Measure::Count(behind)).with_operations(operations));
+        finding.of_population((reads.len(), READ), phase, self.omitted_reads(phase, &reads, |more| !more.is_empty()))
     }
 
     /// Judges for how long the values that reads returned had been overwritten.
     pub(super) fn age(&self, phase: Phase, at_most: Span) -> Finding {
-        let mut reads = freshness(self.history);
-        reads.retain(|read| self.counts(phase, read.read));
+        let reads = self.freshness_in(phase);
         let oldest = reads.iter().filter_map(|read| read.stale).max_by_key(|stale| (stale.by, Reverse(stale.read)));
         let age = oldest.map_or(Span::ZERO, |stale| stale.by);
         let story = match oldest {
@@ -122,26 +139,66 @@ impl Evidence<'_> {
         let verdict = if age > at_most { Verdict::Refuted(Class::Safety) } else { Verdict::Holds };
         let operations = oldest.into_iter().flat_map(|stale| [stale.read, stale.overwritten_by]);
         let finding = Finding::new(verdict, text!("{} old", age), story);
-        self.unless_vacuous(finding.measuring(Measure::Duration(age)).with_operations(operations))
+        let finding = self.unless_vacuous(finding.measuring(Measure::Duration(age)).with_operations(operations));
+        let omitted = self.omitted_reads(phase, &reads, |more| more.iter().any(|stale| stale.by > at_most));
+        finding.of_population((reads.len(), READ), phase, omitted)
     }
 
     pub(super) fn resurrected(&self, phase: Phase, at_most: u64) -> Finding {
-        let mut answer = resurrected_typed(self.history, &FinalState::new(self.replicas));
-        answer.found.retain(|found| self.counts(phase, found.write));
-        let observed = text!("{} resurrected", answer.found.len());
-        let verdict = count_verdict(answer.found.len(), at_most);
-        if verdict == Verdict::Holds && answer.examined.is_empty() {
-            let why = "No write failed and none was read, or no replica was alive at the end: nothing could be resurrected.";
-            return Finding::inconclusive(observed, why).counting(answer.found.len());
-        }
-        let explanation = match answer.found.first() {
-            None => text!(
-                "Of {} that failed or were read, none led to a resurrected value.",
-                Text::count(answer.examined.len(), "write")
-            ),
-            Some(first) => text!("The first: {}", first.evidence),
+        let end = FinalState::new(self.replicas);
+        let answer = resurrected_typed(self.history, &end);
+        let found: Vec<_> = answer.found.iter().filter(|found| self.counts(phase, found.write)).collect();
+        let examined = answer.examined.iter().filter(|&&write| self.counts(phase, write)).count();
+        let observed = text!("{} resurrected", found.len());
+        let finding = match found.first() {
+            None if answer.examined.is_empty() => {
+                let why = "No write failed and none was read, or no replica was alive at the end: nothing could be resurrected.";
+                Finding::inconclusive(observed, why)
+            }
+            None => {
+                let writes = Text::count(examined, "write");
+                Finding::holds(
+                    observed,
+                    text!("Of {} that failed or were read, none led to a resurrected value.", writes),
+                )
+            }
+            Some(first) => {
+                Finding::new(count_verdict(found.len(), at_most), observed, text!("The first: {}", first.evidence))
+            }
         };
-        let named = answer.found.iter().flat_map(|found| [Some(found.write), found.read]).flatten();
-        Finding::new(verdict, observed, explanation).counting(answer.found.len()).with_operations(named.take(NAMED))
+        let exceeds = |more: usize| finding.verdict == Verdict::Holds && (found.len() + more) as u64 > at_most;
+        let (mixed, unseen) = self.writes_without_evidence(phase, &end);
+        let omitted = [
+            of_other_kinds(mixed, "write", TWO_KINDS, exceeds(mixed)),
+            Omission {
+                reason: "no_evidence",
+                count: unseen as u64,
+                words: text!("{} of objects that no live replica shows", Text::count(unseen, "write")),
+                could_change_verdict: exceeds(unseen),
+            },
+            self.omitted_transactions(phase, |split| {
+                let all = resurrected_typed(&split.history, &end).found;
+                all.iter().filter(|it| self.counts(phase, split.origin(it.write))).count() as u64 > at_most
+            }),
+            self.earlier_anomalies(phase, &answer.found, "resurrected write", exceeds),
+        ];
+        let named = found.iter().flat_map(|found| [Some(found.write), found.read]).flatten();
+        let finding = finding.counting(found.len()).with_operations(named.take(NAMED));
+        finding.of_population((examined, "failed or read write"), phase, omitted)
+    }
+
+    /// Counts the writes of a phase that may have taken effect in objects of two kinds, and in other objects without a live replica.
+    fn writes_without_evidence(&self, phase: Phase, end: &FinalState) -> (usize, usize) {
+        let (kinds, mut mixed, mut unseen) = (Kinds::of(self.history), 0, 0);
+        for (key, operations) in objects(self.history) {
+            let is_write =
+                |&&index: &&usize| self.counts(phase, index) && written(&self.history.operations[index]).is_some();
+            match kinds.kind(&operations) {
+                None => mixed += operations.iter().filter(is_write).count(),
+                Some(_) if !end.shows(key) => unseen += operations.iter().filter(is_write).count(),
+                Some(_) => {}
+            }
+        }
+        (mixed, unseen)
     }
 }

@@ -7,6 +7,7 @@ use partita_load::Operation;
 
 use crate::explain::lost_update::LostUpdate;
 use crate::model::faults::Heal;
+use crate::model::observations::EXPIRED_MESSAGES;
 use crate::model::routes::keeps_messages;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::deliveries::WriteDelivery;
@@ -16,7 +17,6 @@ use crate::observe::evidence::undos::UndoneWrites;
 const NOT_UNDERSTOOD: &str = "not_understood";
 const DEAD_LETTERS: &str = "dead_letters";
 const SKIPPED_MESSAGES: &str = "skipped_messages";
-const EXPIRED_MESSAGES: &str = "expired_messages";
 
 /// Why an acknowledged write is lost.
 #[derive(Clone, Debug)]

@@ -126,11 +126,15 @@ impl<'a> FinalStates<'a> {
         let values = self.stores.iter().flat_map(|store| store.values.iter().flatten());
         let keys: BTreeSet<Key> = values.filter(|(_, value)| **value != Value::Nil).map(|(key, _)| *key).gather();
         let differs = |&key: &Key| self.stores.iter().any(|store| store.value(key) != self.stores[0].value(key));
+        self.compare_values(keys.iter().copied().filter(differs), keys.len()).judging(keys.len() as u64)
+    }
+
+    /// Returns the finding on `all` objects, of which these differ.
+    fn compare_values(&self, different: impl Iterator<Item = Key>, all: usize) -> Finding {
         let waiting: BTreeSet<_> = self.unfinished.iter().filter_map(Request::key).gather();
-        let (late, wrong): (Vec<Key>, Vec<Key>) =
-            keys.iter().copied().filter(differs).partition(|key| waiting.contains(key));
+        let (late, wrong): (Vec<Key>, Vec<Key>) = different.partition(|key| waiting.contains(key));
         let Some(&key) = wrong.first().or(late.first()) else {
-            return match keys.len() {
+            return match all {
                 0 => Finding::inconclusive("no objects", "None of these stores holds an object at the end."),
                 count => {
                     Finding::holds("the same values", text!("The stores agree on {}.", Text::count(count, "object")))
@@ -207,21 +211,25 @@ impl<'a> FinalStates<'a> {
             }
         }
         let (late, wrong): (Vec<_>, Vec<_>) = found.into_iter().partition(|it| it.is_unfinished);
-        let all = Text::count(complete + absent + late.len() + wrong.len(), "operation");
+        let judged = (complete + absent + late.len() + wrong.len()) as u64;
+        let all = Text::count(judged, "operation");
         let (class, state, found) = match (wrong.is_empty(), late.is_empty()) {
             (false, _) => (Class::Safety, "incomplete", wrong),
             (true, false) => (Class::Liveness, "not yet complete", late),
             (true, true) if complete == 0 => {
-                return Finding::inconclusive("no effects", "No operation left an element in these stores.").into();
+                return Finding::inconclusive("no effects", "No operation left an element in these stores.")
+                    .judging(judged)
+                    .into();
             }
             (true, true) => {
                 let says = text!("Of {}, {} ended in all stores and {} in none.", all, complete, absent);
-                return Finding::holds("all or nothing", says).into();
+                return Finding::holds("all or nothing", says).judging(judged).into();
             }
         };
         let (count, first) = (found.len(), &found[0]);
         let finding = Finding::refuted(class, text!("{} of {} {}", count, all, state), self.story(first, history))
             .counting(count)
+            .judging(judged)
             .with_anomaly(if first.stores.iter().any(|&(_, is_in)| is_in) { "half done" } else { "missing" })
             .with_operations([first.index]);
         Judged { finding, lead: found.into_iter().next().map(Lead::Disagreement) }

@@ -1,23 +1,22 @@
 //! The findings of a run: one for each expectation of the hypothesis and each service that it concerns.
 
-use partita_check::finding::{Finding, FindingSubject};
+use partita_check::finding::Finding;
 use partita_check::{Evidence, Expectation, Phase, Recovery, Verdict, Windows};
 use partita_kernel::Span;
 use partita_load::History;
 
+use crate::judge::age::judge_against_store;
 use crate::judge::agreement::FinalStates;
 use crate::judge::lead::{Judged, Lead, ServiceFinding, Symptom};
 use crate::judge::load::judge_load;
 use crate::judge::served::{Demand, demand_of};
-use crate::judge::{completeness, observations};
+use crate::judge::{accounts, completeness, observations};
 use crate::model::descriptor::JudgedBy;
 use crate::model::hypothesis::Clause;
 use crate::model::scenario::Scenario;
 use crate::observe::endpoints::CallerFilter;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::finished::FinishedRun;
-use crate::observe::hops;
-use crate::observe::load::Named;
 
 /// Judges every expectation, and then whether the run has tested them.
 pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> Vec<Judged> {
@@ -67,7 +66,7 @@ fn judge_services(
 }
 
 /// Returns evidence that consists of a history alone.
-fn history_evidence<'a>(
+pub(crate) fn history_evidence<'a>(
     scenario: &Scenario,
     history: &'a History,
     windows: &'a Windows,
@@ -85,42 +84,6 @@ fn history_evidence<'a>(
         isolation: None,
         budget: scenario.budget(),
     }
-}
-
-/// Judges the reads of one client, of a service's callers, or of all clients against the writes that another service received.
-fn judge_against_store(
-    run: &FinishedRun<'_>,
-    services: &[ServiceEvidence<'_>],
-    (phase, expectation): (Phase, &Expectation),
-    subject: Option<&str>,
-    truth: Option<&str>,
-) -> Finding {
-    let FinishedRun { scenario, recording, windows, simulation, .. } = run;
-    let named = subject.and_then(|name| Named::find(scenario, name));
-    let all = || (recording.history.clone(), (0..recording.history.operations.len()).map(Some).collect());
-    let (history, places) = CallerFilter { named, endpoint: None, shard: None }
-        .history(scenario, recording, simulation)
-        .unwrap_or_else(all);
-    let asked = match named {
-        Some(Named::Service(service) | Named::Shard(service, _)) => Some(service),
-        Some(Named::Client(client)) => scenario.service_of(client),
-        None => scenario.called().first().copied(),
-    };
-    let holder = asked.map(|service| scenario.services[scenario.holder(service)].name.as_str());
-    let truth = services.iter().find(|service| Some(service.name()) == truth.or(holder));
-    let is_read = |place: &usize| {
-        let operation = &history.operations[*place];
-        operation.request.is_read() && !operation.is_degraded()
-    };
-    let reads: Vec<usize> = (0..history.operations.len()).filter(is_read).collect();
-    let operations = reads.iter().map(|&place| history.operations[place].clone()).collect();
-    let reads_alone = History { clients: history.clients.clone(), operations };
-    let (both, from) =
-        hops::with_calls(reads_alone, &reads, truth.map_or_else(History::default, ServiceEvidence::writes));
-    let places: Vec<_> = from.into_iter().map(|place| places[place?]).collect();
-    Finding::of(expectation, phase, &history_evidence(scenario, &both, windows, None))
-        .renumbered(&places)
-        .about(FindingSubject { name: subject.map(str::to_owned), service: None })
 }
 
 /// Judges an expectation of how callers were served: all clients, or one client, or the callers of one service.
@@ -142,6 +105,12 @@ fn judge_callers(run: &FinishedRun<'_>, expectation: &Expectation, clause: &Clau
         let finding = match history {
             None => judge(&recording.history),
             Some((history, places)) => judge(&history).renumbered(&places),
+        };
+        let finding = match (expectation, recovery) {
+            (Expectation::Liveness { within }, Some(recovery)) => {
+                accounts::of_liveness(finding, run, recovery, *within)
+            }
+            _ => finding,
         };
         (finding, symptom(expectation).map(|symptom| Lead::Requests(callers, symptom)))
     };

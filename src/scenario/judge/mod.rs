@@ -1,5 +1,7 @@
 //! The checks of a finished run.
 
+pub(crate) mod accounts;
+pub(crate) mod age;
 pub(crate) mod agreement;
 pub(crate) mod compensated_reads;
 pub(crate) mod completeness;

@@ -76,7 +76,9 @@ impl ServiceEvidence<'_> {
         };
         let may_hide_reads = *expectation == Expectation::Linearizable && !finding.is_refuted();
         let finding = match may_hide_reads.then(|| self.compensated_read()).flatten() {
-            Some(refutation) => refutation.of_check(&finding.check, phase, finding.expected),
+            Some(refutation) => {
+                refutation.with_accounts_of([&finding]).of_check(&finding.check, phase, finding.expected)
+            }
             None => finding,
         };
         let service = self.name.to_owned();

@@ -23,9 +23,9 @@ impl ServiceEvidence<'_> {
         let holds = |finding: &Finding| finding.verdict == Verdict::Holds;
         let Some(shard) = findings.iter().position(Finding::is_refuted).or_else(|| findings.iter().position(holds))
         else {
-            return findings.pop();
+            return findings.pop().map(|last| last.with_accounts_of(&findings));
         };
-        let finding = findings.swap_remove(shard);
+        let finding = findings.swap_remove(shard).with_accounts_of(&findings);
         let others = (holds(&finding) && !findings.is_empty()).then_some("No other shard broke the limit.");
         Some(Finding { explanation: text!("Shard {}: {}", shard, finding.explanation).then(others), ..finding })
     }

@@ -36,6 +36,9 @@ pub struct Observations<'a> {
 /// The name of the expectation about a batch job's completion time, and of the corresponding figure.
 pub(crate) const COMPLETION_TIME: &str = "completion_time";
 
+/// The name of the figure of the messages that were deleted before a group had committed them.
+pub(crate) const EXPIRED_MESSAGES: &str = "expired_messages";
+
 /// The outcomes of the items of a batch job, including the items in the warm-up.
 pub(crate) struct BatchProgress<'a> {
     pub(crate) client: &'a str,
@@ -44,6 +47,8 @@ pub(crate) struct BatchProgress<'a> {
     /// The end of the load. No item starts at or after this time.
     pub(crate) stop: Time,
     pub(crate) answered: u64,
+    /// The answered items whose answer was degraded.
+    pub(crate) degraded: u64,
     /// The items that ended without an answer.
     pub(crate) failed: u64,
     /// The items that never started, because the client was down.

@@ -19,6 +19,7 @@ pub(crate) fn progress<'a>(scenario: &'a Scenario, recording: &Recording, end: T
             start: job.start,
             stop: end.min(Time::ZERO + scenario.duration),
             answered: answered as u64,
+            degraded: own().filter(|it| it.is_degraded()).count() as u64,
             failed: (started - answered) as u64,
             lost: recording.script(index).iter().filter(|item| item.at < end).count().saturating_sub(started) as u64,
             last_end: own().map(|operation| operation.completed).max().unwrap_or(job.start),

@@ -28,6 +28,9 @@ pub(crate) struct CacheReads {
     pub(crate) held_back: u64,
 }
 
+/// The name of a handler's counter of the requests that it dropped before any work, because their callers had given up.
+const EXPIRED_IN_LINE: &str = "expired_while_waiting";
+
 /// A client, service or shard that an expectation names.
 #[derive(Clone, Copy)]
 pub(crate) enum Named {
@@ -290,14 +293,25 @@ impl<'a> LoadWindow<'a> {
         mine.fold((0, 0), |(sent, operations), (_, contacts)| (sent + contacts.len() as u64, operations + 1))
     }
 
-    /// Measures the wasted work: replies that were late or duplicated, and requests that expired during processing.
-    pub(crate) fn wasted(&self, named: Option<Named>) -> Strain {
-        let CallCounts { too_late, twice, replies, .. } = match named {
+    /// Counts the calls that a client has sent, or that services have received.
+    fn calls_of(&self, named: Option<Named>) -> CallCounts {
+        match named {
             Some(Named::Client(place)) => {
                 self.run.simulation.calls_sent(self.run.scenario.clients[place as usize].node, &self.window())
             }
             _ => self.received(&self.nodes(named)),
-        };
+        }
+    }
+
+    /// Counts the calls that timed out without any answer, apart from those that their callee is known to have dropped.
+    pub(crate) fn timed_out_unanswered(&self, named: Option<Named>) -> u64 {
+        let dropped = self.count(named, EXPIRED_AT_WORK) + self.count(named, EXPIRED_IN_LINE);
+        self.calls_of(named).timed_out.saturating_sub(dropped)
+    }
+
+    /// Measures the wasted work: replies that were late or duplicated, and requests that expired during processing.
+    pub(crate) fn wasted(&self, named: Option<Named>) -> Strain {
+        let CallCounts { too_late, twice, replies, .. } = self.calls_of(named);
         Strain::Wasted { too_late, twice, unanswered: self.count(named, EXPIRED_AT_WORK), answers: replies }
     }
 }

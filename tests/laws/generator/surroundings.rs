@@ -178,7 +178,7 @@ fn loosened(mut value: Json) -> Json {
         ("circuit_breaker", json!({ "open_for": "300ms", "slow_after": "200ms" })),
         ("bulkhead", json!({ "max_concurrent": 10 })),
         ("adaptive_limit", json!({ "min": 10 })),
-        ("rate_limit", json!({ "rate": "200/s", "burst": 20 })),
+        ("rate_limit", json!({ "rate": "200/s", "burst": 50 })),
         ("throttle", json!({ "multiplier": 2, "over": "500ms" })),
         ("outlier_detection", json!({ "ejected_for": "300ms", "success_rate": "off" })),
     ];

@@ -57,7 +57,7 @@ fn lost(run: &Run) -> Tally {
         put.completed < restart && dequeues.clone().all(|it| it.outcome != Outcome::Ok(Value::Int(element)))
     };
     let unknown = dequeues.clone().filter(|it| matches!(it.outcome, Outcome::Info(_))).count();
-    Tally::count(enqueues.clone().filter(is_lost).count().saturating_sub(unknown), enqueues.count())
+    Tally::count(enqueues.filter(is_lost).count().saturating_sub(unknown), acknowledged(run).count())
 }
 
 fn repeated(run: &Run) -> Tally {
@@ -67,7 +67,7 @@ fn repeated(run: &Run) -> Tally {
 }
 
 fn wiped_counter(it: &mut Surroundings) -> Cause {
-    it.store("db", &["single", "raft", "primary_replica"]);
+    it.store("db", &["single", "primary_replica"]);
     let front = it.front("db", &[Layer::Handler]);
     it.open_client(&front, json!({ "read": 1, "add": 1 }));
     wipe(it)

@@ -90,7 +90,7 @@ fn dead_cache(it: &mut Surroundings, is_beside: bool) -> Cause {
     if it.percent(50) {
         return outage(it.group("cache"), it.percent(50));
     }
-    let groups = json!([it.group("cache"), "rest"]);
+    let groups = json!([it.group("cache"), it.group("api")]);
     Cause::Fault(json!({ "partition": { "groups": groups, "at": "2s", "for": "1500ms" } }))
 }
 

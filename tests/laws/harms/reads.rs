@@ -141,6 +141,8 @@ fn invented(run: &Run) -> Tally {
 fn siblings(it: &mut Surroundings) -> Cause {
     it.store("db", &["quorum"])["versions"] = json!("last_writer_wins");
     add_readers(it);
+    it.file["clients"]["users"]["keys"] = json!({ "uniform": { "count": 2 } });
+    it.file["duration"] = json!("2s");
     Cause::Setting("/services/db/quorum/versions", json!("version_vectors"))
 }
 

@@ -26,6 +26,8 @@ pub struct CallCounts {
     pub too_late: u64,
     /// The answers to operations that had been answered before.
     pub twice: u64,
+    /// The calls that timed out, and to which the callee has replied with a refusal at most.
+    pub timed_out: u64,
     /// Of a callee only: the operations, where calls with one idempotency key are one, and the calls for these operations.
     pub operations: u64,
     pub attempts: u64,
@@ -46,6 +48,7 @@ impl std::iter::Sum for CallCounts {
             replies: one.replies + other.replies,
             too_late: one.too_late + other.too_late,
             twice: one.twice + other.twice,
+            timed_out: one.timed_out + other.timed_out,
             operations: one.operations + other.operations,
             attempts: one.attempts + other.attempts,
             inner_calls: one.inner_calls + other.inner_calls,
@@ -189,6 +192,7 @@ impl Core {
             self.measures.count_call(&call, |counts| {
                 counts.replies += 1;
                 counts.too_late += u64::from(call.has_failed);
+                counts.timed_out -= u64::from(call.has_failed);
             });
         }
     }
@@ -201,7 +205,8 @@ impl Core {
         let Some(pending) = calls.pending.get_mut(id).filter(|_| self.calls.is_open(id)) else { return };
         pending.has_failed = result.is_err();
         let (call, now) = (*pending, self.agenda.now());
-        if call.has_reply || *result != Err(CallError::Timeout) {
+        let awaits_reply = !call.has_reply && *result == Err(CallError::Timeout);
+        if !awaits_reply {
             calls.pending.remove(id);
         }
         if matches!(result, Ok(Reply::Ok(_))) && calls.notifying.contains(call.callee) {
@@ -226,6 +231,7 @@ impl Core {
         let received = self.measures.count_call(&call, |counts| {
             counts.time = counts.time + now.since(call.made);
             counts.too_late += u64::from(call.has_reply && call.has_failed);
+            counts.timed_out += u64::from(awaits_reply);
             counts.twice += u64::from(before & HAS_ANSWER != 0);
         });
         received.inner_calls -= u64::from(is_replaced);

@@ -1,6 +1,6 @@
 //! The expectation `completion_time`: a batch job has finished all its items in time.
 
-use partita_check::finding::{Finding, Limit, Measure, Text, text};
+use partita_check::finding::{Finding, Limit, Measure, Omission, Text, text};
 use partita_check::{Class, Subject, Verdict};
 use partita_kernel::{Span, Time};
 
@@ -54,13 +54,22 @@ impl Judge for CompletionLimit {
             return Assessment::of(Finding::inconclusive("no batch job", says));
         };
         let suspect = finding.is_refuted().then(|| Suspect::BatchJob(job.client.to_owned()));
+        let jobs = || observations.batches.iter().filter(is_meant);
+        let degraded = jobs().map(|job| job.degraded).sum();
+        let hidden = Omission {
+            reason: "degraded",
+            count: degraded,
+            words: text!("{} with a degraded answer, counted as done", Text::count(degraded, "item")),
+            could_change_verdict: !finding.is_refuted(),
+        };
+        let finding = finding.judging(jobs().map(|job| job.items).sum()).omitting([hidden]);
         Assessment { finding: Finding { limit: Some(Limit::at_most(Measure::Duration(self.0))), ..finding }, suspect }
     }
 }
 
 impl CompletionLimit {
     fn judge_job(&self, job: &BatchProgress<'_>) -> Finding {
-        let &BatchProgress { client, items, start, answered, failed, lost, last_end, stop } = job;
+        let &BatchProgress { client, items, start, answered, failed, lost, last_end, stop, .. } = job;
         let (name, all) = (Text::service(client), Text::count(items, "item"));
         if failed + lost > 0 {
             let lost_items = (lost > 0).then(|| text!("{} of them were due while the client was down.", lost));

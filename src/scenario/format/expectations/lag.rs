@@ -1,11 +1,11 @@
 //! The expectation `lag`: consumer groups keep up with their messages.
 
-use partita_check::finding::{Finding, Limit, Measure, Text, text};
-use partita_check::{Class, Verdict, counted};
+use partita_check::finding::{Finding, Limit, Measure, Omission, Text, text};
+use partita_check::{Class, Quantity, Subject, Verdict, counted};
 use partita_host::GROUP_LAG;
 
 use crate::model::descriptor::{Descriptor, PerEndpoint, Scope};
-use crate::model::observations::{Assessment, Judge, Observations, Suspect};
+use crate::model::observations::{Assessment, EXPIRED_MESSAGES, Judge, Observations, Suspect};
 use crate::reader::input::{self, Kind, count, object};
 
 pub(super) fn kind() -> Kind<Descriptor> {
@@ -21,6 +21,13 @@ pub(super) fn kind() -> Kind<Descriptor> {
             ..Descriptor::new(GROUP_LAG, LagLimit(limit))
         }),
     )
+}
+
+/// Returns the largest number of messages that expired in the whole run before one of the subject's groups had committed them.
+fn most_expired(observations: &Observations<'_>) -> u64 {
+    let is_meant = |of: &Subject| observations.subject == Subject::Run || observations.subject == *of;
+    let figures = observations.all_figures().filter(|&(of, name, _)| name == EXPIRED_MESSAGES && is_meant(of));
+    figures.map(|(.., quantity)| if let Quantity::Count(count) = quantity { count } else { 0 }).max().unwrap_or(0)
 }
 
 struct LagLimit(u64);
@@ -41,6 +48,13 @@ impl Judge for LagLimit {
         let says = text!("The group of {} was up to {} behind.", Text::service(service), observed);
         let verdict = if lag > self.0 { Verdict::Refuted(Class::Latency) } else { Verdict::Holds };
         let finding = Finding::new(verdict, observed, says).measuring(Measure::Count(lag));
+        let expired = most_expired(observations);
+        let finding = finding.omitting([Omission {
+            reason: "expired",
+            count: expired,
+            words: text!("{} that left the lag by expiring unread", Text::count(expired, "message")),
+            could_change_verdict: lag <= self.0 && lag + expired > self.0,
+        }]);
         Assessment {
             suspect: finding.is_refuted().then(|| Suspect::ConsumerGroup(service.to_owned())),
             finding: Finding { limit: Some(Limit::at_most(Measure::Count(self.0))), ..finding },

@@ -1,0 +1,107 @@
+//! The check of the age of answers. Each read is compared with the writes to the store that holds its object.
+
+use std::collections::BTreeMap;
+
+use partita_check::finding::{Finding, FindingSubject, Measure};
+use partita_check::{Expectation, Phase, Verdict};
+use partita_kernel::Span;
+use partita_load::{History, Operation};
+
+use crate::judge::hypothesis::history_evidence;
+use crate::observe::endpoints::CallerFilter;
+use crate::observe::evidence::ServiceEvidence;
+use crate::observe::finished::FinishedRun;
+use crate::observe::hops;
+use crate::observe::load::Named;
+
+/// Reads, and the index of each in the run's history if it appears there.
+#[derive(Default)]
+struct Reads {
+    history: History,
+    places: Vec<Option<usize>>,
+}
+
+/// Judges the reads of one client, of a service's callers, or of all clients against the writes that the service `truth`
+/// received, or else the store behind each read.
+pub(crate) fn judge_against_store(
+    run: &FinishedRun<'_>,
+    services: &[ServiceEvidence<'_>],
+    (phase, expectation): (Phase, &Expectation),
+    subject: Option<&str>,
+    truth: Option<&str>,
+) -> Finding {
+    let FinishedRun { scenario, windows, .. } = run;
+    let named = subject.and_then(|name| Named::find(scenario, name));
+    let judge = |(store, reads): (Option<usize>, Reads)| {
+        let writes = services.iter().find(|service| Some(service.place()) == store).map(ServiceEvidence::writes);
+        let own: Vec<usize> = (0..reads.places.len()).collect();
+        let (both, from) = hops::with_calls(reads.history, &own, writes.unwrap_or_default());
+        let places: Vec<_> = from.into_iter().map(|place| reads.places[place?]).collect();
+        Finding::of(expectation, phase, &history_evidence(scenario, &both, windows, None)).renumbered(&places)
+    };
+    let by_store = reads_by_store(run, services, named, truth.and_then(|name| scenario.routes.place(name)));
+    let mut findings: Vec<_> = by_store.into_iter().map(judge).collect();
+    // A store whose reads could not have been old, such as one without writes, does not spoil the result of the others.
+    let gravity = |finding: &Finding| {
+        let rank = match finding.verdict {
+            Verdict::Inconclusive if finding.not_judged.iter().any(|it| it.could_change_verdict) => 2,
+            Verdict::Inconclusive => 0,
+            Verdict::Holds => 1,
+            _ => 3,
+        };
+        (rank, if let Some(Measure::Duration(age)) = finding.measured.map(|it| it.value) { age } else { Span::ZERO })
+    };
+    let finding = match (0..findings.len()).max_by_key(|&place| gravity(&findings[place])) {
+        Some(place) => findings.remove(place).with_accounts_of(&findings),
+        None => judge((None, Reads::default())),
+    };
+    finding.about(FindingSubject { name: subject.map(str::to_owned), service: None })
+}
+
+/// Groups the reads of the named callers by the service whose writes are the truth for them.
+fn reads_by_store(
+    run: &FinishedRun<'_>,
+    services: &[ServiceEvidence<'_>],
+    named: Option<Named>,
+    truth: Option<usize>,
+) -> BTreeMap<Option<usize>, Reads> {
+    let FinishedRun { scenario, recording, simulation, .. } = run;
+    let mut by_store: BTreeMap<_, Reads> = BTreeMap::new();
+    let mut add =
+        |history: &History, places: Option<&[Option<usize>]>, store: &dyn Fn(&Operation) -> Option<usize>| {
+            let mut own: BTreeMap<_, Reads> = BTreeMap::new();
+            for (index, read) in history.operations.iter().enumerate() {
+                if read.request.is_read() && !read.is_degraded() {
+                    let reads = own.entry(truth.or_else(|| store(read))).or_default();
+                    reads.history.operations.push(read.clone());
+                    reads.places.push(places.map_or(Some(index), |places| places[index]));
+                }
+            }
+            for (store, Reads { history: mut reads, places }) in own {
+                reads.clients.clone_from(&history.clients);
+                let all = by_store.entry(store).or_default();
+                all.history.append(reads);
+                all.places.extend(places);
+            }
+        };
+    let asked = if let Some(Named::Service(service)) = named { Some(service) } else { None };
+    let parts = services.iter().find(|service| Some(service.place()) == asked).map_or(&[][..], |it| &it.parts);
+    if truth.is_none() && !parts.is_empty() {
+        for part in parts {
+            add(part.history(), part.own().places.as_deref(), &|_| Some(scenario.holder(part.scope.holder)));
+        }
+        return by_store;
+    }
+    let called = scenario.services_of_clients();
+    let store = |read: &Operation| {
+        let service = asked.or_else(|| called.get(read.client as usize).copied())?;
+        let endpoint = || recording.endpoint(read.client, read.number);
+        let part = scenario.object_scopes[service].parts.iter().find(|part| part.contains(endpoint(), &read.request));
+        Some(scenario.holder(part.map_or(service, |part| part.holder)))
+    };
+    match (CallerFilter { named, endpoint: None, shard: None }).history(scenario, recording, simulation) {
+        Some((history, places)) => add(&history, Some(&places), &store),
+        None => add(&recording.history, None, &store),
+    }
+    by_store
+}
