@@ -14,8 +14,10 @@ use super::harms::{self, Cause, Harm, Planted, Tally};
 
 /// The reasons for which a check may leave out a part of its population, and the checks that may give each. None of them excuses the
 /// harm that a tally is certain of.
-const EXCLUSIONS: [(&str, &[&str]); 5] = [
-    ("own_limit", &["availability", "latency"]),
+const EXCLUSIONS: [(&str, &[&str]); 7] = [
+    ("still_queued", &["lost_writes"]),
+    ("unknown_effect", &["lost_writes"]),
+    ("own_limit", &["availability", "latency", "hits"]),
     ("no_session", &["availability", "latency"]),
     ("client_down", &["availability", "latency"]),
     ("no_answer", &["wasted"]),
@@ -23,7 +25,7 @@ const EXCLUSIONS: [(&str, &[&str]); 5] = [
 ];
 
 /// The reasons that leave nothing out, and name a fact that the measured value hides.
-const HIDDEN_FACTS: [&str; 3] = ["degraded", "failing_writes", "unknown_write"];
+const HIDDEN_FACTS: [&str; 4] = ["busy_replica", "degraded", "failing_writes", "unknown_write"];
 
 /// The check of one run, beside the independent tally.
 struct Judgement {

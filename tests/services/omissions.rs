@@ -2,7 +2,6 @@
 
 use partita::check::Verdict;
 use partita::check::finding::Finding;
-use partita::load::Outcome;
 use partita::scenario::{Document, Registry, Run, RunOptions, Scenario};
 use serde_json::{Value as Json, json};
 
@@ -144,7 +143,7 @@ fn a_counter_that_refuses_every_addition_tests_nothing() {
 }
 
 #[test]
-fn transactions_are_not_called_fresh_or_durable() {
+fn transactions_are_not_called_fresh() {
     let services = json!({ "db": { "transactional": {} } });
     let transaction = |part: Json| json!({ "transaction": [part] });
     let check = |requests: &[(u64, Json)], (faults, expectations): (Json, &Json), verdict, could_change| {
@@ -155,17 +154,15 @@ fn transactions_are_not_called_fresh_or_durable() {
     let alone = [(100, transaction(write(1, 7))), (3_000, transaction(read(1)))];
     check(&alone, (wipe("2s"), &freshness()), Verdict::Inconclusive, true);
     let mixed = [&alone[..], &[(3_100, write(0, 1)), (3_200, read(0))]].concat();
-    for expectations in [freshness(), json!(["lost_writes"])] {
-        check(&mixed, (wipe("2s"), &expectations), Verdict::Holds, true);
-        check(&mixed, (json!([]), &expectations), Verdict::Holds, false);
-    }
+    check(&mixed, (wipe("2s"), &freshness()), Verdict::Holds, true);
+    check(&mixed, (json!([]), &freshness()), Verdict::Holds, false);
 }
 
 #[test]
 fn objects_of_two_kinds_are_listed() {
     let append = json!({ "append": { "key": 1, "element": 8 } });
     let requests = [(100, write(1, 7)), (150, write(0, 1)), (200, read(0)), (3_000, append)];
-    let parts = json!({ "faults": wipe("2s"), "hypothesis": { "always": [{ "lost_writes": { "at_most": 1 } }] } });
+    let parts = json!({ "faults": wipe("2s"), "hypothesis": { "always": [{ "resurrected": { "at_most": 1 } }] } });
     assert_all(
         &run(&single(), &json!({ "c": script("db", &requests) }), parts),
         Verdict::Holds,
@@ -186,38 +183,17 @@ fn a_cached_value_whose_write_timed_out_is_listed() {
 }
 
 #[test]
-fn the_writes_of_a_dead_shard_or_store_are_not_called_durable() {
-    let check = |services: Json, client: Json, dead: Json| {
-        let clients = json!({ "c": client });
-        let mut parts = json!({ "heal": "nothing", "hypothesis": { "always": ["lost_writes"] } });
-        assert_all(&run(&services, &clients, parts.clone()), Verdict::Holds, &[]);
-        parts["faults"] = json!([{ "crash": { "where": dead, "disk_keeps": "wiped", "at": "2010ms" } }]);
-        let run = run(&services, &clients, parts);
-        let acknowledged = run
-            .history()
-            .operations
-            .iter()
-            .filter(|it| !it.request.is_read() && matches!(it.outcome, Outcome::Ok(_)))
-            .count() as u64;
-        let finding = &findings(&run)[0];
-        assert_eq!((finding.verdict, finding.not_judged[0].reason), (Verdict::Inconclusive, "no_evidence"));
-        assert_eq!(finding.judged, Some(acknowledged - finding.not_judged[0].count));
-    };
-    let appends = client("db", json!({ "append": 1 }));
-    check(
-        json!({ "db": { "single": {}, "shards": { "count": 2 } } }),
-        appends,
-        json!({ "all": { "of": "db", "shard": 0 } }),
-    );
-    let steps = json!([{ "by_endpoint": { "cart": [{ "call": "carts" }], "order": [{ "call": "db" }] } }]);
-    let services =
-        json!({ "carts": { "single": {} }, "db": { "single": {} }, "api": { "handler": { "steps": steps } } });
-    let endpoints = json!({ "cart": { "read": 1, "write": 1 }, "order": { "append": 1 } });
-    check(
-        services,
-        json!({ "calls": "api", "arrivals": { "constant": "50/s" }, "endpoints": endpoints }),
-        json!(["db-0"]),
-    );
+fn the_objects_of_a_dead_shard_are_listed() {
+    let services = json!({ "db": { "single": {}, "shards": { "count": 2 } } });
+    let appends = (0..8).map(|key| (100, json!({ "append": { "key": key, "element": 1 } })));
+    let requests: Vec<_> = appends.chain((0..8).map(|key| (200, read(key)))).collect();
+    let clients = json!({ "c": script("db", &requests) });
+    let mut parts = json!({ "heal": "nothing", "hypothesis": { "always": ["doubled", "resurrected"] } });
+    assert_all(&run(&services, &clients, parts.clone()), Verdict::Holds, &[]);
+    parts["faults"] = json!([{ "crash": { "where": ["db-0"], "at": "2s" } }]);
+    let run = run(&services, &clients, parts);
+    let at_dead_shard = run.recording.contacts[..8].iter().filter(|contacts| run.name(contacts[0]) == "db-0").count();
+    assert_all(&run, Verdict::Holds, &[("no_evidence", at_dead_shard as u64, true)]);
 }
 
 #[test]

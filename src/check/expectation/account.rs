@@ -120,13 +120,12 @@ impl Evidence<'_> {
         }
     }
 
-    /// Lists the anomalies of the final state that a phase does not count because their writes were due before it. The faults of the
+    /// Lists the resurrections that a phase does not count because their writes were due before it. The faults of the
     /// phase may well have caused them. `exceeds` tells whether that many more would refute the check.
-    pub(super) fn earlier_anomalies(
+    pub(super) fn earlier_resurrections(
         &self,
         phase: Phase,
         found: &[WriteAnomaly],
-        noun: &str,
         exceeds: impl Fn(usize) -> bool,
     ) -> Omission {
         let end = self.windows.of(phase).last().map(|interval| interval.end);
@@ -136,7 +135,7 @@ impl Evidence<'_> {
         Omission {
             reason: "earlier",
             count: count as u64,
-            words: text!("{} from before this phase", Text::count(count, noun)),
+            words: text!("{} from before this phase", Text::count(count, "resurrected write")),
             could_change_verdict: exceeds(count),
         }
     }

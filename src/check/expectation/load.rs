@@ -1,12 +1,12 @@
 //! Verdicts on degraded answers and on the load of services.
 
-use super::super::finding::{Finding, Measure, Text, text};
+use super::super::finding::{Finding, Measure, Omission, Text, text};
 use super::super::metrics::{BILLION, share_of};
 use super::super::sentence::{by_number, clause};
 use super::super::verdict::{Class, Verdict};
 use super::super::window::Phase;
 use super::{Evidence, Expectation, NAMED, count_verdict};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use partita_host::{Key, Request, Value};
 use partita_kernel::{Span, Time};
@@ -98,13 +98,15 @@ impl Evidence<'_> {
     /// Checks for elements that appear more than once in a replica's log, although each was appended by one operation.
     pub(super) fn doubled(&self, at_most: u64) -> Finding {
         let mut doubled: BTreeSet<(Key, i64)> = BTreeSet::new();
-        let mut elements = 0;
+        // The number of distinct elements in the longest copy of each log.
+        let mut logs: BTreeMap<Key, usize> = BTreeMap::new();
         for (key, _, value) in self.replicas.iter().flat_map(|replica| &replica.entries) {
             let Value::List(list) = value else { continue };
-            elements = elements.max(list.len());
             let mut seen = BTreeSet::new();
             doubled.extend(list.iter().filter(|&&element| !seen.insert(element)).map(|&element| (*key, element)));
+            logs.entry(*key).and_modify(|longest| *longest = seen.len().max(*longest)).or_insert(seen.len());
         }
+        let elements: usize = logs.values().sum();
         let is_doubled = |&index: &usize| matches!(self.history.operations[index].request, Request::Append { key, element } if doubled.contains(&(key, element)));
         let operations: Vec<usize> = (0..self.history.operations.len()).filter(is_doubled).take(NAMED).collect();
         let observed = text!("{} doubled", doubled.len());
@@ -112,11 +114,20 @@ impl Evidence<'_> {
             (Some(&first), _) => text!("The first duplicate: {}.", clause(self.history, first)),
             (None, Some((key, element))) => text!("Element {} appears more than once in {}.", element, key),
             (None, None) if elements == 0 => {
-                return Finding::inconclusive("nothing", "No replica shows a log with elements.");
+                return Finding::inconclusive("nothing", "No replica shows a log with elements.").judging(0);
             }
             (None, None) => "Every element appears once.".into(),
         };
         let finding = Finding::new(count_verdict(doubled.len(), at_most), observed, story).counting(doubled.len());
+        let is_unseen = |request: &Request| matches!(request, Request::Append { key, .. } if self.replicas.iter().all(|it| it.elsewhere.contains(key)));
+        let unseen = self.succeeded(Phase::Always, is_unseen).count();
+        let omission = Omission {
+            reason: "no_evidence",
+            count: unseen as u64,
+            words: text!("{} to logs that no live replica shows", Text::count(unseen, "acknowledged append")),
+            could_change_verdict: (doubled.len() + unseen) as u64 > at_most,
+        };
+        let finding = finding.of_population((elements, "element"), Phase::Always, [omission]);
         if finding.is_refuted() { finding.with_operations(operations) } else { finding }
     }
 }

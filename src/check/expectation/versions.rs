@@ -180,7 +180,7 @@ impl Evidence<'_> {
                 let all = resurrected_typed(&split.history, &end).found;
                 all.iter().filter(|it| self.counts(phase, split.origin(it.write))).count() as u64 > at_most
             }),
-            self.earlier_anomalies(phase, &answer.found, "resurrected write", exceeds),
+            self.earlier_resurrections(phase, &answer.found, exceeds),
         ];
         let named = found.iter().flat_map(|found| [Some(found.write), found.read]).flatten();
         let finding = finding.counting(found.len()).with_operations(named.take(NAMED));

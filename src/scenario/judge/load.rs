@@ -6,6 +6,7 @@ use partita_check::finding::{Finding, Omission, Text, text};
 use partita_check::{Expectation, Strain, Verdict, by_number};
 use partita_host::ReplicaLoad;
 
+use crate::judge::accounts;
 use crate::judge::lead::Lead;
 use crate::model::hypothesis::Clause;
 use crate::observe::finished::FinishedRun;
@@ -25,7 +26,7 @@ pub(crate) fn judge_load(
         Expectation::Busy { .. } if clause.what.is_per_replica => busiest_replica(finding, &load, named, judge),
         Expectation::Busy { .. } => with_busy_replicas(finding, &load, named, judge),
         Expectation::Hits { .. } => with_absent_reads(finding, &load, named, judge),
-        _ => finding,
+        _ => accounts::of_strain(finding, strain.as_ref(), &load, named),
     };
     (finding, strain.and_then(|strain| load.place_of(&strain)).map(|(node, when)| Lead::Wait(node, when)))
 }

@@ -124,6 +124,13 @@ impl ServiceEvidence<'_> {
     }
 }
 
+/// Lists the lost writes that a phase does not count because they were due before it. Its faults may well have lost them.
+pub(crate) fn with_earlier_losses(finding: Finding, count: u64, slack: u64) -> Finding {
+    let words = text!("{} from before this phase", Text::count(count, "lost write"));
+    let could_change_verdict = finding.verdict == Verdict::Holds && count > slack;
+    finding.omitting([Omission { reason: "earlier", count, words, could_change_verdict }])
+}
+
 /// Returns the count that a finding has measured, or 0.
 pub(crate) fn measured_count(finding: &Finding) -> u64 {
     match finding.measured.map(|number| number.value) {

@@ -9,7 +9,7 @@ use partita_check::{Class, Evidence, Expectation, Phase, Verdict};
 
 use crate::judge::discarded::{naming, with_discarded};
 use crate::judge::lead::{LateWrites, LostWrite, ServiceFinding, ServiceTrail};
-use crate::judge::omissions::measured_count;
+use crate::judge::omissions::{measured_count, with_earlier_losses};
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::stores::{MissingWrites, StoreEvidence};
 
@@ -100,6 +100,9 @@ impl ServiceEvidence<'_> {
         let operations = &self.history().operations;
         let counts = |time| phase == Phase::Always || evidence.windows.contains(phase, time);
         let mut missing = self.missing_writes(stores);
+        let end = evidence.windows.of(phase).last().map(|interval| interval.end);
+        let due = missing.lost.iter().map(|&write| operations[write].intended);
+        let earlier = due.filter(|&time| !counts(time) && Some(time) < end).count() as u64;
         missing.lost.retain(|&write| counts(operations[write].intended));
         missing.late.retain(|write, _| counts(operations[*write].intended) && !missing.lost.contains(write));
         let MissingWrites { lost, late, .. } = &missing;
@@ -137,7 +140,7 @@ impl ServiceEvidence<'_> {
             ServiceFinding { finding, trail }
         };
         let slack = at_most.saturating_sub((lost.len() + late.len()) as u64);
-        let finding = self.account_for_writes(finding, &missing, counts, slack);
+        let finding = with_earlier_losses(self.account_for_writes(finding, &missing, counts, slack), earlier, slack);
         ServiceFinding { finding: finding.of_expectation(&Expectation::LostWrites { at_most }, phase), trail }
     }
 
@@ -210,6 +213,8 @@ impl ServiceEvidence<'_> {
         let mut others: Vec<_> = stores.into_iter().map(label).collect();
         let verdict = others.iter().map(|it| it.finding.verdict).fold(Verdict::Holds, Verdict::and);
         let first = others.remove(others.iter().position(|it| it.finding.verdict == verdict).unwrap_or_default());
+        let first =
+            StoreFinding { finding: first.finding.with_accounts_of(others.iter().map(|it| &it.finding)), ..first };
         others.retain(|StoreFinding { finding, .. }| {
             let is_alike = verdict == Verdict::Holds || finding.is_refuted();
             is_alike && finding.explanation != first.finding.explanation

@@ -31,6 +31,7 @@ pub fn harms() -> Vec<Harm> {
         Harm::new("no replica is ready", of("db", available()), unready, |run| of_store(run).unanswered()),
         Harm::new("all sessions are stuck", available(), stuck_sessions, |run| of_client(run, TIMEOUT).unanswered()),
         Harm::new("all sessions are stuck", fast(), stuck_sessions, |run| of_client(run, IN_TIME).quantile()),
+        Harm::new("a required branch fails", of("api", available()), required_branch, incomplete),
         Harm::new("a fallback answers", (json!({ "degraded": { "at_most": "5%" } }), 0.05), fallback, degraded),
         Harm::new("calls are refused", (json!({ "attempts": { "at_most": 1.3 } }), 1.3), retries, attempts),
         Harm::new("a job is held up", (json!({ "completion_time": { "at_most": "1500ms" } }), 1.5), job, job_time),
@@ -142,6 +143,23 @@ fn of_client(run: &Run, patience: f64) -> Latencies {
         }
     }
     latencies
+}
+
+/// The first branch provides the answer, and the store of the second one is down.
+fn required_branch(it: &mut Surroundings) -> Cause {
+    it.store("db", &["single", "raft"]);
+    it.service("stock", "single", json!({}));
+    let branches = json!([[it.call("db")], [{ "call": "stock", "guards": [] }]]);
+    it.handler("api", json!([{ "all": branches, "required": true }]), "db");
+    super::super::remove(it.open_client("api", json!({ "read": 1 })), &["guards", "sessions"]);
+    outage(it.group("stock"), it.percent(50))
+}
+
+/// An operation within the outage cannot have had all its answers.
+fn incomplete(run: &Run) -> Tally {
+    let outage = run.faults.first().and_then(|fault| fault.start.zip(fault.end));
+    let is_within = |it: &&Operation| outage.is_some_and(|(from, to)| from < it.invoked && it.completed < to);
+    Tally::share(operations(run).filter(is_within).count(), operations(run).count())
 }
 
 fn fallback(it: &mut Surroundings) -> Cause {

@@ -16,10 +16,12 @@ pub fn harms() -> Vec<Harm> {
     let waited = |of: &str| (json!({ "of": of, "waited": { "at_most": "150ms" } }), 0.15);
     let waiting = |of: &str| (json!({ "of": of, "waiting": { "at_most": 5 } }), 5.0);
     let busy = (json!({ "of": "api", "busy": { "at_most": "50%" } }), 0.5);
+    let each_busy = (json!({ "of": "api", "busy": { "at_most": "40%", "each": true } }), 0.4);
     let hits = || (json!({ "of": "cache", "hits": { "at_least": "80%" } }), 0.2);
     let notified = (json!({ "of": "queue", "notified": { "within": "500ms", "at_least": "90%" } }), 0.1);
     let dead_letters = (json!({ "of": "queue", "figure": { "name": "dead_letters", "at_most": 0 } }), 0.0);
     vec![
+        Harm::new("one replica of three is slow", each_busy, one_slow_replica, busy_share_of_each),
         Harm::new("the processors are slow", busy, slow_processors, busy_share),
         Harm::new(
             "replies are late",
@@ -50,6 +52,17 @@ fn slow_processors(it: &mut Surroundings) -> Cause {
     let front = it.front("api", &[Layer::Handler, Layer::Queue]);
     it.open_client(&front, json!({ "read": 1, "write": 1 }));
     Cause::Fault(json!({ "slow": { "where": ["api-0"], "cpu": 8, "at": "1500ms" } }))
+}
+
+fn one_slow_replica(it: &mut Surroundings) -> Cause {
+    slow_processors(it);
+    it.file["services"]["api"]["handler"]["replicas"] = json!(3);
+    Cause::Fault(json!({ "slow": { "where": ["api-0"], "cpu": 20, "at": "1500ms" } }))
+}
+
+fn busy_share_of_each(run: &Run) -> Tally {
+    let work = spans(run).filter(|it| it.kind == SpanKind::Work && run.name(it.node) == "api-0");
+    Tally { harm: work.map(|it| measured_part(it.start, it.end)).sum::<f64>() / (END - START), population: Some(3) }
 }
 
 fn busy_share(run: &Run) -> Tally {
