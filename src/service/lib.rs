@@ -9,7 +9,7 @@ mod handler;
 use std::sync::Arc;
 
 use partita_call::{BalanceSpec, CallSite, Guard, Reason, Ticket};
-use partita_host::{Context, Headers, Node, NodeId, Request, Terms};
+use partita_host::{Context, Headers, Key, Node, NodeId, Request, Terms};
 use partita_kernel::{Span, stable_hash};
 
 pub use cache::{Cache, CacheBeside, CacheBesideNode, CacheBesideTimer, CacheNode, CacheTimer, CacheWrites};
@@ -48,7 +48,7 @@ fn note_withheld<N: Node>(
     reason: &Reason,
     cx: &mut Context<'_, N>,
 ) {
-    if request.is_read() {
+    if request.is_read() && request.key() != Some(Key::PROBE) {
         cx.internals().note_unsent_read(callee, call, reason.own_limit().is_some());
     }
     cx.internals().note_withheld(

@@ -257,6 +257,18 @@ fn wasted_lists_the_requests_that_hang() {
 }
 
 #[test]
+fn health_probes_are_no_hits() {
+    let health = json!({ "liveness": { "period": "10ms", "steps": [{ "call": "cache" }] } });
+    let services = json!({
+        "db": { "single": {} }, "cache": { "cache": { "of": "db", "ttl": "1h" } },
+        "api": { "handler": { "steps": [{ "call": "cache" }], "health": health } },
+    });
+    let clients = json!({ "c": script("api", &[(100, read(0)), (200, read(1))]) });
+    let run = run(&services, &clients, json!({ "hypothesis": { "always": [{ "hits": { "at_least": "90%" } }] } }));
+    assert_eq!((findings(&run)[0].judged, run.checks[0].observed.as_str()), (Some(2), "0%"));
+}
+
+#[test]
 fn lag_lists_the_messages_that_expired() {
     let from = json!({ "topic": "events", "group": "g", "commit_every": "0s" });
     let services = json!({

@@ -6,13 +6,14 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use partita_host::{
-    Birth, Context, Headers, Key, Node, NodeId, NodeSet, NotDone, Reply, Request, RequestId, Value, View,
+    Birth, CACHE_HITS, CACHE_MISSES, Context, Headers, Key, Node, NodeId, NodeSet, NotDone, Reply, Request,
+    RequestId, Value, View,
 };
 use partita_kernel::{Span, Time};
 use partita_store::{Crashes, Declaration, Protocol, Tolerance};
 
 use super::memory::{Lru, Remembered};
-use super::{reply, sooner};
+use super::{count_read, reply, sooner};
 
 /// How long readers wait for the holder of a lease; then the next one gets one.
 const LEASE: Span = Span::from_secs(10);
@@ -110,10 +111,10 @@ impl CacheBesideNode {
         let now = Time::from_nanos(cx.monotonic_now());
         let ttl = self.settings.ttl;
         if let Some(known) = self.memory.get(key).filter(|known| now.since(known.asked) + known.sooner < ttl) {
-            cx.count("cache_hits");
+            count_read(key, CACHE_HITS, cx);
             return reply(id, Reply::Ok(known.value.clone()), known.seen.clone(), cx);
         }
-        cx.count("cache_misses");
+        count_read(key, CACHE_MISSES, cx);
         let reader = (id, now.as_nanos().saturating_add(cx.time_left().unwrap_or(Span::MAX).as_nanos()));
         match self.fetched.get_mut(&key) {
             Some(fetched) => fetched.waiting.push_back(reader),

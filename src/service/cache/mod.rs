@@ -10,7 +10,9 @@ mod node;
 use std::sync::Arc;
 
 use partita_call::{Balance, Guard, refusal_counts};
-use partita_host::{Birth, CausalContext, Context, IdempotencyKey, Node, NodeId, NodeSet, Reply, Request, RequestId};
+use partita_host::{
+    Birth, CausalContext, Context, IdempotencyKey, Key, Node, NodeId, NodeSet, Reply, Request, RequestId,
+};
 use partita_kernel::{Draw, Purpose, Span};
 use partita_store::{Crashes, Declaration, Dependency, Protocol, Tolerance};
 
@@ -129,6 +131,13 @@ fn sooner<N: Node>((ttl, jitter): (Span, u64), read: Option<IdempotencyKey>, cx:
     }
     let most = u128::from(ttl.as_nanos()) * u128::from(jitter) / 1_000_000_000;
     Span::from_nanos(cx.chance(JITTER, read, 0).below(u64::try_from(most).unwrap_or(u64::MAX).max(1)))
+}
+
+/// Counts a read as a hit or a miss. Health probes always read the same object, so they would raise the share of hits.
+fn count_read<N: Node>(key: Key, count: &'static str, cx: &mut Context<'_, N>) {
+    if key != Key::PROBE {
+        cx.count(count);
+    }
 }
 
 fn reply<N: Node>(id: RequestId, answer: Reply, seen: Option<CausalContext>, cx: &mut Context<'_, N>) {
