@@ -257,6 +257,18 @@ fn wasted_lists_the_requests_that_hang() {
 }
 
 #[test]
+fn no_wait_at_a_dead_or_idle_service_is_no_result() {
+    let services = json!({ "db": { "single": {} }, "api": { "handler": { "steps": [{ "call": "db" }] } } });
+    let clients = json!({ "c": client("api", json!({ "read": 1 })) });
+    let of =
+        |of| [json!({ "of": of, "waited": { "at_most": "1s" } }), json!({ "of": of, "waiting": { "at_most": 9 } })];
+    let mut parts = json!({ "hypothesis": { "always": ([of("api"), of("db")].concat()) } });
+    assert_all(&run(&services, &clients, parts.clone()), Verdict::Holds, &[]);
+    parts["faults"] = json!([{ "crash": { "where": ["api-0"], "at": "0s" } }]);
+    assert_all(&run(&services, &clients, parts), Verdict::Inconclusive, &[]);
+}
+
+#[test]
 fn health_probes_are_no_hits() {
     let health = json!({ "liveness": { "period": "10ms", "steps": [{ "call": "cache" }] } });
     let services = json!({

@@ -7,9 +7,8 @@ use partita_check::{Expectation, Phase, Verdict};
 use partita_kernel::Span;
 use partita_load::{History, Operation};
 
-use crate::judge::hypothesis::history_evidence;
 use crate::observe::endpoints::CallerFilter;
-use crate::observe::evidence::ServiceEvidence;
+use crate::observe::evidence::{ServiceEvidence, history_evidence};
 use crate::observe::finished::FinishedRun;
 use crate::observe::hops;
 use crate::observe::load::Named;

@@ -1,7 +1,7 @@
 //! The findings of a run: one for each expectation of the hypothesis and each service that it concerns.
 
 use partita_check::finding::Finding;
-use partita_check::{Evidence, Expectation, Phase, Recovery, Verdict, Windows};
+use partita_check::{Expectation, Phase, Verdict};
 use partita_kernel::Span;
 use partita_load::History;
 
@@ -13,9 +13,8 @@ use crate::judge::served::{Demand, demand_of};
 use crate::judge::{accounts, completeness, observations};
 use crate::model::descriptor::JudgedBy;
 use crate::model::hypothesis::Clause;
-use crate::model::scenario::Scenario;
 use crate::observe::endpoints::CallerFilter;
-use crate::observe::evidence::ServiceEvidence;
+use crate::observe::evidence::{ServiceEvidence, history_evidence};
 use crate::observe::finished::FinishedRun;
 
 /// Judges every expectation, and then whether the run has tested them.
@@ -63,27 +62,6 @@ fn judge_services(
         Judged { lead: finding.is_refuted().then(lead), finding }
     };
     concerned.into_iter().map(judge).collect()
-}
-
-/// Returns evidence that consists of a history alone.
-pub(crate) fn history_evidence<'a>(
-    scenario: &Scenario,
-    history: &'a History,
-    windows: &'a Windows,
-    recovery: Option<&'a Recovery>,
-) -> Evidence<'a> {
-    Evidence {
-        history,
-        windows,
-        replicas: &[],
-        violations: None,
-        roles: &[],
-        applied: &[],
-        model: None,
-        recovery,
-        isolation: None,
-        budget: scenario.budget(),
-    }
 }
 
 /// Judges an expectation of how callers were served: all clients, or one client, or the callers of one service.

@@ -13,7 +13,7 @@ use std::borrow::Cow;
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
-use partita_check::{AnyModel, Declared, Expectation, JudgedIsolation, Replica};
+use partita_check::{AnyModel, Declared, Evidence, Expectation, JudgedIsolation, Recovery, Replica, Windows};
 use partita_host::{Request, RoleTaken, Simulation, Violation};
 use partita_kernel::{Gather, stable_hash};
 use partita_load::{History, Operation, Recording};
@@ -270,6 +270,27 @@ pub(crate) fn places(
         is_own && !operation.is_degraded() && is_about_objects(&operation.request)
     };
     (0..history.operations.len()).filter(is_meant).collect()
+}
+
+/// Returns evidence that consists of a history alone.
+pub(crate) fn history_evidence<'a>(
+    scenario: &Scenario,
+    history: &'a History,
+    windows: &'a Windows,
+    recovery: Option<&'a Recovery>,
+) -> Evidence<'a> {
+    Evidence {
+        history,
+        windows,
+        replicas: &[],
+        violations: None,
+        roles: &[],
+        applied: &[],
+        model: None,
+        recovery,
+        isolation: None,
+        budget: scenario.budget(),
+    }
 }
 
 fn selected(history: &History, places: &[usize]) -> History {

@@ -98,20 +98,14 @@ impl<'a> LoadWindow<'a> {
                     .max()
                 {
                     Some((most, Reverse(at), node)) => Strain::Waiting(most, Some(place(node, at))),
-                    None => {
-                        // A drained backlog is a valid result, even if no load followed.
-                        let whole_run =
-                            LoadWindow { intervals: &[Interval { start: Time::ZERO, end: Time::MAX }], ..*self };
-                        let was_loaded = self.services(named).any(|service| whole_run.is_loaded(service));
-                        (was_loaded && !self.intervals.is_empty()).then_some(Strain::Waiting(0, None))?
-                    }
+                    None => self.could_have_waited(named).then_some(Strain::Waiting(0, None))?,
                 }
             }
             (Expectation::Waited { .. }, _) => {
                 let loads = self.loads(&self.nodes(named)).into_iter();
                 match loads.filter_map(|load| load.waited.map(|(span, at)| (span, Reverse(at), load.node))).max() {
                     Some((longest, Reverse(at), node)) => Strain::Waited(longest, Some(place(node, at))),
-                    None => Strain::Waited(Span::ZERO, None),
+                    None => self.could_have_waited(named).then_some(Strain::Waited(Span::ZERO, None))?,
                 }
             }
             (Expectation::Notified { within, .. }, _) => {
@@ -126,6 +120,17 @@ impl<'a> LoadWindow<'a> {
             }
             _ => return None,
         })
+    }
+
+    /// Whether the absence of waits is a result: a service ran in the window, and had load at some time. A drained backlog is a
+    /// valid result, even if no load followed.
+    fn could_have_waited(&self, named: Option<Named>) -> bool {
+        let whole_run = LoadWindow { intervals: &[Interval { start: Time::ZERO, end: Time::MAX }], ..*self };
+        let has_run = |service| {
+            let replicas: Vec<_> = self.replicas_meant(service, named).collect();
+            self.loads(&replicas).iter().any(|load| !load.core_time.is_zero())
+        };
+        self.services(named).any(|service| whole_run.is_loaded(service) && has_run(service))
     }
 
     /// Returns the node and the interval of the longest wait or the longest queue.

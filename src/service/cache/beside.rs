@@ -6,8 +6,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use partita_host::{
-    Birth, CACHE_HITS, CACHE_MISSES, Context, Headers, Key, Node, NodeId, NodeSet, NotDone, Reply, Request,
-    RequestId, Value, View,
+    Birth, Context, Headers, Key, Node, NodeId, NodeSet, NotDone, Reply, Request, RequestId, Value, View,
 };
 use partita_kernel::{Span, Time};
 use partita_store::{Crashes, Declaration, Protocol, Tolerance};
@@ -111,10 +110,10 @@ impl CacheBesideNode {
         let now = Time::from_nanos(cx.monotonic_now());
         let ttl = self.settings.ttl;
         if let Some(known) = self.memory.get(key).filter(|known| now.since(known.asked) + known.sooner < ttl) {
-            count_read(key, CACHE_HITS, cx);
+            count_read(key, "cache_hits", cx);
             return reply(id, Reply::Ok(known.value.clone()), known.seen.clone(), cx);
         }
-        count_read(key, CACHE_MISSES, cx);
+        count_read(key, "cache_misses", cx);
         let reader = (id, now.as_nanos().saturating_add(cx.time_left().unwrap_or(Span::MAX).as_nanos()));
         match self.fetched.get_mut(&key) {
             Some(fetched) => fetched.waiting.push_back(reader),

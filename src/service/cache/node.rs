@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use partita_call::{BalanceSpec, CallSite, Directive, Done, Ticket};
 use partita_host::{
-    Activity, Birth, CACHE_HITS, CACHE_MISSES, CallError, CallId, CausalContext, Context, GuardAccount, Key, Node,
-    NotDone, Reply, Request, RequestId, Terms, Trail, Value, View,
+    Activity, Birth, CallError, CallId, CausalContext, Context, GuardAccount, Key, Node, NotDone, Reply, Request,
+    RequestId, Terms, Trail, Value, View,
 };
 use partita_kernel::{Draw, Purpose, Span, Time};
 
@@ -123,17 +123,17 @@ impl CacheNode {
 
     fn read(&mut self, id: RequestId, key: Key, cx: &mut Context<'_, Self>) {
         if let Some(Behind { value, .. }) = self.behind.get(&key) {
-            count_read(key, CACHE_HITS, cx);
+            count_read(key, "cache_hits", cx);
             return cx.reply(id, Reply::Ok(value.clone()));
         }
         let now = Time::from_nanos(cx.monotonic_now());
         let Cache { ttl, stale_while_revalidate, refreshes_early, .. } = self.settings;
         let known = self.memory.get(key).map(|known| (known.clone(), now.since(known.asked) + known.sooner));
         let Some((known, age)) = known.filter(|(_, age)| *age < ttl + stale_while_revalidate) else {
-            count_read(key, CACHE_MISSES, cx);
+            count_read(key, "cache_misses", cx);
             return self.ask(id, &Request::Read { key }, cx);
         };
-        count_read(key, CACHE_HITS, cx);
+        count_read(key, "cache_hits", cx);
         let is_early = refreshes_early && {
             // With a chance that grows from about the time on that an answer takes.
             let draw = cx.chance(EARLY, cx.terms().idempotency, 0).unit().max(f64::MIN_POSITIVE);
