@@ -15,6 +15,9 @@ use super::{Cause, Harm, Tally, outage};
 const QUANTILE: f64 = 0.8;
 const IN_TIME: f64 = 0.1;
 
+/// The number of operations that the quantile needs: 10/(1 - quantile).
+const FEWEST: usize = 50;
+
 /// The timeout of the client whose sessions are stuck, in seconds.
 const TIMEOUT: f64 = 0.4;
 
@@ -56,9 +59,12 @@ impl Latencies {
     }
 
     fn quantile(mut self) -> Tally {
+        let population = Some(self.population());
+        // With fewer operations than the quantile needs, the harm is certain only if it remains when the missing ones are fast.
+        self.judged.resize(self.judged.len().max(FEWEST), 0.0);
         self.judged.sort_by(f64::total_cmp);
         let rank = (self.judged.len() as f64 * QUANTILE - 1e-9).ceil() as usize;
-        Tally { harm: self.judged[rank - 1], population: Some(self.population()) }
+        Tally { harm: self.judged[rank - 1], population }
     }
 }
 

@@ -99,7 +99,9 @@ fn dead_cache(it: &mut Surroundings, is_beside: bool) -> Cause {
     }
     it.service("cache", "cache", cache);
     let front = it.front("api", &[Layer::Handler]);
-    it.open_client(&front, json!({ "read": 1 }));
+    // The cache counts a read when it arrives, so none may be under way when the load ends.
+    it.open_client(&front, json!({ "read": 1 }))["arrivals"]["schedule"]["rates"] =
+        json!([{ "at": "1s", "rate": "50/s" }, { "at": "3600ms", "rate": "0/s" }]);
     if it.percent(50) {
         return outage(it.group("cache"), it.percent(50));
     }
