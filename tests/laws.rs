@@ -22,6 +22,7 @@ mod replicas;
 mod replication;
 mod requests;
 mod shards;
+mod shrinking;
 
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -39,9 +40,14 @@ fn cases() -> Range<u64> {
 
 /// Checks a law for the scenario of each case. The law returns whether its premise held, which it must for a fifth of many cases.
 fn for_all(law: impl Fn(&Json) -> bool) {
+    for_all_from(generator::scenario, law);
+}
+
+/// As [`for_all`], with another generator.
+fn for_all_from(generate: impl Fn(u64) -> Json, law: impl Fn(&Json) -> bool) {
     let (mut tested, mut failed) = (0, Vec::new());
     for case in cases() {
-        let file = generator::scenario(case);
+        let file = generate(case);
         match catch_unwind(AssertUnwindSafe(|| law(&file))) {
             Ok(is_tested) => tested += usize::from(is_tested),
             Err(_) => {
