@@ -45,6 +45,10 @@ pub(super) struct ShrinkArguments {
     /// Also accepts an inconclusive run, and preserves the reason why it is inconclusive.
     #[arg(long)]
     inconclusive: bool,
+    /// Keeps the value at this JSON Pointer, such as /clients/repairer or /faults/2. Positions in lists are those of the original
+    /// scenario. May be repeated.
+    #[arg(long = "pin", value_name = "/POINTER")]
+    pins: Vec<String>,
 }
 
 /// How much shrinking may cost.
@@ -94,7 +98,7 @@ pub(super) fn run(
     let progress = progress(limit.is_none().then_some(runs));
     let watch = |runs, size| show(&progress, runs, size);
     let shrinking = Shrinking { judge: &judge, is_over: &is_over, watch: &watch, ..Shrinking::new(registry, runs) };
-    let outcome = shrinking.shrink(&scenario, seed);
+    let outcome = shrinking.shrink_pinned(&scenario, seed, &arguments.pins);
     progress.finish_and_clear();
     let (name, is_interrupted) = (&arguments.chosen.scenario, interrupted().load(Ordering::Relaxed));
     if let (Err(ShrinkError::Run(RunError::Cancelled)), true) = (&outcome, is_interrupted) {
@@ -115,6 +119,7 @@ pub(super) fn run(
         }
         error => CommandError::usage(format!("error: cannot shrink {name}: {error}")),
     })?;
+    let shrunk = shrunk.map_err(|says| CommandError::usage(format!("error: --pin {says}")))?;
     output.say(&format!("{}\n", shrunk_story(&shrunk)));
     writing::write(&arguments.out, format!("{:#}\n", shrunk.scenario).as_bytes())?;
     let out = files::operand(&arguments.out.display().to_string());

@@ -6,11 +6,12 @@ use std::fmt::Write as _;
 use serde_json::Value;
 
 use super::findings::full_explanation;
-use crate::check::counted;
+use crate::check::finding::{Limit, Measure};
+use crate::check::{Class, counted};
 use crate::explore::Shrunk;
 use crate::fault::FaultReport;
 use crate::host::{NodeId, Passage, SentMessage, Tag};
-use crate::kernel::{Arrange, Gather, Time};
+use crate::kernel::{Arrange, Gather, Span, Time};
 use crate::load::{Operation, Outcome};
 use crate::scenario::{Run, duration};
 
@@ -38,7 +39,14 @@ pub fn shrunk_story(shrunk: &Shrunk) -> String {
         let _ = writeln!(text, "irrelevant {}", shrunk.irrelevant.join("; "));
     }
     text.push('\n');
-    text + &shrunk_steps(&shrunk.run)
+    text += &shrunk_steps(&shrunk.run);
+    if may_lack_repairing_traffic(shrunk) {
+        text.push_str(
+            "\nnote: Shrinking has removed operations. If your repair relies on traffic, as read repair does, test it on the \
+             original scenario.\n",
+        );
+    }
+    text
 }
 
 /// Returns the steps of a shrunk run, and the explanation of the check that decided its verdict.
@@ -46,7 +54,33 @@ pub(crate) fn shrunk_steps(run: &Run) -> String {
     let mut text = String::new();
     happened(&mut text, run);
     decided(&mut text, run);
+    if is_only_example(run) {
+        text.push_str(
+            "\nnote: This is only an example: a smaller scenario can miss a share or a limit for reasons of its own. Test a \
+             repair on the original scenario.\n",
+        );
+    }
     text
+}
+
+/// Whether a run is refuted by a share or a limit, and not by a single violation.
+fn is_only_example(run: &Run) -> bool {
+    let Some(check) = run.checks.iter().find(|check| check.verdict == run.verdict) else { return false };
+    let finding = &run.details().finding(check).finding;
+    // The limit of `in_role` is an invariant, such as one leader.
+    let allows_some = |limit: Limit| !matches!(limit.bound, Measure::Count(0) | Measure::Duration(Span::ZERO));
+    match run.verdict.class() {
+        Some(Class::Availability | Class::Latency) => true,
+        Some(Class::Safety) => finding.check != "in_role" && finding.limit.is_some_and(allows_some),
+        _ => false,
+    }
+}
+
+/// Whether shrinking has removed operations that a repaired system may need to make its replicas agree.
+fn may_lack_repairing_traffic(shrunk: &Shrunk) -> bool {
+    ["convergence", "same_values"].contains(&shrunk.failure.check.as_str())
+        && shrunk.after.operations < shrunk.before.operations
+        && shrunk.run.resolved["final_reads"] != true
 }
 
 /// The story of a run that failed: what decided it, and if that fits what happened.

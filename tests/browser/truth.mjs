@@ -67,8 +67,8 @@ export const truth = {
         ]);
         const size = { faults: 1, messages: 0, operations: 2, clients: 1, replicas: 3 };
         assert.equal(
-            shrunkSummary({ failure: failure('safety', 'lost_writes'), size, irrelevant: [{ words: '3 of 5 operations' }, { network: 'loss' }, { field: 'warm_up' }], runs: 9, exhausted: false }),
-            'With 1 fault, 2 operations, 1 client and 3 replicas, acknowledged writes are lost. These made no difference: 3 of 5 operations, the network setting `loss` and the warm-up. Shrinking took 9 runs.',
+            shrunkSummary({ failure: failure('safety', 'lost_writes'), size, irrelevant: [{ words: '3 of 5 operations' }, { network: 'loss' }, { field: 'ties' }], runs: 9, exhausted: false }),
+            'With 1 fault, 2 operations, 1 client and 3 replicas, acknowledged writes are lost. These made no difference: 3 of 5 operations, the network setting `loss` and the order of simultaneous events. Shrinking took 9 runs.',
         );
     },
 

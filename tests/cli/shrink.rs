@@ -1,5 +1,7 @@
 //! From a failing run to its cause, by the command line.
 
+use serde_json::{Value, json};
+
 use super::harness::{Folder, Printed, REFUTED, SMALL};
 
 /// Writes are lost, in few runs.
@@ -78,7 +80,7 @@ fn a_place_that_cannot_be_written_is_found_before_the_first_run() {
 
 #[test]
 fn the_story_accounts_for_dropped_settings_and_an_early_healing() {
-    let file = serde_json::json!({
+    let file = json!({
         "version": 1, "title": "Down", "duration": "10s", "network": { "latency": "1ms" },
         "services": { "api": { "handler": { "steps": [{ "wait": "1ms" }] } } },
         "clients": { "u": { "calls": "api", "arrivals": { "constant": "100/s" }, "operations": { "read": 1 }, "guards": [] } },
@@ -90,4 +92,93 @@ fn the_story_accounts_for_dropped_settings_and_an_early_healing() {
     assert!(!folder.read("small.json").contains("guards"));
     assert!(story.contains("; the setting /clients/u/guards\n"), "{story}");
     assert!(story.contains("is over early: faults heal when the load has ended"), "{story}");
+}
+
+/// A store that loses the write of `writer` in its last fault. The other faults, client and operations do not matter.
+fn with_decoys() -> Value {
+    let write = |number: u64, at: &str| json!({ "number": number, "at": at, "write": { "key": number, "value": 1 } });
+    let pause = |at: &str| json!({ "pause": { "where": ["store-0"], "at": at, "for": "7ms" }, "may_miss": true });
+    json!({
+        "version": 1, "title": "Decoys", "duration": "1s", "warm_up": "50ms", "settle": "3s", "final_reads": true, "heal": "nothing",
+        "services": { "store": { "single": { "sync": "never" } } },
+        "clients": {
+            "writer": { "calls": "store", "operations": { "script": [write(1, "900ms"), write(2, "100ms"), write(3, "800ms")] } },
+            "reader": { "calls": "store", "arrivals": { "constant": "10/s" }, "operations": { "read": 1 }, "timeout": "300ms" },
+        },
+        "faults": [pause("210ms"), pause("310ms"), { "restart": { "where": ["store-0"], "at": "500ms", "after": "10ms", "disk_keeps": "nothing" } }],
+        "hypothesis": { "always": ["lost_writes", "resurrected", { "stale_reads": { "at_most": 9 } }] },
+    })
+}
+
+/// Shrinks a scenario with these options, and returns the result and the story.
+fn shrunk(folder: &Folder, file: &Value, options: &str) -> (Value, String) {
+    let printed =
+        folder.write("big.json", file.to_string()).run(&format!("shrink big.json --out small.json {options}"), 0);
+    (serde_json::from_str(&folder.read("small.json")).expect("JSON"), printed.stdout)
+}
+
+#[test]
+fn the_property_stays() {
+    let (file, folder) = (with_decoys(), Folder::new("shrink-property"));
+    for expectation in ["lost_writes", "linearizable"] {
+        let options = format!(
+            "--set /hypothesis/always=[\"{expectation}\"] --set /clients/writer/operations/script/1/write/key=0"
+        );
+        let (small, story) = shrunk(&folder, &file, &options);
+        for field in ["warm_up", "settle", "final_reads", "heal"] {
+            assert_eq!(small[field], file[field], "{field} with {expectation}");
+        }
+        assert_eq!(small["duration"] == file["duration"], expectation == "lost_writes", "{small}");
+        assert!(!story.contains("only an example"), "{story}");
+    }
+}
+
+#[test]
+fn a_pin_keeps_its_item_when_others_leave_the_list() {
+    let (file, folder) = (with_decoys(), Folder::new("shrink-pins"));
+    let pins = "--pin /faults/1 --pin /clients/writer/operations/script/0/write --pin /clients/reader/timeout \
+                --pin /hypothesis/always/2";
+    let (small, _) = shrunk(&folder, &file, pins);
+    let faults = small["faults"].as_array().expect("a list");
+    assert_eq!((faults.len(), &faults[0]["pause"]), (2, &file["faults"][1]["pause"]), "{small}");
+    let script = small["clients"]["writer"]["operations"]["script"].as_array().expect("a list");
+    assert!(script.iter().any(|it| it["number"] == 1) && script.iter().all(|it| it["number"] != 3), "{small}");
+    assert_eq!(small["clients"]["reader"]["operations"]["script"], json!([]));
+    assert_eq!(small["hypothesis"]["always"][1], file["hypothesis"]["always"][2]);
+    let (unpinned, _) = shrunk(&folder, &file, "");
+    assert!(unpinned["faults"][1].is_null() && unpinned["clients"]["reader"].is_null(), "{unpinned}");
+}
+
+#[test]
+fn a_pin_that_names_nothing_is_refused() {
+    let folder = Folder::new("shrink-wrong-pins");
+    folder.write("big.json", with_decoys().to_string());
+    for (pointer, error) in [
+        ("settle", "this is not a JSON Pointer"),
+        ("/setle", "there is nothing at /setle: the scenario has no key \"setle\"; did you mean \"settle\"?"),
+        ("/faults/3", "there is nothing at /faults/3: /faults is a list of 3"),
+        ("/faults/first", "there is nothing at /faults/first: /faults is a list of 3"),
+        ("/settle/0", "there is nothing at /settle/0: /settle is neither an object nor a list"),
+        ("/clients/reader/arrivals", "shrinking replaces /clients/reader/arrivals by a list of operations; pin"),
+    ] {
+        let command = format!("shrink big.json --out small.json --pin {pointer}");
+        folder.check(&command, 2, "", &format!("error: --pin {pointer}: {error}"));
+    }
+    assert_eq!(folder.files("."), ["big.json"]);
+}
+
+#[test]
+fn a_setting_that_the_original_needs_stays_and_the_failure_of_a_share_is_an_example() {
+    // With one attempt, the 10 of 100 operations that meet the crash fail. With the default, only those in its first moments do.
+    let file = json!({
+        "version": 1, "title": "Down", "duration": "1s", "services": { "store": { "single": {} } },
+        "clients": { "u": { "calls": "store", "arrivals": { "constant": "100/s" }, "operations": { "read": 1 }, "attempts": 1 } },
+        "faults": [{ "crash": { "where": ["store-0"], "at": "405ms", "for": "100ms" } }],
+        "hypothesis": { "always": [{ "availability": { "at_least": "92%" } }] },
+    });
+    let folder = Folder::new("shrink-needed-setting");
+    let (small, story) = shrunk(&folder, &file, "");
+    folder.run("run big.json --set /clients/u/attempts=null", 0);
+    assert_eq!(small["clients"]["u"]["attempts"], 1, "{story}");
+    assert!(story.contains("only an example") && story.contains("Test a repair on the original"), "{story}");
 }

@@ -5,13 +5,14 @@ use std::ops::ControlFlow::{self, Continue};
 
 use serde_json::json;
 
-use super::edit::{limits, with, without};
+use super::edit::{limits, with};
 use super::search::Shrinker;
 
-/// Removes each limit that does not matter, and lowers the others.
+/// Removes each limit that does not matter, and lowers the others. If the system stays as it is, only batch jobs get smaller.
 pub(super) fn capacities(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     for (pointer, value, least) in limits(&shrinker.best) {
-        if shrinker.keep(|best| without(best, &pointer))? {
+        let is_of_service = pointer.starts_with("/services/");
+        if is_of_service && (shrinker.preserved.keeps_system || shrinker.reset(&pointer)?) {
             continue;
         }
         // A bisection: `least` is the lowest value that has not been tried.

@@ -1,5 +1,7 @@
 //! The parts of a scenario as text, and edits to them.
 
+use std::collections::BTreeSet;
+
 use serde_json::{Map, Value, json};
 
 use partita_kernel::Span;
@@ -9,6 +11,18 @@ use super::task::Size;
 
 /// A client's name, and an operation of its script.
 pub(super) type Scripted = (String, Value);
+
+/// Nothing is made shorter than this: a person reads milliseconds.
+pub(super) const SHORTEST: Span = Span::from_millis(1);
+
+/// The pointers to the expectations of each phase.
+pub(super) const EXPECTATION_LISTS: [&str; 4] =
+    ["/hypothesis/before", "/hypothesis/during", "/hypothesis/after/hold", "/hypothesis/always"];
+
+/// Whether an expectation of the hypothesis is of the check with this name.
+pub(super) fn names_check(expectation: &Value, check: &str) -> bool {
+    expectation.as_str() == Some(check) || expectation.get(check).is_some()
+}
 
 pub(super) fn members(value: &Value) -> impl Iterator<Item = (&String, &Value)> {
     value.as_object().into_iter().flatten()
@@ -89,6 +103,22 @@ fn without_scripts(scenario: &Value) -> Value {
     members(scenario).map(strip).collect::<Map<_, _>>().into()
 }
 
+/// Returns the numbers of the replicas of a service that faults name. Faults of single messages do not count.
+pub(super) fn replicas_in_faults(scenario: &Value, service: &str) -> BTreeSet<u64> {
+    let mut open: Vec<_> = faults(scenario).filter(|fault| !is_of_message(fault)).collect();
+    let mut named = BTreeSet::new();
+    while let Some(value) = open.pop() {
+        named.extend(value.as_str().and_then(|name| replica_number(name, service)));
+        open.extend(value.as_array().into_iter().flatten().chain(members(value).map(|(_, member)| member)));
+    }
+    named
+}
+
+/// Returns the number of a node if it is a replica of the service: 2 for `store-2`.
+pub(super) fn replica_number(node: &str, service: &str) -> Option<u64> {
+    node.strip_prefix(service)?.strip_prefix('-')?.parse().ok()
+}
+
 /// The settings of a fault that say when it happens and how long it takes.
 pub(super) const LENGTHS: [&str; 5] = ["at", "for", "after", "delay", "duplicate"];
 
@@ -146,10 +176,14 @@ pub(super) fn with(scenario: &Value, pointer: &str, value: Value) -> Value {
 
 pub(super) fn without(scenario: &Value, pointer: &str) -> Value {
     let mut changed = scenario.clone();
+    remove(&mut changed, pointer);
+    changed
+}
+
+pub(super) fn remove(scenario: &mut Value, pointer: &str) {
     if let Some((parent, name)) = pointer.rsplit_once('/')
-        && let Some(object) = changed.pointer_mut(parent).and_then(Value::as_object_mut)
+        && let Some(object) = scenario.pointer_mut(parent).and_then(Value::as_object_mut)
     {
         object.shift_remove(&unescaped(name));
     }
-    changed
 }

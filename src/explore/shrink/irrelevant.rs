@@ -16,7 +16,7 @@ use super::task::Size;
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "only Partita's own packages use it")]
 pub enum IrrelevantPart {
-    /// A field at the top of the scenario, such as `warm_up`.
+    /// A field at the top of the scenario, such as `ties`.
     Field(&'static str),
     /// A field of `network`, such as `loss`.
     NetworkField(String),
@@ -60,7 +60,7 @@ pub(super) fn irrelevant(original: &Value, smaller: &Value, resolved: &Value) ->
     }
     let mut parts: Vec<_> = said.into_iter().map(IrrelevantPart::Other).collect();
     parts.extend(network(&original["network"], &smaller["network"]));
-    let names = ["hosts", "ties", "scheduling", "warm_up", "final_reads"];
+    let names = ["hosts", "ties", "scheduling"];
     let was_set =
         |name: &&str| original[*name] != smaller[*name] && smaller[*name].is_null() && !is_plain(&original[*name]);
     parts.extend(names.into_iter().filter(was_set).map(IrrelevantPart::Field));
@@ -79,12 +79,11 @@ fn reset_settings(original: &Value, smaller: &Value, resolved: &Value) -> Vec<St
     };
     let parts = [below("/services"), kinds(original), below("/clients")].concat();
     let of_parts = parts.iter().filter(|part| smaller.pointer(part).is_some()).flat_map(|part| below(part));
-    let top = ["/settle", "/heal", "/limits"].map(str::to_owned).into_iter().chain(below("/maybe"));
     let is_reset = |pointer: &String| {
         let [before, after] = [original, resolved].map(|it| it.pointer(pointer).unwrap_or(&Value::Null));
         smaller.pointer(pointer).is_none() && before != after && !pointer.ends_with("/note")
     };
-    of_parts.chain(top).filter(is_reset).collect()
+    of_parts.chain(below("/maybe")).filter(is_reset).collect()
 }
 
 fn counts(before: Size, after: Size) -> impl Iterator<Item = String> {

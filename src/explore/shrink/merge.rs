@@ -32,11 +32,13 @@ pub(super) fn merge_faults(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     Continue(())
 }
 
-/// Leaves out clients whose operations another one can do.
+/// Leaves out clients whose operations another one with the same settings can do.
 pub(super) fn merge_clients(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     loop {
         let names = names_at(&shrinker.best, "/clients");
         let pairs = pairs(names.len().min(MOST)).map(|(one, other)| (&names[one], &names[other]));
+        let settings = |name: &str| without(&shrinker.best["clients"][name], "/operations");
+        let pairs: Vec<_> = pairs.filter(|(one, other)| settings(one) == settings(other)).collect();
         if !shrinker.keep_first(pairs, |best, &(one, other)| taken_over(best, one, other))? {
             return Continue(());
         }

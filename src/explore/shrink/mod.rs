@@ -2,6 +2,7 @@
 //!
 //! It works on the resolved scenario, as a text that a person could have written: faults are explicit, operations are
 //! listed one by one. Every step proposes a smaller scenario; it is kept if its run fails by the same check, class and anomaly.
+//! It never asks more of the system than the original does, so that a repair can be tested on it: see `preserved.rs`.
 //! Removing a fault or an operation shifts no other draw (kernel contract), which is what makes most removals succeed.
 
 mod capacities;
@@ -17,16 +18,23 @@ mod measure;
 mod merge;
 mod parts;
 mod passes;
+mod pins;
+mod preserved;
 mod search;
 mod settings;
 mod shards;
 mod task;
 mod times;
 
-use partita_scenario::{Registry, RunOptions, Scenario, scripted};
+use serde_json::Value;
+
+use partita_scenario::{Registry, Run, RunOptions, Scenario, scripted};
 
 use super::quiet::quietly;
+use super::row::Failure;
 pub use irrelevant::IrrelevantPart;
+use pins::Pin;
+use preserved::Preserved;
 use search::Shrinker;
 pub use task::{ShrinkError, Shrinking, Shrunk, Size};
 
@@ -36,6 +44,14 @@ pub use task::{ShrinkError, Shrinking, Shrunk, Size};
 /// If the run does not fail, or its resolved form does not fail alike.
 pub fn shrink(scenario: &Scenario, seed: u64, registry: &Registry, budget: u64) -> Result<Shrunk, ShrinkError> {
     Shrinking::new(registry, budget).shrink(scenario, seed)
+}
+
+/// The failing run from which a search starts.
+struct Original {
+    /// Its scenario, with every operation and fault listed.
+    scripted: Value,
+    failure: Failure,
+    run: Run,
 }
 
 impl Shrinking<'_> {
@@ -54,14 +70,44 @@ impl Shrinking<'_> {
         scenario: &Scenario,
         seed: u64,
     ) -> Result<(Shrunk, Vec<IrrelevantPart>), ShrinkError> {
-        quietly(|| self.search(scenario, seed))
+        quietly(|| self.search(scenario, self.original(scenario, seed)?, Vec::new()))
     }
 
-    fn search(&self, scenario: &Scenario, seed: u64) -> Result<(Shrunk, Vec<IrrelevantPart>), ShrinkError> {
+    /// As [`Self::shrink`], and keeps the values at these JSON Pointers. The inner error is a pointer that cannot be kept, with
+    /// the reason.
+    #[doc(hidden)]
+    pub fn shrink_pinned(
+        &self,
+        scenario: &Scenario,
+        seed: u64,
+        pointers: &[String],
+    ) -> Result<Result<Shrunk, String>, ShrinkError> {
+        quietly(|| {
+            let original = self.original(scenario, seed)?;
+            let pin = |pointer: &String| {
+                Pin::new(pointer, &scenario.resolved, &original.scripted).map_err(|says| format!("{pointer}: {says}"))
+            };
+            match pointers.iter().map(pin).collect() {
+                Ok(pins) => self.search(scenario, original, pins).map(|(shrunk, _)| Ok(shrunk)),
+                Err(says) => Ok(Err(says)),
+            }
+        })
+    }
+
+    fn original(&self, scenario: &Scenario, seed: u64) -> Result<Original, ShrinkError> {
         let run = scenario.run(RunOptions { seed, keep_trace: false }).map_err(ShrinkError::Run)?;
-        let target = (self.judge)(&run).ok_or(ShrinkError::Holds)?;
-        let original = scripted(&run);
-        let mut shrinker = Shrinker::new(*self, scenario.cancelled(), target, (original.clone(), run));
+        let failure = (self.judge)(&run).ok_or(ShrinkError::Holds)?;
+        Ok(Original { scripted: scripted(&run), failure, run })
+    }
+
+    fn search(
+        &self,
+        scenario: &Scenario,
+        Original { scripted: original, failure, run }: Original,
+        pins: Vec<Pin>,
+    ) -> Result<(Shrunk, Vec<IrrelevantPart>), ShrinkError> {
+        let preserved = Preserved::new(&original, &failure, pins);
+        let mut shrinker = Shrinker::new(*self, scenario.cancelled(), failure, preserved, (original.clone(), run));
         let before = shrinker.size();
         shrinker.replay()?;
         let is_exhausted = passes::all(&mut shrinker).is_break();

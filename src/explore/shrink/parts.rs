@@ -7,7 +7,9 @@ use serde_json::{Value, json};
 use partita_scenario::{escaped, unescaped};
 
 use super::ddmin::ddmin;
-use super::edit::{Scripted, kinds, names_at, scripts, with, with_scripts, without};
+use super::edit::{
+    Scripted, kinds, names_at, replica_number, replicas_in_faults, scripts, with, with_scripts, without,
+};
 use super::search::Shrinker;
 
 /// A way to keep a scenario if it fails alike: from the best one, by a change.
@@ -39,17 +41,22 @@ pub(super) fn clients(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     Continue(())
 }
 
-/// Leaves out services without use. A worker goes only with its queue: a queue without workers fails for that reason.
+/// Leaves out services without use. The last worker of a queue goes only with the queue, which would otherwise fail for want of
+/// workers. If the system has to recover, any worker may be needed for that, so all go together.
 pub(super) fn services(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
-    let workers = shrinker.workers();
+    let (workers, needs_recovery) = (shrinker.workers(), shrinker.preserved.needs_recovery());
     let without_service = |scenario: &Value, name: &str| without(scenario, &format!("/services/{}", escaped(name)));
     for name in names_at(&shrinker.best, "/services") {
         shrinker.keep(|best| {
             let rest = without_service(best, &name);
-            let has_worker =
-                |queue: &String| workers.iter().any(|(other, of)| of == queue && !rest["services"][other].is_null());
-            let abandoned = workers.get(&name).filter(|queue| !has_worker(queue));
-            abandoned.map(|queue| without_service(&rest, queue)).unwrap_or(rest)
+            let Some(queue) = workers.get(&name) else { return rest };
+            let is_other = |(other, of): &(&String, &String)| *of == queue && !rest["services"][other].is_null();
+            let others: Vec<_> = workers.iter().filter(is_other).map(|(other, _)| other).collect();
+            if others.is_empty() || needs_recovery {
+                others.into_iter().chain([queue]).fold(rest, |rest, name| without_service(&rest, name))
+            } else {
+                rest
+            }
         })?;
     }
     Continue(())
@@ -90,20 +97,31 @@ pub(super) fn replicas(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
         let Some(count) = shrinker.best.pointer(&pointer).and_then(Value::as_u64) else { continue };
         let with_fewer =
             |best: &Value, &fewer: &u64| retargeted(&with(best, &pointer, json!(fewer)), &pointer, fewer);
-        shrinker.keep_first(1..count, with_fewer)?;
+        let least = if shrinker.preserved.keeps_system { least_replicas(&shrinker.best, &pointer) } else { 1 };
+        shrinker.keep_first(least..count, with_fewer)?;
     }
     Continue(())
 }
 
+/// Returns the name of the service that a pointer leads into.
+fn service_at(pointer: &str) -> String {
+    pointer.split('/').nth(2).map(unescaped).unwrap_or_default()
+}
+
+/// Returns the lowest number of replicas that includes those that faults name, as a minority. With fewer, the faults may be more than
+/// a correct system tolerates.
+fn least_replicas(scenario: &Value, pointer: &str) -> u64 {
+    let named = replicas_in_faults(scenario, &service_at(pointer));
+    (2 * named.len() as u64).max(named.last().copied().unwrap_or_default()).saturating_add(1)
+}
+
 /// Makes operations that ask a replica that is gone ask another one first: with 2 left, number 2 becomes number 0.
 fn retargeted(scenario: &Value, pointer: &str, replicas: u64) -> Value {
-    let service = pointer.split('/').nth(2).map(unescaped).unwrap_or_default();
+    let service = service_at(pointer);
     let mut operations = scripts(scenario);
     for (_, operation) in &mut operations {
-        let replica = operation["asks"].as_str().and_then(|asks| asks.strip_prefix(&service)?.strip_prefix('-'));
-        if let Some(number) =
-            replica.and_then(|number| number.parse::<u64>().ok()).filter(|&number| number >= replicas)
-        {
+        let asked = operation["asks"].as_str().and_then(|asks| replica_number(asks, &service));
+        if let Some(number) = asked.filter(|&number| number >= replicas) {
             operation["asks"] = json!(format!("{service}-{}", number % replicas));
         }
     }

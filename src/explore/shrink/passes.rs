@@ -9,7 +9,7 @@ use super::late::late;
 use super::merge::{merge_clients, merge_faults};
 use super::parts::{clients, contacts, faults, operations, replicas, services};
 use super::search::Shrinker;
-use super::settings::{expectations, network, settings};
+use super::settings::{expectations, find_repairs, network, settings};
 use super::times::{end, round, shorten};
 
 /// Up to this number of faults, it is worth trying to remove them from the run at its full length.
@@ -18,6 +18,9 @@ const FEW_FAULTS: usize = 16;
 /// Everything, again and again, until nothing gets smaller or the budget is spent.
 pub(super) fn all(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     expectations(shrinker)?;
+    if shrinker.preserved.keeps_system {
+        find_repairs(shrinker)?;
+    }
     if shrinker.is_of_figure() {
         shrinker.insist_on_faults()?;
         // Cut short, a run may need a harmless fault to fail a share of its operations.

@@ -7,14 +7,16 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use serde_json::Value;
 
-use partita_check::{Class, Verdict};
+use partita_check::finding::Limit;
+use partita_check::{Class, Phase, Verdict};
 use partita_kernel::stable_hash;
 use partita_scenario::{CauseSignature, Document, Run, RunError, RunOptions, Scenario};
 
 use super::super::row::Failure;
-use super::edit::{faults, is_of_message, size, with, with_scripts};
+use super::edit::{faults, is_of_message, size, with, with_scripts, without};
 use super::lineage::Lineage;
 use super::measure::ScenarioSize;
+use super::preserved::Preserved;
 use super::task::{ShrinkError, Shrinking, Size};
 
 /// Of runs with fewer events the trace is kept: it costs little, and the next step may need it.
@@ -33,6 +35,16 @@ pub(super) struct Shrinker<'a> {
     target: Failure,
     /// The largest cause of the original failure, if it has an account of causes.
     cause: Option<CauseSignature>,
+    /// The expectation that the original fails, among those of the same check.
+    clause: Option<(Phase, Option<Limit>)>,
+    pub(super) preserved: Preserved,
+    /// The resolved original without the settings that have been reset. Its clients are not scripted: a script fixes the session of
+    /// each operation, so under other settings its operations would queue where the original's do not.
+    original: Value,
+    /// The pointers to the settings without which the original does not fail alike.
+    needed: BTreeSet<String>,
+    /// The settings with which the original is not refuted, as pointers and values. No smaller scenario may be refuted with one.
+    repairs: Vec<(String, Value)>,
     /// Whether the original fails only with its faults, so that a smaller scenario must not fail without them.
     needs_faults: bool,
     pub(super) runs: u64,
@@ -56,12 +68,19 @@ fn largest_cause(run: &Run) -> Option<CauseSignature> {
     run.details().finding(Failure::deciding(run.verdict, &run.checks)?).signature()
 }
 
+/// Returns the phase and the limit of the expectation that refutes a run.
+fn refuted_clause(run: &Run) -> Option<(Phase, Option<Limit>)> {
+    let check = Failure::deciding(run.verdict, &run.checks).filter(|_| run.verdict.class().is_some())?;
+    Some((check.phase, run.details().finding(check).finding.limit))
+}
+
 impl<'a> Shrinker<'a> {
     /// A search that begins with a scenario whose run fails by `target`.
     pub(super) fn new(
         settings: Shrinking<'a>,
         cancelled: Option<&'static AtomicBool>,
         target: Failure,
+        preserved: Preserved,
         (best, run): (Value, Run),
     ) -> Self {
         let (measure, size) = (ScenarioSize::of(&best), size(&best));
@@ -71,6 +90,11 @@ impl<'a> Shrinker<'a> {
             cancelled,
             target,
             cause: largest_cause(&run),
+            clause: refuted_clause(&run),
+            preserved,
+            original: run.resolved.clone(),
+            needed: BTreeSet::new(),
+            repairs: Vec::new(),
             needs_faults: false,
             runs: 0,
             last,
@@ -108,6 +132,56 @@ impl<'a> Shrinker<'a> {
         let messages = faults(scenario).filter(|fault| is_of_message(fault)).cloned().collect();
         let healthy = with(scenario, "/faults", messages);
         size(scenario).faults == 0 || self.play(&healthy, false).is_ok_and(|run| self.has_target(&run))
+    }
+
+    /// Returns the original scenario with the expectations and settings that remain.
+    pub(super) fn original(&self) -> Value {
+        with(&self.original, "/hypothesis", self.best["hypothesis"].clone())
+    }
+
+    /// Runs the original with another value of a setting, and returns whether that repairs it. If so, it has to repair every smaller
+    /// scenario too.
+    pub(super) fn try_repair(&mut self, pointer: &str, value: Value) -> ControlFlow<(), bool> {
+        let repair = (pointer.to_owned(), value);
+        let is_repair = self.is_repaired(&self.original(), &repair)?;
+        self.repairs.extend(is_repair.then_some(repair));
+        Continue(is_repair)
+    }
+
+    /// Whether a scenario with another value of a setting runs, and is not refuted.
+    fn is_repaired(&mut self, scenario: &Value, (pointer, value): &(String, Value)) -> ControlFlow<(), bool> {
+        if self.is_over() {
+            return Break(());
+        }
+        let failure =
+            self.play(&with(scenario, pointer, value.clone()), false).map(|run| (self.settings.judge)(&run));
+        Continue(failure.is_ok_and(|failure| failure.is_none_or(|it| it.class == Verdict::Inconclusive.name())))
+    }
+
+    /// Resets a setting to its default if both the best scenario and the original fail alike without it, and returns whether it did.
+    pub(super) fn reset(&mut self, pointer: &str) -> ControlFlow<(), bool> {
+        if self.best.pointer(pointer).is_none() || self.needed.contains(pointer) {
+            return Continue(false);
+        }
+        let candidate = without(&self.best, pointer);
+        let Some(run) = self.failing_run(&candidate)? else { return Continue(false) };
+        if self.is_over() {
+            return Break(());
+        }
+        let original = without(&self.original(), pointer);
+        let is_irrelevant = self.play(&original, false).is_ok_and(|run| self.is_alike(&run));
+        if is_irrelevant {
+            self.original = original;
+            self.adopt_if_smaller(candidate, run);
+        } else {
+            self.needed.insert(pointer.to_owned());
+        }
+        Continue(is_irrelevant)
+    }
+
+    /// Returns a scenario with its defaults filled in; `None` if it is invalid.
+    pub(super) fn resolved(&self, scenario: &Value) -> Option<Value> {
+        Scenario::read(&Document::without_text(scenario), self.settings.registry).ok().map(|read| read.resolved)
     }
 
     /// The workers of the best scenario, each with its queue.
@@ -234,32 +308,42 @@ impl<'a> Shrinker<'a> {
 
     /// Whether a scenario fails alike, which may be more than the best one; if it is less, it is kept. What is refused does not.
     pub(super) fn fails(&mut self, candidate: Value) -> ControlFlow<(), bool> {
+        let Some(run) = self.failing_run(&candidate)? else { return Continue(false) };
+        self.adopt_if_smaller(candidate, run);
+        Continue(true)
+    }
+
+    /// Returns the run of a scenario if it fails alike, and needs the faults and the bug that the original needs.
+    fn failing_run(&mut self, candidate: &Value) -> ControlFlow<(), Option<Run>> {
         if self.is_over() {
             return Break(());
         }
-        let hash = stable_hash(&candidate);
-        if self.refused.contains(&hash) {
-            return Continue(false);
+        let hash = stable_hash(candidate);
+        if self.refused.contains(&hash) || !self.preserved.admits(candidate) {
+            return Continue(None);
         }
-        match self.play(&candidate, self.run.events <= TRACED) {
-            Ok(run) if self.is_alike(&run) && !(self.needs_faults && self.fails_without_faults(&candidate)) => {
-                let measure = ScenarioSize::of(&candidate);
-                if measure < self.measure {
-                    (self.measure, self.size) = (measure, size(&candidate));
-                    (self.best, self.run, self.lineage) = (candidate, run, None);
-                }
-                Continue(true)
-            }
-            _ => {
-                self.refused.insert(hash);
-                Continue(false)
-            }
+        let run = self.play(candidate, self.run.events <= TRACED).ok().filter(|run| self.is_alike(run));
+        let mut is_accepted = run.is_some() && !(self.needs_faults && self.fails_without_faults(candidate));
+        for repair in self.repairs.clone() {
+            is_accepted = is_accepted && self.is_repaired(candidate, &repair)?;
+        }
+        if !is_accepted {
+            self.refused.insert(hash);
+        }
+        Continue(run.filter(|_| is_accepted))
+    }
+
+    fn adopt_if_smaller(&mut self, candidate: Value, run: Run) {
+        let measure = ScenarioSize::of(&candidate);
+        if measure < self.measure {
+            (self.measure, self.size) = (measure, size(&candidate));
+            (self.best, self.run, self.lineage) = (candidate, run, None);
         }
     }
 
-    /// Whether a run fails as the original does, and for the same largest cause.
+    /// Whether a run fails as the original does: by the same expectation, and for the same largest cause.
     pub(super) fn is_alike(&self, run: &Run) -> bool {
-        self.has_target(run) && largest_cause(run) == self.cause
+        self.has_target(run) && refuted_clause(run) == self.clause && largest_cause(run) == self.cause
     }
 
     /// Whether a run fails by the same check, on the same service, with the same class and kind of anomaly. Where no other

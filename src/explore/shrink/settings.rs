@@ -1,4 +1,4 @@
-//! Removal of expectations, and of settings that have defaults.
+//! Removal of expectations and of settings that have defaults, and the search for settings that repair the failure.
 
 use std::ops::ControlFlow::{self, Continue};
 
@@ -7,32 +7,32 @@ use serde_json::{Value, json};
 use partita_scenario::escaped;
 
 use super::ddmin::ddmin;
-use super::edit::{kinds, names_at, with, without};
+use super::edit::{EXPECTATION_LISTS, kinds, names_at, names_check, remove, with, with_scripts, without};
 use super::measure::PLAIN_LATENCY;
 use super::search::Shrinker;
 
-/// The expectations of a hypothesis by when they are meant.
-const PHASES: [&str; 4] = ["before", "during", "after", "always"];
-
-/// The expectations that do not fail are not what the scenario is about. They go first: what is left decides the verdict, whatever else
-/// a smaller scenario breaks.
+/// Removes the expectations that do not fail. They go first, so that the remaining one decides the verdict, whatever else a smaller
+/// scenario breaks.
 pub(super) fn expectations(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     let check = shrinker.target().check.clone();
-    let is_meant = |expectation: &Value| {
-        expectation.as_str() == Some(&check) || expectation.as_object().is_some_and(|it| it.contains_key(&check))
+    let only_failing = |best: &Value| {
+        let mut fewer = best.clone();
+        for list in EXPECTATION_LISTS {
+            let Some(expectations) = fewer.pointer_mut(list).and_then(Value::as_array_mut) else { continue };
+            expectations.retain(|expectation| names_check(expectation, &check));
+            if expectations.is_empty() {
+                fewer = without(&fewer, list.strip_suffix("/hold").unwrap_or(list));
+            }
+        }
+        fewer
     };
-    let only = |list: &Value| list.as_array().into_iter().flatten().filter(|it| is_meant(it)).cloned().collect();
-    let meant = |best: &Value| {
-        let phases = PHASES.into_iter().map(|phase| (phase.to_owned(), only(&best["hypothesis"][phase])));
-        with(best, "/hypothesis", phases.filter(|(_, list): &(_, Value)| list != &json!([])).collect())
-    };
-    if shrinker.keep(meant)? {
+    if shrinker.keep(only_failing)? {
         return Continue(());
     }
-    for phase in PHASES.map(|phase| format!("/hypothesis/{phase}")) {
-        let list = shrinker.best.pointer(&phase).and_then(Value::as_array).cloned().unwrap_or_default();
+    for pointer in EXPECTATION_LISTS {
+        let list = shrinker.best.pointer(pointer).and_then(Value::as_array).cloned().unwrap_or_default();
         ddmin(list.len(), |part| {
-            shrinker.ask(&|best| with(best, &phase, part.iter().map(|&place| list[place].clone()).collect()))
+            shrinker.ask(&|best| with(best, pointer, part.iter().map(|&place| list[place].clone()).collect()))
         })?;
     }
     Continue(())
@@ -50,45 +50,108 @@ pub(super) fn network(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     Continue(())
 }
 
-/// The settings of a scenario that have defaults, and are no pass's own.
-const TOP: [&str; 13] = [
-    "story",
-    "answer",
-    "question",
-    "hosts",
-    "ties",
-    "scheduling",
-    "limits",
-    "settle",
-    "warm_up",
-    "final_reads",
-    "heal",
-    "nemesis",
-    "maybe",
-];
+/// The texts of a scenario, which have no effect on its run.
+const TEXTS: [&str; 3] = ["/story", "/answer", "/question"];
+/// The settings that are part of the property.
+const OF_PROPERTY: [&str; 5] = ["/settle", "/warm_up", "/final_reads", "/heal", "/limits"];
+/// The settings that describe the surroundings of the system.
+const OF_ENVIRONMENT: [&str; 2] = ["/hosts", "/ties"];
+/// The settings that disturb a run, as faults do.
+const DISTURBANCES: [&str; 3] = ["/scheduling", "/nemesis", "/maybe"];
 
-/// Every setting to its default; what stays matters.
-pub(super) fn settings(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
+/// Returns the pointers to the members of an object, except for those with the given names.
+fn below(scenario: &Value, pointer: &str, except: &[&str]) -> Vec<String> {
+    let names = names_at(scenario, pointer).into_iter().filter(|name| !except.contains(&&**name));
+    names.map(|name| format!("{pointer}/{}", escaped(&name))).collect()
+}
+
+/// Returns the pointers to the settings of hosts, services and clients that may go back to their defaults.
+fn system_settings(shrinker: &Shrinker<'_>) -> Vec<String> {
     let best = &shrinker.best;
-    let below = |pointer: String, but: &[&str]| {
-        let names = names_at(best, &pointer).into_iter().filter(|name| !but.contains(&&**name));
-        names.map(|name| format!("{pointer}/{}", escaped(&name))).collect::<Vec<_>>()
-    };
-    let hosts = below("/services".to_owned(), &[]).into_iter().map(|service| format!("{service}/host"));
-    // A handler without its steps or a queue that answers early loses writes for a reason of its own. Where a figure fails, its largest cause guards against that.
+    let hosts = below(best, "/services", &[]).into_iter().map(|service| format!("{service}/host"));
+    // A handler without its steps or a queue that answers early loses writes for a reason of its own. Where a figure fails, its
+    // largest cause guards against that.
     let kept: &[&str] = if shrinker.is_of_figure() {
         &["replicas", "without", "from"]
     } else {
         &["replicas", "without", "from", "steps", "replies", "wait_for", "deduplicate"]
     };
-    let of_kinds = kinds(best).into_iter().flat_map(|kind| below(kind, kept));
-    let clients = below("/clients".to_owned(), &[]);
-    let of_clients = clients.into_iter().flat_map(|client| below(client, &["calls", "endpoints", "operations"]));
-    let top = TOP.map(|name| format!("/{name}")).into_iter().chain(below("/maybe".to_owned(), &[]));
-    let pointers: Vec<_> = top.chain(hosts).chain(of_kinds).chain(of_clients).collect();
-    for pointer in pointers {
-        if shrinker.best.pointer(&pointer).is_some() {
+    let of_kinds = kinds(best).into_iter().flat_map(|kind| below(best, &kind, kept));
+    let clients = below(best, "/clients", &[]);
+    let of_clients = clients.iter().flat_map(|client| below(best, client, &["calls", "endpoints", "operations"]));
+    hosts.chain(of_kinds).chain(of_clients).collect()
+}
+
+/// Returns the pointers to the disturbances, and to each point that is switched on.
+fn disturbances(scenario: &Value) -> Vec<String> {
+    DISTURBANCES.map(str::to_owned).into_iter().chain(below(scenario, "/maybe", &[])).collect()
+}
+
+/// Removes the settings that have their default values, and resets those that neither the failure nor its repair can need.
+pub(super) fn settings(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
+    let plain = without_defaults(shrinker);
+    shrinker.keep(|_| plain.clone())?;
+    for pointer in OF_ENVIRONMENT {
+        shrinker.reset(pointer)?;
+    }
+    if shrinker.preserved.keeps_system {
+        // A correct system is safe without a disturbance too.
+        for pointer in disturbances(&shrinker.best) {
             shrinker.keep(|best| without(best, &pointer))?;
+        }
+    } else {
+        for pointer in [disturbances(&shrinker.best), system_settings(shrinker)].concat() {
+            shrinker.reset(&pointer)?;
+        }
+    }
+    Continue(())
+}
+
+/// Returns the best scenario without its texts, and without the settings that have their default values.
+fn without_defaults(shrinker: &Shrinker<'_>) -> Value {
+    let best = &shrinker.best;
+    // Scripts can be most of a scenario, and have no effect on defaults.
+    let short = Some(with_scripts(best, [])).filter(|short| shrinker.resolved(short).is_some());
+    let read = short.as_ref().unwrap_or(best);
+    let resolved = shrinker.resolved(read);
+    let is_text = |pointer: &str| TEXTS.contains(&pointer) || pointer.ends_with("/note");
+    let is_default = |pointer: &str| shrinker.resolved(&without(read, pointer)) == resolved;
+    let top = [&TEXTS[..], &OF_PROPERTY, &OF_ENVIRONMENT, &DISTURBANCES].concat().into_iter().map(str::to_owned);
+    let mut plain = best.clone();
+    for pointer in top.chain(system_settings(shrinker)) {
+        if best.pointer(&pointer).is_some()
+            && !shrinker.preserved.is_pinned(&pointer)
+            && (is_text(&pointer) || is_default(&pointer))
+        {
+            remove(&mut plain, &pointer);
+        }
+    }
+    plain
+}
+
+/// Looks for settings that switch the bug off: a safeguard that is put back, and for a failure of the final state a boolean that goes
+/// back to its default. Each one that repairs the original has to repair every smaller scenario.
+pub(super) fn find_repairs(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
+    let (original, mut is_found) = (shrinker.original(), false);
+    for pointer in kinds(&original).into_iter().map(|kind| format!("{kind}/without")) {
+        let missing = original.pointer(&pointer).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
+        for safeguard in missing {
+            let others = missing.iter().filter(|&other| other != safeguard).cloned().collect();
+            is_found |= shrinker.try_repair(&pointer, others)?;
+        }
+        if !is_found && missing.len() > 1 {
+            is_found = shrinker.try_repair(&pointer, json!([]))?;
+        }
+    }
+    if is_found || !shrinker.preserved.needs_recovery() {
+        return Continue(());
+    }
+    let resolved = shrinker.resolved(&original);
+    for pointer in kinds(&original).iter().flat_map(|kind| below(&original, kind, &[])) {
+        if let Some(is_on) = original.pointer(&pointer).and_then(Value::as_bool)
+            && shrinker.resolved(&without(&original, &pointer)) != resolved
+        {
+            shrinker.try_repair(&pointer, json!(!is_on))?;
         }
     }
     Continue(())

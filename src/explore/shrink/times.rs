@@ -1,6 +1,6 @@
 //! Shrinking of times: shorter runs, shorter faults, rounder numbers.
 
-use std::ops::ControlFlow::{self, Continue};
+use std::ops::ControlFlow::{self, Break, Continue};
 
 use serde_json::{Value, json};
 
@@ -8,14 +8,11 @@ use partita_kernel::{Span, Time};
 
 use partita_scenario::escaped;
 
-use super::edit::{LENGTHS, faults, members, scripts, span, span_at, with, with_scripts};
+use super::edit::{LENGTHS, SHORTEST, faults, members, scripts, span, span_at, with, with_scripts};
 use super::measure::coarse;
 use super::search::Shrinker;
 
-/// Nothing is made shorter than this: a person reads milliseconds.
-const SHORTEST: Span = Span::from_millis(1);
-
-/// Ends the run as early as it still fails: behind what the check names, or wherever a search finds it.
+/// Ends the load as early as it still fails: behind the operations that the check names, or where a bisection finds.
 pub(super) fn end(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     let mut high = span_at(&shrinker.best, "/duration").unwrap_or_default();
     let operations = &shrinker.run.history().operations;
@@ -23,7 +20,7 @@ pub(super) fn end(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     let behind = last.map(|last| coarse(last.since(Time::ZERO) + SHORTEST));
     let mut low = Span::ZERO;
     if let Some(behind) = behind {
-        if behind >= high || shrinker.keep(|best| ended_at(best, behind))? {
+        if behind >= high || end_at(shrinker, behind)? {
             return Continue(());
         }
         low = behind;
@@ -34,7 +31,7 @@ pub(super) fn end(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
         if middle >= high {
             break;
         }
-        if shrinker.keep(|best| ended_at(best, middle))? {
+        if end_at(shrinker, middle)? {
             high = middle;
         } else {
             low = middle;
@@ -43,34 +40,49 @@ pub(super) fn end(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     Continue(())
 }
 
-/// A scenario without what starts at or after an instant.
-fn ended_at(scenario: &Value, end: Span) -> Value {
+/// Tries to end the load at an instant, and returns whether it ends by then.
+fn end_at(shrinker: &mut Shrinker<'_>, end: Span) -> ControlFlow<(), bool> {
+    if shrinker.is_over() {
+        return Break(());
+    }
+    let ended = ended_at(&shrinker.best, end, shrinker.preserved.shortest);
+    Continue(ended == shrinker.best || shrinker.keep(|_| ended.clone())?)
+}
+
+/// Returns a scenario without the operations and faults that start at or after `end`. Its duration is at least `shortest`.
+fn ended_at(scenario: &Value, end: Span, shortest: Span) -> Value {
     let starts_in_time = |entry: &Value| span(&entry["at"]).is_none_or(|at| at < end);
     let operations: Vec<_> =
         scripts(scenario).into_iter().filter(|(_, operation)| starts_in_time(operation)).collect();
     let mut ended = with_scripts(scenario, &operations);
-    ended["duration"] = json!(end.to_string());
+    shorten_duration(&mut ended, end.max(shortest));
     if let Some(faults) = ended["faults"].as_array_mut() {
         faults.retain(|fault| members(fault).all(|(_, settings)| starts_in_time(settings)));
     }
-    if span(&ended["warm_up"]).is_some_and(|warm_up| warm_up >= end) {
-        ended["warm_up"] = json!("0s");
-    }
     ended
+}
+
+fn shorten_duration(scenario: &mut Value, duration: Span) {
+    if span(&scenario["duration"]).is_some_and(|longer| duration < longer) {
+        scenario["duration"] = json!(duration.to_string());
+    }
 }
 
 /// Begins earlier, and lets faults be as brief and messages as prompt as fails alike.
 pub(super) fn shorten(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     let starts: Vec<_> = times(&shrinker.best).into_iter().filter(|pointer| pointer.ends_with("/at")).collect();
     let mut idle = starts.iter().filter_map(|pointer| span_at(&shrinker.best, pointer)).min().unwrap_or_default();
+    let shortest = shrinker.preserved.shortest;
     while idle >= Span::from_millis(10) {
         let earlier = |best: &Value| {
             let mut earlier = best.clone();
-            for pointer in starts.iter().map(String::as_str).chain(["/duration"]) {
+            for pointer in &starts {
                 if let (Some(at), Some(place)) = (span_at(&earlier, pointer), earlier.pointer_mut(pointer)) {
                     *place = json!((at - idle).to_string());
                 }
             }
+            let duration = span_at(best, "/duration").unwrap_or_default();
+            shorten_duration(&mut earlier, (duration - idle).max(shortest));
             earlier
         };
         if shrinker.keep(earlier)? {

@@ -42,8 +42,6 @@ const REMOVED = {
     hosts: 'the settings of the machines',
     ties: 'the order of simultaneous events',
     scheduling: 'the scheduling settings',
-    warm_up: 'the warm-up',
-    final_reads: 'the final reads',
 };
 
 /** @param {IrrelevantPart} part */

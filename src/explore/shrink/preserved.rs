@@ -1,0 +1,168 @@
+//! The limits of shrinking that need no run: a smaller scenario must not ask more of the system than the original does.
+
+use serde_json::Value;
+
+use partita_check::Class;
+use partita_kernel::Span;
+
+use super::super::row::Failure;
+use super::edit::{EXPECTATION_LISTS, SHORTEST, faults, is_of_message, members, names_check, span, span_at};
+use super::measure::coarse;
+use super::pins::Pin;
+
+/// The checks of safety and liveness whose violation no later event can undo. Any other check, a user's own too, may judge the final
+/// state, which a correct system needs time to reach.
+const IRREVOCABLE: [&str; 22] = [
+    "age",
+    "causal",
+    "conflicting_reads",
+    "counter_bounds",
+    "delta_atomic",
+    "in_role",
+    "invariants",
+    "isolation",
+    "k_atomic",
+    "linearizable",
+    "mutual_exclusion",
+    "no_panic",
+    "one_leader_per_epoch",
+    "read_atomic",
+    "read_committed",
+    "sequential",
+    "session_guarantees",
+    "stale_reads",
+    "t_visibility",
+    "time_passes",
+    "unique_ids",
+    "versions_behind",
+];
+
+/// The parts of the original scenario that every smaller one keeps.
+pub(super) struct Preserved {
+    /// Whether the settings of services and clients stay. A setting that the failure does not need may be one that its repair needs.
+    pub(super) keeps_system: bool,
+    /// The lower bound of `duration`.
+    pub(super) shortest: Span,
+    /// The upper bounds of times, if the failure may be one of the final state.
+    latest: Option<Timing>,
+    pins: Vec<Pin>,
+}
+
+impl Preserved {
+    pub(super) fn new(original: &Value, failure: &Failure, mut pins: Vec<Pin>) -> Self {
+        let keeps_system = [Class::Crash, Class::Safety, Class::Liveness].iter().any(|it| it.name() == failure.class);
+        let check = failure.check.split(':').next().unwrap_or_default();
+        let needs_recovery = keeps_system && !IRREVOCABLE.contains(&check);
+        if needs_recovery {
+            pins.extend(liveness_expectations(original));
+        }
+        let span_of = |pointer| span_at(original, pointer).unwrap_or_default();
+        let keeps_duration = needs_recovery || pins.iter().any(|pin| pin.overlaps("/duration"));
+        let shortest = if keeps_duration { Span::MAX } else { coarse(span_of("/warm_up") + SHORTEST) };
+        let latest = needs_recovery.then(|| {
+            let timing = Timing::of(original);
+            // Single messages take the place of random latencies, so the original may have none.
+            let half_of_settle = Span::from_nanos(span_of("/settle").as_nanos() / 2);
+            let latency = timing.latency.or(Some(Span::MAX));
+            Timing { delay: timing.delay.max(half_of_settle), latency, ..timing }
+        });
+        Self { keeps_system, shortest: shortest.min(span_of("/duration")), latest, pins }
+    }
+
+    /// Whether the failure may be one of the final state, so that the system keeps its time and its means to recover.
+    pub(super) const fn needs_recovery(&self) -> bool {
+        self.latest.is_some()
+    }
+
+    pub(super) fn is_pinned(&self, pointer: &str) -> bool {
+        self.pins.iter().any(|pin| pin.overlaps(pointer))
+    }
+
+    pub(super) fn admits(&self, candidate: &Value) -> bool {
+        self.pins.iter().all(|pin| pin.is_in(candidate))
+            && self.latest.as_ref().is_none_or(|latest| Timing::of(candidate).is_within(latest))
+    }
+}
+
+/// Pins the expectations of liveness. Their reads can repair replicas, and the run lasts until they are answered.
+fn liveness_expectations(scenario: &Value) -> Vec<Pin> {
+    let of_list = |list: &'static str| {
+        let expectations = scenario.pointer(list).and_then(Value::as_array).into_iter().flatten().enumerate();
+        let of_liveness = expectations.filter(|(_, expectation)| names_check(expectation, "liveness"));
+        of_liveness.filter_map(move |(index, _)| Pin::new(&format!("{list}/{index}"), scenario, scenario).ok())
+    };
+    EXPECTATION_LISTS.into_iter().flat_map(of_list).collect()
+}
+
+/// The times of a scenario that decide how long its system has to recover.
+struct Timing {
+    /// The planned end of the last fault.
+    fault: Span,
+    /// The start of the last operation.
+    operation: Span,
+    /// The longest delay of a single message or its duplicate.
+    delay: Span,
+    /// The latency of the network, if it is constant.
+    latency: Option<Span>,
+}
+
+impl Timing {
+    fn of(scenario: &Value) -> Self {
+        let longest_sum = |of_messages: bool, names: &[&str]| {
+            let chosen = faults(scenario).filter(|fault| is_of_message(fault) == of_messages).flat_map(members);
+            let sum = |settings: &Value| {
+                names.iter().filter_map(|name| span(&settings[name])).fold(Span::ZERO, |sum, part| sum + part)
+            };
+            chosen.map(|(_, settings)| sum(settings)).max().unwrap_or_default()
+        };
+        let scripts = members(&scenario["clients"]).filter_map(|(_, it)| it["operations"]["script"].as_array());
+        Self {
+            fault: longest_sum(false, &["at", "for", "after"]),
+            operation: scripts.flatten().filter_map(|operation| span(&operation["at"])).max().unwrap_or_default(),
+            delay: longest_sum(true, &["delay", "duplicate"]),
+            latency: span_at(scenario, "/network/latency"),
+        }
+    }
+
+    fn is_within(&self, bounds: &Self) -> bool {
+        self.fault <= bounds.fault
+            && self.operation <= bounds.operation
+            && self.delay <= bounds.delay
+            && self.latency <= bounds.latency
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::super::edit::with;
+    use super::*;
+
+    #[test]
+    fn only_a_failure_of_the_final_state_keeps_its_time_to_recover() {
+        let original = json!({
+            "duration": "10s", "warm_up": "1s", "settle": "2s", "network": { "latency": "100us" },
+            "clients": { "a": { "operations": { "script": [{ "at": "1500ms" }] } } },
+            "faults": [{ "pause": { "at": "1s", "for": "1500ms" } }, { "message": { "delay": "100ms" } }],
+            "hypothesis": { "always": ["convergence", { "liveness": { "within": "5s" } }] },
+        });
+        let preserved = |check: &str| {
+            let failure = Failure { check: check.into(), service: None, class: "safety".into(), anomaly: None };
+            Preserved::new(&original, &failure, Vec::new())
+        };
+        let (eventual, irrevocable) = (preserved("convergence"), preserved("linearizable"));
+        assert_eq!([eventual.shortest, irrevocable.shortest], [10_000, 1_100].map(Span::from_millis));
+        for (pointer, harmless, harmful) in [
+            ("/faults/0/pause/for", json!("1s"), json!("2s")),
+            ("/faults/1/message/delay", json!("1s"), json!("2s")),
+            ("/clients/a/operations/script/0/at", json!("1s"), json!("2s")),
+            ("/network/latency", json!("50us"), json!("1ms")),
+            ("/hypothesis/always", json!([original["hypothesis"]["always"][1]]), json!(["convergence"])),
+        ] {
+            let [harmless, harmful] = [harmless, harmful].map(|value| with(&original, pointer, value));
+            assert!(eventual.admits(&harmless) && !eventual.admits(&harmful), "{pointer}");
+            assert!(irrevocable.admits(&harmful), "{pointer}");
+        }
+    }
+}
