@@ -3,6 +3,7 @@
 mod agreement;
 mod answers;
 mod bad_input;
+mod caveats;
 mod commands;
 mod corpus;
 mod crashes;

@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering;
 
 use clap::Args;
 
-use crate::report::{Onlooker, Side, changed_beside, page, side_by_side_document};
+use crate::report::{Caveats, Onlooker, Side, changed_beside, page, side_by_side_document};
 use crate::scenario::{Registry, RunOptions};
 
 use super::destinations::Destination;
@@ -114,6 +114,9 @@ pub(super) fn both(
             let text = changed_beside(sides, changes_b, details, &onlooker);
             output.say_in_colour(&text);
         }
+    }
+    for (letter, run) in ["A", "B"].into_iter().zip(&runs) {
+        Caveats::of(run).omissions().iter().for_each(|warning| output.hint(&format!("warning: {letter}: {warning}")));
     }
     Ok(runs[0].verdict.and(runs[1].verdict).exit_code())
 }

@@ -9,12 +9,12 @@ use crate::check::{Verdict, by_number, counted};
 use crate::explore::{CrashPoint, CrashPoints, crash_points_and_rest};
 use crate::kernel::Span;
 use crate::load::Outcome;
-use crate::scenario::{Registry, duration};
+use crate::report::Caveats;
+use crate::scenario::{Registry, Run, duration};
 
-use super::ending::interrupted;
+use super::ending::{INTERRUPTED, interrupted};
 use super::files::Chosen;
-
-use super::ending::INTERRUPTED;
+use super::many;
 use super::output::{CommandError, Output, OutputFormat};
 
 /// Tests crash recovery by crashing a process after each step of one request.
@@ -53,13 +53,16 @@ pub(super) fn crashes(
     let (scenario, seed) = arguments.chosen.read(registry)?;
     let is_interrupted = interrupted();
     let is_over = || is_interrupted.load(Ordering::Relaxed);
-    let found =
-        crash_points_and_rest(&scenario, registry, seed, arguments.request.as_deref(), arguments.down, &is_over);
+    let (request, mut caveats) = (arguments.request.as_deref(), Caveats::default());
+    let mut see = |run: &Run| caveats.merge(Caveats::of(run));
+    let found = crash_points_and_rest(&scenario, registry, seed, request, arguments.down, &is_over, &mut see);
     let (found, left_out) = found.map_err(|error| CommandError::usage(format!("error: {error}")))?;
     match arguments.format {
         OutputFormat::Human => output.say(&story(&found, left_out)),
         OutputFormat::Json => output.say(&format!("{:#}\n", document(&found, left_out))),
     }
+    many::warn_of_missing_hypothesis(&scenario, output);
+    caveats.omissions().iter().for_each(|warning| output.hint(&format!("warning: {warning}")));
     if is_over() {
         return Ok(INTERRUPTED);
     }

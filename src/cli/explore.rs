@@ -8,14 +8,14 @@ use clap::Args;
 use crate::check::Verdict;
 use crate::explore::{Exhaustive, Exploration, Extent, FoundFailure};
 use crate::kernel::Span;
-use crate::report::{exploration_document, exploration_story};
+use crate::report::{Caveats, exploration_document, exploration_story};
 use crate::scenario::{Registry, duration};
 
 use super::ending::INTERRUPTED;
 use super::ending::interrupted;
 use super::files::{self, Chosen};
 use super::layout::{self, EXPLORATION, Layout};
-use super::many::progress;
+use super::many::{self, progress};
 use super::output::{CommandError, Output, OutputFormat};
 use super::results_folder::ResultsFolder;
 
@@ -66,7 +66,11 @@ pub(super) fn explore(
         Exhaustive { seed, bound: *bound, budget: *budget, within: arguments.deliveries.unwrap_or_default(), moved };
     let (is_interrupted, bar) = (interrupted(), progress(*budget));
     let is_over = || is_interrupted.load(Ordering::Relaxed);
-    let explored = exhaustive.explore(&scenario, &is_over, &mut |_| bar.inc(1));
+    let mut caveats = Caveats::default();
+    let explored = exhaustive.explore(&scenario, &is_over, &mut |run| {
+        bar.inc(1);
+        caveats.merge(Caveats::of(run));
+    });
     bar.finish_and_clear();
     let found = explored.map_err(|error| CommandError::usage(format!("error: cannot explore {name}: {error}")))?;
     let files = folder.and_then(|folder| write(&folder, name, *bound, &found, output));
@@ -78,6 +82,8 @@ pub(super) fn explore(
             output.say(&exploration_story(name, *bound, &found, &program, files));
         }
     }
+    many::warn_of_missing_hypothesis(&scenario, output);
+    caveats.omissions().iter().for_each(|warning| output.hint(&format!("warning: {warning}")));
     if found.is_without_choice() {
         output.hint(
             "nothing was explored: allow late messages (--deliveries 2ms), or another start of a fault (--move FAULT)",

@@ -9,7 +9,9 @@ use std::time::Duration;
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 
-use crate::explore::{Discord, Row, Sweep, SweepError};
+use crate::explore::{Discord, Measure, Row, Sweep, SweepError};
+use crate::report::{omissions_sentence, shell_word};
+use crate::scenario::Scenario;
 
 use super::ending::interrupted;
 use super::nondeterminism::{self, DivergentRuns};
@@ -130,6 +132,29 @@ pub(super) fn stopped(
             let divergent = DivergentRuns { name: &name, changes: &changes, runs: [one, other], found: difference };
             Ok(nondeterminism::report(divergent, Some(&again), format, output))
         }
+    }
+}
+
+/// Warns if runs hold although a check left something out, with the command that shows the first. `origin` is as for [`stopped`].
+pub(super) fn warn_of_omissions<'r>(
+    rows: impl Iterator<Item = &'r Row> + Clone,
+    origin: impl FnOnce(usize) -> (String, Vec<String>),
+    output: &mut Output<'_>,
+) {
+    let partial = rows.clone().filter(|row| row.measure(Row::NOT_JUDGED) != Measure::Nothing);
+    let Some(first) = partial.clone().next() else { return };
+    let ((name, changes), seed) = (origin(first.point), first.seed.to_string());
+    let changes = changes.iter().flat_map(|change| ["--set", change]);
+    let words = [&output.program, "run", &name, "--seed", &seed].into_iter().chain(changes);
+    let command = words.map(shell_word).collect::<Vec<_>>().join(" ");
+    let sentence = omissions_sentence(partial.count() as u64, rows.count() as u64);
+    output.hint(&format!("warning: {sentence}; see {command}"));
+}
+
+/// Warns that a search for refutations is nearly vacuous if its scenario has no hypothesis.
+pub(super) fn warn_of_missing_hypothesis(scenario: &Scenario, output: &mut Output<'_>) {
+    if scenario.only_measures() {
+        output.hint("warning: the scenario only measures, so every run that reaches its end holds; add a hypothesis");
     }
 }
 

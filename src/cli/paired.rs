@@ -8,7 +8,7 @@ use clap::Args;
 use serde_json::{Map, Value, json};
 
 use crate::check::{by_number, counted};
-use crate::explore::{Detail, Paired, Shard, Sweep};
+use crate::explore::{Detail, Failure, Paired, Row, Shard, Sweep};
 use crate::report::{Pair, Runs, paired_changed, paired_document, paired_table, point_name, results};
 use crate::scenario::{Registry, Scenario};
 
@@ -101,17 +101,17 @@ pub(super) fn paired(
         ControlFlow::Continue(())
     })?;
     progress.finish_and_clear();
+    let origin = |point: usize| {
+        (compared.names[point % 2].to_owned(), with(&compared.changes_of(point % 2), &combinations[point / 2]))
+    };
     if let Some(error) = &ended.error {
-        let origin = |point: usize| {
-            (compared.names[point % 2].to_owned(), with(&compared.changes_of(point % 2), &combinations[point / 2]))
-        };
         return many::stopped(error, origin, format, output);
     }
     let per_point = seeds.end - seeds.start;
     let of = |point: u64| rows.range(point * per_point..(point + 1) * per_point).map(|(_, row)| row);
     let pair_up =
         |(values, place): (_, u64)| (values, Paired::of(of(2 * place), of(2 * place + 1), effort.confidence));
-    let points: Vec<PairedPoint> = combinations.into_iter().zip(0..).map(pair_up).collect();
+    let points: Vec<PairedPoint> = combinations.iter().cloned().zip(0..).map(pair_up).collect();
     if ended.is_interrupted {
         let done = points.iter().map(|(_, paired)| paired.seeds).min().unwrap_or(0);
         let (seeds, have) = (counted(per_point, "seed"), by_number(done, "has", "have"));
@@ -138,7 +138,46 @@ pub(super) fn paired(
         OutputFormat::Json => output.say(&document),
         OutputFormat::Human => output.say(&points.iter().map(story).collect::<Vec<_>>().join("\n")),
     }
+    many::warn_of_omissions(rows.values(), origin, output);
+    warnings(&bases, &rows, per_point).iter().for_each(|warning| output.hint(&format!("warning: {warning}")));
     Ok(if ended.is_interrupted { INTERRUPTED } else { many::exit_code(&rows) })
+}
+
+/// The automatic checks that fail if a run ends early.
+const OF_EARLY_END: [&str; 3] = ["completes", "no_panic", "time_passes"];
+
+/// Returns the reasons why the shares of runs that hold, or the means of figures, may mislead.
+fn warnings([one, other]: &[Scenario; 2], rows: &Rows, per_point: u64) -> Vec<String> {
+    let mut warnings = Vec::new();
+    if one.resolved["hypothesis"] != other.resolved["hypothesis"] {
+        warnings.push("A and B have different hypotheses, so their verdicts answer different questions".to_owned());
+    }
+    let of_side = |side: usize| rows.values().filter(move |row| row.point % 2 == side);
+    for (side, letter) in ["A", "B"].into_iter().enumerate() {
+        let has_ended_early = |row: &&Row| row.failure.as_ref().is_some_and(|it| OF_EARLY_END.contains(&&*it.check));
+        let (early, all) = (of_side(side).filter(has_ended_early).count(), counted(of_side(side).count(), "run"));
+        if early > 0 {
+            warnings
+                .push(format!("{early} of {all} of {letter} ended early; the means include their partial figures"));
+        }
+    }
+    let differing: Vec<_> = of_side(0)
+        .filter_map(|a| Some((a.seed, refutation(a)?, refutation(rows.get(&(a.index + per_point))?)?)))
+        .filter(|(_, a, b)| a.name() != b.name())
+        .collect();
+    if let Some((seed, a, b)) = differing.first() {
+        warnings.push(format!(
+            "in {} of runs both are refuted, but by different checks; under seed {seed}, A fails {} and B fails {}",
+            counted(differing.len(), "pair"),
+            a.name(),
+            b.name()
+        ));
+    }
+    warnings
+}
+
+fn refutation(row: &Row) -> Option<&Failure> {
+    row.failure.as_ref().filter(|_| row.class.is_some())
 }
 
 /// Returns some changes and those of a point, as `/pointer=JSON`.

@@ -386,6 +386,7 @@ pub(super) fn report(
             output.say(&(sweep_text(subject, &points, header.only_measures) + &coverage + &shrunk));
         }
     }
+    many::warn_of_omissions(rows.values(), |point| (header.scenario.clone(), header.changes_at(point)), output);
 }
 
 fn shard(text: &str) -> Result<Shard, String> {

@@ -8,7 +8,8 @@ use clap::Args;
 
 use crate::check::{Verdict, counted};
 use crate::explore::{
-    Detail, Endurance, GridPoint, Scale, Search, SequentialTest, Shard, Sweep, TestedPoint, ToleranceResult, Trial,
+    Detail, Endurance, GridPoint, Row, Scale, Search, SequentialTest, Shard, Sweep, TestedPoint, ToleranceResult,
+    Trial,
 };
 use crate::kernel::Arrange;
 use crate::report::{SummarySubject, tolerance_document, tolerance_story, tolerance_table};
@@ -69,7 +70,8 @@ pub(super) fn tolerate(
         return Err(CommandError::usage("error: --margin must be smaller than --holding"));
     }
     // Errors at the far end of the range, and in the folder, are reported before the first run.
-    scenario(registry, arguments, (&pointer, &scale.value(scale.steps())))?;
+    let harshest = scenario(registry, arguments, (&pointer, &scale.value(scale.steps())))?;
+    many::warn_of_missing_hypothesis(&harshest, output);
     let open = |folder: &PathBuf| ResultsFolder::open(folder, Layout::Tolerance, false, output);
     let folder = arguments.out.as_ref().map(open).transpose()?;
     let mut search = Search::new(scale.steps());
@@ -78,6 +80,12 @@ pub(super) fn tolerate(
     let test = SequentialTest::new(arguments.holding - arguments.margin, arguments.holding, error);
     let mut points = Vec::new();
     let mut is_interrupted = false;
+    // The runs of the tolerated points, each with its step as its point.
+    let mut tolerated = Vec::new();
+    let origin = |value: &str| {
+        let changes = arguments.changes.iter().cloned().chain([format!("{pointer}={value}")]);
+        (arguments.scenario.clone(), changes.collect())
+    };
     while let Some(step) = search.next() {
         let value = scale.value(step);
         let (rows, endurance) = match point(registry, arguments, test, (&pointer, &value))? {
@@ -86,22 +94,21 @@ pub(super) fn tolerate(
                 is_interrupted = true;
                 break;
             }
-            Tried::Stopped(error) => {
-                let changes = arguments.changes.iter().cloned().chain([format!("{pointer}={value}")]).collect();
-                let origin = |_| (arguments.scenario.clone(), changes);
-                return many::stopped(&error, origin, arguments.format, output);
-            }
+            Tried::Stopped(error) => return many::stopped(&error, |_| origin(&value), arguments.format, output),
         };
         output.hint(&format!("{pointer} = {value}: {} after {}", endurance.name(), counted(rows.len(), "run")));
         search.record(step, endurance);
         let confidence = arguments.effort.confidence;
         points.push((step, TestedPoint::new(value, endurance, rows.values(), confidence)));
+        if endurance == Endurance::Tolerated {
+            tolerated.extend(rows.into_values().map(|row| Row { point: step as usize, ..row }));
+        }
     }
     points.arrange_by_key(|&(step, _)| step);
     let place = |step: u64| points.iter().position(|&(tested, _)| tested == step);
     let cliff = search.cliff().and_then(|(below, above)| place(below).zip(place(above)));
     let tolerance = ToleranceResult {
-        pointer,
+        pointer: pointer.clone(),
         wanted: arguments.holding,
         margin: arguments.margin,
         points: points.into_iter().map(|(_, point)| point).collect(),
@@ -109,6 +116,7 @@ pub(super) fn tolerate(
         is_interrupted,
     };
     show(arguments, &tolerance, folder, output);
+    many::warn_of_omissions(tolerated.iter(), |step| origin(&scale.value(step as u64)), output);
     Ok(if is_interrupted { INTERRUPTED } else { exit_code(&tolerance) })
 }
 

@@ -93,10 +93,10 @@ pub fn crash_points(
     down: Span,
     is_over: &dyn Fn() -> bool,
 ) -> Result<CrashPoints, CrashPointsError> {
-    crash_points_and_rest(scenario, registry, seed, request, down, is_over).map(|(found, _)| found)
+    crash_points_and_rest(scenario, registry, seed, request, down, is_over, &mut |_| {}).map(|(found, _)| found)
 }
 
-/// [`crash_points`], and the number of steps that were not tried.
+/// [`crash_points`], and the number of steps that were not tried. Each run with a crash is passed to `see`.
 #[doc(hidden)]
 pub fn crash_points_and_rest(
     scenario: &Scenario,
@@ -105,6 +105,7 @@ pub fn crash_points_and_rest(
     request: Option<&str>,
     down: Span,
     is_over: &dyn Fn() -> bool,
+    see: &mut dyn FnMut(&Run),
 ) -> Result<(CrashPoints, usize), CrashPointsError> {
     let run = quietly(|| scenario.run(RunOptions { seed, keep_trace: true })).map_err(CrashPointsError::Run)?;
     let history = run.history();
@@ -132,6 +133,7 @@ pub fn crash_points_and_rest(
         let document = Document::from_value("with a crash", &changed).map_err(refused)?;
         let broken = Scenario::read(&document, registry).map_err(refused)?;
         let again = quietly(|| broken.run(RunOptions { seed, keep_trace: false })).map_err(CrashPointsError::Run)?;
+        see(&again);
         let is_same = |other: &&Operation| (other.client, other.number) == (operation.client, operation.number);
         let is_new = |check: &&Check| is_refuted(check) && !refuted_already.contains(&check.name);
         let refuted = again.checks.iter().filter(is_new);

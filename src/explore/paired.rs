@@ -32,7 +32,7 @@ pub struct Paired {
     pub figures: Vec<PairedFigure>,
     /// How many figures are the same under every seed.
     pub same: usize,
-    /// The figures that only one of the two has.
+    /// The figures that only one of the two has, or that no seed has measured under both.
     pub one_sided: Vec<String>,
 }
 
@@ -75,9 +75,16 @@ impl Paired {
             verdicts.entry((a.verdict.clone(), b.verdict.clone())).or_default().push(seed);
         }
         let columns = [0, 1].map(|side| figure_columns(pairs.values().map(|pair| pair[side])));
-        let is_common = |column: &&str| columns.iter().all(|columns| columns.contains(column));
-        let one_sided = columns.iter().flatten().filter(|column| !is_common(column)).map(|&column| column.to_owned());
-        let common: Vec<_> = columns[0].iter().copied().filter(is_common).collect();
+        // A figure that no seed has measured under both has no difference to show.
+        let measured = |pair: &[&Row; 2], column: &str| pair.map(|row| row.measure(column) != Measure::Nothing);
+        let is_comparable = |column: &str| {
+            pairs.values().any(|pair| measured(pair, column) == [true; 2])
+                || pairs.values().all(|pair| measured(pair, column) == [false; 2])
+        };
+        let is_shared = |column: &&str| columns[1].contains(column) && is_comparable(column);
+        let (common, unshared): (Vec<_>, Vec<_>) = columns[0].iter().copied().partition(is_shared);
+        let of_second = columns[1].iter().copied().filter(|column| !columns[0].contains(column));
+        let one_sided = unshared.into_iter().chain(of_second).map(str::to_owned);
         let is_same = |column: &str| pairs.values().all(|[a, b]| a.measure(column) == b.measure(column));
         let differing: Vec<_> = common.iter().copied().filter(|column| !is_same(column)).collect();
         let strict = 1.0 - (1.0 - confidence) / differing.len().max(1) as f64;
@@ -185,6 +192,14 @@ mod tests {
             (max.pairs, max.without, max.difference.value, max.unit),
             (2, [2, 0], f64::NEG_INFINITY, Unit::Time)
         );
+    }
+
+    #[test]
+    fn a_figure_with_values_on_one_side_only_is_listed() {
+        use Measure::{Nothing, Time};
+        let side = |p99: [Measure; 2]| rows(&["holds"; 2], &[("p99_ns", &p99), ("idle_ns", &[Nothing; 2])]);
+        let found = paired(&side([Time(5), Time(6)]), &side([Nothing; 2]));
+        assert_eq!((found.figures.len(), found.same, found.one_sided), (0, 1, vec!["p99_ns".to_owned()]));
     }
 
     /// The same luck in both runs: paired, a small difference is seen that is lost between two separate means.

@@ -207,11 +207,19 @@ impl fmt::Display for Failure {
 }
 
 impl Row {
+    /// The column with the number of checks that left out something that could have changed their verdicts. Only the row of a run that
+    /// holds has it, and only if the number is positive. It is no figure, so [`figure_columns`] lacks it.
+    #[doc(hidden)]
+    pub const NOT_JUDGED: &'static str = "not_judged";
+
     /// The row of a run.
     #[must_use]
     pub fn new(index: u64, point: usize, run: &Run, detail: Detail) -> Self {
         let metrics = &run.metrics;
         let [latency, served] = within_run(run);
+        let partial = run.details().checks_with_decisive_omissions().count() as u64;
+        let not_judged = (run.verdict == Verdict::Holds && partial > 0)
+            .then(|| (Self::NOT_JUDGED.to_owned(), Measure::Count(partial)));
         Self {
             index,
             point,
@@ -227,7 +235,12 @@ impl Row {
             dropped: run.census.dropped.values().sum(),
             invoked: metrics.invoked,
             answered: metrics.answered(),
-            figures: run.figures.iter().map(|figure| (column(figure), figure.quantity.into())).collect(),
+            figures: run
+                .figures
+                .iter()
+                .map(|figure| (column(figure), figure.quantity.into()))
+                .chain(not_judged)
+                .collect(),
             latency,
             served,
             latencies: counted(metrics.latencies().to_vec()),
@@ -277,7 +290,7 @@ impl Row {
 /// The columns of all that was measured of any of these runs, in the order in which they come up.
 #[must_use]
 pub fn figure_columns<'a>(rows: impl IntoIterator<Item = &'a Row>) -> Vec<&'a str> {
-    let (mut columns, mut known) = (Vec::new(), BTreeSet::new());
+    let (mut columns, mut known) = (Vec::new(), BTreeSet::from([Row::NOT_JUDGED]));
     let names = rows.into_iter().flat_map(|row| &row.figures).map(|(name, _)| name.as_str());
     columns.extend(names.filter(|&name| known.insert(name)));
     columns

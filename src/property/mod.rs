@@ -35,7 +35,7 @@ use std::path::{Path, PathBuf};
 use crate::check::Verdict;
 use crate::explore::{Failure, Shrinking, check_determinism, quietly};
 use crate::report::{
-    CAUSES_OF_NONDETERMINISM, TraceFile, TraceForm, difference, failed_story, shell_word, shrunk_story,
+    CAUSES_OF_NONDETERMINISM, Caveats, TraceFile, TraceForm, difference, failed_story, shell_word, shrunk_story,
 };
 use crate::scenario::{Document, Registry, Run, RunOptions, Scenario};
 
@@ -206,7 +206,7 @@ impl Property {
         let warnings = tester.replay()?;
         warnings.iter().for_each(|warning| warn(warning));
         tester.regressions.iter().for_each(Regressions::report_orphans);
-        let (mut held, mut inconclusive) = (0u64, None);
+        let (mut tally, mut inconclusive) = (CaseTally::default(), None);
         let mut has_warned = false;
         for case in cases {
             let run = tester.run(&case?)?;
@@ -215,11 +215,12 @@ impl Property {
                 mistakes.iter().for_each(|mistake| warn(&format!("{}, seed {}: {mistake}", tester.name, run.seed)));
                 has_warned = !mistakes.is_empty();
             }
-            match run.verdict {
-                Verdict::Holds => held += 1,
-                _ => inconclusive = inconclusive.or(Some(run)),
+            tally.add(&run);
+            if run.verdict != Verdict::Holds {
+                inconclusive = inconclusive.or(Some(run));
             }
         }
+        let held = tally.held;
         match inconclusive {
             Some(run) if held == 0 => Err(format!(
                 "No run put the hypothesis to the test; the first has seed {}:\n\n{}",
@@ -227,7 +228,10 @@ impl Property {
                 failed_story(&run)
             )),
             None if held == 0 => Err("There was nothing to run: no seeds, or PARTITA_CASES=0.".to_owned()),
-            _ => Ok(()),
+            _ => {
+                tally.warnings().iter().for_each(|warning| warn(&format!("{}: {warning}", tester.name)));
+                Ok(())
+            }
         }
     }
 
@@ -243,6 +247,35 @@ impl Property {
 struct Case {
     scenario: Scenario,
     seed: u64,
+}
+
+/// The cases of a test that have not failed.
+#[derive(Default)]
+struct CaseTally {
+    held: u64,
+    inconclusive: u64,
+    caveats: Caveats,
+}
+
+impl CaseTally {
+    /// Random faults miss now and then, so up to one run in this many may be inconclusive without a warning.
+    const USUALLY_INCONCLUSIVE: u64 = 10;
+
+    fn add(&mut self, run: &Run) {
+        self.held += u64::from(run.verdict == Verdict::Holds);
+        self.inconclusive += u64::from(run.verdict != Verdict::Holds);
+        self.caveats.merge(Caveats::of(run));
+    }
+
+    /// Returns the reasons why a test that passes proves less than it seems to.
+    fn warnings(&self) -> Vec<String> {
+        let (all, mut warnings) = (self.held + self.inconclusive, self.caveats.warnings(false));
+        if self.inconclusive * Self::USUALLY_INCONCLUSIVE > all {
+            warnings
+                .push(format!("only {} of {all} runs tested the hypothesis; the others are inconclusive", self.held));
+        }
+        warnings
+    }
 }
 
 /// A test under way.

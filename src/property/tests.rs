@@ -38,6 +38,28 @@ fn written(folder: &Path) -> PathBuf {
 }
 
 #[test]
+fn a_test_that_passes_warns_of_omissions_and_of_many_inconclusive_runs() {
+    let run = |changes: &[(&str, &str)]| {
+        let document = Document::parse("unsynced", UNSYNCED.as_bytes()).expect("JSON");
+        let document = document.set_all(changes.iter().copied()).expect("they exist");
+        let scenario = Scenario::read(&document, &Registry::standard()).expect("it is valid");
+        play(&scenario, 1, false).expect("a run")
+    };
+    let available = ("/hypothesis/always", r#"[{ "availability": { "at_least": "80%" } }]"#);
+    let holds = run(&[available, ("/faults", "[]")]);
+    let inconclusive = run(&[("/hypothesis/always", "[]"), ("/faults", "[]")]);
+    let partial = run(&[available, ("/faults/0/crash", r#"{ "where": ["a"], "at": "200ms", "for": "500ms" }"#)]);
+    let warnings = |others: &[&Run]| {
+        let mut tally = CaseTally::default();
+        [&holds; 9].iter().chain(others).for_each(|run| tally.add(run));
+        tally.warnings().join("\n")
+    };
+    assert_eq!(warnings(&[&inconclusive]), "");
+    assert!(warnings(&[&inconclusive; 2]).starts_with("only 9 of 11 runs tested the hypothesis"));
+    assert!(warnings(&[&partial]).starts_with("1 of 10 runs holds, but a check left out"));
+}
+
+#[test]
 fn a_failure_is_shrunk_kept_and_replayed_first() {
     let folder = folder("kept");
     let (file, kept) = (written(&folder), folder.join("kept"));

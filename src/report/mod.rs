@@ -4,6 +4,7 @@
 
 mod audience;
 mod brief;
+mod caveats;
 mod corpus;
 mod coverage;
 mod dimensions;
@@ -46,6 +47,9 @@ pub(crate) use audience::wrap;
 #[cfg(feature = "cli")]
 pub(crate) use brief::labelled_outcome;
 pub use brief::{opening, outcome};
+pub(crate) use caveats::Caveats;
+#[cfg(feature = "cli")]
+pub(crate) use caveats::omissions_sentence;
 pub use corpus::{Replayed, corpus_document, corpus_story};
 pub use coverage::coverage_story;
 pub use edn::{history_edn, imported_edn};

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::counted;
+use crate::check::{Verdict, counted};
 use crate::explore::{Estimate, Paired, PairedFigure, Unit, rate};
 use crate::kernel::Span;
 
@@ -86,6 +86,14 @@ fn holding(text: &mut String, pair: Pair<'_>, paired: &Paired) {
         let shown: Vec<_> = seeds.iter().take(SEEDS_SHOWN).map(u64::to_string).collect();
         let more = if seeds.len() > SEEDS_SHOWN { " ..." } else { "" };
         let _ = writeln!(text, "  {one} -> {other}: {} (seeds {}{more})", seeds.len(), shown.join(", "));
+    }
+    let inconclusive = Verdict::Inconclusive.name().to_owned();
+    if let Some(seeds) = paired.verdicts.get(&(inconclusive.clone(), inconclusive)) {
+        let _ = writeln!(
+            text,
+            "both are inconclusive under {}, which counts as not holding",
+            counted(seeds.len(), "seed")
+        );
     }
     text.push('\n');
 }

@@ -15,7 +15,7 @@ use super::json::digest;
 /// nothing to measure, `inf` that something never came to an end. Means within a run have intervals of this confidence.
 #[must_use]
 pub fn results(runs: Runs<'_>, confidence: f64) -> String {
-    let (mut measured, mut known) = (Vec::new(), BTreeSet::new());
+    let (mut measured, mut known) = (Vec::new(), BTreeSet::from([Row::NOT_JUDGED]));
     for row in runs.rows() {
         let columns = row.figures.iter().map(|(column, _)| column.as_str());
         measured.extend(
@@ -24,6 +24,8 @@ pub fn results(runs: Runs<'_>, confidence: f64) -> String {
     }
     let mut appended = figure_columns(runs.rows());
     appended.retain(|column| !known.contains(column));
+    let has_omissions = runs.rows().any(|row| row.measure(Row::NOT_JUDGED) != Measure::Nothing);
+    appended.extend(has_omissions.then_some(Row::NOT_JUDGED));
     let columns = REST.into_iter().chain(measured.iter().copied()).chain(WITHIN).chain(appended.iter().copied());
     let varied = runs.varied();
     let mut table = line(Runs::header(&varied, columns));

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::counted;
+use crate::check::{Verdict, counted};
 use crate::explore::{Endurance, Estimate, TestedPoint, ToleranceResult};
 
 use super::audience::shell_word;
@@ -24,10 +24,14 @@ pub fn tolerance_story(subject: SummarySubject<'_>, tolerance: &ToleranceResult)
         let rate = point.holding.map_or(0.0, |holding| holding.value);
         let bar = "#".repeat((rate * BAR) as usize);
         let share = point.holding.map_or("-".to_owned(), |holding| format!("{:.1}%", holding.value * 1e2));
-        let runs = counted(point.summary.runs, "run");
+        let runs = counted(point.summary.runs - ignored_runs(point), "run");
+        let ignored = match ignored_runs(point) {
+            0 => String::new(),
+            count => format!(" and {count} inconclusive"),
+        };
         let _ = writeln!(
             text,
-            "  {:>width$}  {:<10} {share:>6} of {runs:<9} |{bar:<40}|",
+            "  {:>width$}  {:<10} {share:>6} of {runs:<9} |{bar:<40}|{ignored}",
             plain(point),
             point.endurance.name()
         );
@@ -59,6 +63,12 @@ pub fn tolerance_story(subject: SummarySubject<'_>, tolerance: &ToleranceResult)
         let _ = writeln!(text, "look:  {}", words.map(shell_word).collect::<Vec<_>>().join(" "));
     }
     text
+}
+
+/// Returns the number of inconclusive runs that the share of a point leaves out; 0 if it has no share.
+fn ignored_runs(point: &TestedPoint) -> u64 {
+    let inconclusive = point.summary.verdicts.get(Verdict::Inconclusive.name());
+    inconclusive.filter(|_| point.holding.is_some()).copied().unwrap_or(0)
 }
 
 /// A value as a person writes it.

@@ -52,6 +52,8 @@ pub(super) struct SuiteCase {
     pub(super) verdict: Option<CaseVerdict>,
     /// The report of the deciding run of a failed scenario, or the errors of an invalid one; otherwise empty.
     pub(super) details: String,
+    /// The reasons why a scenario that has passed proves less than it seems to.
+    pub(super) warnings: Vec<String>,
     /// The sum of the wall-clock times of its runs.
     pub(super) elapsed: Duration,
 }

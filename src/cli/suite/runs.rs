@@ -6,12 +6,13 @@ use std::sync::atomic::Ordering;
 use std::sync::{Mutex, PoisonError, mpsc};
 use std::time::Duration;
 
+use crate::check::Class;
 use crate::cli::ending::interrupted;
 use crate::cli::many::MOST_RUNS;
 use crate::cli::output::CommandError;
 use crate::cli::timed::quietly;
-use crate::report::{Audience, labelled_outcome, wrap};
-use crate::scenario::{RunOptions, Scenario};
+use crate::report::{Audience, Caveats, labelled_outcome, wrap};
+use crate::scenario::{ExpectedVerdict, RunOptions, Scenario};
 
 use super::case::{CaseStatus, CaseVerdict, SuiteCase};
 
@@ -40,13 +41,15 @@ struct CaseProgress {
     /// The lowest seed under which the scenario cannot run, with the error.
     error: Option<(u64, String)>,
     elapsed: Duration,
+    caveats: Caveats,
 }
 
 impl CaseProgress {
-    fn add(&mut self, seed: u64, result: Result<(CaseVerdict, Duration), CommandError>) {
+    fn add(&mut self, seed: u64, result: Result<(CaseVerdict, Caveats, Duration), CommandError>) {
         self.finished += 1;
         match result {
-            Ok((verdict, elapsed)) => {
+            Ok((verdict, caveats, elapsed)) => {
+                self.caveats.merge(caveats);
                 self.elapsed += elapsed;
                 self.verdict = Some(self.verdict.map_or(verdict, |so_far| worst(so_far, verdict)));
             }
@@ -126,9 +129,10 @@ pub(super) fn run_all(
     Ok(cases)
 }
 
-fn run_one(scenario: &Scenario, seed: u64) -> Result<(CaseVerdict, Duration), CommandError> {
+fn run_one(scenario: &Scenario, seed: u64) -> Result<(CaseVerdict, Caveats, Duration), CommandError> {
     let (run, elapsed) = quietly(|| scenario.measure(seed))?;
-    Ok((CaseVerdict { expected: scenario.expected_verdict(), actual: run.verdict, seed, alike: 1, runs: 1 }, elapsed))
+    let verdict = CaseVerdict { expected: scenario.expected_verdict(), actual: run.verdict, seed, alike: 1, runs: 1 };
+    Ok((verdict, Caveats::of(&run), elapsed))
 }
 
 fn conclude(
@@ -149,7 +153,17 @@ fn conclude(
         }
     };
     let title = scenario.as_ref().map(|scenario| scenario.title.clone()).unwrap_or_default();
-    SuiteCase { name: names[index].clone(), title, status, verdict, details, elapsed: progress.elapsed }
+    let passed = scenario.as_ref().ok().filter(|_| status == CaseStatus::Passed);
+    let warnings = passed.map(|scenario| warnings(scenario, &progress.caveats)).unwrap_or_default();
+    SuiteCase { name: names[index].clone(), title, status, verdict, details, warnings, elapsed: progress.elapsed }
+}
+
+/// Returns the reasons why a scenario that has passed proves less than it seems to.
+fn warnings(scenario: &Scenario, caveats: &Caveats) -> Vec<String> {
+    let expects_panic = scenario.expected_verdict() == ExpectedVerdict::Refuted(Some(Class::Crash));
+    let mut warnings = caveats.warnings(expects_panic);
+    warnings.extend(scenario.only_measures().then(|| "it only measures, so no expectation was judged".to_owned()));
+    warnings
 }
 
 /// Returns the report of one run. The run is repeated, because the runs of a suite keep no explanations.
@@ -183,8 +197,7 @@ fn label(names: &[String], index: usize) -> String {
 
 #[cfg(test)]
 mod tests {
-    use crate::check::{Class, Verdict};
-    use crate::scenario::ExpectedVerdict;
+    use crate::check::Verdict;
 
     use super::*;
 

@@ -9,7 +9,7 @@ use crate::report::integer;
 
 use super::case::{CaseStatus, SuiteCase, count};
 
-/// Returns the line of one scenario, with its name padded to `widest` characters.
+/// Returns the line of one scenario, with its name padded to `widest` characters, and a line for each of its warnings.
 pub(super) fn line(case: &SuiteCase, widest: usize) -> String {
     let mark = match case.status {
         CaseStatus::Passed => "ok",
@@ -17,7 +17,8 @@ pub(super) fn line(case: &SuiteCase, widest: usize) -> String {
         CaseStatus::Invalid => "INVALID",
         CaseStatus::Skipped => "skipped",
     };
-    format!("{mark:<7}  {:<widest$}  {}\n", case.name, case.message())
+    let warnings: String = case.warnings.iter().map(|warning| format!("         warning: {warning}\n")).collect();
+    format!("{mark:<7}  {:<widest$}  {}\n{warnings}", case.name, case.message())
 }
 
 /// Returns the details of the scenarios that have not passed, and the totals.
@@ -45,6 +46,7 @@ pub(super) fn document(cases: &[SuiteCase]) -> Value {
             "seed": case.verdict.map(|it| integer(it.seed)),
             "runs": case.verdict.map(|it| integer(it.runs)),
             "runs_with_verdict": case.verdict.map(|it| integer(it.alike)),
+            "warnings": case.warnings,
         })
     };
     let mut document = json!({ "version": 1 });

@@ -63,6 +63,12 @@ impl RunDetails {
         let found = self.findings.iter().find(|(rendered, _)| rendered == check);
         found.map_or_else(|| Cow::Owned(check.into()), |(_, finding)| Cow::Borrowed(finding))
     }
+
+    /// Returns the checks that left out something that could have changed their verdicts.
+    pub fn checks_with_decisive_omissions(&self) -> impl Iterator<Item = &Check> {
+        let is_partial = |it: &ExplainedFinding| it.finding.not_judged.iter().any(|part| part.could_change_verdict);
+        self.findings.iter().filter(move |(_, finding)| is_partial(finding)).map(|(check, _)| check)
+    }
 }
 
 impl Run {

@@ -1,0 +1,90 @@
+//! Warnings about many runs, for facts that their verdicts hide.
+
+use std::collections::BTreeSet;
+
+use crate::check::{Verdict, by_number, counted};
+use crate::scenario::Run;
+
+/// Counts the runs of one scenario that prove less than their verdicts suggest. The order of the runs has no effect.
+#[derive(Clone, Default)]
+pub(crate) struct Caveats {
+    runs: u64,
+    /// The runs that hold although a check left out something that could have changed its verdict.
+    not_judged: Tally,
+    ended_early: Tally,
+    has_faults: bool,
+    has_effective_faults: bool,
+}
+
+/// A number of runs, and the names of the checks that concern them.
+#[derive(Clone, Default)]
+struct Tally {
+    runs: u64,
+    lowest_seed: Option<u64>,
+    checks: BTreeSet<String>,
+}
+
+impl Tally {
+    fn of(run: &Run, checks: BTreeSet<String>) -> Self {
+        let is_counted = !checks.is_empty();
+        Self { runs: is_counted.into(), lowest_seed: is_counted.then_some(run.seed), checks }
+    }
+
+    fn merge(&mut self, other: Self) {
+        self.runs += other.runs;
+        self.lowest_seed = self.lowest_seed.into_iter().chain(other.lowest_seed).min();
+        self.checks.extend(other.checks);
+    }
+
+    /// Returns the checks and the lowest seed, or `None` if no run was counted.
+    fn details(&self) -> Option<String> {
+        let checks: Vec<_> = self.checks.iter().map(String::as_str).collect();
+        Some(format!("{}; seed {}", checks.join(", "), self.lowest_seed?))
+    }
+}
+
+impl Caveats {
+    pub(crate) fn of(run: &Run) -> Self {
+        let partial = run.details().checks_with_decisive_omissions().filter(|_| run.verdict == Verdict::Holds);
+        let deciding = run.checks.iter().find(|check| check.verdict == run.verdict);
+        let of_early_end = deciding.filter(|_| run.ended_early.is_some());
+        Self {
+            runs: 1,
+            not_judged: Tally::of(run, partial.map(|check| check.name.clone()).collect()),
+            ended_early: Tally::of(run, of_early_end.map(|check| check.name.clone()).into_iter().collect()),
+            has_faults: !run.faults.is_empty(),
+            has_effective_faults: run.faults.iter().any(|fault| fault.touched > 0),
+        }
+    }
+
+    pub(crate) fn merge(&mut self, other: Self) {
+        self.runs += other.runs;
+        self.not_judged.merge(other.not_judged);
+        self.ended_early.merge(other.ended_early);
+        self.has_faults |= other.has_faults;
+        self.has_effective_faults |= other.has_effective_faults;
+    }
+
+    /// Returns a sentence for each caveat, including that of [`Self::omissions`].
+    pub(crate) fn warnings(&self, expects_early_end: bool) -> Vec<String> {
+        let ended_early = self.ended_early.details().filter(|_| !expects_early_end).map(|details| {
+            format!("{} of {} ended early ({details})", self.ended_early.runs, counted(self.runs, "run"))
+        });
+        let is_undisturbed = self.has_faults && !self.has_effective_faults;
+        let undisturbed = is_undisturbed.then(|| "no fault had an effect in any run".to_owned());
+        [self.omissions(), ended_early, undisturbed].into_iter().flatten().collect()
+    }
+
+    /// Returns the sentence on the runs that hold although a check left something out, if there are any.
+    pub(crate) fn omissions(&self) -> Option<String> {
+        let details = self.not_judged.details()?;
+        Some(format!("{} ({details})", omissions_sentence(self.not_judged.runs, self.runs)))
+    }
+}
+
+/// Returns the sentence that `partial` of `all` runs hold although a check left something out.
+pub(crate) fn omissions_sentence(partial: u64, all: u64) -> String {
+    let runs = if all == 1 { "the run".to_owned() } else { format!("{partial} of {all} runs") };
+    let hold = by_number(partial, "holds", "hold");
+    format!("{runs} {hold}, but a check left out something that could have changed the verdict")
+}
