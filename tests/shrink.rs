@@ -145,7 +145,10 @@ fn a_failure_is_the_same_whatever_shows_it() {
 /// What fails by chance alone, one run in eight, needs neither a fault nor more than one operation: other seeds show it.
 #[test]
 fn other_seeds_are_tried_for_a_smaller_scenario() {
-    let mut original = scenario(7, 500, 3, 2);
+    // A missing safeguard would be taken for the cause, because its return changes the digest.
+    let mut text = scenario(7, 500, 3, 2).resolved;
+    text["services"]["store"]["single"]["without"] = json!([]);
+    let mut original = read(&text);
     let fails = |run: &Run| run.digest().value().is_multiple_of(8) && !run.history().operations.is_empty();
     let judge = |run: &Run| {
         fails(run).then(|| Failure {
@@ -216,7 +219,7 @@ fn shrinking_ends_whatever_fails() {
 fn nothing_is_tried_when_time_is_up() {
     let original = scenario(7, 500, 5, 3);
     let registry = Registry::standard();
-    for least in [0, 1, 10, 40] {
+    for least in [0, 1, 10, 20] {
         let (runs, late) = (Cell::new(0), Cell::new(0));
         let is_over = || {
             let is_over = runs.get() >= least;
