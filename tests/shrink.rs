@@ -145,10 +145,7 @@ fn a_failure_is_the_same_whatever_shows_it() {
 /// What fails by chance alone, one run in eight, needs neither a fault nor more than one operation: other seeds show it.
 #[test]
 fn other_seeds_are_tried_for_a_smaller_scenario() {
-    // A missing safeguard would be taken for the cause, because its return changes the digest.
-    let mut text = scenario(7, 500, 3, 2).resolved;
-    text["services"]["store"]["single"]["without"] = json!([]);
-    let mut original = read(&text);
+    let mut original = scenario(7, 500, 3, 2);
     let fails = |run: &Run| run.digest().value().is_multiple_of(8) && !run.history().operations.is_empty();
     let judge = |run: &Run| {
         fails(run).then(|| Failure {

@@ -35,7 +35,7 @@ pub(super) struct Shrinker<'a> {
     target: Failure,
     /// The largest cause of the original failure, if it has an account of causes.
     cause: Option<CauseSignature>,
-    /// The expectation that the original fails, among those of the same check.
+    /// The expectation that the original fails, among those of the same check; `None` if the judge sees another failure.
     clause: Option<(Phase, Option<Limit>)>,
     pub(super) preserved: Preserved,
     /// The resolved original without the settings that have been reset. Its clients are not scripted: a script fixes the session of
@@ -84,13 +84,14 @@ impl<'a> Shrinker<'a> {
         (best, run): (Value, Run),
     ) -> Self {
         let (measure, size) = (ScenarioSize::of(&best), size(&best));
+        let clause = refuted_clause(&run).filter(|_| Failure::of_run(&run).as_ref() == Some(&target));
         let (lineage, refused, last) = (None, BTreeSet::new(), settings.budget);
         Self {
             settings,
             cancelled,
             target,
             cause: largest_cause(&run),
-            clause: refuted_clause(&run),
+            clause,
             preserved,
             original: run.resolved.clone(),
             needed: BTreeSet::new(),
@@ -343,7 +344,9 @@ impl<'a> Shrinker<'a> {
 
     /// Whether a run fails as the original does: by the same expectation, and for the same largest cause.
     pub(super) fn is_alike(&self, run: &Run) -> bool {
-        self.has_target(run) && refuted_clause(run) == self.clause && largest_cause(run) == self.cause
+        self.has_target(run)
+            && (self.clause.is_none() || refuted_clause(run) == self.clause)
+            && largest_cause(run) == self.cause
     }
 
     /// Whether a run fails by the same check, on the same service, with the same class and kind of anomaly. Where no other
