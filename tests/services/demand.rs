@@ -181,6 +181,16 @@ fn degraded_answers_are_counted_beside_the_answered_ones() {
 }
 
 #[test]
+fn failed_optional_calls_are_counted_beside_the_verdict() {
+    let services =
+        json!({ "db": { "single": {} }, "api": { "handler": { "steps": [{ "call": "db", "optional": true }] } } });
+    let crash = json!([{ "crash": { "where": ["db-0"], "at": "5005ms" } }]);
+    let report = |faults: &Json| report(&services, &parts(&json!({}), faults, &available(None, "99%")));
+    assert_says(&report(&crash), "HOLDS  The expectation holds. Failed optional calls: 499.");
+    assert!(!report(&json!([])).contains("optional"));
+}
+
+#[test]
 fn failures_between_faults_have_a_column() {
     // The breaker opens in the first crash, and stays open until the second has ended.
     let breaker = json!([{ "circuit_breaker": { "window": 5, "min_calls": 5, "open_for": "60s" } }]);

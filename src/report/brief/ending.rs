@@ -37,7 +37,8 @@ pub(super) fn verdict_lines(
         true => "MEASURED  ".to_owned(),
         false => format!("{}  ", verdict(run.verdict, Paint(audience.colour))),
     };
-    let text = line(&verdict, &format!("{holds}{idle}{} Use --details for more.", dead_letters(run)), audience.width);
+    let text =
+        line(&verdict, &format!("{holds}{idle}{} Use --details for more.", abandoned_work(run)), audience.width);
     if !has_started {
         return Part::whole(text);
     }
@@ -53,14 +54,26 @@ pub(super) fn verdict_lines(
     Part { spare: forms.len(), forms, weight: 2 }
 }
 
-/// How many messages were given up, if some were.
-fn dead_letters(run: &Run) -> String {
-    let figures = run.figures.iter().filter(|it| it.name == "dead_letters");
-    let counts = figures.map(|it| if let Quantity::Count(count) = it.quantity { count } else { 0 });
-    match counts.sum::<u64>() {
+/// The figures that count work which was given up without failing any request, each with its label.
+const ABANDONED_WORK: [(&str, &str); 4] = [
+    ("dead_letters", "Dead letters"),
+    ("skipped_messages", "Skipped messages"),
+    ("expired_messages", "Expired messages"),
+    ("optional_calls_failed", "Failed optional calls"),
+];
+
+/// Says how much work was given up, since no answer to a client shows that. A run that does not hold names only its dead letters.
+fn abandoned_work(run: &Run) -> String {
+    let total = |name: &str| -> u64 {
+        let figures = run.figures.iter().filter(|it| it.name == name);
+        figures.map(|it| if let Quantity::Count(count) = it.quantity { count } else { 0 }).sum()
+    };
+    let shown = if run.verdict == Verdict::Holds { &ABANDONED_WORK[..] } else { &ABANDONED_WORK[..1] };
+    let sentence = |&(name, label): &(&str, &str)| match total(name) {
         0 => String::new(),
-        dead => format!(" Dead letters: {dead}."),
-    }
+        count => format!(" {label}: {count}."),
+    };
+    shown.iter().map(sentence).collect()
 }
 
 /// Returns the change that moves a control to its far end, for the first control that one short value sets.
