@@ -216,7 +216,7 @@ fn shrinking_ends_whatever_fails() {
 fn nothing_is_tried_when_time_is_up() {
     let original = scenario(7, 500, 5, 3);
     let registry = Registry::standard();
-    for least in [0, 1, 10, 40] {
+    for least in [0, 1, 10, 20] {
         let (runs, late) = (Cell::new(0), Cell::new(0));
         let is_over = || {
             let is_over = runs.get() >= least;

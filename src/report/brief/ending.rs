@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use crate::check::{Quantity, Verdict, counted};
-use crate::report::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict, why_line};
+use crate::report::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict};
 use crate::report::screen::{Part, line};
 use crate::report::visible::Paint;
 use crate::scenario::{Run, Scenario, escaped};
@@ -37,33 +37,43 @@ pub(super) fn verdict_lines(
         true => "MEASURED  ".to_owned(),
         false => format!("{}  ", verdict(run.verdict, Paint(audience.colour))),
     };
-    let text = line(&verdict, &format!("{holds}{idle}{} Use --details for more.", dead_letters(run)), audience.width);
+    let text =
+        line(&verdict, &format!("{holds}{idle}{} Use --details for more.", abandoned_work(run)), audience.width);
     if !has_started {
         return Part::whole(text);
     }
     let look = look_line(audience, seed, label);
-    let forms = if let Verdict::Refuted(_) = run.verdict {
-        let (why, shrink) = (why_line(audience, seed), shrink_line(audience, seed, label));
-        vec![format!("{text}{why}{look}{shrink}"), format!("{text}{why}{look}"), text + &why]
-    } else {
-        let change = suggested_control_change(scenario)
-            .or_else(|| restored_safeguards(run).filter(|_| !scenario.has_parameters()));
-        let compare = |change: String| {
-            format!("change:   {} --set-b {}\n", typed(audience, "compare", seed), shell_word(&change))
-        };
-        vec![format!("{text}{look}{}", change.map(compare).unwrap_or_default()), text + &look]
-    };
+    let change = suggested_control_change(scenario)
+        .or_else(|| restored_safeguards(run).filter(|_| !scenario.has_parameters()));
+    let compare =
+        |change: String| format!("change:   {} --set-b {}\n", typed(audience, "compare", seed), shell_word(&change));
+    let mut forms = vec![format!("{text}{look}{}", change.map(compare).unwrap_or_default()), text + &look];
+    if let Verdict::Refuted(_) = run.verdict {
+        forms.insert(0, format!("{}{}", forms[0], shrink_line(audience, seed, label)));
+    }
     Part { spare: forms.len(), forms, weight: 2 }
 }
 
-/// How many messages were given up, if some were.
-fn dead_letters(run: &Run) -> String {
-    let figures = run.figures.iter().filter(|it| it.name == "dead_letters");
-    let counts = figures.map(|it| if let Quantity::Count(count) = it.quantity { count } else { 0 });
-    match counts.sum::<u64>() {
+/// The figures that count work which was given up without failing any request, each with its label.
+const ABANDONED_WORK: [(&str, &str); 4] = [
+    ("dead_letters", "Dead letters"),
+    ("skipped_messages", "Skipped messages"),
+    ("expired_messages", "Expired messages"),
+    ("optional_calls_failed", "Failed optional calls"),
+];
+
+/// Says how much work was given up, since no answer to a client shows that. A run that does not hold names only its dead letters.
+fn abandoned_work(run: &Run) -> String {
+    let total = |name: &str| -> u64 {
+        let figures = run.figures.iter().filter(|it| it.name == name);
+        figures.map(|it| if let Quantity::Count(count) = it.quantity { count } else { 0 }).sum()
+    };
+    let shown = if run.verdict == Verdict::Holds { &ABANDONED_WORK[..] } else { &ABANDONED_WORK[..1] };
+    let sentence = |&(name, label): &(&str, &str)| match total(name) {
         0 => String::new(),
-        dead => format!(" Dead letters: {dead}."),
-    }
+        count => format!(" {label}: {count}."),
+    };
+    shown.iter().map(sentence).collect()
 }
 
 /// Returns the change that moves a control to its far end, for the first control that one short value sets.

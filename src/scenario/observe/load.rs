@@ -28,6 +28,9 @@ pub(crate) struct CacheReads {
     pub(crate) held_back: u64,
 }
 
+/// The name of a handler's counter of the requests that it dropped before any work, because their callers had given up.
+const EXPIRED_IN_LINE: &str = "expired_while_waiting";
+
 /// A client, service or shard that an expectation names.
 #[derive(Clone, Copy)]
 pub(crate) enum Named {
@@ -95,20 +98,14 @@ impl<'a> LoadWindow<'a> {
                     .max()
                 {
                     Some((most, Reverse(at), node)) => Strain::Waiting(most, Some(place(node, at))),
-                    None => {
-                        // A drained backlog is a valid result, even if no load followed.
-                        let whole_run =
-                            LoadWindow { intervals: &[Interval { start: Time::ZERO, end: Time::MAX }], ..*self };
-                        let was_loaded = self.services(named).any(|service| whole_run.is_loaded(service));
-                        (was_loaded && !self.intervals.is_empty()).then_some(Strain::Waiting(0, None))?
-                    }
+                    None => self.could_have_waited(named).then_some(Strain::Waiting(0, None))?,
                 }
             }
             (Expectation::Waited { .. }, _) => {
                 let loads = self.loads(&self.nodes(named)).into_iter();
                 match loads.filter_map(|load| load.waited.map(|(span, at)| (span, Reverse(at), load.node))).max() {
                     Some((longest, Reverse(at), node)) => Strain::Waited(longest, Some(place(node, at))),
-                    None => Strain::Waited(Span::ZERO, None),
+                    None => self.could_have_waited(named).then_some(Strain::Waited(Span::ZERO, None))?,
                 }
             }
             (Expectation::Notified { within, .. }, _) => {
@@ -123,6 +120,17 @@ impl<'a> LoadWindow<'a> {
             }
             _ => return None,
         })
+    }
+
+    /// Whether the absence of waits is a result: a service ran in the window, and had load at some time. A drained backlog is a
+    /// valid result, even if no load followed.
+    fn could_have_waited(&self, named: Option<Named>) -> bool {
+        let whole_run = LoadWindow { intervals: &[Interval { start: Time::ZERO, end: Time::MAX }], ..*self };
+        let has_run = |service| {
+            let replicas: Vec<_> = self.replicas_meant(service, named).collect();
+            self.loads(&replicas).iter().any(|load| !load.core_time.is_zero())
+        };
+        self.services(named).any(|service| whole_run.is_loaded(service) && has_run(service))
     }
 
     /// Returns the node and the interval of the longest wait or the longest queue.
@@ -290,14 +298,25 @@ impl<'a> LoadWindow<'a> {
         mine.fold((0, 0), |(sent, operations), (_, contacts)| (sent + contacts.len() as u64, operations + 1))
     }
 
-    /// Measures the wasted work: replies that were late or duplicated, and requests that expired during processing.
-    pub(crate) fn wasted(&self, named: Option<Named>) -> Strain {
-        let CallCounts { too_late, twice, replies, .. } = match named {
+    /// Counts the calls that a client has sent, or that services have received.
+    fn calls_of(&self, named: Option<Named>) -> CallCounts {
+        match named {
             Some(Named::Client(place)) => {
                 self.run.simulation.calls_sent(self.run.scenario.clients[place as usize].node, &self.window())
             }
             _ => self.received(&self.nodes(named)),
-        };
+        }
+    }
+
+    /// Counts the calls that timed out without any answer, apart from those that their callee is known to have dropped.
+    pub(crate) fn timed_out_unanswered(&self, named: Option<Named>) -> u64 {
+        let dropped = self.count(named, EXPIRED_AT_WORK) + self.count(named, EXPIRED_IN_LINE);
+        self.calls_of(named).timed_out.saturating_sub(dropped)
+    }
+
+    /// Measures the wasted work: replies that were late or duplicated, and requests that expired during processing.
+    pub(crate) fn wasted(&self, named: Option<Named>) -> Strain {
+        let CallCounts { too_late, twice, replies, .. } = self.calls_of(named);
         Strain::Wasted { too_late, twice, unanswered: self.count(named, EXPIRED_AT_WORK), answers: replies }
     }
 }
