@@ -216,7 +216,7 @@ fn the_short_report_has_the_needed_fault_first_and_a_shared_cause_once() {
         "{report}"
     );
     assert!(report.contains("  Each holds without \"a\"; the other six faults are not needed.\n"), "{report}");
-    assert!(!report.contains("change:"), "{report}");
+    assert!(report.contains("\nwhy:      partita why a\n") && !report.contains("change:"), "{report}");
 }
 
 #[test]
@@ -253,4 +253,6 @@ fn only_the_text_report_of_run_repeats_the_run() {
         let printed = folder.run(arguments, 1).stdout;
         assert_eq!(printed.contains("It holds without \"a\".\n"), repeats, "{arguments}: {printed}");
     }
+    let printed = folder.run("run lost.json --seed 7 --set /settle=\"1s\" --no-why", 1).stdout;
+    assert!(printed.contains("why:      partita why lost.json --seed 7 --set '/settle=\"1s\"'\n"), "{printed}");
 }

@@ -41,6 +41,11 @@ pub(super) fn typed(audience: &Audience<'_>, command: &str, seed: Option<u64>) -
     words.chain(options.iter().copied().map(shell_word)).collect::<Vec<_>>().join(" ")
 }
 
+/// The command that looks for the causes and remedies of a refuted run.
+pub(super) fn why_line(audience: &Audience<'_>, seed: Option<u64>) -> String {
+    format!("why:      {}\n", typed(audience, "why", seed))
+}
+
 /// The command that shrinks the run. `label` ends the name of its output file.
 pub(super) fn shrink_line(audience: &Audience<'_>, seed: Option<u64>, label: &str) -> String {
     format!("shrink:   {} --out {}\n", typed(audience, "shrink", seed), output_file("small", label, "json"))

@@ -9,7 +9,7 @@ use crate::kernel::{Arrange, Span};
 use crate::load::{Operation, Outcome};
 use crate::scenario::{Run, Scenario};
 
-use super::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict, wrap};
+use super::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict, why_line, wrap};
 use super::brief::{opening, outcome, was_not_started};
 use super::figures::{early, quantity, words};
 use super::findings::{Printer, full_explanation};
@@ -315,6 +315,9 @@ fn next_commands(text: &mut String, run: &Run, audience: &Audience<'_>) {
     let again = typed(audience, "run", Some(run.seed));
     if run.verdict != Verdict::Holds {
         let _ = writeln!(text, "again:    {again}");
+    }
+    if let Verdict::Refuted(_) = run.verdict {
+        text.push_str(&why_line(audience, Some(run.seed)));
     }
     text.push_str(&look_line(audience, Some(run.seed), ""));
     if let Verdict::Refuted(_) = run.verdict {

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use crate::check::{Quantity, Verdict, counted};
-use crate::report::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict};
+use crate::report::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict, why_line};
 use crate::report::screen::{Part, line};
 use crate::report::visible::Paint;
 use crate::scenario::{Run, Scenario, escaped};
@@ -43,14 +43,17 @@ pub(super) fn verdict_lines(
         return Part::whole(text);
     }
     let look = look_line(audience, seed, label);
-    let change = suggested_control_change(scenario)
-        .or_else(|| restored_safeguards(run).filter(|_| !scenario.has_parameters()));
-    let compare =
-        |change: String| format!("change:   {} --set-b {}\n", typed(audience, "compare", seed), shell_word(&change));
-    let mut forms = vec![format!("{text}{look}{}", change.map(compare).unwrap_or_default()), text + &look];
-    if let Verdict::Refuted(_) = run.verdict {
-        forms.insert(0, format!("{}{}", forms[0], shrink_line(audience, seed, label)));
-    }
+    let forms = if let Verdict::Refuted(_) = run.verdict {
+        let (why, shrink) = (why_line(audience, seed), shrink_line(audience, seed, label));
+        vec![format!("{text}{why}{look}{shrink}"), format!("{text}{why}{look}"), text + &why]
+    } else {
+        let change = suggested_control_change(scenario)
+            .or_else(|| restored_safeguards(run).filter(|_| !scenario.has_parameters()));
+        let compare = |change: String| {
+            format!("change:   {} --set-b {}\n", typed(audience, "compare", seed), shell_word(&change))
+        };
+        vec![format!("{text}{look}{}", change.map(compare).unwrap_or_default()), text + &look]
+    };
     Part { spare: forms.len(), forms, weight: 2 }
 }
 
