@@ -77,7 +77,7 @@ impl<'a> Repeats<'a> {
                 }
                 assert_eq!(self.with_only(&named, check), "refuted", "{clause}");
                 blamed.extend(named);
-            } else if clause.contains("together") {
+            } else if clause.contains(" together") {
                 assert!(named.iter().all(|&fault| self.without([fault].into(), check) == "holds"), "{clause}");
             } else if clause.contains("holds if any one of these is muted too") {
                 assert!(blamed.iter().all(|it| self.with_only(&one_less(it), check) == "holds"), "{clause}");
