@@ -1,6 +1,8 @@
 //! A muted fault keeps its window, and does nothing else.
 
+use partita::check::Phase;
 use partita::kernel::{Draw, SplitMix64};
+use partita::scenario::Run;
 use serde_json::{Value as Json, json};
 
 use super::{for_all, run};
@@ -13,6 +15,16 @@ pub fn add_to(file: &mut Json, case: u64) {
         (copy["id"], copy["muted"]) = (json!("silent"), json!(true));
         faults.push(copy);
     }
+}
+
+/// Returns the intervals of each phase, without the last instant of the load. A fault without an end heals when the last operation has
+/// ended, which may be that instant in one run and later in another.
+fn phases(run: &Run) -> [Vec<(u64, u64)>; 3] {
+    let last = run.windows.of(Phase::Always).last().map_or(0, |interval| interval.end.as_nanos() - 1);
+    [Phase::Before, Phase::During, Phase::After].map(|phase| {
+        let intervals = run.windows.of(phase).iter().map(|it| (it.start.as_nanos(), it.end.as_nanos().min(last)));
+        intervals.filter(|(start, end)| start < end).collect()
+    })
 }
 
 #[test]
@@ -28,7 +40,7 @@ fn muting_gives_the_run_without_the_fault_and_the_windows_of_the_run_with_it() {
         assert_eq!((muted.final_state, &muted.census), (without.final_state, &without.census), "fault {place}");
         assert_eq!(muted.unavailable_by_design, without.unavailable_by_design);
         assert_eq!((muted.verdict, &muted.notes), (without.verdict, &without.notes));
-        assert_eq!(muted.windows, with.windows);
+        assert_eq!(phases(&muted), phases(&with));
         assert_eq!((muted.faults[place].touched, &muted.faults[place].targets[..]), (0, &[][..]));
         true
     });
