@@ -108,7 +108,9 @@ fn a_counter_that_nobody_added_to_is_0() {
         .operations
         .iter()
         .any(|operation| operation.outcome == partita::load::Outcome::Ok(Value::Int(0)));
-    assert!(untouched && run.verdict == Verdict::Holds, "{:#?}", run.checks);
+    assert!(untouched);
+    // Staleness is not defined for counters.
+    assert_eq!(judged(&run), [("linearizable", Verdict::Holds), ("stale_reads", Verdict::Inconclusive)]);
 }
 
 #[test]
