@@ -296,8 +296,8 @@ fn own_writes_has_a_position_for_each_shard() {
 #[test]
 fn an_outage_is_explained_by_the_node_that_is_missing() {
     for (settings, node, expected) in [
-        (json!({}), "db-0", "found no leader: \"db\" had none for 2"),
-        (json!({ "wait_for": { "replicas": 2 } }), "db-2", "found too few of the needed replicas: only 2 of the 3"),
+        (json!({}), "db-0", "needed db-0, the primary of \"db\", which was down"),
+        (json!({ "wait_for": { "replicas": 2 } }), "db-2", "of a replica (`wait_for`): only 2 of the 3"),
     ] {
         let mut file = file(&settings);
         file["faults"] = json!([{ "crash": { "where": [node], "at": "2s", "for": "2s" } }]);

@@ -37,6 +37,7 @@ mod strategies;
 mod swarm;
 mod topics;
 mod waiting;
+mod witnesses;
 mod zones;
 
 use std::ops::Range;

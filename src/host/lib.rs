@@ -125,7 +125,7 @@ pub use telemetry::record::{Census, Tag};
 pub use telemetry::sign::{Lookout, Sign};
 pub use telemetry::spans::{Activity, SpanId};
 #[doc(hidden)]
-pub use telemetry::spans::{CallLoss, RequestSpan, SpanKind, SpanOutcome, SpanTrees};
+pub use telemetry::spans::{CallLoss, CallSummary, RequestSpan, SpanKind, SpanOutcome, SpanTrees};
 pub use telemetry::tally::{Tally, Touch};
 pub use telemetry::watch::{Breach, DiscardedWrite, Invariants, RoleTaken, Violation, Watch};
 

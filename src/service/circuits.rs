@@ -87,3 +87,8 @@ fn draw<'s, N: Node>(sites: impl Iterator<Item = &'s CallSite>, now: Time, cx: &
     }
     levels.into_iter().for_each(|(name, level)| cx.gauge(name, level));
 }
+
+/// Returns the shortest time after which a circuit breaker among these guards counts an answer as a failure.
+pub(crate) fn slow_after(guards: &[Guard]) -> Option<partita_kernel::Span> {
+    guards.iter().filter_map(|guard| if let Guard::CircuitBreaker(it) = guard { it.slow_after } else { None }).min()
+}

@@ -43,6 +43,8 @@ pub struct Declaration {
     visibility_timeout: Option<Span>,
     heartbeat: Option<Span>,
     prefers_zone: bool,
+    slow_after: Option<Span>,
+    has_quorums: bool,
     endpoints: Vec<String>,
     side_calls: SideCalls,
     has_fences: bool,
@@ -348,6 +350,27 @@ impl Declaration {
 
     pub const fn heartbeat(&self) -> Option<Span> {
         self.heartbeat
+    }
+
+    /// It has no leader, and a request waits for exactly as many replicas as [`Protocol::can_serve`] requires.
+    #[must_use]
+    pub fn with_quorums(self) -> Self {
+        Self { has_quorums: true, ..self }
+    }
+
+    pub const fn has_quorums(&self) -> bool {
+        self.has_quorums
+    }
+
+    /// One of its circuit breakers counts an answer that takes this long as a failure.
+    #[must_use]
+    pub fn with_slow_after(self, limit: Option<Span>) -> Self {
+        Self { slow_after: self.slow_after.into_iter().chain(limit).min(), ..self }
+    }
+
+    /// The shortest time after which one of its circuit breakers counts an answer as a failure.
+    pub const fn slow_after(&self) -> Option<Span> {
+        self.slow_after
     }
 
     /// Adds a call that may prefer the caller's zone.

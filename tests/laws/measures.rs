@@ -203,7 +203,8 @@ fn attempts_are_those_of_the_list_of_calls() {
             if operations > 0 {
                 let requests = if sent == 1 { "request was" } else { "requests were" };
                 let noun = if operations == 1 { "operation" } else { "operations" };
-                assert_eq!(check.explanation, format!("{sent} {requests} sent for {operations} {noun}."));
+                let count = format!("{sent} {requests} sent for {operations} {noun}.");
+                assert!(check.explanation.starts_with(&count), "{count}\n{}", check.explanation);
             }
         }
         true

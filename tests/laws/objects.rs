@@ -78,7 +78,10 @@ fn an_export_never_contradicts_its_run() {
 
 #[test]
 fn every_lost_or_doubled_write_has_a_reason() {
-    const REASONS: [&str; 9] = [
+    const REASONS: [&str; 12] = [
+        "The primary's disk lost",
+        "and was then killed by",
+        "It was stored at",
         "A failover discarded",
         "A saga sent a compensation",
         "sent the older value",

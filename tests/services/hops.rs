@@ -85,7 +85,7 @@ fn a_cache_that_lies_is_named() {
     let run = scenario(&registry, &services, &parts).run(RunOptions { seed: 1, keep_trace: false }).expect("a run");
     let whole = check(&run, "linearizable");
     assert_eq!(whole.verdict.name(), "refuted");
-    let says = "It began in \"cache\": behind it, \"store\" kept the promise.";
+    let says = "It began in \"cache\": the answers that came from \"store\" were correct.";
     assert!(whole.explanation.ends_with(says), "{}", whole.explanation);
     assert_eq!(check(&run, "linearizable:store").verdict, Verdict::Holds);
 }
@@ -126,7 +126,7 @@ fn a_store_that_forgets_is_named() {
     });
     let run = run(&services, &parts);
     let whole = check(&run, "linearizable");
-    assert!(whole.explanation.contains("It began in \"store\""), "{}", whole.explanation);
+    assert!(whole.explanation.contains("killed by the fault \"power\""), "{}", whole.explanation);
 }
 
 /// A service without objects has callers, too.

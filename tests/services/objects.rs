@@ -72,7 +72,7 @@ fn a_switch_between_two_stores_hides_a_write_and_loses_none() {
     let requests = [write(100, 1), read(200), read(1_200), write(1_300, 2), read(1_400)];
     let always = json!(["linearizable", "lost_writes", "stale_reads"]);
     let run = scripted(&switched(), &requests, json!([switch_at_one_second()]), always);
-    assert_says(&run, "linearizable", UNSAFE, &["reads nil", "It began in \"api\""]);
+    assert_says(&run, "linearizable", UNSAFE, &["reads nil", "came from \"b\"", "went to \"a\" only"]);
     assert_says(&run, "stale_reads", UNSAFE, &["1 stale read"]);
     assert_says(&run, "lost_writes", Verdict::Holds, &["Store \"a\": Each of 1 ", "Store \"b\": Each of 1 "]);
 }
@@ -107,7 +107,7 @@ fn fan_out(queue: Json) -> Json {
 #[test]
 fn each_branch_of_all_is_judged() {
     let run = four_writes(&fan_out(json!({})), json!(["lost_writes", { "of": "to-bill", "lost_writes": {} }]));
-    let (late, reason) = (Verdict::Refuted(Class::Liveness), "\"billing\" rejected the version in 4 attempts");
+    let (late, reason) = (Verdict::Refuted(Class::Liveness), "had a newer version than billing-0 can understand");
     assert_says(
         &run,
         "lost_writes",
@@ -209,7 +209,7 @@ fn a_handler_is_not_blamed_for_the_local_reads_of_its_store() {
     let clients = json!({ "arrivals": { "closed": { "sessions": 1, "think": "1ms" } }, "operations": { "read": 1, "write": 1 }, "guards": [] });
     let always = json!([{ "session_guarantees": ["read_your_writes"] }]);
     let run = run(&services, &json!({ "duration": "3s", "clients": clients, "hypothesis": { "always": always } }));
-    assert_says(&run, "session_guarantees", UNSAFE, &["It began in \"db\""]);
+    assert_says(&run, "session_guarantees", UNSAFE, &["The value came from the replica db-"]);
 }
 
 #[test]

@@ -63,7 +63,11 @@ fn agree_finds_half_done_operations_also_of_side_writes() {
         let agree = check(&broken, "agree");
         assert_eq!(agree.verdict, Verdict::Refuted(Class::Safety));
         assert!(agree.observed.starts_with(&format!("{failed} of ")), "{agree:?}");
-        assert!(agree.explanation.contains("is in \"a\", but not in \"b\". No compensation was sent"), "{agree:?}");
+        assert!(
+            agree.explanation.contains("is in \"a\", but not in \"b\". It was never sent to \"b\"."),
+            "{agree:?}"
+        );
+        assert!(agree.explanation.contains("reached a `fail` step"), "{agree:?}");
         assert_eq!(with(json!({ "call": "a", "as": "append", "times": 2, "undo": {} })).verdict, Verdict::Holds);
     }
 }
@@ -148,7 +152,7 @@ fn same_values_compares_registers() {
         (run.verdict, run.checks[0].explanation.clone())
     };
     assert_eq!(verdict(json!([{ "call": "a" }, { "call": "b" }])).0, Verdict::Holds);
-    let says = "At the end, k0 is 0 in \"a\", and nil in \"b\".".to_owned();
+    let says = "At the end, k0 is 0 in \"a\", and nil in \"b\". \"b\" lacks the write c-0. Its last attempt reached a `fail` step of api-0.".to_owned();
     assert_eq!(verdict(json!([{ "call": "a" }, "fail", { "call": "b" }])), (Verdict::Refuted(Class::Safety), says));
 }
 

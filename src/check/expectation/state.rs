@@ -11,7 +11,11 @@ use crate::sentence::by_number;
 use crate::verdict::{Class, Verdict};
 use crate::window::Phase;
 use crate::writes::can_be_lost;
+use partita_host::Value;
 use partita_kernel::{Gather, Span};
+
+/// The largest number of replicas whose values an explanation shows.
+const SHOWN_REPLICAS: usize = 5;
 
 impl Evidence<'_> {
     pub(super) fn invariants(&self) -> Finding {
@@ -87,13 +91,19 @@ impl Evidence<'_> {
     fn compare_replicas(&self, compared: usize, all: usize) -> Finding {
         let diverged = diverged_as_asked(self.history, self.replicas);
         if let Some(Divergence { key, held }) = diverged.first() {
-            let says = |(node, version, value): &(String, u64, partita_host::Value)| {
+            let says = |(node, version, value): &(String, u64, Value)| {
                 text!("{} holds {} (version {})", Text::node(node), value, version)
             };
-            let held: Vec<Text> = held.iter().map(says).collect();
+            // A replica that differs from the first one is always among those shown.
+            let other = held.iter().position(|(.., value)| *value != held[0].2).unwrap_or_default();
+            let difference = Text::first_difference(&held[0].2, &held[other].2);
+            let mut held: Vec<Text> = held.iter().map(says).collect();
+            held.swap(other, other.min(SHOWN_REPLICAS - 1));
             let observed =
                 text!("{} {}", Text::count(diverged.len(), "object"), by_number(diverged.len(), "differs", "differ"));
-            let explanation = text!("At the end the replicas differ on {}: {}.", key, Text::list(&held, NAMED));
+            let explanation =
+                text!("At the end the replicas differ on {}: {}.", key, Text::list(&held, SHOWN_REPLICAS))
+                    .then(difference);
             return Finding::refuted(Class::Safety, observed, explanation).counting(diverged.len());
         }
         let objects = if self.replicas.len() < 2 { all } else { compared };

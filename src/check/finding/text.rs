@@ -111,6 +111,16 @@ impl Text {
         Measure::Share(share).into()
     }
 
+    /// A sentence on the first difference of two lists, if their short forms may hide it.
+    #[must_use]
+    pub fn first_difference(one: &Value, other: &Value) -> Option<Self> {
+        let (Value::List(first), Value::List(second)) = (one, other) else { return None };
+        let place = first.iter().zip(second.iter()).position(|(a, b)| a != b)?;
+        let is_shortened = [one, other].iter().any(|it| it.in_brief() != it.to_string());
+        is_shortened
+            .then(|| text!("The first difference is element {}: {} and {}.", place + 1, first[place], second[place]))
+    }
+
     /// `1 operation`, `2 operations`.
     pub fn count(number: impl TryInto<u64>, noun: &str) -> Self {
         let number = number.try_into().unwrap_or(u64::MAX);
@@ -227,7 +237,7 @@ slots! {
     count: u32 => Measure::Count(count.into());
     count: usize => Measure::Count(count as u64);
     key: Key => key.to_string();
-    value: Value => Piece::Data(value.to_string());
+    value: Value => Piece::Data(value.in_brief());
     request: Request => Piece::Data(request.to_string());
     element: i64 => Piece::Data(element.to_string());
 }

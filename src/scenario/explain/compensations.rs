@@ -1,8 +1,13 @@
 //! The fate of an operation at each of the stores that `agree` compares.
 
-use partita_host::{Exchange, Reply, Request, Simulation};
+use partita_host::{Exchange, Reply, Request};
 
+use crate::model::scenario::ServiceSpec;
+use crate::observe::finished::FinishedRun;
 use crate::observe::hops;
+
+/// The name of the count that a handler declares if one of its calls has a compensation.
+const COMPENSATIONS: &str = "compensations";
 
 /// The fate of an operation's writes and their compensations at one store, as shown by the calls to that store.
 #[derive(Clone, Copy, Debug)]
@@ -24,6 +29,8 @@ pub(crate) enum WriteFate {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Compensation {
+    /// No service of the scenario has a compensation.
+    Impossible,
     NotSent,
     Unacknowledged,
     Acknowledged,
@@ -32,7 +39,10 @@ pub(crate) enum Compensation {
 }
 
 /// Finds the fate of an operation's `requests` at a store. `is_in` says whether the store has the operation at the end.
-pub(crate) fn write_fate(simulation: &Simulation, store: &str, requests: &[Request], is_in: bool) -> WriteFate {
+pub(crate) fn write_fate(run: &FinishedRun<'_>, store: &str, requests: &[Request], is_in: bool) -> WriteFate {
+    let simulation = &run.simulation;
+    let mut kinds = run.scenario.services.iter().flat_map(ServiceSpec::versions);
+    let has_saga = kinds.any(|kind| kind.declaration().counts().iter().any(|count| count == COMPENSATIONS));
     let calls = hops::received(simulation, store);
     let mut writes = calls.clone().filter(|call| !call.asked.0.is_read() && requests.contains(&call.asked.0));
     let mut undos =
@@ -44,7 +54,8 @@ pub(crate) fn write_fate(simulation: &Simulation, store: &str, requests: &[Reque
         Some(undone) if written > Some(undone) => Compensation::Early,
         Some(_) => Compensation::Acknowledged,
         None if undos.next().is_some() => Compensation::Unacknowledged,
-        None => Compensation::NotSent,
+        None if has_saga => Compensation::NotSent,
+        None => Compensation::Impossible,
     };
     let is_discarded = || simulation.discarded_by(store).into_iter().any(|write| requests.contains(&write.request));
     match compensation {
@@ -52,8 +63,8 @@ pub(crate) fn write_fate(simulation: &Simulation, store: &str, requests: &[Reque
         _ if writes.clone().next().is_none() => WriteFate::NeverSent(compensation),
         Compensation::Early | Compensation::Acknowledged => WriteFate::Compensated,
         Compensation::Unacknowledged => WriteFate::PerhapsCompensated,
-        Compensation::NotSent if !writes.any(is_acknowledged) => WriteFate::Unacknowledged,
-        Compensation::NotSent if is_discarded() => WriteFate::Discarded,
-        Compensation::NotSent => WriteFate::Lost,
+        _ if !writes.any(is_acknowledged) => WriteFate::Unacknowledged,
+        _ if is_discarded() => WriteFate::Discarded,
+        _ => WriteFate::Lost,
     }
 }

@@ -2,24 +2,26 @@
 
 use partita_check::finding::{Finding, Link, Text};
 use partita_check::{Check, Edge, Quantity, Subject};
+use partita_kernel::Time;
 
 use crate::explain::cause::Explainer;
-use crate::explain::cause::finding::{Cause, CauseSignature, ConsumerEvent};
-use crate::explain::compensations::write_fate;
+use crate::explain::cause::finding::{Cause, CauseSignature, ConsumerEvent, Origin};
+use crate::explain::compensations::{Compensation, WriteFate, write_fate};
 use crate::explain::first_election::first_election;
 use crate::explain::origin::{origin, own_causes};
 use crate::explain::words::causes;
+use crate::explain::words::sentences::Account;
 use crate::judge::lead::{Disagreement, Judged, Lead};
 use crate::model::observations::Suspect;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::finished::FinishedRun;
+use crate::observe::load::Named;
 
 /// The figures of a consumer that explain its lag.
-const CONSUMER_EVENTS: [(&str, ConsumerEvent); 4] = [
+const CONSUMER_EVENTS: [(&str, ConsumerEvent); 3] = [
     ("rebalances", ConsumerEvent::Rebalance),
     ("slow_batches", ConsumerEvent::SlowBatch),
     ("refused_commits", ConsumerEvent::RefusedCommit),
-    ("failed_messages", ConsumerEvent::FailedMessage),
 ];
 
 /// A finding with its causes.
@@ -83,44 +85,99 @@ pub(crate) fn explain(
     explainer: Option<&Explainer<'_>>,
     Judged { finding, lead }: Judged,
 ) -> ExplainedFinding {
-    let (mut causes, phase) = (Vec::new(), finding.phase);
-    let last = match lead {
-        None => None,
+    let (phase, scenario) = (finding.phase, run.scenario);
+    let account = explainer.filter(|_| lead.is_some()).map(|explainer| Account::new(explainer, phase));
+    let record = |sentences: &dyn Fn(&Account<'_, '_>) -> Option<Text>| {
+        account.as_ref().and_then(sentences).map(Cause::Record)
+    };
+    let causes = match lead {
+        None => Vec::new(),
         Some(Lead::Requests(callers, symptom)) => {
             let election =
                 explainer.zip(finding.witness.failures_due).and_then(|(it, due)| first_election(it, callers, due));
-            let account = explainer
+            let requests = explainer
                 .filter(|_| finding.is_refuted())
-                .and_then(|it| it.explain_requests(callers, phase, symptom));
-            let account = account.map(|account| causes::completed(account, &finding, election.as_ref()));
-            causes.extend(election);
-            account.map(Cause::Requests)
+                .and_then(|it| it.explain_requests(callers, phase, symptom))
+                .map(|account| Cause::Requests(causes::completed(account, &finding, election.as_ref())));
+            let is_of_service = matches!(callers.named, Some(Named::Service(_))) && callers.endpoint.is_none();
+            let calls = || record(&|it| it.of_calls_to(callers.loaded(), symptom));
+            let last = requests.or_else(|| (is_of_service && finding.is_refuted()).then(calls).flatten());
+            election.into_iter().chain(last).collect()
         }
-        Some(Lead::Wait(node, interval)) => explainer.map(|it| it.explain_wait((node, interval))),
+        Some(Lead::Wait(node, interval)) => {
+            Vec::from_iter(explainer.map(|it| it.explain_wait(phase, (node, interval))))
+        }
+        Some(Lead::BusyReplica(node)) => Vec::from_iter(record(&|it| it.busiest_service(&[node]))),
+        Some(Lead::Strain(expectation, subject)) => Vec::from_iter(record(&|it| it.of_strain(&expectation, subject))),
         Some(Lead::Service { service, expectation, trail }) => {
-            services.iter().find(|it| it.place() == service).and_then(|service| {
-                let service = service.for_expectation(&expectation);
-                causes = own_causes(service, &finding, &trail);
-                origin(services, service, (&expectation, &run.windows), &finding)
+            let service = services.iter().find(|it| it.place() == service).map(|it| it.for_expectation(&expectation));
+            service.map_or_else(Vec::new, |service| {
+                let origin = origin(services, service, (&expectation, &run.windows), &finding);
+                let own = own_causes(service, &finding, &trail, account.as_ref());
+                merged(own, origin, record(&|it| it.of_witness(service, (&expectation, &finding), &trail)))
             })
         }
-        Some(Lead::Disagreement(disagreement)) => Some(partial_operation(run, &disagreement)),
+        Some(Lead::OldRead(history)) => Vec::from_iter(record(&|it| {
+            it.old_read(&history, history.operations.first()?, history.operations.get(1)?)
+        })),
+        Some(Lead::Disagreement(disagreement)) => vec![partial_operation(run, &disagreement, account.as_ref())],
+        Some(Lead::DifferentValues(key, held)) => Vec::from_iter(record(&|it| it.different_values(key, &held))),
         Some(Lead::Assessment(Suspect::BatchJob(client))) => {
-            explainer.and_then(|it| it.explain_batch(&client)).map(Cause::BatchJob)
+            Vec::from_iter(explainer.and_then(|it| it.explain_batch(&client)).map(Cause::BatchJob))
         }
-        Some(Lead::Assessment(Suspect::ConsumerGroup(service))) => consumer_events(run, service),
+        Some(Lead::Assessment(Suspect::ConsumerGroup(service))) => {
+            let oldest = record(&|it| {
+                let group = scenario.subscription(scenario.routes.place(&service)?)?;
+                let members: Vec<_> =
+                    (0..scenario.services.len()).filter(|&it| scenario.subscription(it) == Some(group)).collect();
+                it.oldest_message(group.0, &members)
+            });
+            oldest.into_iter().chain(consumer_events(run, service)).collect()
+        }
         Some(Lead::Assessment(Suspect::Shortfall)) => {
-            Some(Cause::Shortfall { operations: run.history().operations.len() })
+            vec![Cause::Shortfall { operations: run.history().operations.len() }]
         }
     };
-    causes.extend(last);
     ExplainedFinding { finding, causes }
 }
 
-fn partial_operation(run: &FinishedRun<'_>, disagreement: &Disagreement) -> Cause {
+/// Combines the causes of a finding on a service so that each fact is stated once. The service in which a violation began goes
+/// without saying if another cause names the place.
+fn merged(mut causes: Vec<Cause>, origin: Option<Cause>, record: Option<Cause>) -> Vec<Cause> {
+    let has_clock_order = causes.iter().any(|cause| matches!(cause, Cause::ClockOrder(_)));
+    let record = record.filter(|_| !has_clock_order);
+    let is_located = record.is_some() || !causes.is_empty();
+    let is_news = |cause: &Cause| match cause {
+        Cause::Origin(Origin::InFrontOf { resent: Some(_), .. }) | Cause::DoubledWrite(_) => true,
+        Cause::Origin(Origin::Store { causes: inner, .. }) if causes.is_empty() && !inner.is_empty() => true,
+        _ => !is_located,
+    };
+    let origin = origin.filter(is_news);
+    causes.extend(origin.into_iter().chain(record));
+    causes
+}
+
+fn partial_operation(run: &FinishedRun<'_>, disagreement: &Disagreement, account: Option<&Account<'_, '_>>) -> Cause {
+    let (history, mut is_traced) = (run.history(), false);
+    let root =
+        account.and_then(|it| it.explainer.root_of_operation(history, &history.operations[disagreement.index]));
     let fate = |&(store, is_in): &(usize, bool)| {
         let name = &run.scenario.services[store].name;
-        (name.clone(), write_fate(&run.simulation, name, &disagreement.requests, is_in))
+        let fate = write_fate(run, name, &disagreement.requests, is_in);
+        let record = account.zip(root).and_then(|(account, root)| match fate {
+            WriteFate::Kept(Compensation::Unacknowledged) => account.failed_compensation(root, store),
+            // Several stores usually lack an operation for one reason.
+            WriteFate::NeverSent(_) | WriteFate::Unacknowledged | WriteFate::Lost if !is_traced => {
+                let record = match disagreement.is_unfinished {
+                    true => account.late_write(root, Some(store), Time::MAX),
+                    false => account.lost_write(root, Some(store)),
+                };
+                is_traced = record.is_some();
+                record
+            }
+            _ => None,
+        });
+        (name.clone(), fate, record)
     };
     // Calls are recorded only if services call each other.
     let stores = disagreement.stores.iter().filter(|_| run.scenario.has_calls_between_services());

@@ -1,6 +1,6 @@
 //! Explains lost updates: insertions that are lost when callers read a set and write it back.
 
-use partita_host::{Exchange, MergedInsert, Reply, Request, Value};
+use partita_host::{CallId, Exchange, MergedInsert, Reply, Request, Value};
 use partita_kernel::Time;
 
 use crate::observe::evidence::ServiceEvidence;
@@ -24,6 +24,8 @@ pub(crate) struct LostUpdate {
 pub(crate) struct LostLease {
     /// The name of the lock service.
     pub(crate) service: String,
+    /// The call in which the holder acquired the lock.
+    pub(crate) acquire: CallId,
     /// The holder and its successor, each with the time at which it acquired the lock.
     pub(crate) holder: (String, Time),
     pub(crate) successor: (String, Time),
@@ -69,6 +71,11 @@ impl ServiceEvidence<'_> {
         };
         let next = hops::received(simulation, service).filter(is_later).min_by_key(|other| other.answered)?;
         let grant = |call: &Exchange| Some((simulation.name(call.caller).to_owned(), call.answered?));
-        Some(LostLease { service: service.clone(), holder: grant(acquire)?, successor: grant(next)? })
+        Some(LostLease {
+            service: service.clone(),
+            acquire: merge.acquire?,
+            holder: grant(acquire)?,
+            successor: grant(next)?,
+        })
     }
 }

@@ -1,7 +1,7 @@
 //! Why a write is lost or late, as far as its deliveries show it.
 
 use partita_check::{LEADER, Replica};
-use partita_host::{NodeId, NotDone, Reply, Request, Value};
+use partita_host::{NodeId, Reply, Request, Value};
 use partita_kernel::{Time, stable_hash};
 use partita_load::Operation;
 
@@ -14,7 +14,6 @@ use crate::observe::evidence::deliveries::WriteDelivery;
 use crate::observe::evidence::undos::UndoneWrites;
 
 /// The names of the events that workers and queues count when a message is not passed on.
-const NOT_UNDERSTOOD: &str = "not_understood";
 const DEAD_LETTERS: &str = "dead_letters";
 const SKIPPED_MESSAGES: &str = "skipped_messages";
 
@@ -75,16 +74,10 @@ pub(crate) enum Obstacle {
     Skipped { consumer: String, group: String, count: u64 },
     /// A topic deleted messages that a group had not committed.
     Expired { source: String, group: String, count: u64 },
-    /// A service does not support the operation.
-    Unsupported { service: String, operation: String },
-    /// A service rejected the version of messages.
-    NotUnderstood { service: String, attempts: u64 },
     /// A service acknowledged the write on a branch of its steps that makes no call.
     NotPassedOn { service: String },
     /// No handler consumes a queue.
     NoConsumer { queue: String },
-    /// A worker took the write several times, and never completed it.
-    Redelivered { worker: String, times: usize },
     /// Nothing blocks the write, but the run ended too soon.
     ShortSettle,
 }
@@ -135,9 +128,7 @@ impl ServiceEvidence<'_> {
     /// Finds why writes are still pending upstream of a store.
     pub(crate) fn why_late(&self, writes: &[&Operation], store: Option<usize>) -> Option<Obstacle> {
         let ways: Vec<_> = writes.iter().map(|write| self.way(&write.request, store)).collect();
-        let rejection = ways.iter().find_map(|way| self.rejection(way));
-        if let found @ Some(_) = rejection.or_else(|| writes.iter().find_map(|it| self.dead_letter_move(&it.request)))
-        {
+        if let found @ Some(_) = writes.iter().find_map(|it| self.dead_letter_move(&it.request)) {
             return found;
         }
         let is_unread = |it: &usize| {
@@ -146,15 +137,7 @@ impl ServiceEvidence<'_> {
         if let Some(queue) = ways.iter().flatten().map(|delivery| delivery.to).find(is_unread) {
             return Some(Obstacle::NoConsumer { queue: self.name_of(queue) });
         }
-        let taken = |way: &Vec<WriteDelivery<'_>>| {
-            let worker = way.iter().rfind(|it| it.is_from_queue())?.to;
-            Some((way.iter().filter(|it| it.is_from_queue() && it.to == worker).count(), worker))
-        };
-        match ways.iter().filter_map(taken).max() {
-            Some((times @ 2.., worker)) => Some(Obstacle::Redelivered { worker: self.name_of(worker), times }),
-            _ if matches!(self.scenario.heal, Heal::Nothing | Heal::Core) => None,
-            _ => Some(Obstacle::ShortSettle),
-        }
+        (!matches!(self.scenario.heal, Heal::Nothing | Heal::Core)).then_some(Obstacle::ShortSettle)
     }
 
     fn discarding_failover(&self, request: &Request, store: Option<usize>) -> Option<Failover> {
@@ -202,7 +185,7 @@ impl ServiceEvidence<'_> {
             let deliveries = || self.deliveries_until_given_up(write, queue);
             (count > 0).then(|| Obstacle::DeadLetters { queue: self.name_of(queue), count, deliveries: deliveries() })
         });
-        let others = [self.dead_letter_move(write), self.rejection(way), self.not_passed_on(write, way)];
+        let others = [self.dead_letter_move(write), self.not_passed_on(write, way)];
         Some(WriteLoss::Undelivered(
             progress,
             dead_letters.chain(of_groups).chain(others.into_iter().flatten()).collect(),
@@ -222,23 +205,6 @@ impl ServiceEvidence<'_> {
         };
         let is_completed = self.completed_by(self.scenario.routes.workers(queue)).contains(&stable_hash(write));
         (!is_completed && self.deliveries().of(write).iter().any(is_last)).then_some(limit)
-    }
-
-    /// Finds a service that has rejected a write for its kind or version, and will do so again.
-    fn rejection(&self, way: &[WriteDelivery<'_>]) -> Option<Obstacle> {
-        let is_unsupported =
-            |it: &&WriteDelivery<'_>| matches!(it.call.ended, Some((_, Ok(Reply::NotDone(NotDone::Unsupported)))));
-        if let Some(it) = way.iter().find(is_unsupported) {
-            return Some(Obstacle::Unsupported {
-                service: self.name_of(it.to),
-                operation: it.call.asked.0.kind().to_owned(),
-            });
-        }
-        let is_last = |service: &usize| way.iter().all(|delivery| delivery.from != Some(*service));
-        way.iter().map(|delivery| delivery.to).filter(is_last).find_map(|service| {
-            let attempts = self.deliveries().counted(service, NOT_UNDERSTOOD);
-            (attempts > 0).then(|| Obstacle::NotUnderstood { service: self.name_of(service), attempts })
-        })
     }
 
     fn dead_letter_move(&self, write: &Request) -> Option<Obstacle> {

@@ -12,4 +12,5 @@ pub(crate) mod mistakes;
 pub(crate) mod notes;
 pub(crate) mod origin;
 pub(crate) mod turning_points;
+pub(crate) mod witnesses;
 pub(crate) mod words;

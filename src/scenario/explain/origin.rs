@@ -2,33 +2,78 @@
 
 use std::collections::BTreeSet;
 
-use partita_check::finding::Finding;
+use partita_check::finding::{Finding, text};
 use partita_check::{Class, Consistency, Expectation, Phase, Verdict, Windows};
 use partita_host::{Key, Request, Value};
-use partita_kernel::Gather;
+use partita_kernel::{Gather, Time};
 use partita_load::{Operation, Outcome};
 
 use crate::explain::cause::finding::{Cause, Origin};
+use crate::explain::cause::write_route::WriteStop;
 use crate::explain::clock_order::clock_inversions;
+use crate::explain::missing_writes::Obstacle;
+use crate::explain::words::sentences::Account;
 use crate::judge::lead::{LateWrites, LostWrite, ServiceFinding, ServiceTrail};
 use crate::model::scenario::Scenario;
 use crate::observe::evidence::ServiceEvidence;
 
-/// Returns the causes of a refutation that a service's own history and deliveries show.
-pub(crate) fn own_causes(service: &ServiceEvidence<'_>, finding: &Finding, trail: &ServiceTrail) -> Vec<Cause> {
+/// The largest number of late writes that are followed in search of a failure.
+const FOLLOWED: usize = 8;
+
+/// Returns the causes of a refutation that a service's own history and deliveries show. An `account` adds what the record shows.
+pub(crate) fn own_causes(
+    service: &ServiceEvidence<'_>,
+    finding: &Finding,
+    trail: &ServiceTrail,
+    account: Option<&Account<'_, '_>>,
+) -> Vec<Cause> {
     let part = trail.part.map_or(service, |part| &service.parts[part]);
-    let operations = &part.history().operations;
-    let lost = trail.lost.iter().enumerate().filter_map(|(explanation, lost)| {
-        let LostWrite { write, store, replicas } = lost.as_ref()?;
-        Some(Cause::LostWrite { explanation, loss: part.why_lost(&operations[*write], *store, replicas.as_deref())? })
-    });
-    let late = trail.late.iter().filter_map(|LateWrites { writes, store }| {
-        let writes: Vec<_> = writes.iter().map(|&write| &operations[write]).collect();
-        Some(Cause::LateWrites { writes: writes.len(), obstacle: part.why_late(&writes, *store)? })
-    });
+    let (history, operations) = (part.history(), &part.history().operations);
     let is_of_safety = finding.verdict == Verdict::Refuted(Class::Safety);
     let inversions = is_of_safety.then(|| clock_inversions(part, &trail.operations)).filter(|it| !it.is_empty());
-    lost.chain(late).chain(inversions.map(Cause::ClockOrder)).collect()
+    let lost = trail.lost.iter().enumerate().filter_map(|(explanation, lost)| {
+        let LostWrite { write, store, replicas } = lost.as_ref()?;
+        let loss = part.why_lost(&operations[*write], *store, replicas.as_deref());
+        // If clocks have put an older write first, a later crash is not to blame.
+        let account = account.filter(|_| loss.is_some() || inversions.is_none());
+        let record = account.and_then(|it| it.of_loss(history, (&operations[*write], *store), loss.as_ref()));
+        (loss.is_some() || record.is_some()).then_some(Cause::LostWrite { explanation, loss, record })
+    });
+    let mut causes: Vec<_> = lost.collect();
+    causes.extend(trail.late.iter().flat_map(|late| late_causes(part, late, account)));
+    causes.extend(inversions.map(Cause::ClockOrder));
+    causes
+}
+
+/// Returns the obstacle of writes that are still pending, and the failure or the backlog that holds up one of them.
+fn late_causes(
+    service: &ServiceEvidence<'_>,
+    LateWrites { writes, store }: &LateWrites,
+    account: Option<&Account<'_, '_>>,
+) -> Vec<Cause> {
+    let history = service.history();
+    let writes: Vec<_> = writes.iter().map(|&write| &history.operations[write]).collect();
+    let obstacle = service.why_late(&writes, *store);
+    let late = |obstacle| Cause::LateWrites { writes: writes.len(), obstacle };
+    let Some(account) = account else {
+        return obstacle.filter(|it| !matches!(it, Obstacle::ShortSettle)).map(late).into_iter().collect();
+    };
+    let explainer = account.explainer;
+    let mut roots = writes.iter().take(FOLLOWED).filter_map(|write| explainer.root_of_operation(history, write));
+    let failure = roots.clone().find_map(|root| match explainer.write_stop(root, *store, Time::MAX)? {
+        WriteStop::Failed(cause) => Some(account.about("The last attempt for one of them", cause)),
+        WriteStop::Held(_) => None,
+    });
+    // More time does not help a write that fails.
+    let obstacle = obstacle.filter(|it| failure.is_none() || !matches!(it, Obstacle::ShortSettle));
+    let backlog = || {
+        Some(text!("The first of them waited in a queue.").then(account.late_write(
+            roots.next()?,
+            *store,
+            Time::MAX,
+        )?))
+    };
+    failure.or_else(backlog).map(Cause::Record).into_iter().chain(obstacle.map(late)).collect()
 }
 
 /// Finds where a violation of safety began, if the calls of the run show it.
@@ -58,7 +103,7 @@ pub(crate) fn origin(
 }
 
 /// Returns the append whose element a read has found twice.
-fn read_twice(read: &Operation) -> Option<Request> {
+pub(crate) fn read_twice(read: &Operation) -> Option<Request> {
     let Outcome::Ok(Value::List(elements)) = &read.outcome else { return None };
     let mut seen = BTreeSet::new();
     let element = *elements.iter().find(|&&element| !seen.insert(element))?;
@@ -117,6 +162,7 @@ impl<'s, 'a> OriginSearch<'s, 'a> {
         is_known.then(|| Origin::InFrontOf {
             suspects: suspects.map(|suspect| service.name_of(suspect)).collect(),
             innocent: callees.iter().map(|callee| callee.name().to_owned()).collect(),
+            is_of_lost_writes: matches!(self.expectation, Expectation::LostWrites { .. }),
             resent: service.most_resent(&self.keys()),
         })
     }
@@ -157,8 +203,8 @@ impl<'s, 'a> OriginSearch<'s, 'a> {
             Verdict::Refuted(_) if !self.is_passed_through(service) => Conduct::Unknown,
             Verdict::Refuted(Class::Safety) if has_sessions => Conduct::Broke(Origin::SameAnswers { store }),
             Verdict::Refuted(Class::Safety) if self.concerns_same_objects(service) => {
-                let causes = own_causes(service, &finding, &trail);
-                Conduct::Broke(Origin::Store { store, finding: Box::new(finding), causes })
+                let causes = own_causes(service, &finding, &trail, None);
+                Conduct::Broke(Origin::Store { store, causes })
             }
             _ => Conduct::Unknown,
         }

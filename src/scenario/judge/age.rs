@@ -7,6 +7,7 @@ use partita_check::{Expectation, Phase, Verdict};
 use partita_kernel::Span;
 use partita_load::{History, Operation};
 
+use super::lead::{Judged, Lead};
 use crate::observe::endpoints::CallerFilter;
 use crate::observe::evidence::{ServiceEvidence, history_evidence};
 use crate::observe::finished::FinishedRun;
@@ -28,7 +29,7 @@ pub(crate) fn judge_against_store(
     (phase, expectation): (Phase, &Expectation),
     subject: Option<&str>,
     truth: Option<&str>,
-) -> Finding {
+) -> Judged {
     let FinishedRun { scenario, windows, .. } = run;
     let named = subject.and_then(|name| Named::find(scenario, name));
     let judge = |(store, reads): (Option<usize>, Reads)| {
@@ -36,10 +37,13 @@ pub(crate) fn judge_against_store(
         let own: Vec<usize> = (0..reads.places.len()).collect();
         let (both, from) = hops::with_calls(reads.history, &own, writes.unwrap_or_default());
         let places: Vec<_> = from.into_iter().map(|place| reads.places[place?]).collect();
-        Finding::of(expectation, phase, &history_evidence(scenario, &both, windows, None)).renumbered(&places)
+        let finding = Finding::of(expectation, phase, &history_evidence(scenario, &both, windows, None));
+        let operations = finding.witness.operations.iter().map(|&place| both.operations[place].clone()).collect();
+        let lead = finding.is_refuted().then(|| Lead::OldRead(History { clients: both.clients, operations }));
+        (finding.renumbered(&places), lead)
     };
     let by_store = reads_by_store(run, services, named, truth.and_then(|name| scenario.routes.place(name)));
-    let mut findings: Vec<_> = by_store.into_iter().map(judge).collect();
+    let (mut findings, mut leads): (Vec<_>, Vec<_>) = by_store.into_iter().map(judge).unzip();
     // A store whose reads could not have been old, such as one without writes, does not spoil the result of the others.
     let gravity = |finding: &Finding| {
         let rank = match finding.verdict {
@@ -50,11 +54,11 @@ pub(crate) fn judge_against_store(
         };
         (rank, if let Some(Measure::Duration(age)) = finding.measured.map(|it| it.value) { age } else { Span::ZERO })
     };
-    let finding = match (0..findings.len()).max_by_key(|&place| gravity(&findings[place])) {
-        Some(place) => findings.remove(place).with_accounts_of(&findings),
+    let (finding, lead) = match (0..findings.len()).max_by_key(|&place| gravity(&findings[place])) {
+        Some(place) => (findings.remove(place).with_accounts_of(&findings), leads.swap_remove(place)),
         None => judge((None, Reads::default())),
     };
-    finding.about(FindingSubject { name: subject.map(str::to_owned), service: None })
+    Judged { finding: finding.about(FindingSubject { name: subject.map(str::to_owned), service: None }), lead }
 }
 
 /// Groups the reads of the named callers by the service whose writes are the truth for them.

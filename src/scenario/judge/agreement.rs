@@ -106,7 +106,7 @@ impl<'a> FinalStates<'a> {
             )
             .into(),
             None if self.is_by_operation => self.agree(clause, recording, windows),
-            None => self.same_values().into(),
+            None => self.same_values(),
         };
         let all = self.names(|_| true, " and ");
         let expected = match self.is_by_operation {
@@ -122,15 +122,16 @@ impl<'a> FinalStates<'a> {
         Text::join(meant.map(|(_, store)| &store.name), separator)
     }
 
-    fn same_values(&self) -> Finding {
+    fn same_values(&self) -> Judged {
         let values = self.stores.iter().flat_map(|store| store.values.iter().flatten());
         let keys: BTreeSet<Key> = values.filter(|(_, value)| **value != Value::Nil).map(|(key, _)| *key).gather();
         let differs = |&key: &Key| self.stores.iter().any(|store| store.value(key) != self.stores[0].value(key));
-        self.compare_values(keys.iter().copied().filter(differs), keys.len()).judging(keys.len() as u64)
+        let Judged { finding, lead } = self.compare_values(keys.iter().copied().filter(differs), keys.len());
+        Judged { finding: finding.judging(keys.len() as u64), lead }
     }
 
     /// Returns the finding on `all` objects, of which these differ.
-    fn compare_values(&self, different: impl Iterator<Item = Key>, all: usize) -> Finding {
+    fn compare_values(&self, different: impl Iterator<Item = Key>, all: usize) -> Judged {
         let waiting: BTreeSet<_> = self.unfinished.iter().filter_map(Request::key).gather();
         let (late, wrong): (Vec<Key>, Vec<Key>) = different.partition(|key| waiting.contains(key));
         let Some(&key) = wrong.first().or(late.first()) else {
@@ -139,13 +140,15 @@ impl<'a> FinalStates<'a> {
                 count => {
                     Finding::holds("the same values", text!("The stores agree on {}.", Text::count(count, "object")))
                 }
-            };
+            }
+            .into();
         };
         let held: Vec<_> =
             self.stores.iter().map(|it| text!("{} in {}", Text::data(it.value(key).in_brief()), it.name)).collect();
-        let hidden = self.stores.iter().find_map(|it| hidden_difference(self.stores[0].value(key), it.value(key)));
+        let hidden =
+            self.stores.iter().find_map(|it| Text::first_difference(self.stores[0].value(key), it.value(key)));
         let says = text!("At the end, {} is {}.", key, Text::join(&held, ", and ")).then(hidden);
-        match wrong.len() {
+        let finding = match wrong.len() {
             0 => {
                 let observed = text!("{} not yet the same", Text::count(late.len(), "object"));
                 Finding::refuted(Class::Liveness, observed, says.then("A write to it is still under way."))
@@ -154,7 +157,9 @@ impl<'a> FinalStates<'a> {
             count => {
                 Finding::refuted(Class::Safety, text!("different values of {}", Text::count(count, "object")), says)
             }
-        }
+        };
+        let values = self.stores.iter().map(|store| (store.place, store.value(key).clone())).collect();
+        Judged { finding, lead: Some(Lead::DifferentValues(key, values)) }
     }
 
     /// Whether a client's request may put an element into one of the stores.
@@ -246,14 +251,4 @@ impl<'a> FinalStates<'a> {
             having => text!("{} ({}) is in {}, but not in {}.", id, operation.request, having, lacking),
         }
     }
-}
-
-/// Returns a sentence on the first difference of two lists, if their short forms may hide it.
-fn hidden_difference(one: &Value, other: &Value) -> Option<Text> {
-    let (Value::List(first), Value::List(second)) = (one, other) else { return None };
-    let place = first.iter().zip(second.iter()).position(|(a, b)| a != b)?;
-    [one, other]
-        .iter()
-        .any(|it| it.in_brief() != it.to_string())
-        .then(|| text!("The first difference is element {}: {} and {}.", place + 1, first[place], second[place]))
 }

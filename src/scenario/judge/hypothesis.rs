@@ -29,7 +29,7 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
         match &clause.what.judged_by {
             JudgedBy::EachService(it) => judged.extend(judge_services(run, services, (phase, it), subject)),
             JudgedBy::AgainstStore(it, store) => {
-                judged.push(judge_against_store(run, services, (phase, it), subject, store.as_deref()).into());
+                judged.push(judge_against_store(run, services, (phase, it), subject, store.as_deref()));
             }
             JudgedBy::Callers(it) => judged.push(judge_callers(run, it, &clause)),
             JudgedBy::Stores(comparison) => {

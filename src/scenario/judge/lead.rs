@@ -2,11 +2,13 @@
 
 use partita_check::finding::Finding;
 use partita_check::{Expectation, Replica};
-use partita_host::{NodeId, Request};
+use partita_host::{Key, NodeId, Request, Value};
 use partita_kernel::{Span, Time};
+use partita_load::History;
 
 use crate::model::observations::Suspect;
 use crate::observe::endpoints::CallerFilter;
+use crate::observe::load::Named;
 
 pub(crate) struct Judged {
     pub(crate) finding: Finding,
@@ -24,6 +26,14 @@ pub(crate) enum Lead {
     Requests(CallerFilter, Symptom),
     /// The node and the interval of the longest wait or the longest queue.
     Wait(NodeId, (Time, Time)),
+    /// The busiest replica, if each replica is judged by itself.
+    BusyReplica(NodeId),
+    /// Another expectation about the load of a client or service, or of all.
+    Strain(Expectation, Option<Named>),
+    /// A history of two operations: an outdated read, and the write that it missed.
+    OldRead(History),
+    /// An object, and its final value at each of the compared stores.
+    DifferentValues(Key, Vec<(usize, Value)>),
     /// The history and the stores of a service, identified by its index in the scenario.
     Service {
         service: usize,

@@ -28,7 +28,14 @@ pub(crate) fn judge_load(
         Expectation::Hits { .. } => with_absent_reads(finding, &load, named, judge),
         _ => accounts::of_strain(finding, strain.as_ref(), &load, named),
     };
-    (finding, strain.and_then(|strain| load.place_of(&strain)).map(|(node, when)| Lead::Wait(node, when)))
+    let lead = match strain.and_then(|strain| load.place_of(&strain)) {
+        Some((node, when)) => Some(Lead::Wait(node, when)),
+        None if clause.what.is_per_replica => {
+            by_busy_share(&load, named).first().map(|it| Lead::BusyReplica(it.node))
+        }
+        None => Some(Lead::Strain(expectation.clone(), named)),
+    };
+    (finding, lead)
 }
 
 /// Returns the loads of the replicas that ran, the busiest first.

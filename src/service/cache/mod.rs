@@ -83,7 +83,8 @@ impl Protocol for Cache {
 
     fn declaration(&self) -> Declaration {
         let counts = ["cache_hits", "cache_misses", "cache_stale_answers"];
-        Declaration::of(self).cache().counting(counts).counting(refusal_counts(&self.guards, &self.balance))
+        let cache = Declaration::of(self).cache().with_slow_after(circuits::slow_after(&self.guards));
+        cache.counting(counts).counting(refusal_counts(&self.guards, &self.balance))
     }
 
     fn tolerates(&self) -> Tolerance {

@@ -11,6 +11,7 @@ use super::saga::{COMPENSATIONS, FAILED_COMPENSATIONS};
 use super::side_call::OPTIONAL_FAILURES;
 use super::strand::FAIL_STEPS;
 use super::{CallStep, GeneratedKind, HandlerSpec, HealthSpec, StepSpec};
+use crate::circuits;
 
 /// What every handler may count.
 const COUNTS: [&str; 6] = [
@@ -28,6 +29,7 @@ pub(super) fn declaration(handler: &HandlerSpec) -> Declaration {
         .router()
         .with_call_plan(call_plan(&handler.steps))
         .counting(COUNTS)
+        .with_slow_after(circuits::slow_after(&handler.guards))
         .with_health(handler.health.as_ref().map(HealthSpec::declared));
     for step in &steps {
         declaration = match step {
@@ -72,6 +74,7 @@ fn with_call(declaration: Declaration, call: &CallStep) -> Declaration {
     };
     declaration
         .with_read_preference(&call.service, call.reads)
+        .with_slow_after(circuits::slow_after(&call.guards))
         .using_caches(call.cache.iter().map(|cache| &cache.service))
         .counting(refusal_counts(&call.guards, &call.balance.common))
         .counting(call.is_optional().then_some(OPTIONAL_FAILURES))

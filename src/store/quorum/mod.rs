@@ -29,7 +29,7 @@ use partita_host::{Birth, Context, DiskId, DiskResult, Key, Node, NodeId, NodeSe
 use partita_kernel::{Draw, Span};
 
 use super::log::TORN_TAIL;
-use super::{Crashes, Promise, Protocol, RarePoint, Tolerance};
+use super::{Crashes, Declaration, Promise, Protocol, RarePoint, Tolerance};
 use coordinator::QuorumOperation;
 use failure_detector::FailureDetector;
 use message::{Errand, QuorumMessage as Message};
@@ -159,6 +159,10 @@ impl Default for Quorum {
 
 impl Protocol for Quorum {
     type Node = QuorumNode;
+
+    fn declaration(&self) -> Declaration {
+        Declaration::of(self).with_quorums()
+    }
 
     fn node(&self, birth: Birth) -> QuorumNode {
         let first = NodeId(birth.id.0 - birth.replica);

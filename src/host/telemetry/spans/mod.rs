@@ -12,7 +12,7 @@ use std::fmt;
 use partita_kernel::{Span, Time};
 
 use crate::internals::Internals;
-use crate::{CallId, Context, Node, NodeId, RequestId, Simulation};
+use crate::{CallId, Context, Key, Node, NodeId, RequestId, Simulation};
 
 pub(crate) use recorder::SpanRecorder;
 pub use trees::SpanTrees;
@@ -227,6 +227,23 @@ pub struct RequestSpan {
     link: u32,
     /// A guard, a fault or a reason.
     name: u32,
+}
+
+/// The request of a call and its result, as far as explanations need them.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[doc(hidden)]
+#[non_exhaustive]
+pub struct CallSummary {
+    pub key: Option<Key>,
+    /// A hash of the idempotency key, which all attempts at one call share; 0 if the call has none.
+    pub identity: u32,
+    pub is_read: bool,
+    /// Whether the request puts a value into a cache.
+    pub is_fill: bool,
+    /// Whether the request may change its object, or invalidates a cached copy.
+    pub is_change: bool,
+    /// Whether the reply was "no", as it is for a miss of a cache beside its store.
+    pub is_denied: bool,
 }
 
 /// No span, link or name.

@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use partita_kernel::{Span, Table, Time, stable_hash};
 
-use super::{Activity, CallLoss, NONE, RequestSpan, SpanId, SpanKind, SpanOutcome, SpanOwner, SpanTrees};
+use super::{
+    Activity, CallLoss, CallSummary, NONE, RequestSpan, SpanId, SpanKind, SpanOutcome, SpanOwner, SpanTrees,
+};
 use crate::calls::call_packet::CallPacket;
 use crate::core::Core;
 use crate::event::{Body, Outgoing, Packet};
@@ -21,6 +23,8 @@ pub(crate) struct SpanRecorder {
     operations: Vec<(u32, u64, u32)>,
     /// By the number of a call: its span, and that of its serving.
     calls: Vec<[u32; 2]>,
+    /// By the number of a call: its request and result.
+    summaries: Vec<CallSummary>,
     /// The serving of each health probe, which is the root of a tree.
     probes: Table<CallId, u32>,
     /// The span that an event works for. It is void at any other event, so that plain messages need not reset it.
@@ -44,6 +48,17 @@ pub(crate) struct SpanRecorder {
 /// Identifies a request at a service, and the message that a queue makes of it.
 fn message_key(service: u32, request: &Request, terms: &Terms) -> u64 {
     stable_hash(&(service, request, terms.idempotency))
+}
+
+fn summary(request: &Request, terms: &Terms) -> CallSummary {
+    CallSummary {
+        key: request.key(),
+        identity: terms.idempotency.map_or(0, |key| stable_hash(&key) as u32 | 1),
+        is_read: request.is_read(),
+        is_fill: matches!(request, Request::Fill { value: Some(_), .. }),
+        is_change: !request.is_read() && !request.is_of_worker() && !matches!(request, Request::Fill { .. }),
+        is_denied: false,
+    }
 }
 
 const fn outcome_of(result: Result<&Reply, CallError>) -> SpanOutcome {
@@ -264,7 +279,8 @@ impl SpanRecorder {
     pub(super) fn finish(self, now: Time) -> SpanTrees {
         let mut names = vec![String::new(); self.names.len()];
         self.names.into_iter().for_each(|(name, index)| names[index as usize] = name);
-        SpanTrees::new(self.spans, names, self.operations, now)
+        let calls = self.calls.into_iter().map(|[call, _]| call).zip(self.summaries).collect();
+        SpanTrees::new(self.spans, names, self.operations, calls, now)
     }
 }
 
@@ -291,6 +307,8 @@ impl Core {
         spans.spans[span as usize].is_incidental = spans.incidental_event == Some(event);
         spans.calls.resize(call.0 as usize, [NONE; 2]);
         spans.calls.push([span, NONE]);
+        spans.summaries.resize(call.0 as usize, CallSummary::default());
+        spans.summaries.push(summary(request, terms));
     }
 
     /// A request has arrived at a host whose process will get it.
@@ -437,6 +455,9 @@ impl Core {
         let now = self.now();
         let Some(spans) = &mut self.spans else { return };
         let outcome = outcome_of(result.as_ref().map_err(|&error| error));
+        if let (Ok(Reply::No(_)), Some(summary)) = (result, spans.summaries.get_mut(call.0 as usize)) {
+            summary.is_denied = true;
+        }
         let Some(parent) = spans.close(spans.of_call(call)[0], outcome, now).map(|call| call.parent) else { return };
         let is_move = |span: &mut RequestSpan| span.kind == SpanKind::Delivery && span.node == span.peer;
         if outcome == SpanOutcome::Done && spans.get(parent).is_some_and(is_move) {

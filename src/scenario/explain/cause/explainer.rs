@@ -2,12 +2,16 @@
 
 use std::cell::OnceCell;
 
-use partita_host::{NodeId, SpanTrees};
+use partita_host::{Key, NodeId, Request, SpanTrees};
 use partita_kernel::Time;
-use partita_load::Operation;
+use partita_load::{History, Operation};
 
+use super::repetitions::Repetitions;
 use crate::observe::finished::FinishedRun;
 use crate::run::health_log::HealthLog;
+
+/// Stands in for the request of work that belongs to no operation of a client.
+static BACKGROUND_REQUEST: Request = Request::Read { key: Key::PROBE };
 
 /// Finds causes in the span trees of a finished run's requests.
 pub(crate) struct Explainer<'a> {
@@ -19,6 +23,9 @@ pub(crate) struct Explainer<'a> {
     services: Vec<Option<usize>>,
     /// For each service or shard, by its first replica: the periods without a leader.
     pub(crate) leaderless: Vec<OnceCell<Vec<(Time, Time)>>>,
+    repetitions: OnceCell<Repetitions>,
+    /// The root of each operation of the history, with the operation's index, sorted.
+    roots: OnceCell<Vec<(usize, usize)>>,
 }
 
 impl<'a> Explainer<'a> {
@@ -31,7 +38,7 @@ impl<'a> Explainer<'a> {
             simulation.replicas(&service.name).for_each(|node| services[node.0 as usize] = Some(place));
         }
         let leaderless = vec![OnceCell::new(); services.len()];
-        Some(Self { run, trees, health, services, leaderless })
+        Some(Self { run, trees, health, services, leaderless, repetitions: OnceCell::new(), roots: OnceCell::new() })
     }
 
     /// Returns the health probe log of a node's service.
@@ -64,6 +71,63 @@ impl<'a> Explainer<'a> {
     /// Returns the name of a node's service.
     pub(crate) fn service_name(&self, node: NodeId) -> Option<String> {
         self.service(node).map(|service| self.run.scenario.services[service].name.clone())
+    }
+
+    pub(crate) fn node_named(&self, name: &str) -> Option<NodeId> {
+        self.run.simulation.nodes().find(|&node| self.run.simulation.name(node) == name)
+    }
+
+    /// Returns a predicate for these nodes that takes constant time.
+    pub(crate) fn among(&self, nodes: &[NodeId]) -> impl Fn(NodeId) -> bool + use<> {
+        let mut is_among = vec![false; self.services.len()];
+        nodes.iter().for_each(|node| is_among[node.0 as usize] = true);
+        move |node| is_among[node.0 as usize]
+    }
+
+    pub(crate) fn repetitions(&self) -> &Repetitions {
+        self.repetitions.get_or_init(|| Repetitions::find(self.trees, |node| self.service(node)))
+    }
+
+    pub(crate) fn root_of(&self, span: usize) -> usize {
+        std::iter::successors(Some(span), |&span| self.trees.all()[span].parent()).last().unwrap_or(span)
+    }
+
+    /// Returns a span and all spans below it, each with its depth, in the order in which they were recorded.
+    pub(crate) fn subtree(&self, span: usize) -> Vec<(usize, usize)> {
+        let (mut found, mut open) = (Vec::new(), vec![(span, 0)]);
+        while let Some((span, depth)) = open.pop() {
+            found.push((span, depth));
+            open.extend(self.trees.children(span).map(|child| (child, depth + 1)));
+        }
+        found.sort_unstable();
+        found
+    }
+
+    /// Returns the span of an operation of the run's history or of a service's history, in which it may be the call of a service.
+    pub(crate) fn span_of_operation(&self, history: &History, operation: &Operation) -> Option<usize> {
+        let caller = history.clients.get(operation.client as usize)?;
+        match self.run.history().clients.contains(caller) {
+            true => self.trees.roots_of(caller)(operation.number),
+            false => self.trees.call(operation.number),
+        }
+    }
+
+    pub(crate) fn root_of_operation(&self, history: &History, operation: &Operation) -> Option<usize> {
+        self.span_of_operation(history, operation).map(|span| self.root_of(span))
+    }
+
+    /// Returns the request of the client's operation to which a span belongs.
+    pub(crate) fn request_of(&self, span: usize) -> &'a Request {
+        let History { clients, operations } = self.run.history();
+        let roots = self.roots.get_or_init(|| {
+            let of_client: Vec<_> = clients.iter().map(|client| self.trees.roots_of(client)).collect();
+            let root = |(index, it): (usize, &Operation)| Some((of_client[it.client as usize](it.number)?, index));
+            let mut roots: Vec<_> = operations.iter().enumerate().filter_map(root).collect();
+            roots.sort_unstable();
+            roots
+        });
+        let place = roots.binary_search_by_key(&self.root_of(span), |&(root, _)| root);
+        place.map_or(&BACKGROUND_REQUEST, |place| &operations[roots[place].1].request)
     }
 
     /// Returns the operations that match `is_wanted`, each with the root of its span tree.

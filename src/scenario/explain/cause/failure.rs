@@ -18,6 +18,10 @@ pub(crate) enum CauseKind {
     Died,
     /// The replica could reach only this many replicas of its service, including itself.
     TooFewReplicas(usize),
+    /// The primary was up, but could reach only this many replicas, too few to confirm the request.
+    Unconfirmed(usize),
+    /// The service has a primary that no replica can replace, and it was out of reach.
+    NoFixedPrimary,
     NoLeader,
     /// Health probes had left the service without a replica to call.
     NoReadyReplica,

@@ -10,6 +10,11 @@ use crate::format::faults::{Harm, harm};
 /// A node during an interval.
 pub(crate) type Whereabouts = (NodeId, (Time, Time));
 
+/// Whether a node is a target of a fault, or an end of one of its links.
+pub(crate) fn hits(fault: &FaultReport, node: NodeId) -> bool {
+    fault.targets.contains(&node) || fault.found.iter().any(|it| it.0 == node)
+}
+
 /// Returns the faults that match `is_wanted` and were active at any of `places`. The result is empty unless these faults
 /// together cover at least half of the places.
 pub(crate) fn active_at<'f>(
@@ -17,16 +22,15 @@ pub(crate) fn active_at<'f>(
     places: &[Whereabouts],
     is_wanted: impl Fn(&FaultReport, Harm) -> bool,
 ) -> Vec<&'f FaultReport> {
-    let hits = |fault: &FaultReport, &(node, (from, to)): &Whereabouts| {
+    let covers = |fault: &FaultReport, &(node, (from, to)): &Whereabouts| {
         let overlaps = |start| start <= to && fault.end.is_none_or(|end| from < end || from <= start);
-        fault.start.is_some_and(overlaps)
-            && (fault.targets.contains(&node) || fault.found.iter().any(|it| it.0 == node))
+        fault.start.is_some_and(overlaps) && hits(fault, node)
     };
     let is_wanted =
         |fault: &&FaultReport| fault.touched > 0 && harm(fault.kind).is_some_and(|harm| is_wanted(fault, harm));
     let active: Vec<_> =
-        faults.iter().filter(is_wanted).filter(|fault| places.iter().any(|at| hits(fault, at))).collect();
-    let covered = places.iter().filter(|at| active.iter().any(|fault| hits(fault, at))).count();
+        faults.iter().filter(is_wanted).filter(|fault| places.iter().any(|at| covers(fault, at))).collect();
+    let covered = places.iter().filter(|at| active.iter().any(|fault| covers(fault, at))).count();
     if covered * 2 >= places.len() { active } else { Vec::new() }
 }
 

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use partita_check::finding::{Finding, Text};
+use partita_check::finding::Text;
 use partita_host::{CallLoss, SpanOutcome};
-use partita_kernel::{Gather, Time};
+use partita_kernel::Time;
 
 use crate::explain::cause::critical_path::TimeUse;
 use crate::explain::clock_order::ClockInversion;
@@ -19,11 +19,14 @@ pub(crate) enum Cause {
     Requests(RequestAccount),
     /// Why the items of a batch job failed, or else where they spent their time.
     BatchJob(RequestAccount),
-    /// The faults that halted or slowed a replica while requests waited there, each with its family. The list may be empty.
+    /// Why requests waited at a replica, and the families of the faults that halted or slowed it meanwhile.
     Wait {
         service: Option<String>,
-        faults: Vec<(String, &'static str)>,
+        families: BTreeSet<&'static str>,
+        sentences: Text,
     },
+    /// What the span trees and the faults show about the witness.
+    Record(Text),
     /// The events that delayed a consumer, each with its count.
     ConsumerEvents {
         service: String,
@@ -38,10 +41,12 @@ pub(crate) enum Cause {
     Shortfall {
         operations: usize,
     },
-    /// Why the store of one of the finding's [explanations](Finding::explanations) lost its first write.
+    /// Why the store of one of the finding's [explanations](partita_check::finding::Finding::explanations) lost its first write.
     LostWrite {
         explanation: usize,
-        loss: WriteLoss,
+        loss: Option<WriteLoss>,
+        /// What the span trees and the faults show about the write.
+        record: Option<Text>,
     },
     /// The reason why one of the late writes had not reached its store. `writes` is the number of late writes.
     LateWrites {
@@ -52,9 +57,10 @@ pub(crate) enum Cause {
     /// The witness's writes that clocks ordered before older writes. The list is never empty.
     ClockOrder(Vec<ClockInversion>),
     Origin(Origin),
-    /// The fate of an operation at each store, and whether work on the operation was still pending.
+    /// The fate of an operation at each store with what the record shows about it, and whether work on the operation was still
+    /// pending.
     PartialOperation {
-        fates: Vec<(String, WriteFate)>,
+        fates: Vec<(String, WriteFate, Option<Text>)>,
         is_unfinished: bool,
     },
 }
@@ -72,19 +78,18 @@ pub(crate) enum ConsumerEvent {
     Rebalance,
     SlowBatch,
     RefusedCommit,
-    FailedMessage,
 }
 
 /// The service in which a violation began.
 #[derive(Clone, Debug)]
 pub(crate) enum Origin {
-    /// The violation began in one of the `suspects`, or in a caller that resent a write, because the services behind the
-    /// suspects kept the guarantee.
-    InFrontOf { suspects: Vec<String>, innocent: Vec<String>, resent: Option<ResentWrite> },
+    /// The violation began in one of the `suspects`, or in a caller that resent a write, because the histories of the
+    /// services behind the suspects show no violation.
+    InFrontOf { suspects: Vec<String>, innocent: Vec<String>, is_of_lost_writes: bool, resent: Option<ResentWrite> },
     /// The violation began in a store that itself returned the answers that violate a session guarantee.
     SameAnswers { store: String },
-    /// The violation began in a store that broke the guarantee for its own callers, as `finding` shows.
-    Store { store: String, finding: Box<Finding>, causes: Vec<Cause> },
+    /// The violation began in a store that broke the guarantee for its own callers too, for these causes.
+    Store { store: String, causes: Vec<Cause> },
 }
 
 /// A cause without the numbers, nodes and fault names that shrinking may change. A shrunk scenario must preserve the signature.
@@ -125,8 +130,8 @@ impl Cause {
             Self::Requests(account) | Self::BatchJob(account) => {
                 return (!account.signature.0.is_empty()).then(|| account.signature.clone());
             }
-            Self::Wait { service, faults } => {
-                Mechanism::Wait { service: service.clone(), families: faults.iter().map(|fault| fault.1).gather() }
+            Self::Wait { service, families, .. } => {
+                Mechanism::Wait { service: service.clone(), families: families.clone() }
             }
             Self::Shortfall { operations } => Mechanism::Shortfall { operations: *operations },
             _ => return None,

@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use partita_call::Guard;
 use partita_host::{NodeId, RequestSpan, SpanKind, SpanOutcome};
-use partita_kernel::{Gather, Time};
+use partita_kernel::{Gather, Span, Time};
 
 use super::explainer::Explainer;
 use super::failure::RequestCause;
@@ -35,9 +36,8 @@ impl Explainer<'_> {
         spans.iter().enumerate().filter_map(admitted).collect()
     }
 
-    /// For each refusal by a circuit breaker, returns the call whose completion opened the breaker or kept it open: the last
-    /// failed call, or else the last call that ended. No call starts while a breaker is open, so the opening call ends after
-    /// every finished call has started.
+    /// For each refusal by a circuit breaker, returns the last call before it that the breaker counted as a failure: one that
+    /// failed or, with `slow_after`, one that took too long. If there is none, it is the last call that ended.
     pub(crate) fn opening_calls(&self, refusals: &[RequestCause<'_>]) -> Vec<usize> {
         let spans = self.trees.all();
         let mut ended = self.admitted(refusals);
@@ -45,12 +45,11 @@ impl Explainer<'_> {
         ended.sort_unstable_by_key(|&(site, call)| (site, spans[call].end, call));
         let mut opening = BTreeMap::new();
         for calls in ended.chunk_by(|one, other| one.0 == other.0) {
-            let (mut last_start, mut last_failure) = (Time::ZERO, None);
+            let (slow_after, mut last_failure) = (self.slow_after(calls[0].0.0), None);
             for &(site, call) in calls {
-                last_start = last_start.max(spans[call].start);
-                last_failure = Some(call).filter(|&call| self.is_failure_to_guard(call)).or(last_failure);
-                let failure = last_failure.filter(|&failure| spans[failure].end >= last_start);
-                opening.insert((site, spans[call].end), failure.unwrap_or(call));
+                let is_slow = slow_after.is_some_and(|limit| spans[call].end.since(spans[call].start) >= limit);
+                last_failure = Some(call).filter(|&call| is_slow || self.is_failure_to_guard(call)).or(last_failure);
+                opening.insert((site, spans[call].end), last_failure.unwrap_or(call));
             }
         }
         let of_refusal = |refusal: &RequestCause<'_>| {
@@ -60,9 +59,28 @@ impl Explainer<'_> {
         refusals.iter().filter_map(of_refusal).collect()
     }
 
-    /// Whether a guard counts a call as failed.
+    /// Returns the time after which a circuit breaker of a node counts an answer as a failure.
+    fn slow_after(&self, node: NodeId) -> Option<Span> {
+        let scenario = self.run.scenario;
+        if let Some(service) = self.service(node) {
+            return scenario.services[service].versions().filter_map(|what| what.declaration().slow_after()).min();
+        }
+        let (guards, _) = scenario.clients.iter().find(|client| client.node == node)?.written.guarded.as_ref()?;
+        guards
+            .iter()
+            .filter_map(|guard| if let Guard::CircuitBreaker(it) = guard { it.slow_after } else { None })
+            .min()
+    }
+
+    /// Whether a guard counts a call as failed. It sees a redirect or a refused connection only if no other replica was tried next.
     pub(crate) fn is_failure_to_guard(&self, call: usize) -> bool {
         let span = &self.trees.all()[call];
-        span.has_failed() && !matches!(span.outcome, SpanOutcome::Redirected | SpanOutcome::Degraded)
+        let is_left = matches!(
+            span.outcome,
+            SpanOutcome::Redirected | SpanOutcome::ConnectionRefused | SpanOutcome::Unavailable
+        );
+        span.has_failed()
+            && span.outcome != SpanOutcome::Degraded
+            && !(is_left && self.repetitions().is_followed_at_once(call))
     }
 }

@@ -3,23 +3,30 @@
 //! The numbers in an account add up: each request has exactly one cause, and the parts of a critical path sum to the latency. A
 //! run that kept no record of its requests has no account.
 
+pub(crate) mod backlog;
 pub(crate) mod critical_path;
+pub(crate) mod demand;
 pub(crate) mod explainer;
 pub(crate) mod failure;
 pub(crate) mod faults;
 pub(crate) mod finding;
 mod guards;
 mod health;
+pub(crate) mod hindrance;
+pub(crate) mod misses;
+pub(crate) mod old_answers;
 pub(crate) mod overload;
+pub(crate) mod repetitions;
 pub(crate) mod replicas;
 mod signature;
 pub(crate) mod time_shares;
+pub(crate) mod write_route;
 
 use partita_check::Phase;
 use partita_check::finding::{Text, text};
 use partita_fault::FaultReport;
 use partita_host::SpanKind;
-use partita_kernel::Time;
+use partita_kernel::{Gather, Time};
 use partita_load::Operation;
 
 use crate::explain::words::sentences::{self, Account, FailureSubject};
@@ -63,13 +70,13 @@ impl Explainer<'_> {
             Symptom::Late(limit) => with(&|it| it.outcome.is_answered() && it.completed.since(it.intended) > limit),
             _ => Vec::new(),
         };
-        let account = Account { explainer: self, load, phase };
+        let account = Account::new(self, phase);
         let causes = failed.iter().map(|&(operation, root)| self.cause_of(root, &operation.request)).collect();
-        let mut parts =
-            [account.of_failures(causes, FailureSubject::Requests(adjective)), account.of_late_answers(&late)];
-        if late.len() > failed.len() {
-            parts.reverse();
-        }
+        let of_failures = || account.of_failures(causes, FailureSubject::Requests(adjective));
+        let parts = match late.len() > failed.len() {
+            true => [account.of_late_answers(&late), of_failures()],
+            false => [of_failures(), account.of_late_answers(&late)],
+        };
         let signature = parts.iter().flatten().next()?.signature.clone();
         let wrong: Vec<_> = failed.iter().chain(&late).map(|&(operation, _)| operation).collect();
         let one_kind = sentences::one_kind(&wrong, all.iter().map(|&(operation, _)| operation));
@@ -82,19 +89,21 @@ impl Explainer<'_> {
         let items = self.operations(|operation| self.run.history().clients[operation.client as usize] == client);
         let failed = items.iter().filter(|(operation, _)| !operation.outcome.is_answered());
         let causes = failed.map(|&(operation, root)| self.cause_of(root, &operation.request)).collect();
-        let account = Account { explainer: self, load: self.run.load_in(Phase::Always), phase: Phase::Always };
+        let account = Account::new(self, Phase::Always);
         account.of_failures(causes, FailureSubject::Requests("unanswered")).or_else(|| {
-            let shares = self.time_shares(items.iter().map(|&(_, root)| root), |_| true).in_words(self)?;
-            let sentences = text!("The time of its items was spent {}.", shares);
+            let shares = self.time_shares(items.iter().map(|&(_, root)| root), |_| true);
+            let sentences = text!("The time of its items was spent {}.", shares.in_words(self)?)
+                .then(account.condition_of_largest(&shares));
             Some(RequestAccount { signature: CauseSignature::default(), sentences })
         })
     }
 
-    /// Finds the faults that halted or slowed a node while requests waited there.
-    pub(crate) fn explain_wait(&self, place: Whereabouts) -> Cause {
+    /// Explains why requests or messages waited at a node.
+    pub(crate) fn explain_wait(&self, phase: Phase, place: Whereabouts) -> Cause {
         let delays = |fault: &FaultReport, harm| prolongs(TimeUse::Within(SpanKind::HostWait), fault, harm);
-        let faults = active_at(&self.run.faults, &[place], delays).into_iter().map(|it| (it.id.clone(), it.kind));
-        Cause::Wait { service: self.service_name(place.0), faults: faults.collect() }
+        let families = active_at(&self.run.faults, &[place], delays).into_iter().map(|fault| fault.kind).gather();
+        let sentences = Account::new(self, phase).of_wait(place).unwrap_or_default();
+        Cause::Wait { service: self.service_name(place.0), families, sentences }
     }
 
     /// Returns the note on where the slowest answered requests spent their time; `None` if no service calls another.

@@ -1,7 +1,7 @@
 //! Causes that concern a replicated service as a whole: a lost majority, and times without a leader.
 
 use partita_check::LEADER;
-use partita_host::{CallLoss, NodeId, NodeSet, Request, SpanKind, SpanOutcome};
+use partita_host::{CallLoss, Key, NodeId, NodeSet, Request, SpanKind, SpanOutcome};
 use partita_kernel::{Arrange, Span, Time};
 
 use super::critical_path::TimeUse;
@@ -33,10 +33,17 @@ impl<'a> Explainer<'a> {
             .into_iter()
             .find_map(|at| self.too_few_replicas(service, spans[call].node, &cause, at));
         if let Some(reached) = reached {
-            // A majority is enough for an election, unless the service has a fixed primary.
-            let lacks_primary = reached * 2 > self.peers(cause.node).len()
-                && !self.leaderless_time(cause.node, (cause.from, cause.to)).is_zero();
-            let kind = if lacks_primary { CauseKind::NoLeader } else { CauseKind::TooFewReplicas(reached) };
+            let is_led = self.leaderless_time(cause.node, (cause.from, cause.to)).is_zero();
+            let has_primary = self.run.scenario.services[service].what.declaration().serves_replica_reads();
+            let waits_at_primary =
+                has_primary && is_led && has_stalled && self.leadership(cause.node, cause.to).is_some();
+            let kind = match self.fixed_primary(cause.node) {
+                Some(primary) if !self.can_reach(spans[call].node, primary, &cause) => CauseKind::NoFixedPrimary,
+                _ if waits_at_primary => CauseKind::Unconfirmed(reached),
+                // A majority is enough for an election.
+                _ if reached * 2 > self.peers(cause.node).len() && !is_led => CauseKind::NoLeader,
+                _ => CauseKind::TooFewReplicas(reached),
+            };
             return RequestCause { kind, name: None, ..cause };
         }
         let mut attempts =
@@ -74,25 +81,48 @@ impl<'a> Explainer<'a> {
         most.filter(|&most| most < replicas.len())
     }
 
+    /// Returns the first of a replica's peers if it is the primary for good: it can serve reads alone, and all others cannot.
+    pub(crate) fn fixed_primary(&self, node: NodeId) -> Option<NodeId> {
+        let (what, replicas) = (&self.run.scenario.services[self.service(node)?].what, self.peers(node));
+        let ((&first, others), read) = (replicas.split_first()?, Request::Read { key: Key(0) });
+        let can_serve =
+            |nodes: &[NodeId]| what.can_serve(&read, nodes[0], &nodes.iter().copied().collect(), replicas);
+        (what.roles().contains(&LEADER) && !others.is_empty() && can_serve(&[first]) && !can_serve(others))
+            .then_some(first)
+    }
+
+    /// Whether a caller could reach a replica both when a failed call began and when it ended.
+    fn can_reach(&self, caller: NodeId, replica: NodeId, cause: &RequestCause<'_>) -> bool {
+        [cause.from, cause.to].into_iter().all(|at| self.run.reach.reachable_at(caller, at).contains(replica))
+    }
+
+    /// Returns the size of a minimal set of peers with which a replica can serve a request.
+    pub(crate) fn needed_replicas(&self, asked: NodeId, request: &Request) -> usize {
+        let (what, replicas) =
+            (&self.run.scenario.services[self.service(asked).unwrap_or_default()].what, self.peers(asked));
+        let mut peers: NodeSet = replicas.iter().copied().collect();
+        for &other in replicas.iter().filter(|&&other| other != asked) {
+            peers.remove(other);
+            if !what.can_serve(request, asked, &peers, replicas) {
+                peers.insert(other);
+            }
+        }
+        peers.len()
+    }
+
     /// Whether a request needs a majority of a replica's peers, rather than some of the replicas that hold its key.
     pub(crate) fn needs_majority(&self, node: NodeId, request: &Request) -> bool {
         let (what, replicas) =
             (&self.run.scenario.services[self.service(node).unwrap_or_default()].what, self.peers(node));
-        let needed_by = |&asked: &NodeId| {
-            let mut peers: NodeSet = replicas.iter().copied().collect();
-            for &other in replicas.iter().filter(|&&other| other != asked) {
-                peers.remove(other);
-                if !what.can_serve(request, asked, &peers, replicas) {
-                    peers.insert(other);
-                }
-            }
-            peers.len()
-        };
         // A fixed primary plus one of two replicas does not count as a majority, because the two replicas alone would not
         // suffice.
         let last: NodeSet = replicas[(replicas.len() - 1) / 2..].iter().copied().collect();
         let any_will_do = replicas.last().is_some_and(|&asked| what.can_serve(request, asked, &last, replicas));
-        any_will_do && replicas.iter().take(SAMPLED).all(|asked| needed_by(asked) == replicas.len() / 2 + 1)
+        any_will_do
+            && replicas
+                .iter()
+                .take(SAMPLED)
+                .all(|&asked| self.needed_replicas(asked, request) == replicas.len() / 2 + 1)
     }
 
     /// Returns the peer of a replica whose leadership ended at the given instant.

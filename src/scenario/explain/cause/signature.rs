@@ -13,7 +13,8 @@ impl<'a> Account<'_, 'a> {
     pub(crate) fn signature(&self, group: &[RequestCause<'a>], subject: FailureSubject) -> CauseSignature {
         let RequestCause { kind, name, from, node, .. } = group[0];
         let mechanism = match kind {
-            CauseKind::TooFewReplicas(_) => Mechanism::TooFewReplicas,
+            CauseKind::TooFewReplicas(_) | CauseKind::Unconfirmed(_) => Mechanism::TooFewReplicas,
+            CauseKind::NoFixedPrimary => Mechanism::NoLeader { is_first_election: false },
             CauseKind::NoLeader => {
                 let first_gap = self.explainer.leaderless(node).first();
                 Mechanism::NoLeader { is_first_election: first_gap.is_some_and(|&(_, end)| from < end) }
@@ -33,9 +34,9 @@ impl<'a> Account<'_, 'a> {
             CauseKind::NoReadyReplica | CauseKind::Killed => self.failed_probes(group, subject),
             CauseKind::Slow(TimeUse::Within(SpanKind::EntryWait | SpanKind::GuardWait))
             | CauseKind::RefusedAtEntry
-            | CauseKind::RefusedByGuard => matches!(subject, FailureSubject::Requests(_))
-                .then(|| self.behind_guard(group, "it".into()))
-                .flatten(),
+            | CauseKind::RefusedByGuard => {
+                subject.is_detailed().then(|| self.behind_guard(group, "it".into())).flatten()
+            }
             _ => None,
         };
         CauseSignature::of(mechanism).caused_by(behind.as_ref())

@@ -7,6 +7,7 @@ use partita_kernel::{Arrange, Gather};
 
 use super::critical_path::{PathSegment, TimeUse};
 use super::explainer::Explainer;
+use super::faults::Whereabouts;
 
 /// The time spent on one activity at one service or client.
 pub(crate) struct TimeShare<'a> {
@@ -20,6 +21,13 @@ pub(crate) struct TimeShare<'a> {
 impl TimeShare<'_> {
     pub(crate) fn nodes(&self) -> Vec<NodeId> {
         self.segments.iter().map(|segment| segment.node).gather::<BTreeSet<_>>().into_iter().collect()
+    }
+
+    /// Returns the segments of at least average length, because the few long segments show the cause.
+    pub(crate) fn long_segments(&self) -> Vec<Whereabouts> {
+        let is_long =
+            |it: &&PathSegment| u128::from(it.length().as_nanos()) * self.segments.len() as u128 >= self.nanos;
+        self.segments.iter().filter(is_long).map(|it| (it.node, (it.from, it.to))).collect()
     }
 }
 

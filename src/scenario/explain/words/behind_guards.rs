@@ -8,8 +8,9 @@ use crate::explain::cause::critical_path::{PathSegment, TimeUse};
 use crate::explain::cause::failure::RequestCause;
 use crate::explain::cause::finding::{CauseSignature, RequestAccount};
 use crate::explain::cause::overload::RECENT;
+use crate::explain::cause::time_shares::TimeShares;
 use crate::explain::words::names::percent;
-use crate::explain::words::sentences::{Account, FailureSubject, ending};
+use crate::explain::words::sentences::{Account, Condition, FailureSubject, ending};
 
 impl<'a> Account<'_, 'a> {
     /// Explains why a guard refused or delayed a group of requests, from the failures that the guard had seen or from the time
@@ -26,7 +27,10 @@ impl<'a> Account<'_, 'a> {
             self.of_failures(causes, FailureSubject::Behind("call", which))
         };
         match group[0].name {
-            Some("rate_limit") => None,
+            Some("rate_limit") => {
+                let sentences = self.surge(admitted().filter(|&call| spans[call].start >= first))?;
+                Some(RequestAccount { signature: CauseSignature::default(), sentences })
+            }
             Some("circuit_breaker") => {
                 let (failed, answered): (Vec<_>, Vec<_>) =
                     explainer.opening_calls(group).into_iter().partition(|&call| explainer.is_failure_to_guard(call));
@@ -34,7 +38,7 @@ impl<'a> Account<'_, 'a> {
                     return self.largest_use(
                         &answered,
                         group,
-                        "The calls that ended as it opened were answered, and".into(),
+                        "The calls that it counted as slow were answered, and".into(),
                     );
                 }
                 let causes = failed.iter().map(|&call| explainer.cause_of(call, group[0].request)).collect();
@@ -46,7 +50,11 @@ impl<'a> Account<'_, 'a> {
             }
             _ => {
                 let calls: Vec<_> = admitted().filter(|&call| spans[call].end >= first).collect();
-                self.largest_use(&calls, group, text!("The requests that {} had admitted", admitter))
+                let RequestAccount { signature, sentences } =
+                    self.largest_use(&calls, group, text!("The requests that {} had admitted", admitter))?;
+                let is_news = self.is_news(Condition::FullGuard(explainer.service(group[0].behind)), group[0].node);
+                let sentences = is_news.then(|| sentences.then(self.surge(calls.into_iter()))).into();
+                Some(RequestAccount { signature, sentences })
             }
         }
     }
@@ -58,7 +66,17 @@ impl<'a> Account<'_, 'a> {
         let is_behind = |it: &PathSegment| {
             it.used != TimeUse::Within(SpanKind::EntryWait) || entry.is_none() || explainer.service(it.node) != entry
         };
-        let shares = explainer.time_shares(calls.iter().copied(), is_behind);
+        self.largest_share(&explainer.time_shares(calls.iter().copied(), is_behind), subject, "their")
+    }
+
+    /// A sentence on the largest of some time shares. `their` is the possessive of `subject`.
+    pub(crate) fn largest_share(
+        &self,
+        shares: &TimeShares<'_>,
+        subject: Text,
+        their: &'static str,
+    ) -> Option<RequestAccount> {
+        let explainer = self.explainer;
         let (largest, share) = shares.0.first().zip(shares.percentages().first().copied())?;
         let places: Vec<_> = largest.segments.iter().map(|it| (it.node, (it.from, it.to))).collect();
         let (nodes, used) = (largest.nodes(), largest.used);
@@ -66,7 +84,7 @@ impl<'a> Account<'_, 'a> {
             (explainer.use_in_words(used, &nodes, largest.guard), self.condition(used, &nodes, &places));
         Some(RequestAccount {
             signature: CauseSignature::of(self.slowness(used, largest.guard, &nodes, &places)),
-            sentences: text!("{} spent {} of their time {}{}", subject, percent(share), place, ending(condition)),
+            sentences: text!("{} spent {} of {} time {}{}", subject, percent(share), their, place, ending(condition)),
         })
     }
 }

@@ -3,7 +3,6 @@
 use partita_check::finding::{Finding, Link, Text, text};
 
 use crate::explain::cause::finding::{Cause, ConsumerEvent, Origin, RequestAccount};
-use crate::explain::words::names::fault_names;
 use crate::explain::words::writes::{self, services};
 
 /// Returns the checker's explanation, followed by the causes. An account of requests is left out, because it is a separate
@@ -11,15 +10,9 @@ use crate::explain::words::writes::{self, services};
 pub(crate) fn explanation(finding: &Finding, causes: &[Cause]) -> Text {
     let with_loss = |(place, seen): (usize, &Text)| {
         seen.clone().then(causes.iter().find_map(|cause| match cause {
-            Cause::LostWrite { explanation, loss } if *explanation == place => Some(writes::loss(loss)),
+            Cause::LostWrite { explanation, .. } if *explanation == place => Some(lost_write(cause)),
             _ => None,
         }))
-    };
-    let explains_loss = causes.iter().any(|cause| matches!(cause, Cause::LostWrite { .. }));
-    let closing = |cause: &Cause| match cause {
-        // The store's own finding would describe the same loss again.
-        Cause::Origin(Origin::Store { store, .. }) if explains_loss => text!("It began in {}.", Text::service(store)),
-        _ => closing_sentences(cause),
     };
     let has_account = causes.iter().any(|cause| matches!(cause, Cause::Requests(_)));
     let (election, others): (Vec<_>, Vec<_>) =
@@ -27,7 +20,7 @@ pub(crate) fn explanation(finding: &Finding, causes: &[Cause]) -> Text {
     // The first election comes first, so that a short report does not cut it off. An account mentions it itself.
     let election = election.into_iter().filter(|_| !has_account).map(closing_sentences);
     let seen = finding.explanations().enumerate().map(with_loss);
-    Text::paragraph(election.chain(seen).chain(others.into_iter().map(closing)))
+    Text::paragraph(election.chain(seen).chain(others.into_iter().map(closing_sentences)))
 }
 
 /// Adds to an account of requests what their trees do not show: the operations that never started, and the first election.
@@ -36,6 +29,11 @@ pub(crate) fn completed(account: RequestAccount, finding: &Finding, election: Op
     let unstarted = unstarted.map(|count| text!("{} never got a session.", Text::count(count, "further operation")));
     let advice = election.map(|_| text!("All failures lie in the first election; \"warm_up\" leaves it out."));
     RequestAccount { sentences: account.sentences.then(unstarted).then(advice), ..account }
+}
+
+fn lost_write(cause: &Cause) -> Text {
+    let Cause::LostWrite { loss, record, .. } = cause else { return Text::default() };
+    writes::loss(loss.as_ref(), record.clone())
 }
 
 /// Returns the links of a witness. The link of a lost write also names the clocks that ordered it before an older write.
@@ -58,11 +56,7 @@ fn closing_sentences(cause: &Cause) -> Text {
             at
         ),
         Cause::BatchJob(account) => account.sentences.clone(),
-        Cause::Wait { faults, .. } => {
-            let was = if faults.len() == 1 { "was" } else { "were" };
-            let names = fault_names(faults.iter().map(|(id, kind)| (id.as_str(), *kind)).collect());
-            names.map(|names| text!("Meanwhile {} {} active there.", names, was)).into()
-        }
+        Cause::Wait { sentences, .. } | Cause::Record(sentences) => sentences.clone(),
         Cause::ConsumerEvents { service, counts } => {
             let events = counts.iter().map(|&(event, count)| Text::count(count, noun(event)));
             text!("In the whole run, {} had {}.", Text::service(service), Text::list(events, counts.len()))
@@ -72,7 +66,7 @@ fn closing_sentences(cause: &Cause) -> Text {
         Cause::ClockOrder(inversions) => inversions.first().map(writes::clock_inversion).into(),
         Cause::Origin(it) => origin(it),
         Cause::PartialOperation { fates, is_unfinished } => {
-            Text::paragraph(fates.iter().map(|(store, fate)| writes::fate(store, *fate)))
+            Text::paragraph(fates.iter().map(|(store, fate, record)| writes::fate(store, *fate).then(record)))
                 .then(is_unfinished.then_some("Its work was still in a queue or under way at the end."))
         }
     }
@@ -83,27 +77,26 @@ const fn noun(event: ConsumerEvent) -> &'static str {
         ConsumerEvent::Rebalance => "rebalance",
         ConsumerEvent::SlowBatch => "`max_poll` timeout",
         ConsumerEvent::RefusedCommit => "refused commit",
-        ConsumerEvent::FailedMessage => "failed attempt",
     }
 }
 
 fn origin(origin: &Origin) -> Text {
     match origin {
-        Origin::InFrontOf { suspects, innocent, resent } => {
+        Origin::InFrontOf { resent: Some(resent), .. } => writes::resent(resent),
+        Origin::InFrontOf { suspects, innocent, is_of_lost_writes, .. } => {
             let (suspects, innocent) = (services(suspects, " or "), services(innocent, " and "));
-            match resent {
-                Some(resent) => {
-                    text!("Behind {}, {} kept the promise. {}", suspects, innocent, writes::resent(resent))
-                }
-                None => text!("It began in {}: behind it, {} kept the promise.", suspects, innocent),
+            match is_of_lost_writes {
+                true => text!("It began in {}: no write that was acknowledged by {} is lost.", suspects, innocent),
+                false => text!("It began in {}: the answers that came from {} were correct.", suspects, innocent),
             }
         }
         Origin::SameAnswers { store } => {
             text!("It began in {}, which gave these answers itself.", Text::service(store))
         }
-        Origin::Store { store, finding, causes } => {
-            let explanation = explanation(finding, causes);
-            text!("It began in {}, which broke the promise to its callers: {}", Text::service(store), explanation)
+        Origin::Store { store, causes } => {
+            let causes = causes.iter().map(|cause| lost_write(cause).then(closing_sentences(cause)));
+            text!("It began in {}, whose own history has the violation too.", Text::service(store))
+                .then(Text::paragraph(causes))
         }
     }
 }

@@ -1,6 +1,6 @@
 //! The sentences on where late answers spent their time.
 
-use partita_check::finding::text;
+use partita_check::finding::{Text, text};
 use partita_host::SpanKind;
 use partita_kernel::Span;
 use partita_load::Operation;
@@ -8,6 +8,7 @@ use partita_load::Operation;
 use crate::explain::cause::critical_path::{PathSegment, TimeUse};
 use crate::explain::cause::failure::CauseKind;
 use crate::explain::cause::finding::{CauseSignature, RequestAccount};
+use crate::explain::cause::time_shares::TimeShares;
 use crate::explain::words::sentences::{Account, FailureSubject};
 
 impl<'a> Account<'_, 'a> {
@@ -24,13 +25,10 @@ impl<'a> Account<'_, 'a> {
             text!("The {} late answers took {} on average", late.len(), mean)
         };
         let (nodes, used) = (largest.nodes(), largest.used);
-        // Keep only segments of at least average length, because the few long segments show the cause.
-        let long = largest
-            .segments
-            .iter()
-            .filter(|it| u128::from(it.length().as_nanos()) * largest.segments.len() as u128 >= largest.nanos);
-        let places: Vec<_> = long.map(|it| (it.node, (it.from, it.to))).collect();
-        let condition = self.condition(used, &nodes, &places);
+        let places = largest.long_segments();
+        let is_explained_behind =
+            matches!(used, TimeUse::LostCall | TimeUse::Within(SpanKind::Backoff | SpanKind::GuardWait));
+        let condition = (!is_explained_behind).then(|| self.condition_of_largest(&shares)).flatten();
         let behind = match used {
             TimeUse::LostCall | TimeUse::Within(SpanKind::Backoff | SpanKind::Queued) => {
                 self.failures_before(late, used)
@@ -50,16 +48,20 @@ impl<'a> Account<'_, 'a> {
         };
         let signature =
             CauseSignature::of(self.slowness(used, largest.guard, &nodes, &places)).caused_by(behind.as_ref());
-        let is_explained_behind =
-            matches!(used, TimeUse::LostCall | TimeUse::Within(SpanKind::Backoff | SpanKind::GuardWait));
-        let detail = match condition.filter(|_| !is_explained_behind) {
-            None => behind.map(|behind| behind.sentences),
-            Some(condition) => {
-                let place = explainer.use_in_words(used, &nodes, largest.guard);
-                Some(text!("The largest part was spent {}{}", place, condition))
-            }
-        };
+        let detail = condition.or_else(|| behind.map(|behind| behind.sentences));
         Some(RequestAccount { signature, sentences: text!("{}: {}.", took, words).then(detail) })
+    }
+
+    /// Returns a sentence that says why the activity with the largest share took long, if the run shows a reason.
+    pub(crate) fn condition_of_largest(&self, shares: &TimeShares<'_>) -> Option<Text> {
+        let largest = shares.0.first()?;
+        let nodes = largest.nodes();
+        let condition = self.condition(largest.used, &nodes, &largest.long_segments())?;
+        Some(text!(
+            "The largest part was spent {}{}",
+            self.explainer.use_in_words(largest.used, &nodes, largest.guard),
+            condition
+        ))
     }
 
     /// Explains the failed calls on the critical paths of these operations: calls that were lost, or that led to a backoff or a

@@ -6,7 +6,7 @@ use partita_check::BILLION;
 use partita_check::finding::{Text, text};
 use partita_fault::FaultReport;
 use partita_host::{NodeId, SpanKind};
-use partita_kernel::Gather;
+use partita_kernel::{Gather, Span, Time};
 
 use crate::explain::cause::critical_path::TimeUse;
 use crate::explain::cause::explainer::Explainer;
@@ -21,17 +21,23 @@ pub(crate) fn percent(percent: u64) -> Text {
 
 /// Names one fault, or counts several; `None` if there is none.
 pub(crate) fn named(faults: &[&FaultReport]) -> Option<Text> {
-    fault_names(faults.iter().map(|fault| (fault.id.as_str(), fault.kind)).collect())
-}
-
-/// As [`named`], for the ids and families of the faults.
-pub(crate) fn fault_names(faults: Vec<(&str, &'static str)>) -> Option<Text> {
-    let families: BTreeSet<_> = faults.iter().map(|&(_, family)| family).gather();
-    match faults[..] {
+    let families: BTreeSet<_> = faults.iter().map(|fault| fault.kind).gather();
+    match faults {
         [] => None,
-        [(id, family)] => Some(text!("the fault {}", Text::fault(id, family))),
+        [fault] => Some(text!("the fault {}", Text::fault(&fault.id, fault.kind))),
         _ => Some(text!("{} faults ({})", faults.len(), Text::join(families, ", "))),
     }
+}
+
+/// Rounds a duration to three significant digits.
+pub(crate) fn rounded(span: Span) -> Span {
+    let step = 10u64.pow(span.as_nanos().checked_ilog10().unwrap_or_default().saturating_sub(2));
+    Span::from_nanos(span.as_nanos().saturating_add(step / 2) / step * step)
+}
+
+/// Rounds an instant down to a millisecond.
+pub(crate) const fn rounded_instant(at: Time) -> Time {
+    Time::from_nanos(at.as_nanos() / 1_000_000 * 1_000_000)
 }
 
 impl TimeShares<'_> {
@@ -89,6 +95,11 @@ impl Explainer<'_> {
             Some(service) => Text::service(&self.run.scenario.services[service].name),
             None => text!("one of {} nodes", nodes.len()),
         }
+    }
+
+    /// Names the service of a replica, or a client.
+    pub(crate) fn owner(&self, node: NodeId) -> Text {
+        Text::service(self.service_name(node).unwrap_or_else(|| self.run.simulation.name(node).to_owned()))
     }
 
     /// Names a replica's shard, or else its service.

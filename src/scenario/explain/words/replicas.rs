@@ -6,10 +6,10 @@ use partita_host::{NodeId, SpanKind};
 use partita_kernel::Time;
 
 use crate::explain::cause::critical_path::TimeUse;
-use crate::explain::cause::failure::RequestCause;
+use crate::explain::cause::failure::{CauseKind, RequestCause};
 use crate::explain::cause::faults::{prolongs, separates};
 use crate::explain::words::names::named;
-use crate::explain::words::sentences::{Account, following, with_fault};
+use crate::explain::words::sentences::{Account, Condition, following, with_fault};
 use crate::format::faults::Harm;
 
 /// Returns the clause that counts the gaps other than the longest.
@@ -38,8 +38,12 @@ impl<'a> Account<'_, 'a> {
         }
         let due_to = with_fault(&faults, |fault| text!(", due to {}", fault));
         let is_majority = self.explainer.needs_majority(node, group[0].request);
-        let (all, found) =
-            (replicas.len(), if is_majority { "no majority" } else { "too few of the needed replicas" });
+        let found = match group[0].kind {
+            CauseKind::Unconfirmed(_) => "waited at the primary for the confirmation of a replica (`wait_for`)",
+            _ if is_majority => "found no majority",
+            _ => "found too few of the needed replicas",
+        };
+        let all = replicas.len();
         let were = if reached == 1 { "was" } else { "were" };
         let service =
             self.explainer.service(node).map(|place| self.explainer.run.scenario.services[place].what.declaration());
@@ -49,7 +53,7 @@ impl<'a> Account<'_, 'a> {
             several => Some(text!("{} of the {} are witnesses, which only vote.", several, all)),
         };
         text!(
-            "found {}: only {} of the {} replicas of {} {} up and in reach{}.{}",
+            "{}: only {} of the {} replicas of {} {} up and in reach{}.{}",
             found,
             reached,
             all,
@@ -60,6 +64,21 @@ impl<'a> Account<'_, 'a> {
         )
     }
 
+    pub(crate) fn no_fixed_primary(&self, group: &[RequestCause<'a>]) -> Text {
+        let (_, name, replicas) = self.service_of(group);
+        let intervals: Vec<_> = group.iter().map(|cause| (cause.from, cause.to)).collect();
+        let due_to = with_fault(&self.active_at_any(&replicas[..1], &intervals, separates), |fault| {
+            text!(", due to {}", fault)
+        });
+        let primary = Text::node(self.explainer.run.simulation.name(replicas[0]));
+        text!(
+            "needed {}, the primary of {}, which was down or out of reach{}. Without `failover`, no replica takes its place.",
+            primary,
+            name,
+            due_to
+        )
+    }
+
     pub(crate) fn no_leader(&self, group: &[RequestCause<'a>]) -> Text {
         let (node, name, replicas) = self.service_of(group);
         let is_met = |&&(start, end): &&(Time, Time)| group.iter().any(|cause| cause.from < end && start <= cause.to);
@@ -67,6 +86,9 @@ impl<'a> Account<'_, 'a> {
         let Some(&&(start, end)) = gaps.iter().max_by_key(|(start, end)| end.since(*start)) else {
             return "found no leader.".into();
         };
+        if !self.is_news(Condition::Leaderless(start), node) {
+            return "found no leader in the same period.".into();
+        }
         let others = shorter_gaps(gaps.len() - 1);
         let leader = self.explainer.leader_until(node, start);
         let deposing = self.active_at_any(leader.as_slice(), &[(start, start)], separates);

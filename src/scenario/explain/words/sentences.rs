@@ -1,5 +1,6 @@
 //! Accounts of causes in words. Each sentence states what the spans of a group of requests show.
 
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::Phase;
@@ -14,8 +15,7 @@ use crate::explain::cause::explainer::Explainer;
 use crate::explain::cause::failure::{CauseKind, RequestCause};
 use crate::explain::cause::faults::{Whereabouts, active_at, prolongs};
 use crate::explain::cause::finding::RequestAccount;
-use crate::explain::cause::overload::Saturation;
-use crate::explain::words::names::{named, percent};
+use crate::explain::words::names::named;
 use crate::format::faults::Harm;
 use crate::observe::load::LoadWindow;
 
@@ -35,6 +35,15 @@ pub(crate) enum FailureSubject {
     Behind(&'static str, &'static str),
     /// The last failed call before each refusal. The field is the number of refusals.
     Refusals(usize),
+    /// The failures behind a finding that is not about failed operations, with the same fields as [`Self::Behind`].
+    Witnesses(&'static str, &'static str),
+}
+
+impl FailureSubject {
+    /// Whether the account goes on to the causes behind a guard or a probe. Those causes do not, so that it ends.
+    pub(crate) const fn is_detailed(self) -> bool {
+        matches!(self, Self::Requests(_) | Self::Witnesses(..))
+    }
 }
 
 /// Writes the account of the requests of one finding.
@@ -43,6 +52,18 @@ pub(crate) struct Account<'e, 'a> {
     /// The load in the check's phase.
     pub(crate) load: LoadWindow<'a>,
     pub(crate) phase: Phase,
+    /// The conditions that an earlier sentence has described, each with the first replica of its group.
+    described: RefCell<BTreeSet<(Condition, NodeId)>>,
+}
+
+/// A state of a service that may explain several groups of requests.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Condition {
+    Overload,
+    /// The guard in front of this service was full.
+    FullGuard(Option<usize>),
+    /// The period without a leader that began at this time.
+    Leaderless(Time),
 }
 
 pub(crate) fn nodes_of(causes: &[RequestCause<'_>]) -> Vec<NodeId> {
@@ -71,7 +92,7 @@ pub(crate) fn following(sentence: Option<Text>) -> Text {
 
 /// Formats the sentences of an optional account for insertion after a full stop.
 pub(crate) fn followed_by(account: Option<RequestAccount>) -> Text {
-    following(account.map(|account| account.sentences))
+    following(account.map(|account| account.sentences).filter(|sentences| !sentences.is_empty()))
 }
 
 /// Ends a sentence with its [condition](Account::condition), or else with a full stop.
@@ -79,7 +100,21 @@ pub(crate) fn ending(condition: Option<Text>) -> Text {
     condition.unwrap_or_else(|| ".".into())
 }
 
-impl<'a> Account<'_, 'a> {
+impl<'e, 'a> Account<'e, 'a> {
+    pub(crate) fn new(explainer: &'e Explainer<'a>, phase: Phase) -> Self {
+        Self { explainer, load: explainer.run.load_in(phase), phase, described: RefCell::default() }
+    }
+
+    /// Whether no earlier sentence has described a condition of a node's group. The caller is about to do so.
+    pub(crate) fn is_news(&self, condition: Condition, node: NodeId) -> bool {
+        self.described.borrow_mut().insert((condition, self.explainer.first_peer(node)))
+    }
+
+    /// Describes the failure of one attempt, which `subject` names.
+    pub(crate) fn about(&self, subject: impl Into<Text>, cause: RequestCause<'a>) -> Text {
+        text!("{} {}", subject.into(), self.predicate(&[cause], FailureSubject::Witnesses("", "")))
+    }
+
     /// Describes the largest groups of failures with one cause, and counts the others.
     pub(crate) fn of_failures(
         &self,
@@ -121,9 +156,11 @@ impl<'a> Account<'_, 'a> {
                 FailureSubject::Refusals(all) => {
                     text!("The last failed calls before {} of these {} refusals", count, all)
                 }
-                FailureSubject::Behind(noun, which) if total == 1 => text!("The one {} {}", noun, which),
-                FailureSubject::Behind(noun, which) if count == total => text!("The {} {}s {}", total, noun, which),
-                FailureSubject::Behind(noun, which) => text!("{} of the {} {}s {}", count, total, noun, which),
+                FailureSubject::Behind(noun, which) | FailureSubject::Witnesses(noun, which) => match total {
+                    1 => text!("The one {} {}", noun, which),
+                    _ if count == total => text!("The {} {}s {}", total, noun, which),
+                    _ => text!("{} of the {} {}s {}", count, total, noun, which),
+                },
             };
             sentences.push(text!("{} {}", counted, self.predicate(group, subject)));
         }
@@ -145,19 +182,17 @@ impl<'a> Account<'_, 'a> {
     fn groups(&self, causes: &[RequestCause<'a>], by_service: bool) -> Vec<Vec<RequestCause<'a>>> {
         let mut groups = BTreeMap::<_, Vec<RequestCause<'a>>>::new();
         for cause in causes {
-            let is_of_service = by_service
-                || matches!(
-                    cause.kind,
-                    CauseKind::TooFewReplicas(_)
-                        | CauseKind::NoLeader
-                        | CauseKind::NoReadyReplica
-                        | CauseKind::Killed
-                );
+            let is_of_group = matches!(
+                cause.kind,
+                CauseKind::TooFewReplicas(_)
+                    | CauseKind::Unconfirmed(_)
+                    | CauseKind::NoFixedPrimary
+                    | CauseKind::NoLeader
+            );
+            let is_of_service =
+                by_service || is_of_group || matches!(cause.kind, CauseKind::NoReadyReplica | CauseKind::Killed);
             let service = self.explainer.service(cause.node).filter(|_| is_of_service);
-            let shard = self
-                .explainer
-                .shard(cause.node)
-                .filter(|_| matches!(cause.kind, CauseKind::TooFewReplicas(_) | CauseKind::NoLeader));
+            let shard = self.explainer.shard(cause.node).filter(|_| is_of_group);
             // Losses caused by any fault form one group, and losses without a fault form another.
             let name = if let CauseKind::Lost(_) | CauseKind::Died = cause.kind {
                 cause.name.map(|_| "")
@@ -177,8 +212,7 @@ impl<'a> Account<'_, 'a> {
         let (who, faults) = (self.explainer.who(&nodes), &self.explainer.run.faults);
         let (were, their) = if group.len() == 1 { ("was", "its") } else { ("were", "their") };
         let guard = first.name.unwrap_or("guard").replace('_', " ");
-        let is_detailed = matches!(subject, FailureSubject::Requests(_));
-        let behind = || followed_by(is_detailed.then(|| self.behind_guard(group, "it".into())).flatten());
+        let behind = || followed_by(subject.is_detailed().then(|| self.behind_guard(group, "it".into())).flatten());
         let meanwhile = |kind| ending(self.condition(TimeUse::Within(kind), &nodes, &places_of(group)));
         match first.kind {
             CauseKind::Lost(loss) => self.loss(loss, group, &nodes),
@@ -186,7 +220,10 @@ impl<'a> Account<'_, 'a> {
                 let fault = with_fault(&self.faults_named_by(group), |fault| text!(": {}", fault));
                 text!("{} being served by {} at the time of a crash{}.", were, who, fault)
             }
-            CauseKind::TooFewReplicas(reached) => self.too_few_replicas(reached, group),
+            CauseKind::TooFewReplicas(reached) | CauseKind::Unconfirmed(reached) => {
+                self.too_few_replicas(reached, group)
+            }
+            CauseKind::NoFixedPrimary => self.no_fixed_primary(group),
             CauseKind::NoLeader => self.no_leader(group),
             CauseKind::NoReadyReplica => {
                 text!("{}{}", self.no_ready_replica(group), followed_by(self.failed_probes(group, subject)))
@@ -344,7 +381,7 @@ impl<'a> Account<'_, 'a> {
         group: &[RequestCause<'a>],
         subject: FailureSubject,
     ) -> Option<RequestAccount> {
-        let causes = matches!(subject, FailureSubject::Requests(_)).then(|| self.explainer.probe_causes(group))?;
+        let causes = subject.is_detailed().then(|| self.explainer.probe_causes(group))?;
         self.of_failures(causes, FailureSubject::Behind("probe", "that led to this"))
     }
 
@@ -389,23 +426,6 @@ impl<'a> Account<'_, 'a> {
             }
             _ => (active_at(&explainer.run.faults, places, is_wanted), "there"),
         }
-    }
-
-    /// Returns the end of a sentence that says that these nodes were overloaded, and names the faults after which the overload
-    /// began.
-    fn saturation(&self, nodes: &[NodeId], places: &[Whereabouts]) -> Option<Text> {
-        let Saturation { busy, most_waiting, triggers } = self.explainer.saturation(&self.load, nodes, places)?;
-        let its = if nodes.len() == 1 || nodes.len() > 3 { "its" } else { "their" };
-        let waiting = most_waiting.map(|most| text!(", and up to {} requests waited", most));
-        let ended =
-            triggers.iter().map(|fault| fault.end).collect::<Option<Vec<_>>>().and_then(|it| it.into_iter().max());
-        let trigger = named(&triggers).map(|fault| match ended.filter(|_| self.phase == Phase::After) {
-            Some(end) => text!("The overload has outlived its trigger: {} ended at {}.", fault, end),
-            None => text!("It began after the start of {}.", fault),
-        });
-        let cores =
-            text!(", which could not keep up: {} cores were busy {} of the time{}.", its, percent(busy), waiting);
-        Some(cores.then(trigger))
     }
 }
 

@@ -14,8 +14,10 @@ pub(crate) fn services(names: &[String], separator: &'static str) -> Text {
     Text::join(names.iter().map(Text::service), separator)
 }
 
-pub(crate) fn loss(loss: &WriteLoss) -> Text {
-    match loss {
+/// Describes the loss of a write, together with what the `record` shows about it.
+pub(crate) fn loss(loss: Option<&WriteLoss>, record: Option<Text>) -> Text {
+    let Some(loss) = loss else { return record.into() };
+    let facts = match loss {
         WriteLoss::Compensated { store } => text!("A saga sent a compensation for it to {}.", Text::service(store)),
         WriteLoss::Discarded(it) => failover(it),
         WriteLoss::BlankReplicas => {
@@ -34,9 +36,10 @@ pub(crate) fn loss(loss: &WriteLoss) -> Text {
                 Progress::NotSent(store) => text!("It never reached {}.", Text::service(store)),
                 Progress::NoStore => text!("No store acknowledged it."),
             };
-            progress.then(Text::paragraph(obstacles.iter().map(|it| obstacle(it, 1))))
+            return progress.then(record).then(Text::paragraph(obstacles.iter().map(|it| obstacle(it, 1))));
         }
-    }
+    };
+    facts.then(record)
 }
 
 fn failover(Failover { old, new, promoted, is_addition }: &Failover) -> Text {
@@ -60,7 +63,7 @@ fn failover(Failover { old, new, promoted, is_addition }: &Failover) -> Text {
 }
 
 fn lost_update(LostUpdate { stored, writer, read, overwritten, lease }: &LostUpdate) -> Text {
-    let lease = lease.as_ref().map(|LostLease { service, holder, successor }| {
+    let lease = lease.as_ref().map(|LostLease { service, holder, successor, .. }| {
         text!(
             "{} got the lock at {}, but before its write was done, {} gave the lock to {} at {}.",
             Text::node(&holder.0),
@@ -116,21 +119,10 @@ pub(crate) fn obstacle(obstacle: &Obstacle, writes: usize) -> Text {
             Text::count(*count, "message"),
             group
         ),
-        Obstacle::Unsupported { service, operation } => text!("{} has no operation `{}`.", name(service), operation),
-        Obstacle::NotUnderstood { service, attempts } => {
-            text!(
-                "{} rejected the version in {}: see its `understands`.",
-                name(service),
-                Text::count(*attempts, "attempt")
-            )
-        }
         Obstacle::NotPassedOn { service } => {
             text!("{} acknowledged it without passing it on, which its steps allow.", name(service))
         }
         Obstacle::NoConsumer { queue } => text!("No handler consumes {}.", name(queue)),
-        Obstacle::Redelivered { worker, times } => {
-            text!("{} took one of them {} times without completing it.", name(worker), times)
-        }
         Obstacle::ShortSettle => text!("A longer `settle` allows more time.").aside(),
     }
 }
@@ -171,6 +163,7 @@ pub(crate) fn fate(store: &str, fate: WriteFate) -> Text {
         WriteFate::Kept(Compensation::Acknowledged) => {
             text!("{} has the write although it acknowledged a compensation.", store)
         }
+        WriteFate::Kept(Compensation::Impossible) => Text::default(),
         WriteFate::Kept(Compensation::NotSent) => text!("No compensation was sent to {}.", store),
         WriteFate::Kept(Compensation::Unacknowledged) => {
             text!("No compensation sent to {} is known to have removed it.", store)

@@ -1,0 +1,81 @@
+//! The messages of a queue or topic, each with its deliveries to some workers.
+
+use std::ops::Range;
+
+use partita_host::{SpanKind, SpanOutcome};
+use partita_kernel::{Span, Time};
+
+use super::explainer::Explainer;
+
+pub(crate) struct Message {
+    /// The span in which the source accepted the message.
+    pub(crate) serve: usize,
+    pub(crate) deliveries: Vec<usize>,
+    pub(crate) arrived: Time,
+    /// The end of the last delivery, or the end of the run if there was none.
+    pub(crate) ended: Time,
+}
+
+impl Message {
+    pub(crate) const fn age(&self) -> Span {
+        self.ended.since(self.arrived)
+    }
+}
+
+/// The messages of one source, in the order of their arrival.
+pub(crate) struct Backlog<'w> {
+    pub(crate) messages: Vec<Message>,
+    pub(crate) workers: &'w [usize],
+}
+
+impl Backlog<'_> {
+    /// Returns the index of the message that took longest among those that were unfinished at some time in a window.
+    pub(crate) fn oldest(&self, window: &[Range<Time>]) -> Option<usize> {
+        let overlaps = |it: &Message| window.iter().any(|part| it.arrived < part.end && part.start < it.ended);
+        let met = self.messages.iter().enumerate().filter(|(_, message)| overlaps(message));
+        met.max_by_key(|&(place, message)| (message.age(), std::cmp::Reverse(place))).map(|(place, _)| place)
+    }
+
+    /// Returns the messages that built up the backlog in front of one message, including that message. They begin with the last
+    /// one that took at most a tenth of its time.
+    pub(crate) fn build_up(&self, oldest: usize) -> &[Message] {
+        let is_quick = |message: &Message| message.age().times(10) <= self.messages[oldest].age();
+        &self.messages[self.messages[..oldest].iter().rposition(is_quick).unwrap_or_default()..=oldest]
+    }
+
+    pub(crate) fn deliveries(&self) -> impl Iterator<Item = usize> {
+        self.messages.iter().flat_map(|message| message.deliveries.iter().copied())
+    }
+}
+
+impl Explainer<'_> {
+    /// Collects the messages of a source for these worker services.
+    pub(crate) fn backlog<'w>(&self, source: usize, workers: &'w [usize]) -> Backlog<'w> {
+        let spans = self.trees.all();
+        let is_delivery = |&child: &usize| {
+            spans[child].kind == SpanKind::Delivery
+                && self.service(spans[child].node).is_some_and(|service| workers.contains(&service))
+        };
+        let message = |serve: usize| {
+            let span = &spans[serve];
+            if span.kind != SpanKind::Serve || self.service(span.node) != Some(source) {
+                return None;
+            }
+            let deliveries: Vec<_> = self.trees.children(serve).filter(is_delivery).collect();
+            let is_accepted =
+                self.trees.summary(serve).is_change && matches!(span.outcome, SpanOutcome::Done | SpanOutcome::Open);
+            let ended = deliveries.iter().map(|&it| spans[it].end).max().unwrap_or(self.run.simulation.now());
+            (is_accepted || !deliveries.is_empty()).then_some(Message {
+                serve,
+                deliveries,
+                arrived: span.start,
+                ended,
+            })
+        };
+        let mut messages: Vec<_> = (0..spans.len()).filter_map(message).collect();
+        // A message that was passed over is a duplicate, has expired, or is for other workers.
+        let last = messages.iter().rfind(|it| !it.deliveries.is_empty()).map_or(0, |it| it.serve);
+        messages.retain(|message| !message.deliveries.is_empty() || message.serve >= last);
+        Backlog { messages, workers }
+    }
+}

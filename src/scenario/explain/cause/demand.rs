@@ -1,0 +1,79 @@
+//! The requests that some replicas received in an interval: their rate, their cost and their senders.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use partita_fault::FaultReport;
+use partita_host::{NodeId, SpanKind};
+use partita_kernel::{Arrange, Span, Time};
+
+use super::explainer::Explainer;
+use super::faults::active_at;
+use super::overload::is_request;
+use super::repetitions::RepeatKind;
+use crate::format::faults::Harm;
+
+/// The source of some work. A service is represented by its first replica.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Sender {
+    /// The first attempts of a client's operations, or the background work of a service.
+    Origin(NodeId),
+    Repeats(RepeatKind, NodeId),
+}
+
+/// The load on some replicas in an interval.
+pub(crate) struct Demand {
+    pub(crate) requests: u64,
+    pub(crate) per_second: u64,
+    /// The mean work for a request that got any; `None` if none did.
+    pub(crate) cost: Option<Span>,
+    /// The nanoseconds of work for each sender, the largest first.
+    pub(crate) senders: Vec<(Sender, u128)>,
+}
+
+/// Returns the rounded number of events per second.
+pub(crate) fn per_second(count: usize, length: Span) -> u64 {
+    let nanos = u128::from(length.as_nanos().max(1));
+    ((count as u128 * 1_000_000_000 + nanos / 2) / nanos) as u64
+}
+
+impl<'a> Explainer<'a> {
+    pub(crate) fn demand(&self, nodes: &[NodeId], (from, to): (Time, Time)) -> Demand {
+        let (mut requests, mut worked, mut senders) = (0, BTreeSet::new(), BTreeMap::<_, u128>::new());
+        let is_meant = self.among(nodes);
+        for (index, span) in self.trees.all().iter().enumerate() {
+            if !(from..to).contains(&span.start) || !is_meant(span.node) {
+                continue;
+            }
+            requests += usize::from(is_request(span));
+            if span.kind == SpanKind::Work {
+                worked.insert(span.parent());
+                *senders.entry(self.sender(index)).or_default() += u128::from(span.end.since(span.start).as_nanos());
+            }
+        }
+        let cost = senders.values().sum::<u128>().checked_div(worked.len() as u128);
+        let mut senders: Vec<_> = senders.into_iter().collect();
+        senders.arrange_by_key(|&(_, nanos)| std::cmp::Reverse(nanos));
+        Demand {
+            requests: requests as u64,
+            per_second: per_second(requests, to.since(from)),
+            cost: cost.map(|nanos| Span::from_nanos(nanos as u64)),
+            senders,
+        }
+    }
+
+    pub(crate) fn sender(&self, span: usize) -> Sender {
+        let of_service = |node| self.service(node).map_or(node, |service| self.run.reach.replicas(service)[0]);
+        let spans = self.trees.all();
+        match self.repetitions().of(span).filter(|it| it.adds_load()) {
+            Some(it) => Sender::Repeats(it.kind, of_service(spans[it.attempt()].node)),
+            None => Sender::Origin(of_service(spans[self.root_of(span)].node)),
+        }
+    }
+
+    /// Returns the surges that multiplied the load of the clients of these spans, if at least half of them began during one.
+    pub(crate) fn surges(&self, spans: impl Iterator<Item = usize>) -> Vec<&'a FaultReport> {
+        let roots = spans.map(|span| &self.trees.all()[self.root_of(span)]);
+        let places: Vec<_> = roots.map(|root| (root.node, (root.start, root.start))).collect();
+        active_at(&self.run.faults, &places, |_, harm| harm == Harm::Loads)
+    }
+}

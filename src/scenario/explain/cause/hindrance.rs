@@ -1,0 +1,121 @@
+//! The fault that kept a node from working, or from hearing another node. It explains what the span trees do not show, such as the
+//! replication inside a store.
+
+use partita_fault::{Effect, FaultReport, NodeEffect};
+use partita_host::{NodeId, Touch};
+use partita_kernel::{Span, Time};
+
+use super::explainer::Explainer;
+use super::faults::hits;
+use crate::format::faults::{Harm, harm};
+
+/// The effect of a fault on a node, the strongest first.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Impairment {
+    Down,
+    Paused,
+    CutOff(NodeId),
+    /// A fault lost or delayed messages on the link to this node.
+    BadLink(NodeId),
+    /// A fault slowed the node, or changed its settings.
+    Degraded,
+}
+
+pub(crate) struct Hindrance<'a> {
+    pub(crate) node: NodeId,
+    pub(crate) impairment: Impairment,
+    pub(crate) faults: Vec<&'a FaultReport>,
+}
+
+impl<'a> Explainer<'a> {
+    /// Finds the strongest impairment that a node had for at least half of an interval, alone or on its link to a partner.
+    pub(crate) fn hindrance(
+        &self,
+        node: NodeId,
+        partner: Option<NodeId>,
+        (from, to): (Time, Time),
+    ) -> Option<Hindrance<'a>> {
+        let to = to.max(from + Span::from_nanos(1));
+        let partner = partner.filter(|&partner| partner != node);
+        let (cut_off, bad_link) = (partner.map(Impairment::CutOff), partner.map(Impairment::BadLink));
+        let all = [Some(Impairment::Down), Some(Impairment::Paused), cut_off, bad_link, Some(Impairment::Degraded)];
+        all.into_iter().flatten().find_map(|impairment| {
+            let (mut faults, mut total) = (Vec::new(), Span::ZERO);
+            for fault in self.run.faults.iter().filter(|fault| fault.touched > 0 && hits(fault, node)) {
+                let Some(start) = fault.start.map(|start| start.max(from)) else { continue };
+                let end = fault.end.map_or(to, |end| end.min(to));
+                let time = (start < end).then(|| self.time_impaired(fault, node, impairment, (start, end))).flatten();
+                if let Some(time) = time.filter(|time| !time.is_zero()) {
+                    total = total + time;
+                    faults.push(fault);
+                }
+            }
+            (total.times(2) >= to.since(from)).then_some(Hindrance { node, impairment, faults })
+        })
+    }
+
+    /// Returns the time for which a fault that was active in an interval had this effect on a node.
+    fn time_impaired(
+        &self,
+        fault: &FaultReport,
+        node: NodeId,
+        impairment: Impairment,
+        (from, to): (Time, Time),
+    ) -> Option<Span> {
+        let (length, touches) = (to.since(from), |all: &[Touch]| all.iter().any(|&it| fault.tally.of(it) > 0));
+        match (impairment, harm(fault.kind)?) {
+            (Impairment::Down, Harm::Kills) | (Impairment::Paused, Harm::Halts) => {
+                let responsive = self.run.simulation.time_responsive(node, from, to);
+                Some(Span::from_nanos(length.as_nanos().saturating_sub(responsive.as_nanos())))
+            }
+            (Impairment::CutOff(partner), Harm::Cuts) => {
+                let middle = from + Span::from_nanos(length.as_nanos() / 2);
+                let is_cut = [from, middle].into_iter().any(|at| self.are_separated(node, partner, at));
+                (is_cut && hits(fault, partner)).then_some(length)
+            }
+            (Impairment::BadLink(partner), Harm::Loses | Harm::Slows) => {
+                (hits(fault, partner) && touches(&[Touch::Messages])).then_some(length)
+            }
+            (Impairment::Degraded, Harm::Slows | Harm::Halts) => {
+                let is_of_disk = touches(&[Touch::DiskOperations]);
+                (is_of_disk || harm(fault.kind) == Some(Harm::Slows) && touches(&[Touch::Work])).then_some(length)
+            }
+            (Impairment::Degraded, Harm::Kills) => (fault.kind == "wrong_settings").then_some(length),
+            _ => None,
+        }
+    }
+
+    /// Whether two nodes were running, and could not exchange messages.
+    fn are_separated(&self, one: NodeId, other: NodeId, at: Time) -> bool {
+        let runs = |node| !self.run.simulation.time_responsive(node, at, at + Span::from_nanos(1)).is_zero();
+        let misses = |from, to| {
+            let reached = self.run.reach.reachable_at(from, at);
+            reached.contains(from) && !reached.contains(to)
+        };
+        runs(one) && runs(other) && (misses(one, other) || misses(other, one))
+    }
+
+    /// Returns the faults that killed a node's process in an interval. If some of them also damaged a disk, it returns only those.
+    pub(crate) fn kills(&self, node: NodeId, (from, to): (Time, Time)) -> Vec<&'a FaultReport> {
+        let (simulation, to) = (&self.run.simulation, to.min(self.run.simulation.now()));
+        let is_kill = |fault: &&FaultReport| {
+            // A fault that began earlier may kill again, as a crash loop does.
+            let kills_again = |end: Time| from < end && simulation.time_responsive(node, from, end) < end.since(from);
+            let overlaps =
+                |start| start <= to && (from <= start || kills_again(fault.end.map_or(to, |end| end.min(to))));
+            harm(fault.kind) == Some(Harm::Kills)
+                && fault.tally.of(Touch::Processes) > 0
+                && hits(fault, node)
+                && fault.start.is_some_and(overlaps)
+        };
+        let (damaging, others): (Vec<_>, Vec<_>) =
+            self.run.faults.iter().filter(is_kill).partition(|fault| self.damages_disk(fault));
+        if damaging.is_empty() { others } else { damaging }
+    }
+
+    fn damages_disk(&self, fault: &FaultReport) -> bool {
+        let planned = self.run.scenario.plan.faults.iter().find(|it| it.id == fault.id).map(|it| &it.what);
+        fault.tally.of(Touch::DiskOperations) > 0
+            || matches!(planned, Some(Effect::Nodes { what: NodeEffect::Crash(how) | NodeEffect::Restart { how, .. }, .. }) if how.keeps.damages())
+    }
+}

@@ -1,0 +1,137 @@
+//! The route of one write through its span tree: where it stopped, and which attempt was repeated.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use partita_host::{Key, SpanKind, SpanOutcome};
+use partita_kernel::Time;
+
+use super::explainer::Explainer;
+use super::failure::{CauseKind, RequestCause};
+use super::repetitions::{RepeatKind, Repetition};
+use crate::model::routes::keeps_messages;
+
+/// The furthest point that a write reached on its way to a store.
+pub(crate) enum WriteStop<'a> {
+    /// Every attempt to get further failed. This is the cause of the last one.
+    Failed(RequestCause<'a>),
+    /// A service accepted the write in this serve span, and no attempt followed.
+    Held(usize),
+}
+
+impl<'a> Explainer<'a> {
+    /// Follows the write with this root towards a store, or towards any store, as far as it had come by `until`.
+    pub(crate) fn write_stop(&self, root: usize, store: Option<usize>, until: Time) -> Option<WriteStop<'a>> {
+        let spans = self.trees.all();
+        let mut attempts = BTreeMap::<usize, (usize, Vec<usize>)>::new();
+        for (index, depth) in self.subtree(root).into_iter().filter(|&(index, _)| spans[index].start <= until) {
+            let span = &spans[index];
+            let target = match span.kind {
+                SpanKind::Call if self.trees.summary(index).is_change => span.peer,
+                SpanKind::Failure if span.peer != span.node => span.peer,
+                SpanKind::Delivery if span.peer != span.node => span.node,
+                _ => continue,
+            };
+            if let Some(service) = self.service(target) {
+                attempts.entry(service).or_insert((depth, Vec::new())).1.push(index);
+            }
+        }
+        attempts.retain(|&service, _| store.is_none_or(|store| self.leads_to(service, store)));
+        let has_ended =
+            |&it: &usize| spans[it].has_failed() || spans[it].outcome == SpanOutcome::Done && spans[it].end <= until;
+        attempts.retain(|_, (_, attempts)| attempts.iter().any(has_ended));
+        let (_, furthest) = attempts.into_values().max()?;
+        let Some(&done) =
+            furthest.iter().rfind(|&&it| spans[it].outcome == SpanOutcome::Done && spans[it].end <= until)
+        else {
+            return self.failure_of(*furthest.iter().rfind(|&&it| spans[it].has_failed())?).map(WriteStop::Failed);
+        };
+        match spans[done].kind {
+            SpanKind::Call => self.trees.children(done).next().map(WriteStop::Held),
+            // The worker acknowledged the message before its work.
+            _ => self.crash_within(done).map(WriteStop::Failed),
+        }
+    }
+
+    /// Returns the cause of a failed attempt; `None` for a delivery in which nothing failed.
+    pub(crate) fn failure_of(&self, attempt: usize) -> Option<RequestCause<'a>> {
+        let span = &self.trees.all()[attempt];
+        if span.outcome == SpanOutcome::Crashed {
+            return Some(self.cause_at(CauseKind::Died, span.node, span, self.request_of(attempt)));
+        }
+        if span.kind == SpanKind::Delivery
+            && !self.trees.children(attempt).any(|it| self.trees.all()[it].has_failed())
+        {
+            return None;
+        }
+        span.has_failed().then(|| self.cause_of(attempt, self.request_of(attempt)))
+    }
+
+    /// Returns the crash that ended the work for a delivery.
+    fn crash_within(&self, delivery: usize) -> Option<RequestCause<'a>> {
+        let mut children = self.trees.children(delivery);
+        self.failure_of(children.find(|&child| self.trees.all()[child].outcome == SpanOutcome::Crashed)?)
+    }
+
+    /// Whether a write to a service can reach a store, also through queues and change feeds.
+    fn leads_to(&self, service: usize, store: usize) -> bool {
+        let (routes, mut open) = (&self.run.scenario.routes, vec![service]);
+        let mut found = BTreeSet::from([service]);
+        while let Some(at) = open.pop() {
+            let next = routes.next(at).iter().chain(routes.workers(at)).chain(routes.followers(at));
+            open.extend(next.filter(|&&next| found.insert(next)));
+        }
+        found.contains(&store)
+    }
+
+    /// Returns the first serve span below a root in which a service acknowledged a change of an object.
+    pub(crate) fn acknowledgement(&self, root: usize, service: usize, key: Key) -> Option<usize> {
+        let spans = self.trees.all();
+        let is_meant = |&index: &usize| {
+            let (span, summary) = (&spans[index], self.trees.summary(index));
+            (span.kind, span.outcome, summary.key) == (SpanKind::Serve, SpanOutcome::Done, Some(key))
+                && summary.is_change
+                && self.service(span.node) == Some(service)
+        };
+        self.subtree(root).into_iter().map(|(index, _)| index).filter(is_meant).min_by_key(|&index| spans[index].end)
+    }
+
+    /// Finds the first repetition of an attempt whose write had already reached a store or a queue.
+    pub(crate) fn duplicating_repetition(&self, root: usize) -> Option<Repetition> {
+        let (scenario, spans, tree) = (self.run.scenario, self.trees.all(), self.subtree(root));
+        let mut with_effect = BTreeSet::new();
+        for &(index, _) in tree.iter().rev() {
+            let span = &spans[index];
+            let keeps = |it: usize| scenario.routes.is_store(it) || keeps_messages(&*scenario.services[it].what);
+            let is_effect = span.kind == SpanKind::Serve
+                && self.trees.summary(index).is_change
+                && matches!(
+                    span.outcome,
+                    SpanOutcome::Done | SpanOutcome::Open | SpanOutcome::Unknown | SpanOutcome::Crashed
+                )
+                && self.service(span.node).is_some_and(keeps);
+            if is_effect || with_effect.contains(&index) {
+                with_effect.extend([Some(index), span.parent()].into_iter().flatten());
+            }
+        }
+        let own = |&(index, _): &(usize, usize)| self.repetitions().of(index).filter(|it| it.attempt() == index);
+        let repetitions: Vec<_> =
+            tree.iter().filter_map(own).filter(|it| with_effect.contains(&it.previous())).collect();
+        // A queue has forgotten a key if a repeated call, and no failure, lies between two deliveries of the message.
+        let redelivery = repetitions.iter().find(|it| it.kind == RepeatKind::Redelivery).filter(|it| {
+            spans[it.previous()].outcome == SpanOutcome::Done
+                && !self.trees.children(it.previous()).any(|it| spans[it].has_failed())
+        });
+        let is_forgotten = |call: usize| {
+            redelivery
+                .is_some_and(|it| (spans[it.previous()].end..spans[it.attempt()].start).contains(&spans[call].start))
+        };
+        repetitions.iter().copied().find(|it| !self.goes_to_deduplication(it.attempt()) || is_forgotten(it.attempt()))
+    }
+
+    /// Whether an attempt is a call to a service that recognises idempotency keys.
+    pub(crate) fn goes_to_deduplication(&self, attempt: usize) -> bool {
+        let span = &self.trees.all()[attempt];
+        let callee = self.service(span.peer).filter(|_| span.kind == SpanKind::Call);
+        callee.is_some_and(|callee| self.run.scenario.services[callee].what.declaration().applies_once())
+    }
+}
