@@ -30,8 +30,8 @@ impl CallSite {
                 self.directives.push_back(Directive::Refused { figure: crate::refusals::ALL_EJECTED });
                 (Reason::RefusedBy(GUARD.to_owned()), Activity::Refused { guard: GUARD, callee: Some(callee) })
             };
-            self.activities.push((ticket.call, activity));
-            self.withheld.push((ticket, reason.clone()));
+            self.last_step.activities.push((ticket.call, activity));
+            self.last_step.withheld.push((ticket, reason.clone()));
             let outcome = Conclusion::Failed(FailureKind::Unavailable, reason);
             return self.work.push_back(Transition::Leave(ticket.call, parent, outcome));
         };
@@ -50,7 +50,7 @@ impl CallSite {
 
     /// Takes the result of a request that was sent.
     pub fn answered(&mut self, ticket: Ticket, result: Result<&Reply, CallError>, now: Time, draws: &mut dyn Draw) {
-        self.begin_step();
+        self.last_step.clear();
         let Some(call) = self.calls.get_mut(ticket.call) else { return };
         let Some(place) = call.place(ticket.part) else { return };
         let Layer { parent, since, until, state: LayerState::Asks { replica, ref refused }, .. } = call.layers[place]

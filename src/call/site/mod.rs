@@ -5,8 +5,11 @@
 //! bear the same load, and so is an answer that another service behind has failed.
 
 mod attempt;
+mod gates;
 mod memory;
 mod parts;
+mod repeats;
+mod step_record;
 #[cfg(test)]
 mod tests;
 
@@ -20,7 +23,8 @@ use super::balance::{Balancer, ShardBalancers};
 use super::guard::{Attempts, Came, FailureKind, Feedback};
 use super::{Balance, BalanceSpec, Done, Guard, Reason};
 use memory::{GuardState, note_budget};
-use parts::{ActiveCall, Conclusion, Layer, LayerState, Transition, end_of_wait, rejection, withhold};
+use parts::{ActiveCall, Conclusion, Layer, LayerState, Transition};
+use step_record::StepRecord;
 
 pub use parts::{Directive, Ticket};
 
@@ -49,12 +53,7 @@ pub struct CallSite {
     /// The kind of failure of each [`Directive::Finish`] that is pending, and of the last one that was taken.
     failures: VecDeque<Option<FailureKind>>,
     last_failure: Option<FailureKind>,
-    /// The waits and refusals of the last step, each with the number of its call.
-    activities: Vec<(u64, Activity)>,
-    /// The attempts that failed in the last step without being sent.
-    withheld: Vec<(Ticket, Reason)>,
-    /// The attempts that joined the line of a guard in the last step (`true`), or left it.
-    line_changes: Vec<(Ticket, bool)>,
+    last_step: StepRecord,
 }
 
 /// The call of the tickets of gates, whose part is the place of the guard.
@@ -83,9 +82,7 @@ impl CallSite {
             directives: VecDeque::new(),
             failures: VecDeque::new(),
             last_failure: None,
-            activities: Vec::new(),
-            withheld: Vec::new(),
-            line_changes: Vec::new(),
+            last_step: StepRecord::default(),
         }
     }
 
@@ -138,7 +135,7 @@ impl CallSite {
         now: Time,
         draws: &mut dyn Draw,
     ) -> u64 {
-        self.begin_step();
+        self.last_step.clear();
         let number = self.begun;
         self.begun += 1;
         let call = ActiveCall {
@@ -163,37 +160,15 @@ impl CallSite {
 
     /// The time of a [`Directive::Wake`] has come.
     pub fn woken(&mut self, ticket: Ticket, now: Time, draws: &mut dyn Draw) {
-        self.begin_step();
+        self.last_step.clear();
         if ticket.call == GATES {
             self.stirred.push(ticket.part as usize);
             return self.run((now, draws));
         }
-        let Some(call) = self.calls.get_mut(ticket.call) else { return };
+        let Some(call) = self.calls.get(ticket.call) else { return };
         let Some(place) = call.place(ticket.part) else { return };
-        let Layer { parent, level, until, ref mut state, .. } = call.layers[place];
-        match state {
-            LayerState::InLine => {
-                let waited = now.since(call.layers[place].since);
-                self.directives.push_back(Directive::Waited { figure: self.guards[level].cost(), time: waited });
-                let is_late = until <= now;
-                self.line_changes.push((ticket, false));
-                self.activities
-                    .push((ticket.call, end_of_wait(&self.guards[level], self.balancer.service(), is_late)));
-                if is_late {
-                    withhold(&mut self.withheld, ticket, &self.guards[level]);
-                }
-                match self.memories.get_mut(level) {
-                    Some(GuardState::Gate(line)) if is_late => line.leave(&ticket),
-                    Some(GuardState::Gate(line)) => line.turn_away(&ticket),
-                    _ => {}
-                }
-                if is_late {
-                    self.expire(ticket, now);
-                } else {
-                    call.layers.remove(place);
-                    self.refuse(ticket, parent, level);
-                }
-            }
+        match call.layers[place].state {
+            LayerState::InLine => self.end_wait_by_timer(ticket, now),
             LayerState::Repeats { .. } => self.repeat(ticket, (now, draws)),
             _ => return,
         }
@@ -202,7 +177,7 @@ impl CallSite {
 
     /// Gives up a call: its result does not matter any more, and nothing is reported.
     pub fn give_up(&mut self, call: u64, now: Time, draws: &mut dyn Draw) {
-        self.begin_step();
+        self.last_step.clear();
         self.drop_within(call, None, Feedback::Nothing, now);
         self.calls.remove(call);
         self.run((now, draws));
@@ -211,7 +186,7 @@ impl CallSite {
     /// Adds the waits and refusals of the last step to the record of requests, so that explanations can name the guards. Call it before
     /// the directives are carried out; `request` returns the request for which the call with a number is made.
     pub fn record<N: Node>(&mut self, cx: &mut Context<'_, N>, request: impl Fn(u64) -> Option<SpanId>) {
-        if !self.activities.is_empty() {
+        if !self.last_step.activities.is_empty() {
             self.take_activities()
                 .for_each(|(call, activity)| cx.record(request(call).unwrap_or_default(), activity));
         }
@@ -220,7 +195,7 @@ impl CallSite {
     /// Takes the waits and refusals of the last step, each with the number of its call.
     #[doc(hidden)]
     pub fn take_activities(&mut self) -> impl Iterator<Item = (u64, Activity)> {
-        self.activities.drain(..)
+        self.last_step.activities.drain(..)
     }
 
     /// Takes the attempts that failed in the last step without being sent: the number of each call, the first replica of its service,
@@ -228,13 +203,13 @@ impl CallSite {
     #[doc(hidden)]
     pub fn take_withheld(&mut self) -> impl Iterator<Item = (u64, NodeId, Reason)> {
         let callee = self.balancer.service();
-        self.withheld.drain(..).map(move |(ticket, reason)| (ticket.call, callee, reason))
+        self.last_step.withheld.drain(..).map(move |(ticket, reason)| (ticket.call, callee, reason))
     }
 
     /// Takes the attempts that joined the line of a guard in the last step (`true`), or left it. A departure may be listed twice.
     #[doc(hidden)]
     pub fn take_line_changes(&mut self) -> impl Iterator<Item = (Ticket, bool)> {
-        self.line_changes.drain(..)
+        self.last_step.line_changes.drain(..)
     }
 
     /// Whether the service may change something for any request, even for a read.
@@ -256,14 +231,6 @@ impl CallSite {
     #[doc(hidden)]
     pub const fn last_failure(&self) -> Option<FailureKind> {
         self.last_failure
-    }
-
-    /// Forgets what the driver did not take of the last step.
-    #[inline]
-    fn begin_step(&mut self) {
-        self.activities.clear();
-        self.withheld.clear();
-        self.line_changes.clear();
     }
 
     #[inline]
@@ -314,9 +281,7 @@ impl CallSite {
                 GuardState::Gate(line) => match line.come(ticket, now, draws) {
                     Came::Passes(_, permit) => LayerState::Admitted(permit),
                     Came::Waits => {
-                        let (guard, callee) = (self.guards[level].name(), self.balancer.service());
-                        self.activities.push((number, Activity::GuardWaitBegan { guard, callee }));
-                        self.line_changes.push((ticket, true));
+                        self.last_step.begin_wait(ticket, guard, self.balancer.service());
                         in_line = Some((until.min(line.end_of_wait(now)), line.again()));
                         LayerState::InLine
                     }
@@ -352,55 +317,6 @@ impl CallSite {
             call = again;
             parent = Some(part);
             level += 1;
-        }
-    }
-
-    /// Asks a repeater whether another attempt is to start beside the one that has just begun.
-    fn plan_beside(&mut self, ticket: Ticket, (now, draws): Present<'_>) {
-        let Some(call) = self.calls.get_mut(ticket.call) else { return };
-        let Some(place) = call.place(ticket.part) else { return };
-        let is_read = call.is_read;
-        let Layer { level, until, ref mut state, .. } = call.layers[place];
-        let (GuardState::Repeater(repeater, _), LayerState::Repeats { made, last_wait, is_planned, .. }) =
-            (&mut self.memories[level], state)
-        else {
-            return;
-        };
-        if !is_read && !repeater.resends_writes() || *made >= repeater.most_attempts() {
-            return;
-        }
-        let attempts = Attempts { now, made: *made, last_wait: *last_wait, failed: None };
-        if let Some(wait) = repeater.next(attempts, draws).filter(|&wait| now + wait < until) {
-            *is_planned = true;
-            self.directives.push_back(Directive::Wake { ticket, after: wait });
-        }
-    }
-
-    /// Starts a further attempt whose time has come, if the repeater still agrees.
-    fn repeat(&mut self, ticket: Ticket, (now, draws): Present<'_>) {
-        let Some(call) = self.calls.get_mut(ticket.call) else { return };
-        let Some(place) = call.place(ticket.part) else { return };
-        let Layer { level, ref mut state, .. } = call.layers[place];
-        let (GuardState::Repeater(repeater, tally), LayerState::Repeats { made, under_way, is_planned, failed, .. }) =
-            (&mut self.memories[level], state)
-        else {
-            return;
-        };
-        *is_planned = false;
-        let may_start = repeater.may_start(now);
-        note_budget(&**repeater, tally, now);
-        if may_start {
-            tally.deeds += 1;
-            *made += 1;
-            *under_way += 1;
-            self.work.push_back(Transition::Enter(ticket.call, Some(ticket.part)));
-            self.plan_beside(ticket, (now, draws));
-        } else if *under_way == 0 {
-            tally.failed += 1;
-            let (kind, reason) =
-                failed.take().unwrap_or((FailureKind::Rejected, Reason::Other("refused".to_owned())));
-            let reason = Reason::BudgetSpent(Box::new(reason));
-            self.pass_on(ticket.call, ticket.part, Conclusion::Failed(kind, reason));
         }
     }
 
@@ -455,7 +371,7 @@ impl CallSite {
                 note_budget(&**repeater, tally, now);
                 if let Some(wait) = wait {
                     *last_wait = wait;
-                    self.activities.push((number, Activity::Backoff(wait)));
+                    self.last_step.activities.push((number, Activity::Backoff(wait)));
                     *is_planned = true;
                     *failed = Some((*kind, reason.clone()));
                     self.directives.push_back(Directive::Waited { figure: self.guards[level].cost(), time: wait });
@@ -531,13 +447,8 @@ impl CallSite {
                 }
                 (LayerState::InLine, Some(GuardState::Gate(line))) => {
                     line.leave(&ticket);
-                    self.line_changes.push((ticket, false));
                     let timed_out = feedback == Feedback::GivenUp;
-                    if timed_out {
-                        withhold(&mut self.withheld, ticket, &self.guards[level]);
-                    }
-                    self.activities
-                        .push((number, end_of_wait(&self.guards[level], self.balancer.service(), timed_out)));
+                    self.last_step.end_wait(ticket, &self.guards[level], self.balancer.service(), timed_out);
                     self.directives.push_back(Directive::Forget { ticket });
                 }
                 (LayerState::Repeats { is_planned: true, .. }, _) => {
@@ -550,55 +461,6 @@ impl CallSite {
                 }
                 _ => {}
             }
-        }
-    }
-
-    /// Lets those go on who wait at a gate, as long as it lets them.
-    fn let_go_on(&mut self, level: usize, (now, draws): Present<'_>) {
-        while let Some(GuardState::Gate(line)) = self.memories.get_mut(level) {
-            let Some((ticket, permit)) = line.next(now, draws) else {
-                let again = line.again();
-                return self.wake_gate(level, again, now);
-            };
-            let Some(call) = self.calls.get_mut(ticket.call) else { continue };
-            let Some(place) = call.place(ticket.part) else { continue };
-            let waited = now.since(call.layers[place].since);
-            self.directives.push_back(Directive::Waited { figure: self.guards[level].cost(), time: waited });
-            self.directives.push_back(Directive::Forget { ticket });
-            self.line_changes.push((ticket, false));
-            // A place can become free at the very instant at which the time of a waiting call ends.
-            let is_late = permit.is_some() && call.layers[place].until <= now;
-            self.activities.push((ticket.call, end_of_wait(&self.guards[level], self.balancer.service(), is_late)));
-            if is_late {
-                withhold(&mut self.withheld, ticket, &self.guards[level]);
-            }
-            match permit {
-                Some(permit) => {
-                    call.layers[place].state = LayerState::Admitted(permit);
-                    self.work.push_back(Transition::Enter(ticket.call, Some(ticket.part)));
-                }
-                None => {
-                    let parent = call.layers.remove(place).parent;
-                    self.refuse(ticket, parent, level);
-                }
-            }
-        }
-    }
-
-    /// The gate at this level refuses a call.
-    fn refuse(&mut self, ticket: Ticket, parent: Option<u32>, level: usize) {
-        let (call, guard) = (ticket.call, &self.guards[level]);
-        withhold(&mut self.withheld, ticket, guard);
-        self.directives.push_back(Directive::Refused { figure: guard.refusals() });
-        self.activities
-            .push((call, Activity::Refused { guard: guard.name(), callee: Some(self.balancer.service()) }));
-        self.work.push_back(Transition::Leave(call, parent, rejection(guard)));
-    }
-
-    fn wake_gate(&mut self, level: usize, again: Option<Time>, now: Time) {
-        let part = u32::try_from(level).unwrap_or(u32::MAX);
-        if let Some(at) = again {
-            self.wake(Ticket { call: GATES, part }, at, now);
         }
     }
 

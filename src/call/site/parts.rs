@@ -1,10 +1,10 @@
 //! The parts that a call site controls, and its calls in flight.
 
-use partita_host::{Activity, Key, NodeId, Value};
+use partita_host::{Key, NodeId, Value};
 use partita_kernel::{Span, Time};
 
 use super::super::guard::{FailureKind, Feedback, Permit};
-use super::super::{Done, Guard, Reason};
+use super::super::{Done, Reason};
 
 /// What is to be done for a call site.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -131,21 +131,6 @@ pub(super) enum Transition {
     Enter(u64, Option<u32>),
     /// Something within a part has ended.
     Leave(u64, Option<u32>, Conclusion),
-}
-
-pub(super) fn rejection(guard: &Guard) -> Conclusion {
-    Conclusion::Failed(FailureKind::Rejected, Reason::RefusedBy(guard.name().to_owned()))
-}
-
-/// Lists an attempt that did not get past a guard. A wait that times out may end twice: by its own timer and by an outer timeout.
-pub(super) fn withhold(withheld: &mut Vec<(Ticket, Reason)>, ticket: Ticket, guard: &Guard) {
-    if withheld.last().is_none_or(|(last, _)| *last != ticket) {
-        withheld.push((ticket, Reason::RefusedBy(guard.name().to_owned())));
-    }
-}
-
-pub(super) const fn end_of_wait(guard: &Guard, callee: NodeId, timed_out: bool) -> Activity {
-    Activity::GuardWaitEnded { guard: guard.name(), callee, timed_out }
 }
 
 impl ActiveCall {
