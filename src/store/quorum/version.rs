@@ -65,7 +65,8 @@ impl Versions {
 
     /// Whether this one is known, or one that supersedes it.
     fn covers(&self, version: &Version) -> bool {
-        self.newest.iter().any(|known| known.dot == version.dot || known.supersedes(version))
+        self.newest.binary_search_by_key(&version.dot, |known| known.dot).is_ok()
+            || self.newest.iter().any(|known| known.supersedes(version))
     }
 
     /// Whether merging these changes nothing.
