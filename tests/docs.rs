@@ -98,7 +98,7 @@ fn printed(command: &str, folder: &Path) -> String {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn what_the_pages_quote_is_printed() {
-    let mut quoted = 0;
+    let (mut quoted, mut wrong) = (0, String::new());
     for page in [
         "README.md",
         "docs/tutorial.md",
@@ -116,11 +116,14 @@ fn what_the_pages_quote_is_printed() {
         for Quotation { command, lines } in quotations(&text) {
             let printed = printed(command, &folder);
             if let Some(line) = missing(&lines, &printed) {
-                panic!("{page} quotes what `{command}` does not print there:\n{line}\n\nit prints:\n{printed}");
+                wrong += &format!(
+                    "{page} quotes what `{command}` does not print there:\n{line}\n\nit prints:\n{printed}\n"
+                );
             }
             quoted += 1;
         }
     }
+    assert!(wrong.is_empty(), "{wrong}");
     assert!(quoted >= 3, "only {quoted} quotations were found");
 }
 

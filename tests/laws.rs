@@ -1,6 +1,6 @@
 //! Laws that hold for every combination of kinds, guards, steps and faults, as properties over one generator of scenarios.
 //!
-//! A case is a seed. `PARTITA_LAW_CASES=5000` sets their number, and `PARTITA_LAW_CASE=17` runs a single one. A failure prints its
+//! A case is a seed. `PARTITA_LAW_CASES=5000` sets their number or, as `200..500`, their range, and `PARTITA_LAW_CASE=17` runs a single one. A failure prints its
 //! scenario, which `partita run` accepts.
 
 mod applications;
@@ -32,11 +32,25 @@ use partita::check::{Figure, Quantity};
 use partita::scenario::{Document, Registry, Run, RunOptions, Scenario};
 use serde_json::Value as Json;
 
+const CASES_IN_CI: u64 = 200;
+
 #[allow(clippy::disallowed_methods, reason = "the environment chooses the cases, and is no part of a run")]
 fn cases() -> Range<u64> {
-    let number = |name| std::env::var(name).ok().map(|text| text.parse::<u64>().expect("a number"));
-    let usual = if cfg!(debug_assertions) { 6 } else { 200 };
-    number("PARTITA_LAW_CASE").map_or(0..number("PARTITA_LAW_CASES").unwrap_or(usual), |case| case..case + 1)
+    let number = |text: &str| text.parse::<u64>().expect("a number");
+    if let Ok(case) = std::env::var("PARTITA_LAW_CASE") {
+        return number(&case)..number(&case) + 1;
+    }
+    let Ok(cases) = std::env::var("PARTITA_LAW_CASES") else {
+        return 0..if cfg!(debug_assertions) { 6 } else { CASES_IN_CI };
+    };
+    let (first, end) = cases.split_once("..").unwrap_or(("0", &cases));
+    number(first)..number(end)
+}
+
+/// The cases of a law that takes the rows of a table in turn. Their number is rounded up, so that all rows have equally many.
+fn cases_of_rows(rows: usize) -> Range<u64> {
+    let Range { start, end } = cases();
+    start..if end - start > 1 { start + (end - start).next_multiple_of(rows as u64) } else { end }
 }
 
 /// Checks a law for the scenario of each case. The law returns whether its premise held, which it must for a fifth of many cases.

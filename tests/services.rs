@@ -20,6 +20,7 @@ mod hops;
 mod load;
 mod locks;
 mod measures;
+mod neighbours;
 mod notices;
 mod objects;
 mod omissions;

@@ -74,6 +74,8 @@ pub struct UnservedDemand {
     pub never_started: u64,
     /// The demand that is left out. The checker decides whether it could have changed the verdict.
     pub left_out: Vec<Omission>,
+    /// The operations that failures kept from being sent, and that would have missed the target too.
+    pub suppressed: Option<Omission>,
     /// Whether the subject is a service. Its degraded answers are listed, because no other part of a report may show them.
     pub is_of_service: bool,
 }

@@ -79,7 +79,7 @@ impl Recovery {
         let outcomes: BTreeSet<_> = outcomes.map(|reason| format!("\"{reason}\"")).gather();
         let ends = (!outcomes.is_empty())
             .then(|| text!("They ended with {}.", Text::list(outcomes.iter().map(Text::prose), REASONS)));
-        let since = if has_faults { "All faults had healed" } else { "The load had ended" };
+        let since = if has_faults { "The load and all faults had ended" } else { "The load had ended" };
         let sentences = Text::list(&sentences, NAMED);
         let story = text!("{} at {}; {} later, these were not completed: {}.", since, self.healed, within, sentences);
         Liveness::Stuck { stuck: stuck.len(), probes: asked.len(), story: story.then(ends).then(pending) }

@@ -44,7 +44,13 @@ pub(super) fn watched_recording(
 }
 
 /// Finds the faults that the refuted checks of a run need. An interrupt ends the search with the results so far.
-pub(super) fn watched_search(run: &Run, registry: &Registry) -> Vec<NeededFaults> {
+///
+/// Also returns the same run with better explanations, if the search has cleared a fault that they may name.
+pub(super) fn watched_search(
+    scenario: &Scenario,
+    run: &Run,
+    registry: &Registry,
+) -> (Vec<NeededFaults>, Option<Run>) {
     let (limit, repeats) = (RepeatLimit::default(), AtomicUsize::new(0));
     let (mut search, interrupt) = (FaultSearch::new(run, limit), wait_at_next_interrupt());
     let progress = || {
@@ -52,13 +58,14 @@ pub(super) fn watched_search(run: &Run, registry: &Registry) -> Vec<NeededFaults
         (done as u64, format!("muting faults: repeat {} of at most {}", done + 1, limit.runs))
     };
     let repeat = |scenario: Scenario| scenario.cancelled_by(interrupt).measure(run.seed);
-    with_bar(limit.runs as u64, progress, || {
+    let explained = with_bar(limit.runs as u64, progress, || {
         while crate::explore::quietly(|| search.advance(registry, repeat)) {
             repeats.store(search.repeats(), Ordering::Relaxed);
         }
+        crate::explore::quietly(|| search.explain_again(scenario.clone().cancelled_by(interrupt), run.seed))
     });
     end_at_next_interrupt();
-    search.results()
+    (search.results(), explained)
 }
 
 /// Shows a bar while long work is under way. `progress` returns its position and its message.

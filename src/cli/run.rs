@@ -190,7 +190,9 @@ fn finish(
     match arguments.format {
         OutputFormat::Json => output.say(&format!("{:#}\n", document(&arguments.chosen.scenario, run))),
         OutputFormat::Human => {
-            let needed = if searches { watched_search(run, registry) } else { Vec::new() };
+            let (needed, explained) =
+                if searches { watched_search(scenario, run, registry) } else { (Vec::new(), None) };
+            let run = explained.as_ref().unwrap_or(run);
             let is_interrupted = searches && interrupted().load(Ordering::Relaxed);
             let options: Vec<_> = arguments.chosen.changes.iter().flat_map(|change| ["--set", change]).collect();
             let audience = Audience {

@@ -59,7 +59,8 @@ pub(super) fn why(
     let options: Vec<_> = changes.iter().flat_map(|change| ["--set", change]).collect();
     let audience =
         Audience { program: &program, scenario: name, width: output.width, colour: output.colour, options: &options };
-    let needed = watched_search(&run, registry);
+    let (needed, explained) = watched_search(&scenario, &run, registry);
+    let run = explained.unwrap_or(run);
     wait_at_next_interrupt();
     let is_human = arguments.format == OutputFormat::Human;
     if is_human {
@@ -67,7 +68,8 @@ pub(super) fn why(
     }
     let found = run.verdict.class().map(|_| {
         let budget = SearchBudget { runs: arguments.runs, events: arguments.events };
-        let mut search = RemedySearch::new(&document, registry, &scenario, &run, budget).with_control(&run, &needed);
+        let mut search =
+            RemedySearch::new(&document, registry, &scenario, &run, budget).with_needed_faults(&run, &needed);
         // The bar draws nothing unless the standard error is a terminal.
         let style = ProgressStyle::with_template("{bar:40} {percent}% of the budget, {msg}");
         let bar = ProgressBar::new(STEPS as u64).with_style(style.expect("the template is right"));

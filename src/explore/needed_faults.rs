@@ -10,15 +10,15 @@
 
 mod subsets;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
 
-use partita_check::finding::{Finding, Piece, Text};
+use partita_check::finding::{Finding, Measure, Piece, Text};
 use partita_check::{Check, Verdict};
 use partita_host::End;
 use partita_kernel::{Arrange, Gather};
-use partita_scenario::{Document, Registry, Run, RunError, Scenario};
+use partita_scenario::{Document, Registry, Run, RunError, RunOptions, Scenario};
 
 use subsets::{FaultSet, Knowledge};
 pub use subsets::{RepeatOutcome, SufficientSet};
@@ -81,8 +81,12 @@ struct Target {
     occurrence: usize,
     /// Whether the check is the early end of the run, as by a panic. A run that reaches its end lacks such a check.
     is_early_end: bool,
+    /// The finding of the original run, and whether its explanation names a fault.
+    finding: Finding,
+    names_faults: bool,
     knowledge: Knowledge,
-    finding_without_faults: Option<Finding>,
+    /// The refutations among the repeats, by their active faults.
+    refutations: BTreeMap<FaultSet, Finding>,
 }
 
 impl FaultSearch {
@@ -101,8 +105,10 @@ impl FaultSearch {
                 check: check.clone(),
                 occurrence: run.checks[..index].iter().filter(|other| is_same(other, check)).count(),
                 is_early_end: run.ended_early.is_some() && ["no_panic", "time_passes"].contains(&check.name.as_str()),
+                finding: run.details().finding(check).finding.clone(),
+                names_faults: !suspects.is_empty(),
                 knowledge: Knowledge::new(order, suspects),
-                finding_without_faults: None,
+                refutations: BTreeMap::new(),
             }
         };
         let mut targets: Vec<_> = run.checks.iter().enumerate().filter(is_target).map(target).collect();
@@ -145,9 +151,9 @@ impl FaultSearch {
         self.left.events = self.left.events.saturating_sub(repeat.map_or(0, |run| run.events));
         for target in &mut self.targets {
             let outcome = repeat.map_or(RepeatOutcome::Inconclusive, |run| target.outcome_in(run));
-            if let Some(run) = repeat.filter(|_| active.is_empty() && outcome == RepeatOutcome::Refuted) {
-                let finding = |check| run.details().finding(check).finding.clone();
-                target.finding_without_faults = target.check_in(run).map(finding);
+            if let Some(run) = repeat.filter(|_| outcome == RepeatOutcome::Refuted) {
+                let refutation = |check| (active.clone(), run.details().finding(check).finding.clone());
+                target.refutations.extend(target.check_in(run).map(refutation));
             }
             target.knowledge.record(active.clone(), outcome);
         }
@@ -167,7 +173,7 @@ impl FaultSearch {
     /// Returns what is known so far about each refuted check, in the order of the checks.
     #[must_use]
     pub fn results(&self) -> Vec<NeededFaults> {
-        let result = |Target { index, knowledge, finding_without_faults, .. }: &Target| {
+        let result = |Target { index, knowledge, refutations, .. }: &Target| {
             let (smallest, alternative, others) = knowledge.partition();
             let is_done = knowledge.next_for_smallest().is_none() && knowledge.next_for_alternative().is_none();
             NeededFaults {
@@ -177,7 +183,7 @@ impl FaultSearch {
                 with_only_others: knowledge.outcome(&others),
                 others: others.into_iter().collect(),
                 without_faults: knowledge.outcome(&FaultSet::new()),
-                finding_without_faults: finding_without_faults.clone(),
+                finding_without_faults: refutations.get(&FaultSet::new()).cloned(),
                 stopped_after: (!is_done).then_some(self.repeats),
             }
         };
@@ -186,9 +192,22 @@ impl FaultSearch {
         results
     }
 
+    /// Runs the original scenario once more, so that its explanations suspect no fault that the repeats have cleared. Returns `None`
+    /// if no explanation could change, or the bound allows no further run.
+    #[must_use]
+    pub fn explain_again(&self, scenario: Scenario, seed: u64) -> Option<Run> {
+        let cleared: BTreeMap<_, _> = self.targets.iter().filter_map(|it| Some((it.index, it.cleared()?))).gather();
+        (!cleared.is_empty() && self.has_room()).then_some(())?;
+        scenario.with_cleared_faults(cleared).run(RunOptions { seed, keep_trace: false }).ok()
+    }
+
+    fn has_room(&self) -> bool {
+        self.left.runs > 0 && self.left.events >= self.events_per_run.max(1)
+    }
+
     /// Returns the faults that are active in the next repeat. Alternatives are sought only when every check has its first set.
     fn next_set(&self) -> Option<FaultSet> {
-        if self.left.runs == 0 || self.left.events < self.events_per_run.max(1) {
+        if !self.has_room() {
             return None;
         }
         let all = || self.targets.iter().map(|target| &target.knowledge);
@@ -202,6 +221,14 @@ impl FaultSearch {
 }
 
 impl Target {
+    /// Returns the faults that are not needed, if the check misses its limit by at least half as much without them.
+    fn cleared(&self) -> Option<FaultSet> {
+        let (smallest, _, others) = self.knowledge.partition();
+        let without = self.refutations.get(&smallest.faults.iter().copied().gather::<FaultSet>())?;
+        let is_as_bad = excess(without).zip(excess(&self.finding)).is_none_or(|(rest, all)| rest * 2.0 >= all);
+        (self.names_faults && is_as_bad && !others.is_empty()).then_some(others)
+    }
+
     fn check_in<'r>(&self, run: &'r Run) -> Option<&'r Check> {
         run.checks.iter().filter(|check| is_same(check, &self.check)).nth(self.occurrence)
     }
@@ -217,6 +244,18 @@ impl Target {
             _ => RepeatOutcome::Inconclusive,
         }
     }
+}
+
+/// Returns the distance between the measured value of a finding and its limit, which is zero if it has none.
+pub(crate) fn excess(finding: &Finding) -> Option<f64> {
+    let number = |measure| match measure {
+        Measure::Count(count) => count as f64,
+        Measure::Share(share) => share as f64 / 1e9,
+        Measure::Ratio(ratio) => ratio as f64 / 1e9,
+        Measure::Duration(span) => span.as_nanos() as f64,
+        Measure::Never => f64::INFINITY,
+    };
+    Some((number(finding.measured?.value) - finding.limit.map_or(0.0, |limit| number(limit.bound))).abs())
 }
 
 const fn is_refuted(check: &Check) -> bool {

@@ -84,8 +84,12 @@ pub(super) fn evidence_words(found: &Remedies, remedy: &Remedy) -> String {
         Some(seed) => format!("holds with seed {seed}, but the search ended before it had run the others"),
         None => format!("holds in {} of {}", remedy.holding, counted(found.seed_count(), "seed")),
     };
+    let seeds = match Text::list(remedy.missed.iter().map(|id| format!("\"{id}\"")), usize::MAX) {
+        faults if faults.is_empty() => seeds,
+        faults => format!("{seeds}, if {faults} may have no effect (`may_miss`)"),
+    };
     if remedy.relies_on_timing {
-        format!("{seeds}, by timing alone: longer faults or delays may defeat it")
+        format!("{seeds}, by timing alone: a longer run, fault or delay may defeat it")
     } else {
         seeds
     }

@@ -4,7 +4,7 @@ pub(crate) mod choices;
 pub(crate) mod details;
 mod replica_loads;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::{Check, Phase};
 use partita_host::{End, EndpointId};
@@ -113,9 +113,11 @@ impl Scenario {
 fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail) -> Run {
     let mut finished = FinishedRun::new(active, ended_early);
     let (run, services) = finished.measure();
-    let explainer = Explainer::new(run);
-    let explained =
-        judge(run, &services).into_iter().map(|judged| explain(run, &services, explainer.as_ref(), judged));
+    let explainer = Explainer::new(run, &BTreeSet::new());
+    let explained = judge(run, &services).into_iter().enumerate().map(|(check, judged)| {
+        let own = run.scenario.cleared_faults.get(&check).and_then(|cleared| Explainer::new(run, cleared));
+        explain(run, &services, own.as_ref().or(explainer.as_ref()), judged)
+    });
     let findings: Vec<_> = explained.map(|finding| (finding.check(), finding)).collect();
     let checks: Vec<_> = findings.iter().map(|(check, _)| check.clone()).collect();
 

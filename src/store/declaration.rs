@@ -45,6 +45,7 @@ pub struct Declaration {
     prefers_zone: bool,
     slow_after: Option<Span>,
     has_quorums: bool,
+    election_timeout: Option<Span>,
     endpoints: Vec<String>,
     side_calls: SideCalls,
     has_fences: bool,
@@ -366,6 +367,16 @@ impl Declaration {
     #[must_use]
     pub fn with_slow_after(self, limit: Option<Span>) -> Self {
         Self { slow_after: self.slow_after.into_iter().chain(limit).min(), ..self }
+    }
+
+    /// Its replicas give an election up after at most this time.
+    #[must_use]
+    pub fn with_election_timeout(self, timeout: Span) -> Self {
+        Self { election_timeout: Some(timeout), ..self }
+    }
+
+    pub const fn election_timeout(&self) -> Option<Span> {
+        self.election_timeout
     }
 
     /// The shortest time after which one of its circuit breakers counts an answer as a failure.

@@ -1,6 +1,7 @@
 //! The report on the needed faults is true, and blames only the fault that does the harm.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use partita::check::{Phase, Verdict};
 use partita::explore::needed_faults::{FaultSearch, NeededFaults, RepeatLimit, named_faults};
@@ -8,7 +9,8 @@ use partita::report::{Audience, needed_sentences, outcome_with_needed};
 use partita::scenario::{Document, Registry, Run, RunOptions, Scenario};
 use serde_json::{Value as Json, json};
 
-use super::{for_all, run};
+use super::harms::{self, Cause, HARMFUL_FAULT, Planted};
+use super::{cases_of_rows, for_all, run};
 
 type Faults = BTreeSet<usize>;
 
@@ -17,11 +19,11 @@ fn read(file: &Json, registry: &Registry) -> Scenario {
     Scenario::read(&document, registry).unwrap_or_else(|problems| panic!("{problems}"))
 }
 
-fn search(run: &Run, registry: &Registry) -> Vec<NeededFaults> {
+fn search(run: &Run, registry: &Registry) -> FaultSearch {
     let mut search = FaultSearch::new(run, RepeatLimit::default());
     while search.advance(registry, |scenario| scenario.measure(run.seed)) {}
     assert!(search.repeats() <= 12);
-    search.results()
+    search
 }
 
 /// Repeats of a run that the test makes by itself.
@@ -47,7 +49,7 @@ impl<'a> Repeats<'a> {
         let run = self.runs.entry(muted).or_insert_with_key(|muted| {
             let mut file = self.original.resolved.clone();
             muted.iter().for_each(|&place| file["faults"][place]["muted"] = json!(true));
-            read(&file, self.registry).run(RunOptions { seed: self.original.seed, keep_trace: false }).expect("a run")
+            read(&file, self.registry).measure(self.original.seed).expect("a run")
         });
         assert_eq!(run.checks[check].name, self.original.checks[check].name);
         run.checks[check].verdict.name()
@@ -110,7 +112,7 @@ fn every_sentence_about_a_repeated_run_is_true() {
             "during": [{ "availability": { "at_least": "90%" } }],
         });
         let run = run(&file);
-        let (needed, mut repeats) = (search(&run, &registry), Repeats::new(&run, &registry));
+        let (needed, mut repeats) = (search(&run, &registry).results(), Repeats::new(&run, &registry));
         for result in &needed {
             let [statement] = &needed_sentences(&run, std::slice::from_ref(result))[..] else { panic!("{result:?}") };
             println!("{statement}");
@@ -120,70 +122,66 @@ fn every_sentence_about_a_repeated_run_is_true() {
     });
 }
 
-/// Adds harmless faults before those of a scenario with one expectation, and asserts that the report blames only the fault
-/// `harmful`. Returns whether the premise held: that fault alone decides whether the expectation is refuted.
-pub fn only_the_harmful_fault_is_blamed(file: &Json, harmful: &str, expectation: &str, registry: &Registry) -> bool {
+/// Adds harmless faults before those of a scenario with one expectation, and asserts that the report blames none of them, and
+/// the `harmful` fault if there is one. Returns whether the premise held: the added faults do not decide the verdict.
+fn only_the_harm_is_blamed(file: &Json, harmful: Option<&str>, registry: &Registry) -> bool {
     let mut file = file.clone();
     file["services"]["bystander"] = json!({ "handler": { "replicas": 2, "steps": [] } });
     let mut faults = vec![
         json!({ "id": "harmless-crash", "crash": { "where": ["bystander-0"], "at": "1s", "for": "2s" } }),
-        json!({ "id": "harmless-restart", "restart": { "where": ["bystander-1"], "at": "2s" } }),
+        json!({ "id": "harmless-restart", "restart": { "where": ["bystander-1"], "at": "1200ms" } }),
         json!({ "id": "harmless-delay", "latency": { "add": "1us", "at": "500ms", "for": "3s" }, "may_miss": true }),
-        json!({ "id": "harmless-pause", "pause": { "where": ["bystander-1"], "at": "2200ms", "for": "1s" }, "may_miss": true }),
+        json!({ "id": "harmless-pause", "pause": { "where": ["bystander-1"], "at": "1400ms", "for": "1s" }, "may_miss": true }),
     ];
     faults.extend(file["faults"].as_array().into_iter().flatten().cloned());
     file["faults"] = faults.into();
     let scenario = read(&file, registry);
     let run = scenario.run(RunOptions { seed: scenario.seed, keep_trace: false }).expect("a run");
-    let is_its = |name: &str| name.split(':').next() == Some(expectation);
-    let refuted = run.checks.iter().position(|it| is_its(&it.name) && matches!(it.verdict, Verdict::Refuted(_)));
-    let (Some(check), mut repeats) = (refuted, Repeats::new(&run, registry)) else { return false };
-    let culprit = Faults::from([run.faults.iter().position(|fault| fault.id == harmful).expect("the harmful fault")]);
-    if repeats.with_only(&culprit, check) != "refuted"
-        || repeats.without(culprit.clone(), check) != "holds"
-        || repeats.with_only(&Faults::new(), check) != "holds"
-    {
+    let (check, mut repeats) = (0, Repeats::new(&run, registry));
+    let culprits: Faults = run.faults.iter().position(|fault| Some(&*fault.id) == harmful).into_iter().collect();
+    let is_decided = matches!(run.checks[check].verdict, Verdict::Refuted(_))
+        && repeats.with_only(&culprits, check) == "refuted"
+        && (harmful.is_none()
+            || repeats.without(culprits.clone(), check) == "holds"
+                && repeats.with_only(&Faults::new(), check) == "holds");
+    if !is_decided {
         return false;
     }
+    let search = search(&run, registry);
+    let explained = search.explain_again(scenario.clone(), run.seed);
+    assert!(explained.as_ref().is_none_or(|again| again.digest().value() == run.digest().value()));
+    let run = explained.as_ref().unwrap_or(&run);
     let audience = Audience { program: "partita", scenario: "a", width: 1_000, colour: false, options: &[] };
-    let report = outcome_with_needed(&scenario, &run, &search(&run, registry), &audience);
-    let quoted = format!("\"{harmful}\"");
+    let report = outcome_with_needed(&scenario, run, &search.results(), &audience);
+    let is_harmless = |&fault: &usize| run.faults[fault].id.starts_with("harmless");
+    assert!(!named_faults(run, &run.checks[check]).iter().any(is_harmless), "{report}\n{file}");
+    let Some(quoted) = harmful.map(|id| format!("\"{id}\"")) else {
+        assert!(report.contains("It is also refuted without"), "{report}\n{file}");
+        return true;
+    };
     let says = |line: &str| {
         line.contains("holds without") && line.contains(&format!("{quoted}; ")) && line.ends_with("not needed.")
     };
     assert!(report.lines().any(says), "{report}\n{file}");
     let is_listed = |line: &&str| run.faults.iter().any(|it| line.contains(&format!(": {} \"{}\" ", it.kind, it.id)));
     assert!(report.lines().find(is_listed).is_some_and(|first| first.contains(&quoted)), "{report}\n{file}");
-    let is_harmless = |&fault: &usize| run.faults[fault].id.starts_with("harmless");
-    assert!(!named_faults(&run, &run.checks[check]).iter().any(is_harmless), "{report}\n{file}");
     true
 }
 
 #[test]
-fn the_report_blames_the_harmful_fault_and_no_other() {
-    let outage = json!({ "crash": { "where": ["db-0"], "at": "2s", "for": "1s" } });
-    let wipe = json!({ "restart": { "where": ["db-0"], "disk_keeps": "wiped", "at": "3s" } });
-    let freeze = json!({ "pause": { "where": ["db-0"], "at": "2s", "for": "1s" } });
-    let rush = json!({ "surge": { "where": ["users"], "factor": 8, "at": "2s", "for": "1s" } });
-    for (expectation, settings, fault) in [
-        ("availability", json!({ "at_least": "95%" }), &outage),
-        ("latency", json!({ "quantile": 0.9, "at_most": "100ms" }), &freeze),
-        ("linearizable", json!({}), &wipe),
-        ("stale_reads", json!({ "at_most": 0 }), &wipe),
-        ("lost_writes", json!({ "at_most": 0 }), &wipe),
-        ("waited", json!({ "at_most": "100ms" }), &rush),
-    ] {
-        let mut fault = fault.clone();
-        fault["id"] = json!("harm");
-        let file = json!({
-            "version": 1, "title": "One harm", "duration": "4s", "faults": [fault],
-            "services": { "db": { "single": {} }, "api": { "handler": { "steps": [{ "work": "5ms" }, { "call": "db" }] }, "host": { "cores": 1 } } },
-            "clients": { "users": {
-                "calls": "api", "arrivals": { "poisson": "50/s" }, "operations": { "read": 1, "write": 1 }, "timeout": "500ms",
-                "keys": { "uniform": { "count": 20 } },
-            } },
-            "hypothesis": { "always": [{ expectation: settings }] },
-        });
-        assert!(only_the_harmful_fault_is_blamed(&file, "harm", expectation, &Registry::standard()), "{file}");
+fn the_report_blames_the_planted_harm_for_every_expectation() {
+    let (table, registry) = (harms::table(), harms::registry());
+    let (cases, mut tested, mut failed) = (cases_of_rows(table.len()), BTreeMap::new(), Vec::new());
+    for case in cases.clone() {
+        let harm = &table[case as usize % table.len()];
+        let Planted { harmed, cause, .. } = harm.plant(case);
+        let harmful = matches!(cause, Cause::Fault(_)).then_some(HARMFUL_FAULT);
+        match catch_unwind(AssertUnwindSafe(|| only_the_harm_is_blamed(&harmed, harmful, &registry))) {
+            Ok(is_tested) => *tested.entry(harm.expectation()).or_insert(0) += u64::from(is_tested),
+            Err(_) => failed.push((case, harm.expectation())),
+        }
     }
+    assert_eq!(failed, []);
+    println!("the premise held in {} of {} cases", tested.values().sum::<u64>(), cases.end - cases.start);
+    assert!(cases.count() < 100 || tested.values().all(|&count| count > 0), "{tested:?}");
 }

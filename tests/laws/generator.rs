@@ -90,8 +90,10 @@ impl Generator {
     }
 
     fn file(&mut self, case: u64) -> Json {
-        // A replica that drains stops after half a minute, so some runs are longer than that.
-        self.seconds = if self.percent(15) { self.between(40, 70) } else { self.between(3, 6) };
+        // A replica that drains stops after half a minute, so some runs are longer than that. They take most of the time, so
+        // they are rarer among the further cases.
+        let long_runs = if case < super::CASES_IN_CI { 15 } else { 2 };
+        self.seconds = if self.percent(long_runs) { self.between(40, 70) } else { self.between(3, 6) };
         for _ in 0..self.between(1, 2) {
             self.store();
         }

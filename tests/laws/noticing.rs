@@ -1,6 +1,4 @@
 //! A broken system is noticed, and a check accounts for its whole population: two laws over the table of planted harms.
-//!
-//! The cases take the rows of the table in turn, and their number is rounded up so that all rows have equally many.
 
 use std::panic::catch_unwind;
 use std::sync::LazyLock;
@@ -9,7 +7,7 @@ use partita::check::Verdict;
 use partita::check::finding::{Finding, Measure, Omission};
 use serde_json::Value as Json;
 
-use super::cases;
+use super::cases_of_rows;
 use super::harms::{self, Cause, Harm, Planted, Tally};
 
 /// The reasons for which a check may leave out a part of its population, and the checks that may give each. None of them excuses the
@@ -25,7 +23,17 @@ const EXCLUSIONS: [(&str, &[&str]); 7] = [
 ];
 
 /// The reasons that leave nothing out, and name a fact that the measured value hides.
-const HIDDEN_FACTS: [&str; 4] = ["busy_replica", "degraded", "failing_writes", "unknown_write"];
+const HIDDEN_FACTS: [&str; 9] = [
+    "busy_replica",
+    "degraded",
+    "failing_writes",
+    "outdated_by_clock",
+    "side_store",
+    "suppressed",
+    "unknown_write",
+    "upstream",
+    "waited_elsewhere",
+];
 
 /// The check of one run, beside the independent tally.
 struct Judgement {
@@ -46,11 +54,7 @@ static TABLE: LazyLock<Vec<Harm>> = LazyLock::new(harms::table);
 
 /// The laws share their runs.
 static TRIALS: LazyLock<Vec<Trial>> = LazyLock::new(|| {
-    let (mut cases, rows) = (cases(), TABLE.len() as u64);
-    if cases.end - cases.start > 1 {
-        cases.end = cases.end.next_multiple_of(rows);
-    }
-    cases.map(|case| trial(case, &TABLE[(case % rows) as usize])).collect()
+    cases_of_rows(TABLE.len()).map(|case| trial(case, &TABLE[case as usize % TABLE.len()])).collect()
 });
 
 fn trial(case: u64, harm: &'static Harm) -> Trial {

@@ -2,10 +2,11 @@
 
 use std::path::Path;
 
-use partita::scenario::{Document, Registry, Scenario};
+use partita::scenario::{Document, Scenario};
 use serde_json::{Value as Json, json};
 
-use super::{cases, each_with, generator, read};
+use super::harms::{self, Harm};
+use super::{CASES_IN_CI, cases, each_with, generator, remove};
 
 /// A search costs as much as dozens of runs, so only one case in this many is used.
 const ONE_IN: usize = 10;
@@ -25,7 +26,7 @@ fn output_of(command: &str) -> Json {
     }
     let arguments = words.into_iter().chain(["--format".into(), "json".into()]).map(Into::into);
     let (mut stdout, mut stderr) = (Vec::new(), Vec::new());
-    partita::cli::run_with(&Registry::standard(), arguments, &mut stdout, &mut stderr, false);
+    partita::cli::run_with(&harms::registry(), arguments, &mut stdout, &mut stderr, false);
     serde_json::from_slice(&stdout).unwrap_or_else(|_| panic!("{command}: {}", String::from_utf8_lossy(&stderr)))
 }
 
@@ -44,6 +45,7 @@ fn rows(list: &Json) -> &[Json] {
 
 /// Returns the parts of a resolved scenario that no remedy may change.
 fn world(mut file: Json) -> Vec<Json> {
+    each_with(&mut file["faults"], "may_miss", &mut |fault| remove(fault, &["may_miss"]));
     let mut parts: Vec<_> = ["faults", "nemesis", "swarm", "network", "hypothesis", "duration", "settle", "warm_up"]
         .map(|part| file[part].clone())
         .into();
@@ -87,21 +89,30 @@ fn check_remedy(file: &Json, search: &Json, remedy: &Json) {
         .collect();
     let document = Document::from_value("generated", file).expect("not too deep");
     let changed = document.set_all(edits.iter().map(|(pointer, json)| (*pointer, json.as_str()))).expect("edits");
-    let changed = Scenario::read(&changed, &Registry::standard()).expect("a scenario");
-    assert_eq!(world(changed.resolved), world(read(file).resolved), "{remedy}");
+    let world_of = |document| world(Scenario::read(document, &harms::registry()).expect("a scenario").resolved);
+    assert_eq!(world_of(&changed), world_of(&document), "{remedy}");
+}
+
+/// Returns the scenario of a search. With one expectation, the verdict of a run is that of the check which the report speaks of.
+///
+/// Most scenarios of the general generator have too many defects for one remedy, so three in four have a planted harm instead.
+fn scenario(number: u64, table: &[Harm]) -> Json {
+    let expectation = match number % 8 {
+        0 => json!({ "availability": { "at_least": "80%" } }),
+        4 => json!({ "latency": { "quantile": 0.6, "at_most": "100ms" } }),
+        // The factor spreads few searches over the table.
+        _ => return table[(number * 17) as usize % table.len()].plant(number).harmed,
+    };
+    let mut file = generator::scenario(number + CASES_IN_CI);
+    file["hypothesis"] = json!({ "always": [expectation] });
+    file
 }
 
 #[test]
 fn every_row_of_why_is_true_when_its_command_is_run() {
-    let (mut all, mut remedies) = (0, 0);
+    let (mut all, mut remedies, table) = (0, 0, harms::table());
     for case in cases().step_by(ONE_IN) {
-        let mut file = generator::scenario(case);
-        // With one expectation, the verdict of a run is that of the check which the report speaks of.
-        let expectation = match case / ONE_IN as u64 % 2 {
-            0 => json!({ "availability": { "at_least": "97%" } }),
-            _ => json!({ "latency": { "quantile": 0.8, "at_most": "60ms" } }),
-        };
-        file["hypothesis"] = json!({ "always": [expectation] });
+        let file = scenario(case / ONE_IN as u64, &table);
         let path =
             Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("why-{}-{case}.json", env!("CARGO_CRATE_NAME")));
         std::fs::write(&path, file.to_string()).expect("a file");

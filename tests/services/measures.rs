@@ -85,6 +85,12 @@ fn a_saturated_store_is_busy_and_is_the_bottleneck() {
     assert_near(share(&run, "busy", &of_service("api")), 1.0, 0.01);
     assert!(matches!(of_api(&run, "most_waiting"), Quantity::Count(390..=405)), "{:?}", run.figures);
     assert_near(seconds(&run, "waited", "api"), 2.0, 0.05);
+    // The causes of three checks leave no room for the bottleneck on a screen.
+    let parts = |rate| {
+        let mut parts = parts(rate);
+        parts["hypothesis"] = json!({ "always": [always[0]] });
+        parts
+    };
     assert!(reports(&services, &parts("400/s")).iter().all(|text| text.contains("The bottleneck is api-0: ")));
     assert!(reports(&services, &parts("100/s")).iter().all(|text| !text.contains("bottleneck")));
 }

@@ -6,7 +6,7 @@ use partita::scenario::{Document, Registry, Run, RunOptions, Scenario};
 use serde_json::{Value as Json, json};
 
 /// Runs these services and clients for 4 s, with further parts of a scenario.
-fn run(services: &Json, clients: &Json, parts: Json) -> Run {
+pub fn run(services: &Json, clients: &Json, parts: Json) -> Run {
     let mut file =
         json!({ "version": 1, "title": "A test", "duration": "4s", "services": services, "clients": clients });
     file.as_object_mut().expect("an object").extend(parts.as_object().expect("an object").clone());
@@ -16,7 +16,7 @@ fn run(services: &Json, clients: &Json, parts: Json) -> Run {
 }
 
 /// A client with 50 operations per second, which takes four objects in turn.
-fn client(calls: &str, operations: Json) -> Json {
+pub fn client(calls: &str, operations: Json) -> Json {
     json!({ "calls": calls, "arrivals": { "constant": "50/s" }, "operations": operations, "keys": { "sequential": { "count": 4 } } })
 }
 
@@ -39,7 +39,7 @@ fn wipe(at: &str) -> Json {
     json!([{ "restart": { "where": { "all": { "of": "db" } }, "disk_keeps": "wiped", "at": at } }])
 }
 
-fn findings(run: &Run) -> Vec<Finding> {
+pub fn findings(run: &Run) -> Vec<Finding> {
     run.checks.iter().map(|check| run.details().finding(check).finding.clone()).collect()
 }
 
@@ -299,4 +299,12 @@ fn lag_lists_the_messages_that_expired() {
     assert_eq!((finding.verdict, omission.reason, omission.could_change_verdict), (Verdict::Holds, "expired", true));
     // 150 of the 200 messages are published after the crash, and the last ones may still be kept.
     assert!((130..=200).contains(&omission.count), "{omission:?}");
+}
+
+#[test]
+fn the_invariants_of_a_service_that_never_ran_are_not_tested() {
+    let crash = json!([{ "crash": { "where": { "all": { "of": "db" } }, "at": "0s" } }]);
+    let parts = json!({ "faults": crash, "heal": "nothing", "hypothesis": { "always": ["invariants"] } });
+    let run = run(&json!({ "db": { "raft": {} } }), &json!({ "c": client("db", json!({ "read": 1 })) }), parts);
+    assert_all(&run, Verdict::Inconclusive, &[]);
 }

@@ -104,7 +104,7 @@ fn an_old_answer_of_a_cache_is_explained_by_its_invalidation() {
 #[test]
 fn an_old_answer_of_a_store_is_explained_by_its_replica() {
     check("replica-cut", &["the replica db-2", "cut off from db-0 by the fault \"cut\""], &["busy"]);
-    check("replica-slow-apply", &["the replica db-1", "The cores of db-1 were busy"], &["fault"]);
+    check("replica-slow-apply", &["the replica db-1", "db-1 could not keep up"], &["fault"]);
     check("own-write-at-a-replica", &["had not yet applied that write of the leader db-0"], &["fault"]);
     check("small-quorums", &["A read waits for 1 and a write for 1 of the 3 copies", "\"far\""], &["leader"]);
     check("read-after-a-failover", &["db-0 was cut off from db-1 by the fault \"split\""], &[]);
@@ -113,7 +113,7 @@ fn an_old_answer_of_a_store_is_explained_by_its_replica() {
 
 #[test]
 fn replicas_that_disagree_are_explained_briefly() {
-    check("long-log", &["(1000 elements)", "The cores of db-1 were busy"], &["100, 101"]);
+    check("long-log", &["(1000 elements)", "db-1 could not keep up"], &["100, 101"]);
     check("no-repair", &["The replica db-2 lacks", "by the fault \"cut\""], &[]);
     check("split-brain", &["db-0 was cut off from db-1 by the fault \"split\""], &[]);
 }
@@ -181,4 +181,87 @@ fn a_trace_changes_no_explanation() {
             [true, false].map(|keep_trace| explanation_of(&scenario, RunOptions { seed: 1, keep_trace }));
         assert_eq!(with, without);
     }
+}
+
+#[test]
+fn a_setting_that_prolongs_the_harm_is_named() {
+    check("busy-replica", &["could not keep up"], &["jitter"]);
+    check("rare-commits", &["`commit_every`"], &["gc", "jitter"]);
+    check("silent-member", &["\"oom\"", "`session_timeout`"], &["gc"]);
+    check("late-replicas", &["asked for more replicas at 4s", "needs 4s to start"], &[]);
+    check("stalled-standby", &["\"stall\"", "waits for 3 of the 3 replicas"], &[]);
+}
+
+#[test]
+fn a_limit_that_is_too_tight_is_named() {
+    check("distant-voters", &["takes about 400ms", "`election_timeout` is at most 300ms"], &[]);
+    check("fallback-to-async", &["\"tor\"", "`else_after`"], &[]);
+    check("wrong-scaling-target", &["how busy the cores are, asked for no further replica"], &[]);
+    check("breaker-outlasts-outage", &["\"blip\"", "`open_for`"], &[]);
+    check("no-repair", &["runs without"], &[]);
+}
+
+#[test]
+fn the_lag_of_one_consumer_is_explained_by_its_partitions() {
+    check("hot-partition", &["one member alone reads each partition"], &[]);
+    check("crashed-member", &["\"oom\"", "`session_timeout`"], &["alone reads"]);
+}
+
+#[test]
+fn a_batch_job_is_named_wherever_it_takes_the_room() {
+    check("export-in-a-pool", &["for the batch job \"export\""], &[]);
+    let found = check("import-before-a-read", &["could not keep up", "for the batch job \"import\""], &[]);
+    assert_about(&found, "it needs about ", 8.0);
+}
+
+#[test]
+fn no_single_addition_is_called_lost() {
+    let checks = read("tests/services/witnesses/forgotten-additions").run(RunOptions { seed: 1, keep_trace: false });
+    let checks = checks.expect("a run").checks;
+    assert_parts(&checks[0].explanation, &["killed by the fault \"power\""], &["jitter"]);
+    assert_parts(&checks[1].explanation, &["cannot be told apart", "killed by the fault \"power\""], &["users-"]);
+}
+
+#[test]
+fn the_work_of_a_storm_is_split_like_its_arrivals() {
+    // A client retries only after its request has failed, long after the backlog has formed.
+    check("retries-of-two-layers", &["for retries by \"api\"", "for retries by \"users\""], &[]);
+}
+
+#[test]
+fn a_stuck_read_is_followed_to_the_dead_holder_of_its_lock() {
+    check("dead-lock-holder", &["for a lock that was held", "was killed by the fault \"oom\""], &["jitter"]);
+}
+
+#[test]
+fn a_sum_that_is_too_high_is_followed_to_a_repeated_addition() {
+    check("resent-additions", &["was repeated after it had reached its store", "\"lossy\""], &["disk"]);
+}
+
+#[test]
+fn a_shared_rate_limit_names_its_largest_user() {
+    let found = check("shared-rate-limit", &["were for \"crawler\""], &["(slow)"]);
+    assert_about(&found, "in that time, ", 100.0 * 120.0 / 140.0);
+}
+
+/// Returns the short report of `partita run`, in one line.
+fn report(name: &str) -> String {
+    let path = format!("{}/tests/services/witnesses/{name}.json", env!("CARGO_MANIFEST_DIR"));
+    let (mut stdout, mut stderr) = (Vec::new(), Vec::new());
+    let arguments = ["partita", "run", &path].map(Into::into);
+    partita::cli::run_with(&Registry::standard(), arguments, &mut stdout, &mut stderr, false);
+    String::from_utf8(stdout).expect("text").split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn a_fault_that_the_repeats_have_cleared_is_no_trigger() {
+    check("storm-beside-a-delay", &["\"rush\" (surge)", "\"jitter\" (latency)"], &[]);
+    let found = report("storm-beside-a-delay");
+    assert!(found.contains("its trigger: the fault \"rush\" (surge) ended at 3s."), "{found}");
+}
+
+#[test]
+fn a_second_refuted_check_leaves_the_cause_on_the_screen() {
+    let found = report("deposed-primary");
+    assert!(found.contains("still acted as the leader of epoch 1"), "{found}");
 }

@@ -75,7 +75,10 @@ impl WriteAnomalies {
                     Some(read) => text!("in the last read {}", clause(object.history, read)),
                     None => text!("at the end {}", end.holdings(key)),
                 };
-                text!("{}, which brings the total to {}, but {}.", clause(object.history, write), size(sum), found)
+                text!(
+                    "an addition to {}. The acknowledged ones come to {}, but {}. They cannot be told apart, so the last ones stand for those that are missing.",
+                    key, size(sum), found
+                )
             });
         }
     }

@@ -53,6 +53,13 @@ impl ShareTest {
         let could_change_verdict = Self { all: self.all + more, bad, ..self }.reached() != self.reached();
         omissions.into_iter().map(move |omission| Omission { could_change_verdict, ..omission })
     }
+
+    /// Marks an omission of bad operations if the target is reached only without them.
+    fn weigh_as_bad(self, omission: Omission) -> Omission {
+        let with_them = Self { all: self.all + omission.count, bad: self.bad + omission.count, ..self };
+        let could_change_verdict = self.reached() == Reached::Yes && with_them.reached() != Reached::Yes;
+        Omission { could_change_verdict, ..omission }
+    }
 }
 
 impl Evidence<'_> {
@@ -98,7 +105,8 @@ impl Evidence<'_> {
         let mut finding = finding
             .with_operations(bad.iter().copied().take(NAMED))
             .judging(test.all)
-            .omitting(test.weigh(demand.left_out));
+            .omitting(test.weigh(demand.left_out))
+            .omitting(demand.suppressed.map(|suppressed| test.weigh_as_bad(suppressed)));
         let due = bad.iter().map(|&index| self.history.operations[index].intended);
         finding.witness.failures_due = due.clone().min().zip(due.max()).filter(|_| demand.never_started == 0);
         finding.witness.never_started = demand.never_started;

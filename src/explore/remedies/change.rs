@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use partita_kernel::Span;
 use partita_scenario::{duration, unescaped};
 
 /// A value to set in the file, as by `--set`; `null` removes it.
@@ -40,6 +41,25 @@ impl Change {
                 (Action::Add(these), Action::Add(those)) => these.iter().all(|guard| those.contains(guard)),
                 (this, that) => this == that,
             }
+    }
+
+    /// Returns the change from this one's old value to the new value of `next`, if both are steps of one number.
+    pub(super) fn continued_by(&self, next: &Self) -> Option<Self> {
+        let (Action::Set { from, to: Some(step) }, Action::Set { to: to @ Some(_), .. }) =
+            (&self.action, &next.action)
+        else {
+            return None;
+        };
+        let is_number = step.is_number() || self.is_timing();
+        let is_same_setting = (&self.target, &self.edit.pointer) == (&next.target, &next.edit.pointer);
+        (is_number && is_same_setting && from != to && self.is_capacity == next.is_capacity)
+            .then(|| Self { action: Action::Set { from: from.clone(), to: to.clone() }, ..next.clone() })
+    }
+
+    /// Whether the change makes a duration so long that it cannot end within a run.
+    pub(super) fn outlasts(&self, run: Span) -> bool {
+        let span = |value: &Option<Value>| duration(value.as_ref()?.as_str()?).ok();
+        matches!(&self.action, Action::Set { from, to } if self.is_timing() && span(from) < Some(run) && span(to) >= Some(run))
     }
 
     /// Whether the change only gives a setting another duration, and does not switch it on or off.

@@ -37,6 +37,7 @@ pub(super) struct Passed {
     /// Its runs, each with the place of its seed.
     pub(super) runs: Vec<(usize, Outcome)>,
     pub(super) price: Vec<Cost>,
+    pub(super) relies_on_timing: bool,
 }
 
 impl Passed {
@@ -46,7 +47,14 @@ impl Passed {
 
     pub(super) fn rank(&self) -> impl Ord + use<> {
         let changes = &self.candidate.changes;
-        (self.merit(), loses_answers(&self.price), changes.len(), self.price.len(), changes[0].tier)
+        (
+            self.merit(),
+            self.relies_on_timing,
+            loses_answers(&self.price),
+            changes.len(),
+            self.price.len(),
+            changes[0].tier,
+        )
     }
 }
 

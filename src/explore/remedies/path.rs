@@ -87,5 +87,9 @@ pub(super) fn pinned_services(scenario: &Scenario, run: &Run) -> BTreeSet<String
         }
     }
     let named = run.names.iter().zip(&run.homes).filter(|(name, _)| texts.contains(name));
-    named.filter_map(|(_, home)| home.service.clone()).collect()
+    let has_count = |service: &String| {
+        let mut parts = scenario.resolved["services"][service].as_object().into_iter().flatten();
+        parts.any(|(_, part)| part.get("replicas").is_some() || part.get("count").is_some())
+    };
+    named.filter_map(|(_, home)| home.service.clone()).filter(has_count).collect()
 }

@@ -114,7 +114,7 @@ impl Plan {
     }
 
     /// Combines the changes that helped most with others. The partners are the candidates of the changed scenario, so they include
-    /// the settings of a guard that was just added.
+    /// the settings of a guard that was just added. A second step of the same number makes a single change.
     fn pairs(
         &mut self,
         original: &Original,
@@ -142,7 +142,11 @@ impl Plan {
                 Some(distance) => distance < HELPED || change.tier <= Tier::Number,
                 None => is_new(change),
             };
-            let partners = candidates(&self.schema, versions, &self.pinned).into_iter();
+            let partners = candidates(&self.schema, versions, &self.pinned);
+            let is_known = |it: &Change| alone(it).is_some();
+            let further = partners.iter().filter_map(|second| first.continued_by(second)).filter(|it| !is_known(it));
+            let further: Vec<_> = further.map(|change| Candidate { changes: vec![change], seed }).collect();
+            let partners = partners.into_iter();
             let is_repeated = |it: &Change| bases[..place].iter().any(|earlier| earlier.candidate.changes[0] == *it);
             let partners = partners.filter(|it| it.target != first.target && is_wanted(it) && !is_repeated(it));
             let mut partners: Vec<_> =
@@ -153,7 +157,7 @@ impl Plan {
                 _ => (2, u64::from(change.owner != first.owner), change.tier),
             });
             let pair = |(_, second)| Candidate { changes: vec![first.clone(), second], seed };
-            Some(partners.into_iter().take(PARTNERS).map(pair).collect())
+            Some(further.into_iter().chain(partners.into_iter().take(PARTNERS).map(pair)).collect())
         };
         bases.iter().enumerate().filter_map(round).collect()
     }

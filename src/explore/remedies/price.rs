@@ -33,7 +33,7 @@ enum Worse {
 const REPLICAS: &str = "replicas";
 
 /// The figures of a price, in the order in which they are shown.
-const PRICED: [(&str, Worse); 12] = [
+const PRICED: [(&str, Worse); 13] = [
     ("degraded", Worse::Undone),
     ("optional_calls_failed", Worse::Undone),
     ("lost_writes", Worse::Undone),
@@ -41,6 +41,7 @@ const PRICED: [(&str, Worse); 12] = [
     ("skipped_messages", Worse::Undone),
     ("expired_messages", Worse::Undone),
     ("availability", Worse::Lower),
+    ("fallbacks_to_async", Worse::Higher),
     ("stale_reads", Worse::Higher),
     ("answered_latency_p50", Worse::Slower),
     ("answered_latency_p99", Worse::Slower),
@@ -50,6 +51,8 @@ const PRICED: [(&str, Worse); 12] = [
 
 /// The smallest difference of two shares that counts.
 const SHARE: f64 = 0.001;
+/// The loss of availability from which a remedy sacrifices a client.
+const SACRIFICE: f64 = 0.05;
 /// The smallest factor between two times or counts that counts.
 const FACTOR: f64 = 1.2;
 
@@ -71,8 +74,9 @@ impl PricedFigures {
     }
 }
 
-/// Returns the figures that are worse in the second runs of these pairs.
-pub(super) fn price(pairs: &[[&PricedFigures; 2]]) -> Vec<Cost> {
+/// Returns the figures that are worse in the second runs of these pairs. Availability is the usual price of safety, but work left
+/// undone if the goal `is_of_service`: a better availability or latency.
+pub(super) fn price(pairs: &[[&PricedFigures; 2]], is_of_service: bool) -> Vec<Cost> {
     let keys: BTreeSet<_> = pairs.iter().flat_map(|[_, changed]| changed.0.keys()).collect();
     let cost = |key: &(usize, Subject)| {
         let (name, worse) = PRICED[key.0];
@@ -97,8 +101,10 @@ pub(super) fn price(pairs: &[[&PricedFigures; 2]]) -> Vec<Cost> {
             _ if name == REPLICAS => after > before,
             _ => after > before * FACTOR && quantity(before) != quantity(after),
         };
+        let is_undone_work =
+            worse == Worse::Undone || is_of_service && worse == Worse::Lower && before - after >= SACRIFICE;
         let before = Figure { name, subject: key.1.clone(), quantity: quantity(before) };
-        is_worse.then(|| Cost { before, after: quantity(after), is_undone_work: worse == Worse::Undone })
+        is_worse.then(|| Cost { before, after: quantity(after), is_undone_work })
     };
     keys.into_iter().filter_map(cost).collect()
 }

@@ -56,13 +56,15 @@ pub struct Control {
 pub struct Remedy {
     pub changes: Vec<Change>,
     pub edits: Vec<Edit>,
+    /// The ids of the faults that have no effect under some seed. The edits give them `may_miss`.
+    pub missed: Vec<String>,
     /// The number of seeds under which the hypothesis holds with these changes.
     pub holding: u64,
     /// The seed that it was screened with, if the search ended before it was run with all [`Remedies::seeds`].
     pub only_seed: Option<u64>,
     /// Whether it was run with all seeds, and enough of them fail without it.
     pub is_confirmed: bool,
-    /// Whether it avoids a violation of safety by other durations alone, which longer faults may defeat.
+    /// Whether it avoids a violation of safety by other durations alone, or by a duration that outlasts the load.
     pub relies_on_timing: bool,
     pub price: Vec<Cost>,
 }

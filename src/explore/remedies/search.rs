@@ -8,13 +8,13 @@
 //! passes all of them with a probability of about e^-k. For the same reason, the first change of a pair has to fail by itself
 //! under enough seeds: otherwise any second change might seem to complete it.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use serde_json::{Value, json};
 
 use partita_check::Class;
-use partita_kernel::Arrange;
+use partita_kernel::{Arrange, Span};
 use partita_scenario::{Document, Registry, Run, Scenario};
 
 use crate::needed_faults::NeededFaults;
@@ -74,6 +74,7 @@ pub struct RemedySearch {
     /// The file and the resolved scenario, of which the search edits the limits and the faults.
     file: Value,
     resolved: Value,
+    duration: Span,
     budget: SearchBudget,
     spent: SearchBudget,
     plan: Plan,
@@ -83,6 +84,8 @@ pub struct RemedySearch {
     /// The control experiment, before its start and after its end.
     planned_control: Option<Control>,
     control: Option<Control>,
+    /// The ids of the faults that no refuted check needs.
+    harmless: BTreeSet<String>,
     /// The rest of the current round.
     unscreened: VecDeque<Candidate>,
     /// The candidates that have passed the screening, and wait for their confirmation.
@@ -112,12 +115,14 @@ impl RemedySearch {
             resolved: scenario.resolved.clone(),
             plan: Plan::new(&original, scenario, run),
             original: Arc::new(original),
+            duration: scenario.duration,
             budget,
             spent: SearchBudget { runs: 1, events: run.events },
             stage: Stage::Seeds,
             unchanged: vec![Outcome::of(run)],
             planned_control: None,
             control: None,
+            harmless: BTreeSet::new(),
             unscreened: VecDeque::new(),
             waiting: Vec::new(),
             found: Vec::new(),
@@ -129,10 +134,13 @@ impl RemedySearch {
         search
     }
 
-    /// Also runs all seeds with the faults muted that the run needs. Generated faults differ from seed to seed, so it does that only
-    /// if all of them are in the file.
+    /// Allows the faults that the run does not need to miss. Also runs all seeds with the needed faults muted, if all of those are in
+    /// the file: generated faults differ from seed to seed.
     #[must_use]
-    pub fn with_control(mut self, run: &Run, needed: &[NeededFaults]) -> Self {
+    pub fn with_needed_faults(mut self, run: &Run, needed: &[NeededFaults]) -> Self {
+        let is_harmless = |place: &usize| needed.iter().all(|it| it.others.contains(place));
+        let harmless = needed.first().into_iter().flat_map(|it| it.others.iter().copied()).filter(is_harmless);
+        self.harmless.extend(harmless.map(|place| run.faults[place].id.clone()));
         let sets = needed
             .iter()
             .filter(|it| it.stopped_after.is_none())
@@ -141,18 +149,24 @@ impl RemedySearch {
         if faults.last().is_none_or(|&last| self.resolved["faults"].get(last).is_none()) {
             return self;
         }
-        let (mut edits, mut resolved) = (Vec::<Edit>::new(), self.resolved.clone());
-        for &place in &faults {
-            // If the faults are a parameter, each edit replaces the whole list, and has to include the earlier ones.
-            let versions = Versions { file: &self.file, resolved: &resolved };
-            let edit = versions.edit(&format!("/faults/{place}/muted"), json!(true));
-            resolved["faults"][place]["muted"] = json!(true);
-            edits.retain(|earlier| earlier.pointer != edit.pointer);
-            edits.push(edit);
-        }
+        let edits = self.fault_edits(faults.iter().copied(), "muted");
         let faults = faults.into_iter().map(|place| run.faults[place].id.clone()).collect();
         self.planned_control = Some(Control { faults, edits, failing: 0, inconclusive: 0 });
         self
+    }
+
+    /// Returns the edits that set a boolean field of some faults.
+    fn fault_edits(&self, faults: impl Iterator<Item = usize>, field: &str) -> Vec<Edit> {
+        let (mut edits, mut resolved) = (Vec::<Edit>::new(), self.resolved.clone());
+        for place in faults.filter(|&place| self.resolved["faults"].get(place).is_some()) {
+            // If the faults are a parameter, each edit replaces the whole list, and has to include the earlier ones.
+            let versions = Versions { file: &self.file, resolved: &resolved };
+            let edit = versions.edit(&format!("/faults/{place}/{field}"), json!(true));
+            resolved["faults"][place][field] = json!(true);
+            edits.retain(|earlier| earlier.pointer != edit.pointer);
+            edits.push(edit);
+        }
+        edits
     }
 
     /// Returns the next runs in their order, or none if the search has ended.
@@ -282,7 +296,12 @@ impl RemedySearch {
             self.tried += 1;
             if self.passes(candidate.seed, &outcome) {
                 let runs = vec![(candidate.seed, outcome)];
-                let passed = Passed { price: self.price(&runs), candidate, runs };
+                let passed = Passed {
+                    price: self.price(&runs),
+                    relies_on_timing: self.relies_on_timing(&candidate),
+                    candidate,
+                    runs,
+                };
                 if !self.withholds_load(&passed.candidate, &passed.price) {
                     self.waiting.push(passed);
                 }
@@ -330,11 +349,18 @@ impl RemedySearch {
     fn passes(&self, seed: usize, outcome: &Outcome) -> bool {
         let unchanged = &self.unchanged[seed];
         let is_good = if self.fails(seed) { outcome.holds() } else { outcome.is_no_worse_than(unchanged) };
-        is_good && !outcome.escapes_fault_of(unchanged)
+        is_good && !outcome.escapes_fault_of(unchanged, &self.harmless)
     }
 
     fn price(&self, runs: &[(usize, Outcome)]) -> Vec<Cost> {
-        price(&runs.iter().map(|(seed, run)| [&self.unchanged[*seed].figures, &run.figures]).collect::<Vec<_>>())
+        let pairs: Vec<_> = runs.iter().map(|(seed, run)| [&self.unchanged[*seed].figures, &run.figures]).collect();
+        price(&pairs, is_of_figure(self.unchanged[0].verdict))
+    }
+
+    /// Whether a candidate avoids a violation of safety by durations alone, or postpones something beyond the end of the load.
+    fn relies_on_timing(&self, Candidate { changes, .. }: &Candidate) -> bool {
+        self.unchanged[0].verdict.class() == Some(Class::Safety) && changes.iter().all(Change::is_timing)
+            || changes.iter().any(|change| change.outlasts(self.duration))
     }
 
     /// Whether a new guard hides a bug by refusing the requests that show it. That is a change of the load.
@@ -356,8 +382,9 @@ impl RemedySearch {
         let unchanged = &self.unchanged[candidate.seed];
         // A change that the faults miss has not helped, and neither has one that moves the failure to another seed.
         let is_moved = !self.fails(candidate.seed) && outcome.fails_like(&self.unchanged[0]);
-        let withholds_load = self.withholds_load(&candidate, &price(&[[&unchanged.figures, &outcome.figures]]));
-        let is_void = is_moved || withholds_load || outcome.escapes_fault_of(unchanged);
+        let withholds_load =
+            self.withholds_load(&candidate, &price(&[[&unchanged.figures, &outcome.figures]], false));
+        let is_void = is_moved || withholds_load || outcome.escapes_fault_of(unchanged, &self.harmless);
         let distance = if is_void { 1.0 } else { outcome.distance(unchanged) };
         self.rejected.push(Rejected { candidate, outcome, distance });
     }
@@ -426,14 +453,16 @@ impl RemedySearch {
         let failing = self.failing();
         let remedy = |passed: &Passed, has_all_seeds: bool| {
             let runs = if has_all_seeds { &passed.runs[..] } else { &passed.runs[..1] };
+            let missed: BTreeMap<_, _> = runs.iter().flat_map(|(_, run)| run.missed.clone()).collect();
             Remedy {
                 changes: passed.candidate.changes.clone(),
-                edits: edits(&passed.candidate.changes),
+                edits: [edits(&passed.candidate.changes), self.fault_edits(missed.keys().copied(), "may_miss")]
+                    .concat(),
+                missed: missed.into_values().collect(),
                 only_seed: (!has_all_seeds).then(|| runs[0].1.seed),
                 holding: runs.iter().filter(|(_, run)| run.holds()).count() as u64,
                 is_confirmed: has_all_seeds && failing >= ENOUGH_SEEDS,
-                relies_on_timing: self.unchanged[0].verdict.class() == Some(Class::Safety)
-                    && passed.candidate.changes.iter().all(Change::is_timing),
+                relies_on_timing: passed.relies_on_timing,
                 price: passed.price.clone(),
             }
         };

@@ -1,13 +1,16 @@
 //! One run of the search, and the part of its result that the search keeps.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use partita_check::Verdict;
-use partita_check::finding::{Finding, Measure, Witness};
+use partita_check::finding::{Finding, Witness};
+use partita_host::Touch;
 use partita_scenario::{Document, Registry, Run, Scenario};
+
+use crate::needed_faults::excess;
 
 use super::change::Edit;
 use super::price::PricedFigures;
@@ -60,6 +63,8 @@ pub struct Outcome {
     pub(super) events: u64,
     /// The findings that do not hold, each with its place among the findings of the same name and phase.
     pub(super) failed: Vec<(usize, Finding)>,
+    /// The faults of the file that had no effect and lack `may_miss`, by their indices. Their findings are not among the `failed`.
+    pub(super) missed: BTreeMap<usize, String>,
     /// The faults of the file by their ids, and the generated ones by their nemeses.
     faults: BTreeMap<String, FaultGroup>,
     pub(super) figures: PricedFigures,
@@ -70,29 +75,37 @@ struct FaultGroup {
     is_generated: bool,
     planned: u64,
     effective: u64,
+    /// Whether it changed nothing but readings of clocks. A design that reads no clock is immune to such a fault.
+    is_of_clocks: bool,
 }
 
 impl Outcome {
     pub(super) fn of(run: &Run) -> Self {
-        let mut failed = Vec::new();
+        let (mut failed, mut missed) = (Vec::new(), BTreeMap::new());
         for (place, check) in run.checks.iter().enumerate().filter(|(_, check)| check.verdict != Verdict::Holds) {
             let earlier = run.checks[..place].iter().filter(|it| (&it.name, it.phase) == (&check.name, check.phase));
             let finding = Finding { witness: Witness::default(), ..run.details().finding(check).finding.clone() };
-            failed.push((earlier.count(), finding));
+            let id = finding.subject.name.as_ref().filter(|_| finding.check == "touched");
+            match run.faults.iter().position(|fault| fault.nemesis.is_none() && id == Some(&fault.id)) {
+                Some(fault) => _ = missed.insert(fault, run.faults[fault].id.clone()),
+                None => failed.push((earlier.count(), finding)),
+            }
         }
         let mut faults = BTreeMap::<_, FaultGroup>::new();
         for fault in &run.faults {
             let group = faults.entry(fault.nemesis.as_ref().unwrap_or(&fault.id).clone()).or_default();
             group.is_generated = fault.nemesis.is_some();
+            group.is_of_clocks = !group.is_generated && fault.tally.of(Touch::ClockReadings) == fault.touched;
             group.planned += 1;
             group.effective += u64::from(fault.touched > 0);
         }
         let Run { seed, verdict, events, .. } = *run;
-        Self { seed, verdict, events, failed, faults, figures: PricedFigures::of(run) }
+        Self { seed, verdict, events, failed, missed, faults, figures: PricedFigures::of(run) }
     }
 
+    /// Whether the hypothesis holds, provided that the faults that [missed](Self::missed) are allowed to.
     pub(super) fn holds(&self) -> bool {
-        self.verdict == Verdict::Holds
+        self.failed.is_empty()
     }
 
     /// Returns the finding of this run for a check of another run, unless it holds here.
@@ -119,9 +132,12 @@ impl Outcome {
     }
 
     /// Whether the run was spared a fault that took effect in the unchanged run. Single generated faults miss by chance, so for
-    /// those it only compares the plans, and [`escapes_nemesis`] compares the effects over all seeds.
-    pub(super) fn escapes_fault_of(&self, unchanged: &Self) -> bool {
-        unchanged.faults.iter().filter(|(_, was)| was.effective > 0).any(|(name, was)| {
+    /// those it only compares the plans, and [`escapes_nemesis`] compares the effects over all seeds. The `harmless` faults may miss.
+    pub(super) fn escapes_fault_of(&self, unchanged: &Self, harmless: &BTreeSet<String>) -> bool {
+        let matters = |(name, was): &(&String, &FaultGroup)| {
+            was.effective > 0 && !was.is_of_clocks && !harmless.contains(*name)
+        };
+        unchanged.faults.iter().filter(matters).any(|(name, was)| {
             self.faults.get(name).is_none_or(|is| is.planned < was.planned || !is.is_generated && is.effective == 0)
         })
     }
@@ -143,18 +159,7 @@ impl Outcome {
 
 /// Whether a nemesis took effect in an unchanged run, and in none of the changed ones.
 pub(super) fn escapes_nemesis<'a>(unchanged: &[Outcome], changed: impl Iterator<Item = &'a Outcome> + Clone) -> bool {
-    let mut effective = unchanged.iter().flat_map(|run| &run.faults).filter(|(_, group)| group.effective > 0);
+    let mut effective =
+        unchanged.iter().flat_map(|run| &run.faults).filter(|(_, group)| group.is_generated && group.effective > 0);
     effective.any(|(name, _)| !changed.clone().any(|run| run.faults.get(name).is_some_and(|it| it.effective > 0)))
-}
-
-/// Returns the distance between the measured value of a finding and its limit, which is zero if it has none.
-fn excess(finding: &Finding) -> Option<f64> {
-    let number = |measure| match measure {
-        Measure::Count(count) => count as f64,
-        Measure::Share(share) => share as f64 / 1e9,
-        Measure::Ratio(ratio) => ratio as f64 / 1e9,
-        Measure::Duration(span) => span.as_nanos() as f64,
-        Measure::Never => f64::INFINITY,
-    };
-    Some((number(finding.measured?.value) - finding.limit.map_or(0.0, |limit| number(limit.bound))).abs())
 }

@@ -93,20 +93,22 @@ impl Failure<'_> {
         };
         let is_of_safety = check.verdict == Verdict::Refuted(Class::Safety);
         let most = if is_of_safety { check.operations.len().min(OPERATIONS) } else { 0 };
-        // The last operations of many give way first, then the last sentences, then all operations.
+        // The last operations of many give way first. A cause matters more than the other operations.
         // Where an order is impossible, it takes all of them to see it.
         let (all, least) = (sentences.len(), if check.prefix.is_some() { most } else { most.min(2) });
         let mut bodies: Vec<_> = (least..=most).rev().map(|shown| body(all, shown)).collect();
-        // The second sentence often has the cause, and then matters more than the operations.
-        let keeps_cause = |told| told == 1 && least > 0 && check.prefix.is_none();
-        bodies.extend((1..all).rev().map(|told| if keeps_cause(told) { body(2, 0) } else { body(told, least) }));
-        bodies.retain(|body| height(body, width) <= EXPLANATION_LINES);
+        let has_cause = run.details().finding(check).has_cause();
+        bodies.extend((has_cause && least > 0).then(|| body(all, 0)));
+        let fits = |body: &String| height(body, width) <= EXPLANATION_LINES;
+        bodies.retain(fits);
+        let whole = bodies.len();
+        bodies.extend((1..all).rev().map(|told| body(told, if has_cause { 0 } else { least })).filter(fits));
         let shortest = body(all.min(1), 0);
         let all_headlines = headlines(1 + LISTED);
         let mut forms: Vec<_> =
             bodies.iter().chain([&shortest]).map(|body| format!("{all_headlines}{body}")).collect();
-        // The first two sentences matter more than blank lines.
-        let spare = forms.len().saturating_sub(3);
+        // A cause, or else the first two sentences, matter more than blank lines.
+        let spare = if has_cause { whole.saturating_sub(1) } else { forms.len().saturating_sub(3) };
         forms.extend((self.checks.len() > 2).then(|| headlines(1) + &shortest));
         Part { forms, spare, weight: 4 }
     }
@@ -119,9 +121,10 @@ fn other_failures(run: &Run, failures: &[Failure<'_>], (width, paint): (usize, P
     }
     let mut forms = Vec::new();
     if failures.len() <= LISTED {
-        let each: Vec<_> = failures.iter().map(|failure| failure.part(run, (width, paint)).forms).collect();
-        forms.push(each.iter().filter_map(|forms| forms.first().cloned()).collect());
-        forms.push(each.iter().filter_map(|forms| forms.last().cloned()).collect());
+        let each: Vec<_> = failures.iter().map(|failure| failure.part(run, (width, paint))).collect();
+        forms.push(each.iter().filter_map(|part| part.forms.first().cloned()).collect());
+        forms.push(each.iter().filter_map(|part| part.forms.get(part.spare).cloned()).collect());
+        forms.push(each.iter().filter_map(|part| part.forms.last().cloned()).collect());
     }
     let checks: Vec<&Check> = failures.iter().flat_map(|failure| failure.checks.iter().copied()).collect();
     if checks.len() <= LISTED {
@@ -132,7 +135,8 @@ fn other_failures(run: &Run, failures: &[Failure<'_>], (width, paint): (usize, P
     let mut named = String::new();
     wrap(&mut named, &format!("Also not met: {}", names.join(", ")), "  ", width);
     forms.extend([named, format!("  and {} not met\n", more(checks.len(), "expectation"))]);
-    Part { spare: forms.len(), forms, weight: 3 }
+    let has_cause = failures.len() <= LISTED && checks.iter().any(|check| run.details().finding(check).has_cause());
+    Part { spare: if has_cause { 1 } else { forms.len() }, forms, weight: 3 }
 }
 
 /// Says what checks left out, where that could have changed their verdicts. Returns the forms of that text, the longest first.

@@ -51,6 +51,12 @@ impl ExplainedFinding {
         causes::links(&self.finding, &self.causes)
     }
 
+    /// Whether the explanation goes beyond what the checker saw.
+    #[must_use]
+    pub const fn has_cause(&self) -> bool {
+        !self.causes.is_empty()
+    }
+
     /// Whether all failures lie in the first election of a service.
     #[must_use]
     pub fn blames_first_election(&self) -> bool {
@@ -107,6 +113,7 @@ pub(crate) fn explain(
         Some(Lead::Wait(node, interval)) => {
             Vec::from_iter(explainer.map(|it| it.explain_wait(phase, (node, interval))))
         }
+        Some(Lead::StuckProbes) => Vec::from_iter(record(&|it| it.stuck_probes())),
         Some(Lead::BusyReplica(node)) => Vec::from_iter(record(&|it| it.busiest_service(&[node]))),
         Some(Lead::Strain(expectation, subject)) => Vec::from_iter(record(&|it| it.of_strain(&expectation, subject))),
         Some(Lead::Service { service, expectation, trail }) => {
@@ -114,7 +121,10 @@ pub(crate) fn explain(
             service.map_or_else(Vec::new, |service| {
                 let origin = origin(services, service, (&expectation, &run.windows), &finding);
                 let own = own_causes(service, &finding, &trail, account.as_ref());
-                merged(own, origin, record(&|it| it.of_witness(service, (&expectation, &finding), &trail)))
+                let mut causes =
+                    merged(own, origin, record(&|it| it.of_witness(service, (&expectation, &finding), &trail)));
+                causes.extend(record(&|it| it.removed_safeguards(service)));
+                causes
             })
         }
         Some(Lead::OldRead(history)) => Vec::from_iter(record(&|it| {
@@ -130,7 +140,9 @@ pub(crate) fn explain(
                 let group = scenario.subscription(scenario.routes.place(&service)?)?;
                 let members: Vec<_> =
                     (0..scenario.services.len()).filter(|&it| scenario.subscription(it) == Some(group)).collect();
-                it.oldest_message(group.0, &members)
+                let lag = it.load.largest_lag(*members.first()?);
+                let uncommitted = lag.and_then(|lag| it.uncommitted_messages(group.0, &members, lag));
+                uncommitted.or_else(|| it.oldest_message(group.0, &members))
             });
             oldest.into_iter().chain(consumer_events(run, service)).collect()
         }

@@ -4,14 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::finding::{Finding, Text, text};
 use partita_check::{Expectation, Phase, RoleLimit, Together, diverged_as_asked, stale_reads};
-use partita_host::{Key, NodeId, Request, RoleTaken, Value};
+use partita_host::{Key, NodeId, Request, RequestSpan, RoleTaken, SpanKind, SpanOutcome, Value};
 use partita_kernel::{Gather, Time};
-use partita_load::{History, Operation};
+use partita_load::{History, Operation, Outcome};
 
 use crate::explain::missing_writes::WriteLoss;
 use crate::explain::origin::read_twice;
 use crate::explain::words::names::named;
-use crate::explain::words::sentences::Account;
+use crate::explain::words::sentences::{Account, FailureSubject};
 use crate::judge::lead::ServiceTrail;
 use crate::observe::evidence::ServiceEvidence;
 
@@ -20,6 +20,11 @@ const FOLLOWED: usize = 16;
 
 /// The name of the count of a lock service's leases that ended without a release.
 const LEASES_EXPIRED: &str = "leases_expired";
+/// The name of the count of the times at which a primary stopped waiting for its replicas.
+const FALLBACKS_TO_ASYNC: &str = "fallbacks_to_async";
+
+/// The largest number of services, and of safeguards of one service, that are named.
+const LISTED: usize = 3;
 
 impl Account<'_, '_> {
     /// Explains the witness of a refuted expectation on a service, unless the witness is a missing write.
@@ -47,8 +52,39 @@ impl Account<'_, '_> {
             Expectation::Linearizable | Expectation::Consistent(_) => {
                 self.impossible_read(history, &trail.operations)
             }
+            Expectation::CounterBounds { .. } | Expectation::Queue(_) => {
+                let seen = witness(0)?;
+                let is_earlier =
+                    |it: &&Operation| it.request.key() == seen.request.key() && it.invoked <= seen.completed;
+                let repeated = self.repeated_write(history, history.operations.iter().filter(is_earlier));
+                repeated.or_else(|| self.restarted_store(service.scope.holder, seen.completed))
+            }
             _ => None,
         }
+    }
+
+    /// Explains the reads that did not complete after the load and the faults.
+    pub(crate) fn stuck_probes(&self) -> Option<Text> {
+        let (explainer, recovery) = (self.explainer, self.explainer.run.recovery.as_ref()?);
+        let stuck = recovery.probes.operations.iter().zip(&recovery.excused);
+        let stuck = stuck.filter(|(probe, is_excused)| !**is_excused && !probe.outcome.is_answered());
+        let node = |probe: &Operation| Some(explainer.run.scenario.clients.get(probe.client as usize)?.node);
+        let by_start: BTreeMap<_, _> =
+            stuck.filter_map(|(probe, _)| Some(((node(probe)?, probe.intended), &probe.request))).gather();
+        let cause = |(root, span): (usize, &RequestSpan)| {
+            let request = by_start.get(&(span.node, span.start)).filter(|_| span.kind == SpanKind::Operation)?;
+            (span.outcome != SpanOutcome::Done).then(|| explainer.cause_of_unfinished(root, request))
+        };
+        let causes = explainer.trees.all().iter().enumerate().filter_map(cause).collect();
+        self.of_failures(causes, FailureSubject::Witnesses("read", "that did not complete")).map(|it| it.sentences)
+    }
+
+    /// Explains the first of these operations that changed its object and was sent again.
+    fn repeated_write<'h>(&self, history: &History, operations: impl Iterator<Item = &'h Operation>) -> Option<Text> {
+        operations.filter(|it| !it.request.is_read()).find_map(|write| {
+            let reason = self.doubled_write(self.explainer.root_of_operation(history, write)?)?;
+            Some(text!("The write {} was repeated after it had reached its store.", history.id(write)).then(reason))
+        })
     }
 
     /// Explains a read that missed an acknowledged write. Both are operations of this history.
@@ -65,17 +101,16 @@ impl Account<'_, '_> {
             return self.doubled_write(self.explainer.root_of_operation(history, write)?);
         }
         let Some(stale) = stale_reads(history).into_iter().find(|stale| witnesses.contains(&stale.read)) else {
-            return witnesses.iter().map(|&it| &operations[it]).filter(|it| !it.request.is_read()).find_map(
-                |write| {
-                    let reason = self.doubled_write(self.explainer.root_of_operation(history, write)?)?;
-                    Some(
-                        text!("The write {} was repeated after it had reached its store.", history.id(write))
-                            .then(reason),
-                    )
-                },
-            );
+            return self.repeated_write(history, witnesses.iter().map(|&it| &operations[it]));
         };
-        let (read, write) = (&operations[stale.read], &operations[stale.overwritten_by]);
+        let (read, first_missed) = (&operations[stale.read], &operations[stale.overwritten_by]);
+        // The report shows the operations of the witness, so one of those is the better example.
+        let is_missed = |it: &&Operation| {
+            (it.request.key() == read.request.key() && matches!(it.outcome, Outcome::Ok(_)))
+                && (first_missed.completed <= it.invoked && it.completed < read.invoked)
+                && matches!(it.request, Request::Write { .. })
+        };
+        let write = witnesses.iter().map(|&it| &operations[it]).find(is_missed).unwrap_or(first_missed);
         let reason = self.old_read(history, read, write)?;
         Some(text!("The read {} missed the write {}.", history.id(read), history.id(write)).then(reason))
     }
@@ -89,6 +124,8 @@ impl Account<'_, '_> {
     ) -> Option<Text> {
         let explainer = self.explainer;
         match loss {
+            // The witness only stands for the lost additions, so its own tree shows nothing.
+            None if matches!(write.request, Request::Add { .. }) => self.restarted_store(store?, Time::MAX),
             Some(WriteLoss::Discarded(failover)) => {
                 let [old, new] = [&failover.old.0, &failover.new.0].map(|name| explainer.node_named(name));
                 let root = explainer.root_of_operation(history, write)?;
@@ -100,7 +137,8 @@ impl Account<'_, '_> {
                 }
                 let promoted = failover.promoted.unwrap_or(stored.end);
                 let earlier = self.hindrance(old?, new, (stored.start, stored.end));
-                earlier.or_else(|| self.hindrance(old?, new, (stored.end, promoted)))
+                let hindrance = earlier.or_else(|| self.hindrance(old?, new, (stored.end, promoted)));
+                Some(Text::from(hindrance).then(self.fallback_to_async(old?))).filter(|it| !it.is_empty())
             }
             Some(WriteLoss::Overwritten(update)) => {
                 let lease = update.lease.as_ref()?;
@@ -115,6 +153,40 @@ impl Account<'_, '_> {
             }
             Some(_) => None,
         }
+    }
+
+    /// Names the faults that killed a replica of a store before some time.
+    fn restarted_store(&self, store: usize, until: Time) -> Option<Text> {
+        let explainer = self.explainer;
+        explainer.run.reach.replicas(store).iter().find_map(|&node| {
+            let mut kills = explainer.kills(node, (Time::ZERO, until));
+            kills.retain(|kill| explainer.suspects.iter().any(|it| it.id == kill.id));
+            Some(text!("{} had been killed by {}.", explainer.who(&[node]), named(&kills)?))
+        })
+    }
+
+    fn fallback_to_async(&self, primary: NodeId) -> Option<Text> {
+        let mut counts = self.explainer.run.simulation.counts();
+        counts.find(|&(node, name, count)| (node, name) == (primary, FALLBACKS_TO_ASYNC) && count > 0)?;
+        Some(text!(
+            "In this run, {} gave up waiting for its replicas (`else_after`).",
+            self.explainer.who(&[primary])
+        ))
+    }
+
+    /// Names the safeguards that the file has removed from the stores behind a service.
+    pub(crate) fn removed_safeguards(&self, service: &ServiceEvidence<'_>) -> Option<Text> {
+        let scenario = self.explainer.run.scenario;
+        let of_service = |place: usize| {
+            let name = &scenario.services[place].name;
+            let removed = scenario.resolved["services"][name][scenario.kind_of(name)?]["without"].as_array()?;
+            let removed: Vec<_> =
+                removed.iter().filter_map(|it| Some(text!("`{}`", Text::prose(it.as_str()?)))).collect();
+            (!removed.is_empty())
+                .then(|| text!("{} runs without {}.", Text::service(name), Text::list(removed, LISTED)))
+        };
+        Some(Text::paragraph(service.behind().into_iter().filter_map(of_service).take(LISTED)))
+            .filter(|it| !it.is_empty())
     }
 
     fn second_holder(&self, locks: &ServiceEvidence<'_>, first: &Operation, second: &Operation) -> Option<Text> {

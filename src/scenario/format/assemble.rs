@@ -188,6 +188,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         varied: None,
         points,
         cancelled: None,
+        cleared_faults: Default::default(),
     };
     if problems.is_empty() {
         let places: Vec<_> = written_clients.iter().map(|(name, _)| &name.place).collect();

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use partita_check::finding::{Finding, FindingSubject, Measure};
+use partita_check::finding::{Finding, FindingSubject, Measure, Omission, Text, text};
 use partita_check::{Expectation, Phase, Verdict};
 use partita_kernel::Span;
 use partita_load::{History, Operation};
 
-use super::lead::{Judged, Lead};
+use crate::judge::lead::{Judged, Lead};
+use crate::model::scenario::Scenario;
 use crate::observe::endpoints::CallerFilter;
 use crate::observe::evidence::{ServiceEvidence, history_evidence};
 use crate::observe::finished::FinishedRun;
@@ -32,15 +33,24 @@ pub(crate) fn judge_against_store(
 ) -> Judged {
     let FinishedRun { scenario, windows, .. } = run;
     let named = subject.and_then(|name| Named::find(scenario, name));
-    let judge = |(store, reads): (Option<usize>, Reads)| {
+    let against = |store: Option<usize>, reads: &Reads| {
         let writes = services.iter().find(|service| Some(service.place()) == store).map(ServiceEvidence::writes);
         let own: Vec<usize> = (0..reads.places.len()).collect();
-        let (both, from) = hops::with_calls(reads.history, &own, writes.unwrap_or_default());
+        let (both, from) = hops::with_calls(reads.history.clone(), &own, writes.unwrap_or_default());
         let places: Vec<_> = from.into_iter().map(|place| reads.places[place?]).collect();
         let finding = Finding::of(expectation, phase, &history_evidence(scenario, &both, windows, None));
         let operations = finding.witness.operations.iter().map(|&place| both.operations[place].clone()).collect();
         let lead = finding.is_refuted().then(|| Lead::OldRead(History { clients: both.clients, operations }));
         (finding.renumbered(&places), lead)
+    };
+    let judge = |(store, reads): (Option<usize>, Reads)| {
+        let (finding, lead) = against(store, &reads);
+        let copy = store.filter(|_| truth.is_none() && !finding.is_refuted());
+        let upstream = copy
+            .into_iter()
+            .flat_map(|copy| sources_of(scenario, copy))
+            .find_map(|source| upstream_delay(scenario, (source, copy?), &against(Some(source), &reads).0));
+        (finding.omitting(upstream), lead)
     };
     let by_store = reads_by_store(run, services, named, truth.and_then(|name| scenario.routes.place(name)));
     let (mut findings, mut leads): (Vec<_>, Vec<_>) = by_store.into_iter().map(judge).unzip();
@@ -59,6 +69,29 @@ pub(crate) fn judge_against_store(
         None => judge((None, Reads::default())),
     };
     Judged { finding: finding.about(FindingSubject { name: subject.map(str::to_owned), service: None }), lead }
+}
+
+/// Returns the queues, topics and stores whose workers or followers write to a store.
+fn sources_of(scenario: &Scenario, store: usize) -> impl Iterator<Item = usize> {
+    let routes = &scenario.routes;
+    (0..scenario.services.len()).filter(move |&source| {
+        let mut consumers = routes.workers(source).iter().chain(routes.followers(source));
+        source != store && consumers.any(|&consumer| routes.answering_stores(consumer).contains(&store))
+    })
+}
+
+/// Describes the time that writes took from a source to the store, if the reads are too old by the writes to that source.
+fn upstream_delay(scenario: &Scenario, (source, store): (usize, usize), by_source: &Finding) -> Option<Omission> {
+    let age = by_source.measured.filter(|_| by_source.is_refuted())?.value;
+    let [source, store] = [source, store].map(|place| Text::service(&scenario.services[place].name));
+    let words = text!(
+        "the delay from {} to {}, with which an answer was {} old (`\"against\": {}` counts it)",
+        source,
+        store,
+        age,
+        source
+    );
+    Some(Omission { reason: "upstream", count: 1, words, could_change_verdict: true })
 }
 
 /// Groups the reads of the named callers by the service whose writes are the truth for them.

@@ -9,6 +9,7 @@ use crate::judge::age::judge_against_store;
 use crate::judge::agreement::FinalStates;
 use crate::judge::lead::{Judged, Lead, ServiceFinding, Symptom};
 use crate::judge::load::judge_load;
+use crate::judge::omissions::with_side_stores;
 use crate::judge::served::{Demand, demand_of};
 use crate::judge::{accounts, completeness, observations};
 use crate::model::descriptor::JudgedBy;
@@ -58,6 +59,7 @@ fn judge_services(
     };
     let judge = |service: &ServiceEvidence<'_>| {
         let ServiceFinding { finding, trail } = service.judge(phase, expectation, &run.windows);
+        let finding = with_side_stores(finding, (service, services), (phase, expectation), &run.windows);
         let lead = || Lead::Service { service: service.place(), expectation: expectation.clone(), trail };
         Judged { lead: finding.is_refuted().then(lead), finding }
     };
@@ -90,7 +92,8 @@ fn judge_callers(run: &FinishedRun<'_>, expectation: &Expectation, clause: &Clau
             }
             _ => finding,
         };
-        (finding, symptom(expectation).map(|symptom| Lead::Requests(callers, symptom)))
+        let probes = matches!(expectation, Expectation::Liveness { .. }).then_some(Lead::StuckProbes);
+        (finding, probes.or_else(|| symptom(expectation).map(|symptom| Lead::Requests(callers, symptom))))
     };
     // Failures also have a cause if they make a check inconclusive, as those before the first fault do.
     let has_failures = finding.verdict != Verdict::Holds && finding.witness.failures_due.is_some();

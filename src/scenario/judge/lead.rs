@@ -26,6 +26,8 @@ pub(crate) enum Lead {
     Requests(CallerFilter, Symptom),
     /// The node and the interval of the longest wait or the longest queue.
     Wait(NodeId, (Time, Time)),
+    /// The reads that did not complete after the load.
+    StuckProbes,
     /// The busiest replica, if each replica is judged by itself.
     BusyReplica(NodeId),
     /// Another expectation about the load of a client or service, or of all.

@@ -5,12 +5,15 @@ use std::cmp::Reverse;
 use partita_check::finding::{Finding, Omission, Text, text};
 use partita_check::{Expectation, Strain, Verdict, by_number};
 use partita_host::ReplicaLoad;
+use partita_kernel::Span;
 
 use crate::judge::accounts;
 use crate::judge::lead::Lead;
+use crate::judge::message_waits::with_waits_of_messages;
+use crate::judge::stalls::{shortfall, suppressed};
 use crate::model::hypothesis::Clause;
 use crate::observe::finished::FinishedRun;
-use crate::observe::load::{LoadWindow, Named};
+use crate::observe::load::{CacheReads, LoadWindow, Named};
 
 /// Judges an expectation of load for the named client, service or shard, or else for all.
 pub(crate) fn judge_load(
@@ -26,6 +29,9 @@ pub(crate) fn judge_load(
         Expectation::Busy { .. } if clause.what.is_per_replica => busiest_replica(finding, &load, named, judge),
         Expectation::Busy { .. } => with_busy_replicas(finding, &load, named, judge),
         Expectation::Hits { .. } => with_absent_reads(finding, &load, named, judge),
+        Expectation::Waited { .. } | Expectation::Waiting { .. } => {
+            with_waits_of_messages(finding, (&load, expectation), named, judge)
+        }
         _ => accounts::of_strain(finding, strain.as_ref(), &load, named),
     };
     let lead = match strain.and_then(|strain| load.place_of(&strain)) {
@@ -108,7 +114,24 @@ fn with_absent_reads(
             by_number(reads.unserved, "was", "were")
         )
     });
+    let suppressed = suppressed_reads(load, named, reads).map(|omission| {
+        let with_them = judge(&Strain::Hits { hits: reads.hits, reads: judged + omission.count });
+        Omission { could_change_verdict: with_them.verdict != finding.verdict, ..omission }
+    });
     Finding { explanation: finding.explanation.clone().then(unserved), ..finding }
         .judging(judged)
         .omitting([Omission { reason: "own_limit", count: held_back, words, could_change_verdict }])
+        .omitting(suppressed)
+}
+
+/// Estimates the reads that were not sent while no replica of the named cache ran.
+fn suppressed_reads(load: &LoadWindow<'_>, named: Option<Named>, reads: CacheReads) -> Option<Omission> {
+    let (window, simulation) = (load.window(), &load.run.simulation);
+    let running =
+        |node| window.iter().fold(Span::ZERO, |sum, it| sum + simulation.time_responsive(node, it.start, it.end));
+    let good_time = load.nodes(Some(named?)).into_iter().map(running).max()?;
+    let bad_time = window.iter().fold(Span::ZERO, |sum, it| sum + it.end.since(it.start)) - good_time;
+    let served = (reads.hits + reads.misses).saturating_sub(reads.unserved);
+    let missing = shortfall((served, good_time), (reads.unserved + reads.held_back, bad_time))?;
+    Some(suppressed(missing, "read", bad_time))
 }

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use partita_check::finding::{Finding, Measure, Omission, Text, text};
-use partita_check::{Verdict, by_number};
-use partita_host::Request;
+use partita_check::{Expectation, Phase, Verdict, Windows, by_number};
+use partita_host::{Key, NodeSet, Request};
 use partita_kernel::Time;
 use partita_load::{Operation, Outcome};
 
@@ -84,10 +84,44 @@ impl ServiceEvidence<'_> {
                 None => judged += 1,
             }
         }
-        let is_decisive = finding.verdict == Verdict::Holds && unjudged.values().sum::<usize>() as u64 > slack;
+        let outdated =
+            self.outdated_by_clocks(|index, write| counts(write.intended) && !missing.lost.contains(&index));
+        let holds = finding.verdict == Verdict::Holds;
+        let is_decisive = holds && unjudged.values().sum::<usize>() as u64 > slack;
         finding
             .judging(judged)
             .omitting(unjudged.into_iter().map(|(reason, count)| reason.omission(count, is_decisive)))
+            .omitting([Omission { could_change_verdict: holds && outdated.count > slack, ..outdated }])
+    }
+
+    /// Counts the acknowledged writes that got an earlier timestamp than a write that had got its own before they were sent. The last
+    /// writer wins, so they had no effect; but a later write hides that from the final state.
+    fn outdated_by_clocks(&self, is_counted: impl Fn(usize, &Operation) -> bool) -> Omission {
+        let stores = self.scope.stores.iter().map(|&store| &self.scenario.services[store].name);
+        let replicas: NodeSet = stores.flat_map(|name| self.simulation.replicas(name)).collect();
+        let (mut highest, mut own) = (BTreeMap::<(Key, Time), u64>::new(), BTreeMap::new());
+        let highest_before = |highest: &BTreeMap<(Key, Time), u64>, key, at| {
+            highest.range((key, Time::ZERO)..(key, at)).next_back().map_or(0, |(_, &reading)| reading)
+        };
+        for stamp in self.simulation.stamps().iter().filter(|stamp| replicas.contains(stamp.node)) {
+            let reading = highest_before(&highest, stamp.key, Time::MAX).max(stamp.reading);
+            highest.insert((stamp.key, stamp.at), reading);
+            let known: &mut u64 = own.entry((stamp.key, &stamp.value)).or_default();
+            *known = stamp.reading.max(*known);
+        }
+        let is_outdated = |&(index, write): &(usize, &Operation)| {
+            let Request::Write { key, value } = &write.request else { return false };
+            own.get(&(*key, value)).is_some_and(|&reading| reading < highest_before(&highest, *key, write.invoked))
+                && is_acknowledged_write(write)
+                && is_counted(index, write)
+        };
+        let count = self.history().operations.iter().enumerate().filter(is_outdated).count();
+        let words = text!(
+            "{} that lost to an older write with a later timestamp, and {} overwritten since",
+            Text::count(count, "acknowledged write"),
+            by_number(count, "was", "were")
+        );
+        Omission { reason: "outdated_by_clock", count: count as u64, words, could_change_verdict: false }
     }
 
     /// Returns the acknowledged writes of the service's clients that are outside its scope. No store has to receive them, so they
@@ -122,6 +156,33 @@ impl ServiceEvidence<'_> {
         };
         finding.omitting(removed.into_iter().map(omission))
     }
+}
+
+/// Lists the writes that were lost or doubled in the stores that a service reaches only by side calls, which make requests of their own.
+pub(crate) fn with_side_stores(
+    finding: Finding,
+    (service, all): (&ServiceEvidence<'_>, &[ServiceEvidence<'_>]),
+    (phase, expectation): (Phase, &Expectation),
+    windows: &Windows,
+) -> Finding {
+    let noun = match expectation {
+        Expectation::LostWrites { .. } if !finding.is_refuted() => "lost write",
+        Expectation::Doubled { .. } if !finding.is_refuted() => "doubled element",
+        _ => return finding,
+    };
+    let service = service.for_expectation(expectation);
+    let side_stores = &service.behind() - &service.scope.stores;
+    let is_side_store = |it: &&ServiceEvidence<'_>| {
+        it.place() != service.place() && side_stores.contains(&it.place()) && it.scenario.routes.is_store(it.place())
+    };
+    let omission = |store: &ServiceEvidence<'_>| {
+        let own = Some(store.judge(phase, expectation, windows).finding).filter(Finding::is_refuted)?;
+        let (count, name) = (measured_count(&own), Text::service(store.name()));
+        let words =
+            text!("{} of side calls to {} (`\"of\": {}` judges that store)", Text::count(count, noun), name, name);
+        Some(Omission { reason: "side_store", count, words, could_change_verdict: true })
+    };
+    finding.omitting(all.iter().filter(is_side_store).filter_map(omission))
 }
 
 /// Lists the lost writes that a phase does not count because they were due before it. Its faults may well have lost them.

@@ -5,8 +5,10 @@ use std::collections::BTreeSet;
 use partita_check::finding::{Omission, Text, UnservedDemand, text};
 use partita_check::{Phase, by_number};
 use partita_kernel::Span;
-use partita_load::{History, UnstartedOperation};
+use partita_load::{Arrivals, History, Operation, UnstartedOperation, Workload};
 
+use crate::judge::stalls::suppressed_operations;
+use crate::model::scenario::ClientSpec;
 use crate::observe::endpoints::CallerFilter;
 use crate::observe::finished::FinishedRun;
 use crate::observe::load::Named;
@@ -26,14 +28,23 @@ pub(crate) fn demand_of(run: &FinishedRun<'_>, callers: CallerFilter, phase: Pha
         windows.contains(phase, it.planned.at) && callers.contains_unstarted(scenario, recording, it)
     };
     let unstarted = recording.unstarted().iter().filter(is_meant);
+    let suppressed = |history: &History, is_counted: &dyn Fn(&Operation) -> bool| {
+        let due = history.operations.iter().filter(|it| windows.contains(phase, it.intended) && is_counted(it));
+        suppressed_operations(due.collect(), &run.load_in(phase).window(), limit)
+    };
     let Some(Named::Service(service)) = callers.named else {
         let is_late = |it: &&UnstartedOperation| it.waited > demand::timeout_of(scenario, it).min(limit);
+        let history = callers.history(scenario, recording, simulation);
+        let judged = history.as_ref().map_or(&recording.history, |(history, _)| history);
         let unserved = UnservedDemand {
             never_started: unstarted.clone().filter(is_late).count() as u64,
             left_out: without_session(unstarted.filter(|it| !is_late(it))).into(),
+            suppressed: suppressed(judged, &|it| {
+                scenario.clients.get(it.client as usize).is_some_and(is_closed_loop)
+            }),
             is_of_service: false,
         };
-        return Demand { history: callers.history(scenario, recording, simulation), unserved };
+        return Demand { history, unserved };
     };
     let calls = demand::of_services(scenario, service, simulation, callers.of_calls(scenario, service));
     let (History { clients, operations }, mut held_back, mut places) =
@@ -50,10 +61,18 @@ pub(crate) fn demand_of(run: &FinishedRun<'_>, callers: CallerFilter, phase: Pha
     // The sessions of a client are a limit of its own, like its bulkhead.
     let left_out = std::iter::once(own_limits(held_back.iter().map(|(_, guard)| guard.as_str())));
     let left_out = left_out.chain(without_session(unstarted)).collect();
+    let (history, places) = hops::with_calls(own, &places, calls.history);
+    let suppressed = suppressed(&history, &|_| true);
     Demand {
-        history: Some(hops::with_calls(own, &places, calls.history)),
-        unserved: UnservedDemand { never_started: 0, left_out, is_of_service: true },
+        history: Some((history, places)),
+        unserved: UnservedDemand { never_started: 0, left_out, suppressed, is_of_service: true },
     }
+}
+
+/// Whether a client sends less while its operations take long. A batch job sends its remaining items later.
+const fn is_closed_loop(client: &ClientSpec) -> bool {
+    let Workload::Generated(generated) = &client.written.workload else { return false };
+    matches!(generated.arrivals, Arrivals::ClosedLoop { .. }) && client.written.batch.is_none()
 }
 
 /// Describes the requests that limits of their callers held back, from the name of the guard of each.

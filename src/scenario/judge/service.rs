@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use partita_check::finding::{Finding, FindingSubject, Text};
 use partita_check::{Evidence, Expectation, Linearizability, Phase, Verdict, Windows, linearizable_as_asked};
 use partita_host::Key;
-use partita_kernel::Span;
+use partita_kernel::{Span, Time};
 
 use crate::judge::lead::{ServiceFinding, ServiceTrail};
 use crate::observe::evidence::ServiceEvidence;
@@ -69,6 +69,15 @@ impl ServiceEvidence<'_> {
             Some(advice) => Finding { explanation: advice, ..finding },
             None => finding,
         };
+        let finding =
+            match *expectation == Expectation::Invariants && finding.verdict == Verdict::Holds && !self.has_run() {
+                true => Finding::inconclusive("nothing", "No replica of the service ever ran.").of_check(
+                    &finding.check,
+                    phase,
+                    finding.expected,
+                ),
+                false => finding,
+            };
         let trail = ServiceTrail { operations: finding.witness.operations.clone(), ..trail };
         let finding = match &self.own().places {
             Some(places) => finding.renumbered(places),
@@ -84,6 +93,13 @@ impl ServiceEvidence<'_> {
         let service = self.name.to_owned();
         let subject = FindingSubject { name: self.is_named.then(|| service.clone()), service: Some(service) };
         ServiceFinding { finding: finding.about(subject), trail }
+    }
+
+    fn has_run(&self) -> bool {
+        let simulation = self.simulation;
+        simulation
+            .replicas(self.name)
+            .any(|node| !simulation.time_responsive(node, Time::ZERO, simulation.now()).is_zero())
     }
 
     /// Returns the name of any service of the scenario.

@@ -1,6 +1,6 @@
 //! A parsed and checked scenario, and the properties derived from it without a run.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -98,6 +98,8 @@ pub struct Scenario {
     pub(crate) points: Vec<Switch>,
     /// A flag that cancels the scenario's runs when it is set.
     pub(crate) cancelled: Option<&'static AtomicBool>,
+    /// For checks of a run, the faults that their explanations do not suspect. Both are indices into the run's lists.
+    pub(crate) cleared_faults: BTreeMap<usize, BTreeSet<usize>>,
 }
 
 #[derive(Clone)]
@@ -154,6 +156,13 @@ impl Scenario {
     pub const fn cancelled_by(mut self, flag: &'static AtomicBool) -> Self {
         self.cancelled = Some(flag);
         self
+    }
+
+    /// Returns this scenario with the faults that repeats of a run have cleared for each check. The run stays the same.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_cleared_faults(self, cleared_faults: BTreeMap<usize, BTreeSet<usize>>) -> Self {
+        Self { cleared_faults, ..self }
     }
 
     /// The flag that cancels the scenario's runs, if there is one.

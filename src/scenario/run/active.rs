@@ -36,7 +36,8 @@ impl Scenario {
     pub(crate) fn draw(&self, seed: u64) -> Result<Option<(Self, String)>, RunError> {
         let drawn = self.varied.as_ref().map(|varied| varied.draw(seed)).transpose().map_err(RunError::Drawn)?;
         Ok(drawn.map(|(scenario, description)| {
-            (Self { cancelled: self.cancelled, is_changed: self.is_changed, ..scenario }, description)
+            let cleared_faults = self.cleared_faults.clone();
+            (Self { cancelled: self.cancelled, cleared_faults, is_changed: self.is_changed, ..scenario }, description)
         }))
     }
 

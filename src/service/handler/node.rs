@@ -464,7 +464,9 @@ impl Node for HandlerNode {
             let waiting: usize = self.entry.iter().map(GateLine::waiting).sum();
             // Admitted requests may be waiting too, for a processor or a callee, so an empty line at the entry is not mentioned.
             let at_entry = if waiting == 0 { String::new() } else { format!(" and {waiting} not yet admitted") };
-            view.waits_for(format!("{} requests in progress{at_entry}", self.requests() - waiting));
+            let admitted = self.requests() - waiting;
+            let plural = if admitted == 1 { "" } else { "s" };
+            view.waits_for(format!("{admitted} request{plural} in progress{at_entry}"));
         }
     }
 }

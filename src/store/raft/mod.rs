@@ -101,7 +101,10 @@ impl Protocol for Raft {
     }
 
     fn declaration(&self) -> Declaration {
-        Declaration::of(self).with_fences().counting([REFUSED_BY_FENCE])
+        Declaration::of(self)
+            .with_fences()
+            .counting([REFUSED_BY_FENCE])
+            .with_election_timeout(self.election_timeout_max)
     }
 
     fn memory_bytes(&self, objects: u64) -> Option<u64> {

@@ -2,11 +2,12 @@
 
 use std::ops::Range;
 
-use partita_host::{SpanKind, SpanOutcome};
+use partita_host::{NodeId, SpanKind, SpanOutcome};
 use partita_kernel::{Span, Time};
 
 use super::explainer::Explainer;
 
+#[derive(Clone)]
 pub(crate) struct Message {
     /// The span in which the source accepted the message.
     pub(crate) serve: usize,
@@ -26,6 +27,8 @@ impl Message {
 pub(crate) struct Backlog<'w> {
     pub(crate) messages: Vec<Message>,
     pub(crate) workers: &'w [usize],
+    /// The replica that got the messages, if they are only those of one.
+    pub(crate) member: Option<NodeId>,
 }
 
 impl Backlog<'_> {
@@ -76,6 +79,6 @@ impl Explainer<'_> {
         // A message that was passed over is a duplicate, has expired, or is for other workers.
         let last = messages.iter().rfind(|it| !it.deliveries.is_empty()).map_or(0, |it| it.serve);
         messages.retain(|message| !message.deliveries.is_empty() || message.serve >= last);
-        Backlog { messages, workers }
+        Backlog { messages, workers, member: None }
     }
 }

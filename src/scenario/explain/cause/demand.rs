@@ -26,8 +26,17 @@ pub(crate) struct Demand {
     pub(crate) per_second: u64,
     /// The mean work for a request that got any; `None` if none did.
     pub(crate) cost: Option<Span>,
-    /// The nanoseconds of work for each sender, the largest first.
+    /// The nanoseconds of work that each sender asked for, the largest first.
     pub(crate) senders: Vec<(Sender, u128)>,
+}
+
+/// The requests of one sender that arrived in an interval, and the work that was done for it in that interval.
+#[derive(Default)]
+struct SentWork {
+    requests: usize,
+    /// The spans that the work belongs to.
+    served: BTreeSet<Option<usize>>,
+    nanos: u128,
 }
 
 /// Returns the rounded number of events per second.
@@ -38,20 +47,28 @@ pub(crate) fn per_second(count: usize, length: Span) -> u64 {
 
 impl<'a> Explainer<'a> {
     pub(crate) fn demand(&self, nodes: &[NodeId], (from, to): (Time, Time)) -> Demand {
-        let (mut requests, mut worked, mut senders) = (0, BTreeSet::new(), BTreeMap::<_, u128>::new());
-        let is_meant = self.among(nodes);
+        let (mut by_sender, is_meant) = (BTreeMap::<Sender, SentWork>::new(), self.among(nodes));
         for (index, span) in self.trees.all().iter().enumerate() {
             if !(from..to).contains(&span.start) || !is_meant(span.node) {
                 continue;
             }
-            requests += usize::from(is_request(span));
-            if span.kind == SpanKind::Work {
-                worked.insert(span.parent());
-                *senders.entry(self.sender(index)).or_default() += u128::from(span.end.since(span.start).as_nanos());
+            if is_request(span) {
+                by_sender.entry(self.sender(index)).or_default().requests += 1;
+            } else if span.kind == SpanKind::Work {
+                let sent = by_sender.entry(self.sender(index)).or_default();
+                sent.served.insert(span.parent());
+                sent.nanos += u128::from(span.end.since(span.start).as_nanos());
             }
         }
-        let cost = senders.values().sum::<u128>().checked_div(worked.len() as u128);
-        let mut senders: Vec<_> = senders.into_iter().collect();
+        let requests: usize = by_sender.values().map(|it| it.requests).sum();
+        let served: usize = by_sender.values().map(|it| it.served.len()).sum();
+        let cost = by_sender.values().map(|it| it.nanos).sum::<u128>().checked_div(served as u128);
+        // Under a backlog the cores work for earlier requests, so the work that was done only tells the cost of each sender's.
+        let asked = |sent: &SentWork| match sent.nanos.checked_div(sent.served.len() as u128).or(cost) {
+            Some(each) if sent.requests > 0 => each * sent.requests as u128,
+            _ => sent.nanos,
+        };
+        let mut senders: Vec<_> = by_sender.iter().map(|(&sender, sent)| (sender, asked(sent))).collect();
         senders.arrange_by_key(|&(_, nanos)| std::cmp::Reverse(nanos));
         Demand {
             requests: requests as u64,
@@ -74,6 +91,6 @@ impl<'a> Explainer<'a> {
     pub(crate) fn surges(&self, spans: impl Iterator<Item = usize>) -> Vec<&'a FaultReport> {
         let roots = spans.map(|span| &self.trees.all()[self.root_of(span)]);
         let places: Vec<_> = roots.map(|root| (root.node, (root.start, root.start))).collect();
-        active_at(&self.run.faults, &places, |_, harm| harm == Harm::Loads)
+        active_at(&self.suspects, &places, |_, harm| harm == Harm::Loads)
     }
 }

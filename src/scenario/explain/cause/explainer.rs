@@ -1,7 +1,9 @@
 //! The explainer of a run, and its lookups of services, shards and operations.
 
 use std::cell::OnceCell;
+use std::collections::BTreeSet;
 
+use partita_fault::FaultReport;
 use partita_host::{Key, NodeId, Request, SpanTrees};
 use partita_kernel::Time;
 use partita_load::{History, Operation};
@@ -17,6 +19,8 @@ static BACKGROUND_REQUEST: Request = Request::Read { key: Key::PROBE };
 pub(crate) struct Explainer<'a> {
     pub(crate) run: &'a FinishedRun<'a>,
     pub(crate) trees: &'a SpanTrees,
+    /// The faults that may be named for having been active. Repeats of the run have cleared the others.
+    pub(crate) suspects: Vec<&'a FaultReport>,
     /// The health probe log of each service that has probes.
     health: Vec<Option<HealthLog<'a>>>,
     /// The service of each node.
@@ -29,8 +33,8 @@ pub(crate) struct Explainer<'a> {
 }
 
 impl<'a> Explainer<'a> {
-    /// Returns `None` if the run kept no record of its requests.
-    pub(crate) fn new(run: &'a FinishedRun<'a>) -> Option<Self> {
+    /// Returns `None` if the run kept no record of its requests. `cleared` has indices into its faults.
+    pub(crate) fn new(run: &'a FinishedRun<'a>, cleared: &BTreeSet<usize>) -> Option<Self> {
         let FinishedRun { scenario, simulation, .. } = run;
         let (trees, health) = (run.spans.as_ref()?, run.life_cycles.health_logs(scenario));
         let mut services = vec![None; simulation.nodes().count()];
@@ -38,7 +42,18 @@ impl<'a> Explainer<'a> {
             simulation.replicas(&service.name).for_each(|node| services[node.0 as usize] = Some(place));
         }
         let leaderless = vec![OnceCell::new(); services.len()];
-        Some(Self { run, trees, health, services, leaderless, repetitions: OnceCell::new(), roots: OnceCell::new() })
+        let suspects = run.faults.iter().enumerate().filter(|(place, _)| !cleared.contains(place));
+        let suspects = suspects.map(|(_, fault)| fault).collect();
+        Some(Self {
+            run,
+            trees,
+            suspects,
+            health,
+            services,
+            leaderless,
+            repetitions: OnceCell::new(),
+            roots: OnceCell::new(),
+        })
     }
 
     /// Returns the health probe log of a node's service.

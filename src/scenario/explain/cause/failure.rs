@@ -84,6 +84,19 @@ impl<'a> Explainer<'a> {
         }
     }
 
+    /// Finds why an operation had no answer when it was abandoned: by its last failed attempt, or else by its longest wait.
+    pub(crate) fn cause_of_unfinished(&self, root: usize, request: &'a Request) -> RequestCause<'a> {
+        let spans = self.trees.all();
+        let is_failure = |&child: &usize| spans[child].has_failed() && spans[child].outcome != SpanOutcome::Open;
+        if let Some(failed) = self.trees.children(root).rfind(is_failure) {
+            return self.cause_of(failed, request);
+        }
+        match self.search_timeout(root, request) {
+            SearchStep::Descend(span, _) => self.cause_of(span, request),
+            SearchStep::Found(cause) => cause,
+        }
+    }
+
     /// Whether a liveness probe, rather than a fault, killed the process that a request needed.
     fn was_killed(&self, &RequestCause { kind, node, name, from, to, .. }: &RequestCause<'a>) -> bool {
         matches!((kind, name), (CauseKind::Died | CauseKind::Lost(CallLoss::Down), None))

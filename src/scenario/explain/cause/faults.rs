@@ -18,7 +18,7 @@ pub(crate) fn hits(fault: &FaultReport, node: NodeId) -> bool {
 /// Returns the faults that match `is_wanted` and were active at any of `places`. The result is empty unless these faults
 /// together cover at least half of the places.
 pub(crate) fn active_at<'f>(
-    faults: &'f [FaultReport],
+    faults: &[&'f FaultReport],
     places: &[Whereabouts],
     is_wanted: impl Fn(&FaultReport, Harm) -> bool,
 ) -> Vec<&'f FaultReport> {
@@ -29,7 +29,7 @@ pub(crate) fn active_at<'f>(
     let is_wanted =
         |fault: &&FaultReport| fault.touched > 0 && harm(fault.kind).is_some_and(|harm| is_wanted(fault, harm));
     let active: Vec<_> =
-        faults.iter().filter(is_wanted).filter(|fault| places.iter().any(|at| covers(fault, at))).collect();
+        faults.iter().copied().filter(is_wanted).filter(|fault| places.iter().any(|at| covers(fault, at))).collect();
     let covered = places.iter().filter(|at| active.iter().any(|fault| covers(fault, at))).count();
     if covered * 2 >= places.len() { active } else { Vec::new() }
 }

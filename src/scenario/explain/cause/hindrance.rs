@@ -21,6 +21,13 @@ pub(crate) enum Impairment {
     Degraded,
 }
 
+impl Impairment {
+    /// Whether the node could not do its part at all. The other impairments may have been too slight to matter.
+    pub(crate) const fn is_stop(self) -> bool {
+        matches!(self, Self::Down | Self::Paused | Self::CutOff(_))
+    }
+}
+
 pub(crate) struct Hindrance<'a> {
     pub(crate) node: NodeId,
     pub(crate) impairment: Impairment,
@@ -41,7 +48,9 @@ impl<'a> Explainer<'a> {
         let all = [Some(Impairment::Down), Some(Impairment::Paused), cut_off, bad_link, Some(Impairment::Degraded)];
         all.into_iter().flatten().find_map(|impairment| {
             let (mut faults, mut total) = (Vec::new(), Span::ZERO);
-            for fault in self.run.faults.iter().filter(|fault| fault.touched > 0 && hits(fault, node)) {
+            let candidates =
+                if impairment.is_stop() { self.run.faults.iter().collect() } else { self.suspects.clone() };
+            for fault in candidates.into_iter().filter(|fault| fault.touched > 0 && hits(fault, node)) {
                 let Some(start) = fault.start.map(|start| start.max(from)) else { continue };
                 let end = fault.end.map_or(to, |end| end.min(to));
                 let time = (start < end).then(|| self.time_impaired(fault, node, impairment, (start, end))).flatten();

@@ -20,6 +20,7 @@ pub(crate) mod repetitions;
 pub(crate) mod replicas;
 mod signature;
 pub(crate) mod time_shares;
+pub(crate) mod unapplied;
 pub(crate) mod write_route;
 
 use partita_check::Phase;
@@ -101,7 +102,7 @@ impl Explainer<'_> {
     /// Explains why requests or messages waited at a node.
     pub(crate) fn explain_wait(&self, phase: Phase, place: Whereabouts) -> Cause {
         let delays = |fault: &FaultReport, harm| prolongs(TimeUse::Within(SpanKind::HostWait), fault, harm);
-        let families = active_at(&self.run.faults, &[place], delays).into_iter().map(|fault| fault.kind).gather();
+        let families = active_at(&self.suspects, &[place], delays).into_iter().map(|fault| fault.kind).gather();
         let sentences = Account::new(self, phase).of_wait(place).unwrap_or_default();
         Cause::Wait { service: self.service_name(place.0), families, sentences }
     }

@@ -17,7 +17,7 @@ pub(crate) const BUSY: u128 = 85;
 pub(crate) const RECENT: Span = Span::from_secs(2);
 
 /// The smallest number of computations in an interval of saturation. Fewer may have met by chance.
-const FEWEST: usize = 20;
+pub(crate) const FEWEST: usize = 20;
 
 /// An overload begins at most this long before its trigger, if a busy period runs into it.
 const HEAD_START: Span = Span::from_secs(1);
@@ -107,12 +107,16 @@ impl<'a> Explainer<'a> {
         periods.retain(|period| within(period) * 10 >= waits.len());
         let is_typical = periods.iter().map(within).sum::<usize>() * 2 >= waits.len();
         let (from, to) = periods.into_iter().max_by_key(within).filter(|_| is_typical)?;
+        Some(((from, to), self.utilization(nodes, (from, to)).filter(|&busy| busy >= BUSY)?))
+    }
+
+    /// Returns the share of an interval in which the cores of these nodes worked, in percent.
+    fn utilization(&self, nodes: &[NodeId], (from, to): (Time, Time)) -> Option<u128> {
         let is_meant = self.among(nodes);
         let work = self.trees.all().iter().filter(|span| span.kind == SpanKind::Work && is_meant(span.node));
         let computed: u128 =
             work.map(|span| u128::from(span.end.min(to).since(span.start.max(from)).as_nanos())).sum();
-        let busy = (computed * 100).checked_div(self.core_time(nodes, (from, to))?)?.min(100);
-        (busy >= BUSY).then_some(((from, to), busy))
+        Some((computed * 100).checked_div(self.core_time(nodes, (from, to))?)?.min(100))
     }
 
     /// Returns the intervals in which a node's work exceeded the share [`BUSY`] of its cores by the most. Each begins when the
@@ -165,7 +169,7 @@ impl<'a> Explainer<'a> {
         };
         let is_recent = |fault: &FaultReport| fault.end.is_none_or(|end| earliest.since(end) <= RECENT);
         let earlier =
-            self.run.faults.iter().filter(|fault| fault.touched > 0 && is_recent(fault) && is_on_way(fault));
+            self.suspects.iter().copied().filter(|fault| fault.touched > 0 && is_recent(fault) && is_on_way(fault));
         let mut earlier: Vec<_> =
             earlier.filter_map(|fault| Some((fault.start.filter(|&it| it <= overloaded)?, fault))).collect();
         let last = earlier.iter().map(|&(start, _)| start).max().unwrap_or(Time::ZERO);

@@ -2,7 +2,7 @@
 
 use partita_check::LEADER;
 use partita_host::{CallLoss, Key, NodeId, NodeSet, Request, SpanKind, SpanOutcome};
-use partita_kernel::{Arrange, Span, Time};
+use partita_kernel::{Arrange, Span, SplitMix64, Time};
 
 use super::critical_path::TimeUse;
 use super::explainer::Explainer;
@@ -94,6 +94,30 @@ impl<'a> Explainer<'a> {
     /// Whether a caller could reach a replica both when a failed call began and when it ended.
     fn can_reach(&self, caller: NodeId, replica: NodeId, cause: &RequestCause<'_>) -> bool {
         [cause.from, cause.to].into_iter().all(|at| self.run.reach.reachable_at(caller, at).contains(replica))
+    }
+
+    /// Returns the typical time for a round trip without faults between the two closest replicas of a node's group.
+    pub(crate) fn shortest_round_trip(&self, node: NodeId) -> Option<Span> {
+        const SAMPLES: usize = 15;
+        let (scenario, peers) = (self.run.scenario, self.peers(node));
+        let zone = |node: NodeId| {
+            let service = self.service(node)?;
+            scenario.services[service]
+                .placement
+                .get((node.0 - self.run.reach.replicas(service)[0].0) as usize)
+                .copied()
+        };
+        let one_way = |from: NodeId, to: NodeId| {
+            let of_nodes = scenario.node_links.iter().rfind(|it| (it.0, it.1) == (from, to)).map(|it| &it.2);
+            let of_zones = scenario.zone_links.iter().rfind(|it| (Some(it.0), Some(it.1)) == (zone(from), zone(to)));
+            let link = of_nodes.or(of_zones.map(|it| &it.2)).unwrap_or(&scenario.link);
+            let mut draws = SplitMix64::new(0);
+            let mut samples = [(); SAMPLES].map(|()| link.latency.sample(&mut draws));
+            *samples.select_nth_unstable(SAMPLES / 2).1
+        };
+        let pairs =
+            peers.iter().enumerate().flat_map(|(place, &one)| peers[..place].iter().map(move |&other| (one, other)));
+        pairs.map(|(one, other)| one_way(one, other) + one_way(other, one)).min()
     }
 
     /// Returns the size of a minimal set of peers with which a replica can serve a request.

@@ -8,8 +8,7 @@ use partita_kernel::{Gather, Span, Time};
 
 use crate::explain::cause::backlog::{Backlog, Message};
 use crate::explain::cause::demand::per_second;
-use crate::explain::cause::hindrance::Impairment;
-use crate::explain::words::names::{rounded, rounded_instant};
+use crate::explain::words::names::{percent, rounded, rounded_instant};
 use crate::explain::words::sentences::{Account, FailureSubject};
 
 /// The smallest number of messages from which a rate is computed.
@@ -17,6 +16,8 @@ const FEWEST: usize = 10;
 
 /// The first part of a stall, in which a fault has to be active to explain it.
 const ONSET: Span = Span::from_millis(200);
+
+const SILENT_MEMBER: &str = "; a group waits for a silent member until its `session_timeout`";
 
 impl Account<'_, '_> {
     /// Explains the message of a source that took these workers longest in the phase.
@@ -28,7 +29,7 @@ impl Account<'_, '_> {
             true => "was never delivered".into(),
             false => text!("took {}", rounded(message.age())),
         };
-        let reason = self.slow_message(&backlog, oldest)?;
+        let reason = self.slow_message(&backlog, oldest).or_else(|| self.slow_partition(&backlog, oldest))?;
         Some(text!("The oldest message arrived at {}, and {}.", rounded_instant(message.arrived), end).then(reason))
     }
 
@@ -93,7 +94,9 @@ impl Account<'_, '_> {
         if message.ended.since(first).times(2) >= message.age() && !message.deliveries.is_empty() {
             let deliveries = &message.deliveries;
             let worked = deliveries.iter().fold(Span::ZERO, |sum, &it| sum + spans[it].end.since(spans[it].start));
-            return failures(deliveries, "that failed").or_else(|| {
+            let failed =
+                failures(deliveries, "that failed").map(|it| it.then(self.late_redelivery(backlog, message)));
+            return failed.or_else(|| {
                 let repeats = (deliveries.len() > 1).then(|| text!("It was delivered {} times.", deliveries.len()));
                 let time = (worked.times(2) >= message.age()).then(|| self.time_of_deliveries(deliveries)).flatten();
                 Some(Text::from(repeats).then(time)).filter(|it| !it.is_empty())
@@ -126,9 +129,10 @@ impl Account<'_, '_> {
             return None;
         }
         let rates = text!(
-            "For {} before that, {} arrived per second, and the workers finished {}.",
+            "For {} before that, {} arrived per second{} finished {}.",
             rounded(length),
             Text::count(arriving, "message"),
+            backlog.member.map_or(", and the workers".into(), |it| text!(" for {}, and it", explainer.who(&[it]))),
             leaving
         );
         let reason =
@@ -136,17 +140,71 @@ impl Account<'_, '_> {
         Some(rates.then(self.surge(build_up.iter().map(|message| message.serve))).then(reason))
     }
 
+    /// Explains a message of a topic by its own consumer, whose partitions the other members do not help with.
+    fn slow_partition(&self, backlog: &Backlog<'_>, place: usize) -> Option<Text> {
+        let (spans, message) = (self.explainer.trees.all(), &backlog.messages[place]);
+        let consumer = |message: &Message| message.deliveries.first().map(|&first| spans[first].node);
+        let member = consumer(message).filter(|_| self.is_of_group(backlog))?;
+        let own = backlog.messages.iter().filter(|it| consumer(it) == Some(member)).cloned().collect();
+        let own = Backlog { messages: own, workers: backlog.workers, member: Some(member) };
+        let members: usize = backlog.workers.iter().map(|&it| self.explainer.run.reach.replicas(it).len()).sum();
+        let delivered = backlog.messages.iter().filter(|it| !it.deliveries.is_empty()).count();
+        let onset = (message.arrived, message.arrived + ONSET);
+        if let Some(stop) = self.stopped_worker(backlog, message, onset) {
+            let wait = spans[message.deliveries[0]].start.since(message.arrived);
+            return Some(stop.then(text!("It was first delivered {} later{}.", rounded(wait), SILENT_MEMBER)));
+        }
+        // The member has at least one and a half times its fair share.
+        (own.messages.len() * members * 2 >= delivered * 3).then_some(())?;
+        let share = text!(
+            "{} got {} of the messages, because one member alone reads each partition.",
+            self.explainer.who(&[member]),
+            percent((own.messages.len() * 100 / delivered) as u64)
+        );
+        Some(share.then(self.slow_message(&own, own.messages.iter().position(|it| it.serve == message.serve)?)))
+    }
+
     /// Explains an interval without deliveries that outlasts the fault with which it began.
     fn stall(&self, backlog: &Backlog<'_>, message: &Message, (from, to): (Time, Time)) -> Option<Text> {
         let onset = (from, to.min(from + ONSET));
         let stop = self.stopped_worker(backlog, message, onset)?;
-        let is_in_group = |&worker: &usize| self.explainer.run.scenario.subscription(worker).is_some();
-        let group = backlog
-            .workers
-            .iter()
-            .any(is_in_group)
-            .then_some("; a group waits for a silent member until its `session_timeout`");
+        let group = self.is_of_group(backlog).then_some(SILENT_MEMBER);
         Some(stop.then(text!("No worker took a message for the next {}{}.", rounded(to.since(from)), group)))
+    }
+
+    fn is_of_group(&self, backlog: &Backlog<'_>) -> bool {
+        backlog.workers.iter().any(|&worker| self.explainer.run.scenario.subscription(worker).is_some())
+    }
+
+    /// Explains the time from the crash of a worker to the next delivery of its message, if that is most of the message's age.
+    fn late_redelivery(&self, backlog: &Backlog<'_>, message: &Message) -> Option<Text> {
+        let spans = self.explainer.trees.all();
+        let pairs = message.deliveries.windows(2).map(|pair| (&spans[pair[0]], &spans[pair[1]]));
+        let gaps = pairs.filter(|(lost, _)| lost.outcome == SpanOutcome::Crashed);
+        let gap =
+            gaps.map(|(lost, next)| next.start.since(lost.end)).max().filter(|gap| gap.times(2) >= message.age())?;
+        let rule = match self.is_of_group(backlog) {
+            true => SILENT_MEMBER,
+            false => "; a queue waits for a silent worker until its `visibility_timeout`",
+        };
+        Some(text!("The next delivery came {} later{}.", rounded(gap), rule))
+    }
+
+    /// Explains a lag of which most messages had been processed.
+    pub(crate) fn uncommitted_messages(&self, source: usize, workers: &[usize], lag: u64) -> Option<Text> {
+        let backlog = self.explainer.backlog(source, workers);
+        let mut steps: Vec<(Time, i64)> =
+            backlog.messages.iter().flat_map(|it| [(it.arrived, 1), (it.ended, -1)]).collect();
+        steps.sort_unstable();
+        let levels = steps.iter().scan(0, |level, (_, step)| {
+            *level += step;
+            Some(*level)
+        });
+        let most = u64::try_from(levels.max()?).ok().filter(|&most| most > 0 && most * 2 < lag)?;
+        Some(text!(
+            "At most {} of them had not been processed yet. A processed message counts until its offset is committed (`commit_every`).",
+            most
+        ))
     }
 
     /// Returns a sentence on a fault that stopped a worker or the source of a message for most of an interval.
@@ -154,8 +212,7 @@ impl Account<'_, '_> {
         let (explainer, source) = (self.explainer, self.explainer.trees.all()[message.serve].node);
         let workers = backlog.workers.iter().flat_map(|&worker| explainer.run.reach.replicas(worker)).copied();
         let mut stops = workers.chain([source]).filter_map(|node| explainer.hindrance(node, Some(source), interval));
-        let stop = stops
-            .find(|it| matches!(it.impairment, Impairment::Down | Impairment::Paused | Impairment::CutOff(_)))?;
+        let stop = stops.find(|it| it.impairment.is_stop())?;
         Some(text!("At that time, {}.", self.impairment(&stop)))
     }
 

@@ -7,8 +7,9 @@ use partita_kernel::Time;
 
 use crate::explain::cause::faults::active_at;
 use crate::explain::cause::hindrance::{Hindrance, Impairment};
-use crate::explain::cause::overload::BUSY;
-use crate::explain::words::names::{named, percent};
+use crate::explain::cause::overload::{BUSY, FEWEST};
+use crate::explain::cause::unapplied::UnappliedWrites;
+use crate::explain::words::names::{named, percent, rounded};
 use crate::explain::words::sentences::Account;
 
 impl Account<'_, '_> {
@@ -54,7 +55,7 @@ impl Account<'_, '_> {
     /// Returns a sentence on the faults that were active at the clock of a node.
     pub(crate) fn wrong_clock(&self, node: NodeId, at: Time) -> Option<Text> {
         let is_of_clock = |fault: &FaultReport, _| fault.tally.of(Touch::ClockReadings) > 0;
-        let faults = named(&active_at(&self.explainer.run.faults, &[(node, (at, at))], is_of_clock))?;
+        let faults = named(&active_at(&self.explainer.suspects, &[(node, (at, at))], is_of_clock))?;
         Some(text!("The clock of {} was wrong due to {}.", self.explainer.who(&[node]), faults))
     }
 
@@ -66,12 +67,38 @@ impl Account<'_, '_> {
         served: (Time, Time),
         until: Time,
     ) -> Option<Text> {
-        let hindrance = |interval| self.hindrance(replica, Some(writer), interval);
-        hindrance(served).or_else(|| hindrance((served.0, until))).or_else(|| {
-            let (computed, cores) = self.load.busy_nodes(&[replica])?;
-            let busy = u128::from(computed.as_nanos()) * 100 / u128::from(cores.as_nanos().max(1));
-            let who = self.explainer.who(&[replica]);
-            (busy >= BUSY).then(|| text!("The cores of {} were busy {} of the time.", who, percent(busy as u64)))
+        let hindrance = |interval| self.explainer.hindrance(replica, Some(writer), interval);
+        let found = hindrance(served).or_else(|| hindrance((served.0, until)));
+        let is_stopped = found.as_ref().is_some_and(|it| it.impairment.is_stop());
+        let overload = (!is_stopped).then(|| self.busy_replica(replica, writer, (served.0, until))).flatten();
+        // A slow link does not explain a busy replica.
+        let found = found.filter(|it| overload.is_none() || it.impairment == Impairment::Degraded);
+        let fault = found.map(|it| text!("At that time, {}.", self.impairment(&it)));
+        Some(Text::from(overload).then(fault)).filter(|it| !it.is_empty())
+    }
+
+    /// Says that a replica's cores were saturated, or that they had earlier writes to apply for most of an interval.
+    fn busy_replica(&self, replica: NodeId, writer: NodeId, (from, to): (Time, Time)) -> Option<Text> {
+        let (explainer, who) = (self.explainer, self.explainer.who(&[replica]));
+        let (work, cores) = self.load.busy_nodes(&[replica])?;
+        let busy = u128::from(work.as_nanos()) * 100 / u128::from(cores.as_nanos().max(1));
+        if busy >= BUSY {
+            return Some(text!(
+                "{} could not keep up: its cores were busy {} of the time.",
+                who,
+                percent(busy as u64)
+            ));
+        }
+        let UnappliedWrites { writes, since, cost, wait } = explainer.unapplied_writes(replica, writer, from)?;
+        (wait.times(2) >= to.since(from) && writes.len() >= FEWEST).then(|| {
+            text!(
+                "{} could not keep up: {} had come in {}, and it needs about {} for each.",
+                who,
+                Text::count(writes.len(), "write"),
+                rounded(from.since(since)),
+                rounded(cost)
+            )
+            .then(self.largest_sender(&writes, "those"))
         })
     }
 

@@ -5,6 +5,7 @@ pub(crate) mod behind_guards;
 pub(crate) mod causes;
 pub(crate) mod hindrances;
 pub(crate) mod late_answers;
+mod locks;
 pub(crate) mod names;
 pub(crate) mod old_answers;
 pub(crate) mod overload;

@@ -1,12 +1,10 @@
 //! The names of nodes, faults and uses of time in sentences.
 
-use std::collections::BTreeSet;
-
 use partita_check::BILLION;
 use partita_check::finding::{Text, text};
 use partita_fault::FaultReport;
 use partita_host::{NodeId, SpanKind};
-use partita_kernel::{Gather, Span, Time};
+use partita_kernel::{Span, Time};
 
 use crate::explain::cause::critical_path::TimeUse;
 use crate::explain::cause::explainer::Explainer;
@@ -14,19 +12,16 @@ use crate::explain::cause::time_shares::TimeShares;
 
 /// The maximum number of nodes or activities that a sentence names.
 const NAMED: usize = 3;
+const NAMED_FAULTS: usize = 2;
 
 pub(crate) fn percent(percent: u64) -> Text {
     Text::share(percent * (BILLION / 100))
 }
 
-/// Names one fault, or counts several; `None` if there is none.
+/// Names the first faults, and counts the others; `None` if there is none.
 pub(crate) fn named(faults: &[&FaultReport]) -> Option<Text> {
-    let families: BTreeSet<_> = faults.iter().map(|fault| fault.kind).gather();
-    match faults {
-        [] => None,
-        [fault] => Some(text!("the fault {}", Text::fault(&fault.id, fault.kind))),
-        _ => Some(text!("{} faults ({})", faults.len(), Text::join(families, ", "))),
-    }
+    let list = Text::list(faults.iter().map(|fault| Text::fault(&fault.id, fault.kind)), NAMED_FAULTS);
+    faults.first().map(|_| text!("the {} {}", if faults.len() == 1 { "fault" } else { "faults" }, list))
 }
 
 /// Rounds a duration to three significant digits.

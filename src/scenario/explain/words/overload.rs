@@ -1,5 +1,7 @@
 //! The sentences on overload: when replicas could not keep up, what they were sent, and by whom.
 
+use std::collections::BTreeMap;
+
 use partita_check::Phase;
 use partita_check::finding::{Text, text};
 use partita_fault::FaultReport;
@@ -13,6 +15,7 @@ use crate::explain::cause::repetitions::RepeatKind;
 use crate::explain::words::names::{named, percent, rounded, rounded_instant};
 use crate::explain::words::sentences::{Account, Condition, with_fault};
 use crate::format::faults::{Harm, harm};
+use crate::model::service::{ScaleSpec, Target};
 
 /// The maximum number of senders that a sentence names.
 const SENDERS: usize = 3;
@@ -66,7 +69,46 @@ impl<'a> Account<'_, 'a> {
             waiting
         );
         let demand = build_up.and_then(|interval| self.demand(nodes, interval, &triggers, true));
-        Some(cores.then(demand).then(trigger))
+        let scaling = build_up.and_then(|interval| self.scaling(nodes[0], interval));
+        Some(cores.then(demand).then(trigger).then(scaling))
+    }
+
+    /// Says how the autoscaler of a node's service reacted to an overload in an interval.
+    pub(crate) fn scaling(&self, node: NodeId, (from, to): (Time, Time)) -> Option<Text> {
+        let (run, service) = (self.explainer.run, self.explainer.service(node)?);
+        let decided = run.life_cycles.0.iter().find(|it| it.service == service)?.scaler.as_ref()?.decided();
+        let spec = &run.scenario.services[service];
+        let ScaleSpec { ready_after, target, .. } = spec.operated.scale.as_ref()?.value;
+        let is_late =
+            |pair: &&[(Time, u32)]| pair[0].1 < pair[1].1 && from < pair[1].0 + ready_after && pair[1].0 <= to;
+        if let Some(raise) = decided.windows(2).find(is_late) {
+            return Some(text!(
+                "The autoscaler asked for more replicas at {}, and a new one needs {} to start (`ready_after`).",
+                raise[1].0,
+                ready_after
+            ));
+        }
+        let &(_, wanted) = decided.iter().rfind(|&&(at, _)| at <= from)?;
+        Some(match wanted == spec.what.replicas() {
+            true => text!("The autoscaler was at its maximum of {}.", Text::count(wanted, "replica")),
+            false => {
+                let signal = match target {
+                    Target::Busy(_) => "how busy the cores are",
+                    Target::Requests(_) => "the requests in progress",
+                    Target::Messages(_) => "the messages that wait",
+                };
+                text!("The autoscaler, whose `target` is {}, asked for no further replica in that time.", signal)
+            }
+        })
+    }
+
+    /// Names the largest sender of these spans, if they have several.
+    pub(crate) fn largest_sender(&self, spans: &[usize], which: &'static str) -> Option<Text> {
+        let mut counts = BTreeMap::<Sender, u64>::new();
+        spans.iter().for_each(|&span| *counts.entry(self.explainer.sender(span)).or_default() += 1);
+        let (&largest, count) = counts.iter().max_by_key(|(_, count)| **count).filter(|_| counts.len() > 1)?;
+        let share = percent(count * 100 / spans.len() as u64);
+        Some(text!("Of {}, {} were for {}.", which, share, self.sender(largest, (Time::ZERO, Time::ZERO), &[])))
     }
 
     /// Whether a surge is among the triggers, and the work in an interval was for first attempts at their usual cost. Then a fault
@@ -138,7 +180,7 @@ impl<'a> Account<'_, 'a> {
                 Some(client) if client.written.batch.is_some() => text!("the batch job {}", explainer.owner(node)),
                 Some(_) => {
                     let is_new = |fault: &FaultReport| named_elsewhere.iter().all(|it| it.id != fault.id);
-                    let surges = active_at(&explainer.run.faults, &[(node, interval)], |fault, harm| {
+                    let surges = active_at(&explainer.suspects, &[(node, interval)], |fault, harm| {
                         harm == Harm::Loads && is_new(fault)
                     });
                     text!("{}{}", explainer.owner(node), with_fault(&surges, |fault| text!(" under {}", fault)))

@@ -7,9 +7,9 @@ use partita_kernel::Time;
 
 use crate::explain::cause::critical_path::TimeUse;
 use crate::explain::cause::failure::{CauseKind, RequestCause};
-use crate::explain::cause::faults::{prolongs, separates};
-use crate::explain::words::names::named;
-use crate::explain::words::sentences::{Account, Condition, following, with_fault};
+use crate::explain::cause::faults::{hits, prolongs, separates};
+use crate::explain::words::names::{named, rounded};
+use crate::explain::words::sentences::{Account, Condition, following, nodes_of, places_of, with_fault};
 use crate::format::faults::Harm;
 
 /// Returns the clause that counts the gaps other than the longest.
@@ -22,6 +22,16 @@ fn shorter_gaps(count: usize) -> Text {
 }
 
 impl<'a> Account<'_, 'a> {
+    /// Says how many replicas a request needs, if it was slow inside a replica while a fault was active at its peers only.
+    pub(crate) fn wait_for_peers(&self, used: TimeUse, group: &[RequestCause<'a>]) -> Option<Text> {
+        let (explainer, first, nodes) = (self.explainer, group[0], nodes_of(group));
+        let (active, _) = self.prolonging(used, &nodes, &places_of(group));
+        let is_elsewhere = |fault: &&FaultReport| nodes.iter().all(|&node| !hits(fault, node));
+        (used == TimeUse::Within(SpanKind::Serve) && active.iter().any(is_elsewhere)).then_some(())?;
+        let (needed, all) = (explainer.needed_replicas(first.node, first.request), explainer.peers(first.node).len());
+        (needed > 1).then(|| text!("Such a request waits for {} of the {} replicas.", needed, all))
+    }
+
     /// Returns a replica at which a group of requests failed, the name of its service or shard, and all replicas of that
     /// service or shard.
     fn service_of(&self, group: &[RequestCause<'a>]) -> (NodeId, Text, &'a [NodeId]) {
@@ -103,6 +113,19 @@ impl<'a> Account<'_, 'a> {
         });
         let since = if start == Time::ZERO { "the start".into() } else { Text::from(start) };
         text!("found no leader: {} had none for {} from {}{}{}.", name, end.since(start), since, due_to, others)
+            .then(self.hopeless_elections(node))
+    }
+
+    /// Says that the votes of a node's group arrive after their election has timed out, if they usually do.
+    fn hopeless_elections(&self, node: NodeId) -> Option<Text> {
+        let service = &self.explainer.run.scenario.services[self.explainer.service(node)?];
+        let timeout = service.what.declaration().election_timeout()?;
+        let round_trip = self.explainer.shortest_round_trip(node).filter(|&it| it >= timeout)?;
+        Some(text!(
+            "A round trip between its replicas takes about {}, and the `election_timeout` is at most {}.",
+            rounded(round_trip),
+            timeout
+        ))
     }
 
     pub(crate) fn no_ready_replica(&self, group: &[RequestCause<'a>]) -> Text {

@@ -209,7 +209,7 @@ impl<'e, 'a> Account<'e, 'a> {
     /// Returns the predicate of the sentence that describes a group of failures, starting with the verb.
     fn predicate(&self, group: &[RequestCause<'a>], subject: FailureSubject) -> Text {
         let (first, nodes) = (group[0], nodes_of(group));
-        let (who, faults) = (self.explainer.who(&nodes), &self.explainer.run.faults);
+        let (who, faults) = (self.explainer.who(&nodes), &self.explainer.suspects);
         let (were, their) = if group.len() == 1 { ("was", "its") } else { ("were", "their") };
         let guard = first.name.unwrap_or("guard").replace('_', " ");
         let behind = || followed_by(subject.is_detailed().then(|| self.behind_guard(group, "it".into())).flatten());
@@ -248,7 +248,7 @@ impl<'e, 'a> Account<'e, 'a> {
                 );
                 let is_line =
                     matches!(used, TimeUse::Within(SpanKind::EntryWait | SpanKind::GuardWait)) && condition.is_none();
-                let behind = if is_line { behind() } else { Text::default() };
+                let behind = if is_line { behind() } else { following(self.wait_for_peers(used, group)) };
                 let time = match (group.iter().any(|cause| cause.is_of_call_only), group.len()) {
                     (false, _) => text!("The longest part of {} time", their),
                     (true, 1) => "In the call that timed out, the longest part of the time".into(),
@@ -285,7 +285,11 @@ impl<'e, 'a> Account<'e, 'a> {
                     )
                 }
                 (SpanOutcome::LockHeld, _) => {
-                    text!("gave up at {}, because a lock was still held after `max_wait`.", who)
+                    text!(
+                        "gave up at {}, because a lock was still held after `max_wait`{}",
+                        who,
+                        meanwhile(SpanKind::LockWait)
+                    )
                 }
                 (SpanOutcome::FailedOnPurpose, _) => text!("reached a `fail` step of {}.", who),
                 (SpanOutcome::UnknownEndpoint, _) => text!("had an endpoint for which {} has no branch.", who),
@@ -306,7 +310,7 @@ impl<'e, 'a> Account<'e, 'a> {
         }
     }
 
-    fn faults_named_by(&self, group: &[RequestCause<'a>]) -> Vec<&'a FaultReport> {
+    pub(crate) fn faults_named_by(&self, group: &[RequestCause<'a>]) -> Vec<&'a FaultReport> {
         let names: BTreeSet<_> = group.iter().filter_map(|cause| cause.name).gather();
         self.explainer.run.faults.iter().filter(|fault| names.contains(fault.id.as_str())).collect()
     }
@@ -367,7 +371,7 @@ impl<'e, 'a> Account<'e, 'a> {
     ) -> Vec<&'a FaultReport> {
         let of_node = |&node: &NodeId| {
             let places: Vec<_> = intervals.iter().map(|&interval| (node, interval)).collect();
-            active_at(&self.explainer.run.faults, &places, &is_wanted)
+            active_at(&self.explainer.suspects, &places, &is_wanted)
         };
         let mut faults: Vec<_> = nodes.iter().flat_map(of_node).collect();
         faults.arrange_by_key(|fault| &fault.id);
@@ -390,6 +394,9 @@ impl<'e, 'a> Account<'e, 'a> {
         let is_line = matches!(used, TimeUse::Within(SpanKind::CoreWait | SpanKind::EntryWait | SpanKind::HostWait));
         if let Some(saturation) = is_line.then(|| self.saturation(nodes, places)).flatten() {
             return Some(saturation);
+        }
+        if used == TimeUse::Within(SpanKind::LockWait) {
+            return self.lock_holders(nodes, places).map(|holders| ending(None).then(holders));
         }
         let (active, there) = self.prolonging(used, nodes, places);
         let was = if active.len() == 1 { "was" } else { "were" };
@@ -424,7 +431,7 @@ impl<'e, 'a> Account<'e, 'a> {
                 let workers = explainer.run.scenario.routes.workers(queue).iter();
                 (at_groups(workers.map(|&it| explainer.run.reach.replicas(it)).collect()), "at its workers")
             }
-            _ => (active_at(&explainer.run.faults, places, is_wanted), "there"),
+            _ => (active_at(&explainer.suspects, places, is_wanted), "there"),
         }
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use partita_check::Expectation;
 use partita_check::finding::{Text, text};
-use partita_host::{NodeId, RequestSpan, SpanKind, SpanOutcome};
+use partita_host::{Key, NodeId, RequestSpan, SpanKind, SpanOutcome};
 use partita_kernel::{Arrange, Span, Time};
 
 use crate::explain::cause::critical_path::TimeUse;
@@ -45,11 +45,13 @@ impl Account<'_, '_> {
         }
     }
 
-    /// Returns the matching calls of the phase, without those that belong to no request, such as the polls of workers.
+    /// Returns the matching calls of the phase, without those that belong to no request, such as the polls of workers, and
+    /// without those of health probes.
     fn calls(&self, is_meant: impl Fn(&RequestSpan) -> bool) -> Vec<usize> {
         let spans = self.explainer.trees.all().iter().enumerate();
         let calls = spans.filter(|(_, it)| it.kind == SpanKind::Call && it.parent().is_some() && is_meant(it));
-        calls.filter(|(_, call)| self.load.counts(call.start)).map(|(index, _)| index).collect()
+        let calls = calls.filter(|(_, call)| self.load.counts(call.start)).map(|(index, _)| index);
+        calls.filter(|&call| self.explainer.trees.summary(call).key != Some(Key::PROBE)).collect()
     }
 
     /// Explains why the calls that a service got from all its callers failed, or else why they were late.
@@ -178,9 +180,8 @@ impl Account<'_, '_> {
                 MissReason::Restart => {
                     let places: Vec<_> =
                         calls.iter().map(|&it| (spans[it].peer, (Time::ZERO, spans[it].start))).collect();
-                    let kills = active_at(&explainer.run.faults, &places, |_, harm| {
-                        harm == crate::format::faults::Harm::Kills
-                    });
+                    let all: Vec<_> = explainer.run.faults.iter().collect();
+                    let kills = active_at(&all, &places, |_, harm| harm == crate::format::faults::Harm::Kills);
                     text!(
                         "were for a value that was lost in a restart{}",
                         with_fault(&kills, |fault| text!(" due to {}", fault))
@@ -228,7 +229,7 @@ impl Account<'_, '_> {
             // A backlog outlasts the pause that has caused it.
             _ => {
                 let halts = |fault: &_, harm| prolongs(TimeUse::Within(SpanKind::HostWait), fault, harm);
-                let faults = active_at(&explainer.run.faults, &[(node, (from, to))], halts);
+                let faults = active_at(&explainer.suspects, &[(node, (from, to))], halts);
                 text!(
                     "Meanwhile {} {} active there.",
                     named(&faults)?,

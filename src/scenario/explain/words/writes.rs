@@ -65,10 +65,11 @@ fn failover(Failover { old, new, promoted, is_addition }: &Failover) -> Text {
 fn lost_update(LostUpdate { stored, writer, read, overwritten, lease }: &LostUpdate) -> Text {
     let lease = lease.as_ref().map(|LostLease { service, holder, successor, .. }| {
         text!(
-            "{} got the lock at {}, but before its write was done, {} gave the lock to {} at {}.",
+            "{} got the lock at {}, but before its write was done, {} gave the lock to {}{} at {}.",
             Text::node(&holder.0),
             holder.1,
             Text::service(service),
+            (successor.0 == holder.0).then_some("another request of "),
             Text::node(&successor.0),
             successor.1
         )

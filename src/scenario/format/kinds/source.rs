@@ -44,7 +44,7 @@ fn read(fields: &mut Fields<'_>) -> Option<MessageSource> {
         "acknowledge",
         "When a message is acknowledged or committed: `after` the work, so that it may be done twice, or `before`, so that it \
          may be lost.",
-        one_of([("after", false), ("before", true)]),
+        one_of([("after", false), ("before", true)]).tuned(Tuning::Keeps("after")),
         "after",
     );
     let remembers_for = fields.maybe(

@@ -1,0 +1,162 @@
+//! Harm beside the subject of a check, or in requests that never came, is listed under HOLDS. Without the harm nothing is listed.
+
+use partita::check::Verdict;
+use partita::check::finding::Finding;
+use partita::scenario::Run;
+use serde_json::{Value as Json, json};
+
+use super::omissions::{client, findings, run};
+
+/// A worker that passes the messages of a queue or a topic on to `db`.
+fn worker_behind(source: &str) -> Json {
+    let from = if source == "queue" {
+        json!({ "queue": "q" })
+    } else {
+        json!({ "topic": "q", "group": "g", "commit_every": "100ms" })
+    };
+    json!({ "db": { "single": {} }, "q": { source: {} }, "w": { "handler": { "steps": [{ "call": "db" }], "from": from } } })
+}
+
+fn reasons(run: &Run) -> Vec<Vec<&'static str>> {
+    let doubts = |finding: Finding| {
+        assert_eq!(finding.verdict, Verdict::Holds, "{}", finding.explanation);
+        finding.not_judged.iter().filter(|it| it.could_change_verdict).map(|it| it.reason).collect()
+    };
+    findings(run).into_iter().map(doubts).collect()
+}
+
+fn dead_worker() -> Json {
+    json!([{ "crash": { "where": { "all": { "of": "w" } }, "at": "1s", "for": "2s" } }])
+}
+
+#[test]
+fn the_age_of_a_view_lists_the_delay_of_its_queue() {
+    for source in ["queue", "topic"] {
+        let clients =
+            json!({ "writer": client("q", json!({ "write": 1 })), "reader": client("db", json!({ "read": 1 })) });
+        let mut parts = json!({ "warm_up": "900ms", "hypothesis": { "always": [{ "of": "reader", "age": { "at_most": "1s" } }] } });
+        assert_eq!(reasons(&run(&worker_behind(source), &clients, parts.clone())), [[""; 0]]);
+        parts["faults"] = dead_worker();
+        assert_eq!(reasons(&run(&worker_behind(source), &clients, parts.clone())), [["upstream"]]);
+        parts["hypothesis"]["always"][0]["age"]["against"] = json!("q");
+        assert!(findings(&run(&worker_behind(source), &clients, parts))[0].is_refuted());
+    }
+}
+
+#[test]
+fn the_waits_of_a_worker_list_those_at_its_source() {
+    for source in ["queue", "topic"] {
+        let clients = json!({ "writer": client("q", json!({ "write": 1 })) });
+        // In the 2 s without a worker, 100 messages arrive.
+        let always =
+            json!([{ "of": "w", "waited": { "at_most": "1s" } }, { "of": "w", "waiting": { "at_most": 60 } }]);
+        let mut parts = json!({ "warm_up": "900ms", "hypothesis": { "always": always } });
+        assert_eq!(reasons(&run(&worker_behind(source), &clients, parts.clone())), [[""; 0]; 2]);
+        parts["faults"] = dead_worker();
+        assert_eq!(reasons(&run(&worker_behind(source), &clients, parts)), [["waited_elsewhere"]; 2]);
+    }
+}
+
+#[test]
+fn the_waits_of_a_queue_list_those_at_its_worker() {
+    for (work, expected) in [("5ms", &[][..]), ("50ms", &["waited_elsewhere"])] {
+        let mut services = worker_behind("queue");
+        services["w"]["handler"] = json!({
+            "replicas": 1, "steps": [{ "wait": work }, { "call": "db" }], "max_concurrent": 1,
+            "from": { "queue": "q", "at_once": 1000, "acknowledge": "before" },
+        });
+        let parts = json!({ "hypothesis": { "always": [{ "of": "q", "waited": { "at_most": "1s" } }] } });
+        assert_eq!(reasons(&run(&services, &json!({ "c": client("q", json!({ "write": 1 })) }), parts)), [expected]);
+    }
+}
+
+#[test]
+fn lost_and_doubled_writes_of_side_calls_are_listed() {
+    let steps = json!([{ "call": "mail", "as": "append" }, { "call": "db" }]);
+    let services =
+        json!({ "db": { "single": {} }, "mail": { "single": {} }, "api": { "handler": { "steps": steps } } });
+    let mut users = client("api", json!({ "append": 1 }));
+    users["guards"] = json!([{ "retry": { "resend_writes": true } }]);
+    let wipe = json!({ "restart": { "where": ["mail-0"], "disk_keeps": "wiped", "at": "2s" } });
+    // Each retry after the refusal of "db" appends to "mail" again.
+    let outage = json!({ "crash": { "where": ["db-0"], "at": "2s", "for": "50ms" } });
+    for (expectation, fault) in [("lost_writes", wipe), ("doubled", outage)] {
+        let mut parts = json!({ "hypothesis": { "always": [expectation] } });
+        assert_eq!(reasons(&run(&services, &json!({ "c": users }), parts.clone())), [[""; 0]]);
+        parts["faults"] = json!([fault]);
+        assert_eq!(reasons(&run(&services, &json!({ "c": users }), parts)), [["side_store"]], "{expectation}");
+    }
+}
+
+/// Asserts that each check lists about this number of suppressed requests under a fault, and nothing without it.
+#[track_caller]
+fn assert_suppressed((services, clients): (&Json, &Json), always: Json, fault: &Json, expected: f64) {
+    let mut parts =
+        json!({ "network": { "latency": "1ms" }, "warm_up": "500ms", "hypothesis": { "always": always } });
+    assert!(findings(&run(services, clients, parts.clone())).iter().all(|it| it.not_judged.is_empty()));
+    parts["faults"] = json!([fault]);
+    let run = run(services, clients, parts);
+    assert!(reasons(&run).iter().all(|reasons| reasons == &["suppressed"]), "{:?}", findings(&run));
+    for omission in findings(&run).iter().flat_map(|it| &it.not_judged).filter(|it| it.reason == "suppressed") {
+        assert!((omission.count as f64 / expected - 1.0).abs() < 0.2, "{omission:?}");
+    }
+}
+
+fn pause(node: &str) -> Json {
+    json!({ "pause": { "where": [node], "at": "1500ms", "for": "2s" } })
+}
+
+fn api_before_db(step: Json) -> Json {
+    json!({ "db": { "single": {} }, "api": { "handler": { "replicas": 1, "steps": [step] } } })
+}
+
+/// Two sessions with a cycle of 20 ms.
+fn closed_loop() -> Json {
+    let closed = json!({ "closed": { "sessions": 2, "think": "16ms" } });
+    let keys = json!({ "sequential": { "count": 2 } });
+    json!({ "c": { "calls": "api", "arrivals": closed, "operations": { "read": 1 }, "keys": keys, "timeout": "5s" } })
+}
+
+#[test]
+fn the_requests_that_a_stall_suppresses_are_listed() {
+    let (services, latency) =
+        (api_before_db(json!({ "call": "db" })), json!({ "quantile": 0.8, "at_most": "100ms" }));
+    let always =
+        json!([{ "latency": latency }, { "of": "api", "latency": latency }, { "of": "db", "latency": latency }]);
+    // 100 requests per second would have been late for 2 s - 100 ms.
+    assert_suppressed((&services, &closed_loop()), always, &pause("db-0"), 190.0);
+    let mut few_sessions = client("api", json!({ "read": 1 }));
+    (few_sessions["sessions"], few_sessions["timeout"]) = (json!(2), json!("5s"));
+    let always = json!([{ "of": "db", "latency": latency }]);
+    assert_suppressed((&services, &json!({ "c": few_sessions })), always, &pause("db-0"), 95.0);
+}
+
+#[test]
+fn the_requests_that_an_outage_suppresses_are_listed() {
+    let always = json!([{ "of": "db", "availability": { "at_least": "75%" } }]);
+    let outage = json!({ "crash": { "where": ["db-0"], "at": "1500ms", "for": "2s" } });
+    let mut guarded = client("api", json!({ "read": 1 }));
+    guarded["guards"] =
+        json!([{ "circuit_breaker": { "window": 4, "min_calls": 4, "open_for": "300ms", "half_open_calls": 1 } }]);
+    // Of 50 requests per second for 2 s, the breaker lets four through, and then one per 300 ms.
+    assert_suppressed((&api_before_db(json!({ "call": "db" })), &json!({ "c": guarded })), always, &outage, 90.0);
+}
+
+#[test]
+fn the_reads_that_a_stalled_cache_suppresses_are_listed() {
+    let mut services = api_before_db(json!({ "call": "db", "cache": "cache" }));
+    services["cache"] = json!({ "cache": { "ttl": "60s" } });
+    let always = json!([{ "of": "cache", "hits": { "at_least": "80%" } }]);
+    assert_suppressed((&services, &closed_loop()), always, &pause("cache-0"), 200.0);
+}
+
+#[test]
+fn writes_that_lost_to_a_fast_clock_are_listed() {
+    let services = json!({ "db": { "quorum": { "versions": "last_writer_wins" } } });
+    let mut users = client("db", json!({ "write": 1 }));
+    users["guards"] = json!([]);
+    let mut parts = json!({ "hypothesis": { "always": ["lost_writes"] } });
+    assert_eq!(reasons(&run(&services, &json!({ "c": users }), parts.clone())), [[""; 0]]);
+    parts["faults"] = json!([{ "clock_offset": { "where": ["db-0"], "at": "1s", "by": "1s", "for": "1s" } }]);
+    assert_eq!(reasons(&run(&services, &json!({ "c": users }), parts)), [["outdated_by_clock"]]);
+}
