@@ -27,6 +27,12 @@ impl NodeSet {
         new
     }
 
+    pub(crate) fn insert_all(&mut self, other: &Self) {
+        self.first |= other.first;
+        self.others.resize(self.others.len().max(other.others.len()), 0);
+        self.others.iter_mut().zip(&other.others).for_each(|(word, bits)| *word |= bits);
+    }
+
     /// Removes a node, and returns whether it was present.
     pub fn remove(&mut self, node: NodeId) -> bool {
         let was_in = self.contains(node);

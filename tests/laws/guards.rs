@@ -114,7 +114,13 @@ fn guards_whose_limits_a_healthy_run_does_not_reach_refuse_nothing() {
                 None | Some((_, Ok(Reply::Ok(_) | Reply::No(_) | Reply::NotDone(NotDone::Redirect(Some(_))))))
             )
         });
+        // A worker's `fail` step fails no call, but its guards see it.
+        let mut fails_messages = false;
+        each_with(&mut file["services"], "from", &mut |worker| {
+            each_with(worker, "fail", &mut |_| fails_messages = true)
+        });
         if !is_served(&unguarded)
+            || fails_messages
             || has_failed_calls
             || unguarded.figures.iter().any(|it| it.name == "not_understood")
         {

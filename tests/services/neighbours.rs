@@ -134,12 +134,48 @@ fn the_requests_that_a_stall_suppresses_are_listed() {
 #[test]
 fn the_requests_that_an_outage_suppresses_are_listed() {
     let always = json!([{ "of": "db", "availability": { "at_least": "75%" } }]);
-    let outage = json!({ "crash": { "where": ["db-0"], "at": "1500ms", "for": "2s" } });
+    let outage = json!({ "crash": { "where": { "all": { "of": "db" } }, "at": "1500ms", "for": "2s" } });
     let mut guarded = client("api", json!({ "read": 1 }));
     guarded["guards"] =
         json!([{ "circuit_breaker": { "window": 4, "min_calls": 4, "open_for": "300ms", "half_open_calls": 1 } }]);
     // Of 50 requests per second for 2 s, the breaker lets four through, and then one per 300 ms.
-    assert_suppressed((&api_before_db(json!({ "call": "db" })), &json!({ "c": guarded })), always, &outage, 90.0);
+    let services = api_before_db(json!({ "call": "db" }));
+    assert_suppressed((&services, &json!({ "c": guarded })), always.clone(), &outage, 90.0);
+    // A breaker that stays open suppresses the rest of the load, 2.5 s.
+    guarded["guards"][0]["circuit_breaker"]["open_for"] = json!("60s");
+    assert_suppressed((&services, &json!({ "c": guarded })), always.clone(), &outage, 121.0);
+    // A consumer repeats one message until the store answers, and its attempts count as one request.
+    let mut services = worker_behind("topic");
+    services["db"] = json!({ "raft": {} });
+    assert_suppressed((&services, &json!({ "c": client("q", json!({ "write": 1 })) })), always, &outage, 110.0);
+}
+
+#[test]
+fn a_load_that_falls_by_itself_is_not_suppressed() {
+    let rates = json!([{ "at": "0s", "rate": "200/s" }, { "at": "2s", "rate": "5/s" }]);
+    let clients = json!({ "c": { "calls": "api", "arrivals": { "schedule": { "rates": rates } }, "operations": { "read": 1 } } });
+    let parts = json!({
+        "faults": [{ "pause": { "where": ["db-0"], "at": "1950ms", "for": "600ms" } }],
+        "hypothesis": { "always": [{ "of": "db", "latency": { "quantile": 0.9, "at_most": "50ms" } }] },
+    });
+    assert_eq!(reasons(&run(&api_before_db(json!({ "call": "db" })), &clients, parts)), [[""; 0]]);
+}
+
+#[test]
+fn a_phase_lists_the_earlier_operations_that_are_incomplete() {
+    let steps = json!([{ "call": "payments" }, { "call": "orders" }]);
+    let services =
+        json!({ "payments": { "single": {} }, "orders": { "single": {} }, "api": { "handler": { "steps": steps } } });
+    for (victim, expected) in [("payments-0", &[][..]), ("orders-0", &["earlier"])] {
+        let parts = json!({
+            "faults": [{ "crash": { "where": [victim], "at": "1010ms", "for": "1s" } }],
+            "hypothesis": { "after": { "within": "500ms", "hold": [{ "agree": { "stores": ["payments", "orders"] } }] } },
+        });
+        assert_eq!(
+            reasons(&run(&services, &json!({ "c": client("api", json!({ "insert": 1 })) }), parts)),
+            [expected]
+        );
+    }
 }
 
 #[test]
@@ -147,7 +183,10 @@ fn the_reads_that_a_stalled_cache_suppresses_are_listed() {
     let mut services = api_before_db(json!({ "call": "db", "cache": "cache" }));
     services["cache"] = json!({ "cache": { "ttl": "60s" } });
     let always = json!([{ "of": "cache", "hits": { "at_least": "80%" } }]);
-    assert_suppressed((&services, &closed_loop()), always, &pause("cache-0"), 200.0);
+    let cut = json!({ "partition": { "groups": [["cache-0"], ["api-0"]], "at": "1500ms", "for": "2s" } });
+    for fault in [pause("cache-0"), cut] {
+        assert_suppressed((&services, &closed_loop()), always.clone(), &fault, 200.0);
+    }
 }
 
 #[test]

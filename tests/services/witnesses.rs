@@ -199,11 +199,17 @@ fn a_limit_that_is_too_tight_is_named() {
     check("wrong-scaling-target", &["how busy the cores are, asked for no further replica"], &[]);
     check("breaker-outlasts-outage", &["\"blip\"", "`open_for`"], &[]);
     check("no-repair", &["runs without"], &[]);
+    check("unsynced-write", &["\"power\"", "had not been synced"], &[]);
+    assert!(!explanation("wiped-disk", 1).contains("synced"));
+    check("unordered-queue", &["does not keep the `order` of a key"], &[]);
+    let found = explanation("global-lock", 1);
+    assert!(found.contains("of their time in a `wait`") && !found.contains("their time inside locks"), "{found}");
 }
 
 #[test]
 fn the_lag_of_one_consumer_is_explained_by_its_partitions() {
     check("hot-partition", &["one member alone reads each partition"], &[]);
+    check("uncommitted-at-a-crash", &["\"oom\"", "`session_timeout`"], &[]);
     check("crashed-member", &["\"oom\"", "`session_timeout`"], &["alone reads"]);
 }
 

@@ -89,11 +89,12 @@ impl Simulation {
     /// includes `contact` if that node is running.
     #[must_use]
     pub fn reachable(&self, contact: NodeId) -> NodeSet {
-        let runs = |node: NodeId| !self.is_taken_out(node);
-        let faults = &self.core.network.faults;
-        let calls = self.core.nodes[contact.0 as usize].service == CLIENT;
-        let linked = |node| !faults.stop(contact, node, calls) && !faults.stop(node, contact, false);
-        self.nodes().filter(|&node| runs(contact) && runs(node) && linked(node)).collect()
+        if self.is_taken_out(contact) {
+            return NodeSet::default();
+        }
+        let is_caller = self.core.nodes[contact.0 as usize].service == CLIENT;
+        let cut_off = self.core.network.faults.cut_off_from(contact, is_caller);
+        self.nodes().filter(|&node| !cut_off.contains(node) && !self.is_taken_out(node)).collect()
     }
 
     /// Whether a packet that would arrive does not: its link is cut, or clogged.

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use partita_kernel::{Arrange, Draw, FateKey, Purpose, Span, Table, Time};
 
+use crate::NodeSet;
 use crate::event::Packet;
 use crate::network::links::{
     BurstLoss, ConnectionFault, Cut, CutAt, LinkFault, Links, MessageDeed, MessageFault, OldPlace,
@@ -265,9 +266,10 @@ impl LinkFaults {
         self.held.len()
     }
 
-    /// Whether nothing gets from `from` to `to` now; for a caller, no call.
-    pub(crate) fn stop(&self, from: NodeId, to: NodeId, calls: bool) -> bool {
-        let stops = |what: &LinkFault| match what {
+    /// Returns the other nodes to which nothing gets from `node` now, or from which nothing gets to it. If it `is_caller`, only its
+    /// calls count on the way out.
+    pub(crate) fn cut_off_from(&self, node: NodeId, is_caller: bool) -> NodeSet {
+        let stops = |what: &LinkFault, calls: bool| match what {
             LinkFault::Clog => true,
             // Another node answers.
             LinkFault::StaleName { old_place } => !matches!(old_place, OldPlace::Taken(_)),
@@ -278,8 +280,32 @@ impl LinkFaults {
             LinkFault::Connections { ppb, .. } => calls && *ppb >= WHOLE_PPB,
             _ => false,
         };
-        let stopped = |rule: &Rule| stops(&rule.what) && rule.links.contain(from, to);
-        self.meets_arrivals && (self.severed(from, to).is_some() || self.rules.iter().any(stopped))
+        let mut others = NodeSet::default();
+        let mut add = |(senders, receivers): (&NodeSet, &NodeSet), (outwards, inwards): (bool, bool)| {
+            if outwards && senders.contains(node) {
+                others.insert_all(receivers);
+            }
+            if inwards && receivers.contains(node) {
+                others.insert_all(senders);
+            }
+        };
+        for rule in &self.rules {
+            let ways = (stops(&rule.what, is_caller), stops(&rule.what, false));
+            rule.links.0.iter().for_each(|(senders, receivers)| add((senders, receivers), ways));
+        }
+        for (_, cut, _) in &self.cuts {
+            match cut {
+                Cut::OneWay { from, to } => add((from, to), (true, true)),
+                Cut::Links(links) => links.0.iter().for_each(|(from, to)| add((from, to), (true, true))),
+                Cut::Groups(groups) => {
+                    let Some(own) = groups.iter().position(|group| group.contains(node)) else { continue };
+                    let strangers = groups.iter().enumerate().filter(|&(place, _)| place != own);
+                    strangers.for_each(|(_, group)| add((&groups[own], group), (true, false)));
+                }
+            }
+        }
+        others.remove(node);
+        others
     }
 
     /// The fault that breaks the call which this packet is part of, and how. `link` is that from the caller to the

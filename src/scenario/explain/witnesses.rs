@@ -245,17 +245,39 @@ impl Account<'_, '_> {
         if let Some((older, at)) = older.and_then(|older| Some((older, stored_at(older)?)))
             && stored_at(write).is_some_and(|stored| stored < at)
         {
-            return Some(text!(
-                "{} got the write {} only at {}, after the later write {}.",
-                store,
-                history.id(older),
-                at,
-                history.id(write)
-            ));
+            return Some(
+                text!(
+                    "{} got the write {} only at {}, after the later write {}.",
+                    store,
+                    history.id(older),
+                    at,
+                    history.id(write)
+                )
+                .then(self.parallel_deliveries([explainer.root_of_operation(history, older)?, root])),
+            );
         }
         let reason =
             self.lost_write(root, Some(lacking)).or_else(|| self.late_write(root, Some(lacking), Time::MAX))?;
         Some(text!("{} lacks the write {}.", store, history.id(write)).then(reason))
+    }
+
+    /// Says that two writes overtook each other behind a queue, if workers had the later one before they had finished the earlier.
+    fn parallel_deliveries(&self, roots: [usize; 2]) -> Option<Text> {
+        let (explainer, spans) = (self.explainer, self.explainer.trees.all());
+        let [earlier, later] = roots.map(|root| {
+            explainer
+                .subtree(root)
+                .into_iter()
+                .map(|(index, _)| &spans[index])
+                .rfind(|it| it.kind == SpanKind::Delivery)
+        });
+        let (earlier, later) = (earlier?, later?);
+        (explainer.service(earlier.peer) == explainer.service(later.peer) && later.start < earlier.end).then(|| {
+            text!(
+                "{} delivered the later one before the earlier one was finished: it does not keep the `order` of a key.",
+                explainer.owner(later.peer)
+            )
+        })
     }
 
     /// Says what kept a replica from learning that another one had taken on its role.

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_check::finding::{Finding, FindingSubject, Text, text};
+use partita_check::finding::{Finding, FindingSubject, Omission, Text, text};
 use partita_check::{Class, Phase, Windows};
 use partita_host::{EndpointId, Headers, Key, Request, Simulation, Value};
 use partita_kernel::{Gather, stable_hash};
@@ -181,6 +181,7 @@ impl<'a> FinalStates<'a> {
         let elements: Vec<_> = self.stores.iter().map(FinalStore::elements).collect();
         let unfinished: BTreeSet<u64> = self.unfinished.iter().map(stable_hash).gather();
         let (mut concerned, mut found, mut complete, mut absent) = (BTreeMap::new(), Vec::new(), 0usize, 0usize);
+        let (end, mut earlier) = (windows.of(clause.phase).last().map(|interval| interval.end), 0);
         for (index, operation) in history.operations.iter().enumerate() {
             let Operation { client, number, request, intended, outcome, .. } = operation;
             let (Some(spec), endpoint) =
@@ -192,7 +193,10 @@ impl<'a> FinalStates<'a> {
                 self.concerns_stores(spec.service, &RoutedRequest { request: request.clone(), endpoint })
             });
             let is_due = clause.phase == Phase::Always || windows.contains(clause.phase, *intended);
-            if !is_concerned || !is_due || wanted.is_some_and(|wanted| endpoint != Some(wanted)) {
+            if !is_concerned
+                || !is_due && Some(*intended) >= end
+                || wanted.is_some_and(|wanted| endpoint != Some(wanted))
+            {
                 continue;
             }
             let own = generated.get(&Headers::operation_id(&spec.name, *number)).into_iter().flatten().copied();
@@ -200,9 +204,13 @@ impl<'a> FinalStates<'a> {
             let has =
                 |held: &BTreeSet<_>| requests.iter().filter_map(|it| element_of(it)).any(|it| held.contains(&it));
             let is_in: Vec<bool> = elements.iter().map(has).collect();
-            if !is_in.contains(&false) {
+            let is_complete = !is_in.contains(&false);
+            let is_absent = !is_in.contains(&true) && !matches!(outcome, Outcome::Ok(_));
+            if !is_due {
+                earlier += u64::from(!is_complete && !is_absent);
+            } else if is_complete {
                 complete += 1;
-            } else if !is_in.contains(&true) && !matches!(outcome, Outcome::Ok(_)) {
+            } else if is_absent {
                 absent += 1;
             } else {
                 let is_unfinished = requests.iter().any(|request| unfinished.contains(&stable_hash(*request)));
@@ -228,7 +236,9 @@ impl<'a> FinalStates<'a> {
             }
             (true, true) => {
                 let says = text!("Of {}, {} ended in all stores and {} in none.", all, complete, absent);
-                return Finding::holds("all or nothing", says).judging(judged).into();
+                let words = text!("{} from before this phase", Text::count(earlier, "incomplete operation"));
+                let earlier = Omission { reason: "earlier", count: earlier, words, could_change_verdict: true };
+                return Finding::holds("all or nothing", says).judging(judged).omitting([earlier]).into();
             }
         };
         let (count, first) = (found.len(), &found[0]);

@@ -1,11 +1,12 @@
 //! Judges the expectations of load, and lists what their measured values leave out.
 
 use std::cmp::Reverse;
+use std::ops::Range;
 
 use partita_check::finding::{Finding, Omission, Text, text};
 use partita_check::{Expectation, Strain, Verdict, by_number};
 use partita_host::ReplicaLoad;
-use partita_kernel::Span;
+use partita_kernel::{Span, Time};
 
 use crate::judge::accounts;
 use crate::judge::lead::Lead;
@@ -124,14 +125,25 @@ fn with_absent_reads(
         .omitting(suppressed)
 }
 
-/// Estimates the reads that were not sent while no replica of the named cache ran.
+/// Estimates the reads that were not sent while no caller could reach the named cache.
 fn suppressed_reads(load: &LoadWindow<'_>, named: Option<Named>, reads: CacheReads) -> Option<Omission> {
-    let (window, simulation) = (load.window(), &load.run.simulation);
-    let running =
-        |node| window.iter().fold(Span::ZERO, |sum, it| sum + simulation.time_responsive(node, it.start, it.end));
-    let good_time = load.nodes(Some(named?)).into_iter().map(running).max()?;
-    let bad_time = window.iter().fold(Span::ZERO, |sum, it| sum + it.end.since(it.start)) - good_time;
+    let (Some(Named::Service(cache) | Named::Shard(cache, _)), FinishedRun { scenario, reach, .. }) =
+        (named, load.run)
+    else {
+        return None;
+    };
+    let calls_it = |&service: &usize| {
+        let calls = scenario.services[service].what.declaration().calls();
+        calls.iter().any(|call| call.service == scenario.services[cache].name)
+    };
+    let services = (0..scenario.services.len()).filter(calls_it).flat_map(|it| reach.replicas(it).iter().copied());
+    let callers: Vec<_> =
+        scenario.clients.iter().filter(|it| it.service == cache).map(|it| it.node).chain(services).collect();
+    let (window, replicas) = (load.window(), load.nodes(named));
+    let sum = |time: &dyn Fn(&Range<Time>) -> Span| window.iter().fold(Span::ZERO, |sum, part| sum + time(part));
+    let good_time = sum(&|part| reach.time_in_reach((&replicas, &callers), part));
+    let bad_time = sum(&|part| part.end.since(part.start)) - good_time;
     let served = (reads.hits + reads.misses).saturating_sub(reads.unserved);
-    let missing = shortfall((served, good_time), (reads.unserved + reads.held_back, bad_time))?;
+    let missing = shortfall((served, good_time.as_nanos()), (reads.unserved + reads.held_back, bad_time.as_nanos()))?;
     Some(suppressed(missing, "read", bad_time))
 }

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use partita_check::finding::{Omission, Text, UnservedDemand, text};
 use partita_check::{Phase, by_number};
-use partita_kernel::Span;
+use partita_kernel::{Span, Time};
 use partita_load::{Arrivals, History, Operation, UnstartedOperation, Workload};
 
-use crate::judge::stalls::suppressed_operations;
+use crate::judge::stalls::{OfferedLoad, Sample};
 use crate::model::scenario::ClientSpec;
 use crate::observe::endpoints::CallerFilter;
 use crate::observe::finished::FinishedRun;
@@ -28,20 +28,18 @@ pub(crate) fn demand_of(run: &FinishedRun<'_>, callers: CallerFilter, phase: Pha
         windows.contains(phase, it.planned.at) && callers.contains_unstarted(scenario, recording, it)
     };
     let unstarted = recording.unstarted().iter().filter(is_meant);
-    let suppressed = |history: &History, is_counted: &dyn Fn(&Operation) -> bool| {
-        let due = history.operations.iter().filter(|it| windows.contains(phase, it.intended) && is_counted(it));
-        suppressed_operations(due.collect(), &run.load_in(phase).window(), limit)
-    };
+    let is_due = |it: &&Operation| windows.contains(phase, it.intended);
+    let window = run.load_in(phase).window();
     let Some(Named::Service(service)) = callers.named else {
         let is_late = |it: &&UnstartedOperation| it.waited > demand::timeout_of(scenario, it).min(limit);
         let history = callers.history(scenario, recording, simulation);
         let judged = history.as_ref().map_or(&recording.history, |(history, _)| history);
+        let is_of_loop = |it: &&Operation| scenario.clients.get(it.client as usize).is_some_and(is_closed_loop);
+        let samples = judged.operations.iter().filter(is_of_loop).filter(is_due).map(|it| sample(it, limit));
         let unserved = UnservedDemand {
             never_started: unstarted.clone().filter(is_late).count() as u64,
             left_out: without_session(unstarted.filter(|it| !is_late(it))).into(),
-            suppressed: suppressed(judged, &|it| {
-                scenario.clients.get(it.client as usize).is_some_and(is_closed_loop)
-            }),
+            suppressed: OfferedLoad { window, arrivals: None }.suppressed_operations(samples.collect()),
             is_of_service: false,
         };
         return Demand { history, unserved };
@@ -62,11 +60,43 @@ pub(crate) fn demand_of(run: &FinishedRun<'_>, callers: CallerFilter, phase: Pha
     let left_out = std::iter::once(own_limits(held_back.iter().map(|(_, guard)| guard.as_str())));
     let left_out = left_out.chain(without_session(unstarted)).collect();
     let (history, places) = hops::with_calls(own, &places, calls.history);
-    let suppressed = suppressed(&history, &|_| true);
+    let samples = history.operations.iter().zip(&places).filter(|(it, _)| is_due(it)).map(|(operation, place)| {
+        // Attempts with one idempotency key are one operation, which stalled until the last of them was answered.
+        let first_call = simulation.exchanges().get(operation.number as usize).filter(|_| place.is_none());
+        let was_repeated = first_call.is_some_and(|call| call.answered.is_none());
+        sample(operation, if was_repeated { Span::ZERO } else { limit })
+    });
+    let offered = OfferedLoad { window, arrivals: open_arrivals(run, service, phase) };
+    let suppressed = offered.suppressed_operations(samples.collect());
     Demand {
         history: Some((history, places)),
         unserved: UnservedDemand { never_started: 0, left_out, suppressed, is_of_service: true },
     }
+}
+
+fn sample(operation: &Operation, limit: Span) -> Sample {
+    let lasted = operation.completed.since(operation.intended);
+    let excess =
+        if operation.outcome.is_answered() { (lasted > limit).then(|| lasted - limit) } else { Some(lasted) };
+    Sample { due: operation.intended, excess }
+}
+
+/// Returns the times at which the operations of the clients in front of a service were due, unless one of those is a closed loop.
+fn open_arrivals(run: &FinishedRun<'_>, service: usize, phase: Phase) -> Option<Vec<Time>> {
+    let FinishedRun { scenario, recording, windows, .. } = run;
+    // Nothing is avoided but the service itself, and the search includes the followers of change feeds.
+    let reaches = |client: &ClientSpec| scenario.routes.bypassing(service, &[client.service]).contains(&service);
+    let is_in_front: Vec<bool> = scenario.clients.iter().map(reaches).collect();
+    if scenario.clients.iter().zip(&is_in_front).any(|(client, &is_in_front)| is_in_front && is_closed_loop(client)) {
+        return None;
+    }
+    let started = recording.history.operations.iter().map(|it| (it.client, it.intended));
+    let all = started.chain(recording.unstarted().iter().map(|it| (it.client, it.planned.at)));
+    let meant =
+        all.filter(|&(client, at)| is_in_front.get(client as usize) == Some(&true) && windows.contains(phase, at));
+    let mut arrivals: Vec<_> = meant.map(|(_, at)| at).collect();
+    arrivals.sort_unstable();
+    Some(arrivals)
 }
 
 /// Whether a client sends less while its operations take long. A batch job sends its remaining items later.

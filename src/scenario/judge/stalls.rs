@@ -5,7 +5,6 @@ use std::ops::Range;
 
 use partita_check::finding::{Omission, Text, text};
 use partita_kernel::{Arrange, Span, Time};
-use partita_load::Operation;
 
 /// A shortfall of fewer operations, or of fewer standard deviations of a Poisson process, may be chance.
 const FEWEST: u64 = 10;
@@ -14,76 +13,107 @@ const DEVIATIONS: u64 = 3;
 /// The shortest good time from which a rate is computed.
 const SHORTEST_GOOD_TIME: Span = Span::from_millis(200);
 
-/// Estimates the operations that were not sent while others were unanswered or later than `limit`. The `operations` are those
-/// that were due in a `window`, in any order.
-pub(crate) fn suppressed_operations(
-    mut operations: Vec<&Operation>,
-    window: &[Range<Time>],
-    limit: Span,
-) -> Option<Omission> {
-    operations.arrange_by_key(|operation| operation.intended);
-    let in_window = |from: Time, to: Time| {
-        window.iter().fold(Span::ZERO, |sum, part| sum + to.min(part.end).since(from.max(part.start)))
-    };
-    let periods = bad_periods(&operations, limit);
-    let (mut bad_time, mut started) = (Span::ZERO, 0);
-    let mut with_earlier = Vec::new();
-    for period in &periods {
-        let before = (period.first - started, in_window(Time::ZERO, period.from) - bad_time);
-        let length = in_window(period.from, period.to);
-        with_earlier.push((period.operations, length, before));
-        (bad_time, started) = (bad_time + length, started + period.operations);
-    }
-    let overall = (operations.len() - started, in_window(Time::ZERO, Time::MAX) - bad_time);
-    let (mut count, mut time) = (0, Span::ZERO);
-    for (sent, length, before) in with_earlier {
-        // The rate afterwards is the second choice, because it may include the backlog.
-        let (good, good_time) = [before, overall].into_iter().find(|(_, time)| *time >= SHORTEST_GOOD_TIME)?;
-        if let Some(missing) = shortfall((good as u64, good_time), (sent as u64, length)) {
-            (count, time) = (count + missing, time + length);
-        }
-    }
-    Some(suppressed(count, "request", time))
+/// An operation of the subject.
+#[derive(Clone, Copy)]
+pub(crate) struct Sample {
+    pub(crate) due: Time,
+    /// If it was bad, the time for which further operations would have been bad too.
+    pub(crate) excess: Option<Span>,
 }
 
-/// Returns how many items a bad time lacks at the rate of a good time, unless that may be chance.
-pub(crate) fn shortfall((good, good_time): (u64, Span), (sent, bad_time): (u64, Span)) -> Option<u64> {
-    let expected = (u128::from(good) * u128::from(bad_time.as_nanos())).checked_div(good_time.as_nanos().into())?;
-    let expected = u64::try_from(expected).ok()?;
+/// The load that leads to the operations of the subject.
+pub(crate) struct OfferedLoad {
+    /// The time that is judged.
+    pub(crate) window: Vec<Range<Time>>,
+    /// The sorted times at which the clients' operations were due in the window; `None` if those times depend on the answers.
+    pub(crate) arrivals: Option<Vec<Time>>,
+}
+
+/// Operations, and the time and the amount of offered load in which they came.
+#[derive(Clone, Copy)]
+struct Stretch {
+    operations: u64,
+    time: Span,
+    load: u64,
+}
+
+impl Stretch {
+    fn without(self, other: Self) -> Self {
+        let (operations, load) = (self.operations - other.operations, self.load.saturating_sub(other.load));
+        Self { operations, time: self.time - other.time, load }
+    }
+}
+
+impl OfferedLoad {
+    fn stretch(&self, operations: usize, Range { start, end }: Range<Time>) -> Stretch {
+        let parts = self.window.iter().map(|part| end.min(part.end).since(start.max(part.start)));
+        let time = parts.fold(Span::ZERO, |sum, part| sum + part);
+        let count = |arrivals: &Vec<Time>| {
+            arrivals.partition_point(|&at| at < end) - arrivals.partition_point(|&at| at < start)
+        };
+        Stretch {
+            operations: operations as u64,
+            time,
+            load: self.arrivals.as_ref().map_or(time.as_nanos(), |it| count(it) as u64),
+        }
+    }
+
+    /// Estimates the operations that were not sent while the subject was bad. The `samples` are those of the window, in any order.
+    pub(crate) fn suppressed_operations(&self, mut samples: Vec<Sample>) -> Option<Omission> {
+        samples.arrange_by_key(|sample| sample.due);
+        let (mut bad, mut periods) = (self.stretch(0, Time::ZERO..Time::ZERO), Vec::new());
+        for (places, interval) in bad_periods(&samples) {
+            let before = self.stretch(places.start, Time::ZERO..interval.start).without(bad);
+            let own = self.stretch(places.len(), interval);
+            periods.push((own, before));
+            bad = Stretch {
+                operations: bad.operations + own.operations,
+                time: bad.time + own.time,
+                load: bad.load + own.load,
+            };
+        }
+        let overall = self.stretch(samples.len(), Time::ZERO..Time::MAX).without(bad);
+        let (mut count, mut time) = (0, Span::ZERO);
+        for (own, before) in periods {
+            // The rate afterwards is the second choice, because it may include the backlog.
+            let good = [before, overall].into_iter().find(|it| it.time >= SHORTEST_GOOD_TIME)?;
+            if let Some(missing) = shortfall((good.operations, good.load), (own.operations, own.load)) {
+                (count, time) = (count + missing, time + own.time);
+            }
+        }
+        Some(suppressed(count, "request", time))
+    }
+}
+
+/// Returns how many items a bad period lacks at the rate of a good one, unless that may be chance. Each is given as its items and its
+/// amount of offered load.
+pub(crate) fn shortfall((good, good_load): (u64, u64), (sent, bad_load): (u64, u64)) -> Option<u64> {
+    let expected = u64::try_from((u128::from(good) * u128::from(bad_load)).checked_div(good_load.into())?).ok()?;
     expected.checked_sub(sent).filter(|&missing| missing >= FEWEST.max(DEVIATIONS * expected.isqrt()))
 }
 
 pub(crate) fn suppressed(count: u64, noun: &str, bad_time: Span) -> Omission {
     let words = text!(
-        "about {} that would have come at the usual rate during {} of failures or stalls",
+        "about {} that would have come at the usual rate during {} of failures, stalls or silence after them",
         Text::count(count, noun),
         Span::from_millis(bad_time.as_nanos() / 1_000_000)
     );
     Omission { reason: "suppressed", count, words, could_change_verdict: false }
 }
 
-/// A time in which a further operation would probably have failed too.
-struct BadPeriod {
-    from: Time,
-    to: Time,
-    /// The index of its first operation, and the number of operations that began in it.
-    first: usize,
-    operations: usize,
-}
-
-/// A period lasts while a bad operation is open, and from one bad operation to the next if no good one began between them.
-fn bad_periods(operations: &[&Operation], limit: Span) -> Vec<BadPeriod> {
-    let (mut periods, mut follows_bad) = (Vec::<BadPeriod>::new(), false);
-    for (index, operation) in operations.iter().enumerate() {
-        let lasted = operation.completed.since(operation.intended);
-        let excess =
-            if operation.outcome.is_answered() { (lasted > limit).then(|| lasted - limit) } else { Some(lasted) };
-        let (from, to) = (operation.intended, operation.intended + excess.unwrap_or_default());
-        match periods.last_mut().filter(|last| from < last.to || follows_bad && excess.is_some()) {
-            Some(last) => (last.to, last.operations) = (last.to.max(to), last.operations + 1),
-            None => periods.extend(excess.map(|_| BadPeriod { from, to, first: index, operations: 1 })),
-        }
-        follows_bad = excess.is_some();
+/// Returns the samples and the interval of each period from a bad operation until the first good one after all excess.
+fn bad_periods(samples: &[Sample]) -> Vec<(Range<usize>, Range<Time>)> {
+    let (mut periods, mut open) = (Vec::new(), None);
+    for (index, &Sample { due, excess }) in samples.iter().enumerate() {
+        open = match (open, excess) {
+            (None, _) => excess.map(|excess| (index, due + excess)),
+            (Some((first, until)), None) if until <= due => {
+                periods.push((first..index, samples[first].due..due));
+                None
+            }
+            (Some((first, until)), _) => Some((first, Time::max(until, due + excess.unwrap_or_default()))),
+        };
     }
+    periods.extend(open.map(|(first, _)| (first..samples.len(), samples[first].due..Time::MAX)));
     periods
 }

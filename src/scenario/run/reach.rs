@@ -3,9 +3,10 @@
 //! Reachability is computed from the faults alone, never from the responses of a store.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use partita_host::{NodeId, NodeSet, Simulation};
-use partita_kernel::Time;
+use partita_kernel::{Span, Time};
 use partita_load::Recording;
 use partita_store::RoutedRequest;
 
@@ -62,6 +63,17 @@ impl Reach {
     pub(crate) fn reachable_at(&self, from: NodeId, at: Time) -> NodeSet {
         let epoch = self.epochs.partition_point(|&(since, _)| since <= at).saturating_sub(1);
         self.reachable(&self.epochs[epoch].1, from)
+    }
+
+    /// Returns the time within an interval in which one of the `replicas` could talk to one of the `callers`.
+    pub(crate) fn time_in_reach(&self, (replicas, callers): (&[NodeId], &[NodeId]), interval: &Range<Time>) -> Span {
+        let time = |(index, (from, epoch)): (usize, &(Time, Vec<NodeSet>))| {
+            let until = self.epochs.get(index + 1).map_or(interval.end, |&(at, _)| at.min(interval.end));
+            let mut reached = callers.iter().map(|&caller| self.reachable(epoch, caller));
+            let is_in_reach = reached.any(|nodes| replicas.iter().any(|&replica| nodes.contains(replica)));
+            if is_in_reach { until.since(interval.start.max(*from)) } else { Span::ZERO }
+        };
+        self.epochs.iter().enumerate().map(time).fold(Span::ZERO, |sum, time| sum + time)
     }
 
     /// Returns for each operation whether it was unavailable by design: it was not answered, and at some instant while it was

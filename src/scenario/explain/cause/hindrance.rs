@@ -122,6 +122,15 @@ impl<'a> Explainer<'a> {
         if damaging.is_empty() { others } else { damaging }
     }
 
+    /// Whether a node is a store's only replica, and suspects killed it after some time without harm to what its disk had synced.
+    pub(crate) fn loses_only_unsynced_writes(&self, node: NodeId, after: Time) -> bool {
+        let is_plain =
+            |kill: &&FaultReport| !self.damages_disk(kill) && self.suspects.iter().any(|it| it.id == kill.id);
+        self.service(node).is_some_and(|service| self.run.scenario.routes.is_store(service))
+            && self.peers(node).len() == 1
+            && self.kills(node, (after, Time::MAX)).iter().all(is_plain)
+    }
+
     fn damages_disk(&self, fault: &FaultReport) -> bool {
         let planned = self.run.scenario.plan.faults.iter().find(|it| it.id == fault.id).map(|it| &it.what);
         fault.tally.of(Touch::DiskOperations) > 0

@@ -8,7 +8,7 @@ use partita_kernel::{Gather, Span, Time};
 
 use crate::explain::cause::backlog::{Backlog, Message};
 use crate::explain::cause::demand::per_second;
-use crate::explain::words::names::{percent, rounded, rounded_instant};
+use crate::explain::words::names::{named, percent, rounded, rounded_instant};
 use crate::explain::words::sentences::{Account, FailureSubject};
 
 /// The smallest number of messages from which a rate is computed.
@@ -99,7 +99,8 @@ impl Account<'_, '_> {
             return failed.or_else(|| {
                 let repeats = (deliveries.len() > 1).then(|| text!("It was delivered {} times.", deliveries.len()));
                 let time = (worked.times(2) >= message.age()).then(|| self.time_of_deliveries(deliveries)).flatten();
-                Some(Text::from(repeats).then(time)).filter(|it| !it.is_empty())
+                Some(Text::from(repeats).then(self.late_redelivery(backlog, message)).then(time))
+                    .filter(|it| !it.is_empty())
             });
         }
         let build_up = backlog.build_up(place);
@@ -178,16 +179,24 @@ impl Account<'_, '_> {
 
     /// Explains the time from the crash of a worker to the next delivery of its message, if that is most of the message's age.
     fn late_redelivery(&self, backlog: &Backlog<'_>, message: &Message) -> Option<Text> {
-        let spans = self.explainer.trees.all();
+        let (explainer, spans) = (self.explainer, self.explainer.trees.all());
         let pairs = message.deliveries.windows(2).map(|pair| (&spans[pair[0]], &spans[pair[1]]));
-        let gaps = pairs.filter(|(lost, _)| lost.outcome == SpanOutcome::Crashed);
-        let gap =
-            gaps.map(|(lost, next)| next.start.since(lost.end)).max().filter(|gap| gap.times(2) >= message.age())?;
+        let (lost, next) = pairs.max_by_key(|(lost, next)| next.start.since(lost.end))?;
+        let gap = Some(next.start.since(lost.end)).filter(|gap| gap.times(2) >= message.age())?;
+        let kill = match lost.outcome {
+            SpanOutcome::Crashed => None,
+            _ => Some(text!(
+                "{} had processed it, and was killed by {} before that was acknowledged.",
+                explainer.who(&[lost.node]),
+                named(&explainer.kills(lost.node, (lost.end, next.start)))
+                    .filter(|_| lost.outcome == SpanOutcome::Done)?
+            )),
+        };
         let rule = match self.is_of_group(backlog) {
             true => SILENT_MEMBER,
             false => "; a queue waits for a silent worker until its `visibility_timeout`",
         };
-        Some(text!("The next delivery came {} later{}.", rounded(gap), rule))
+        Some(Text::from(kill).then(text!("The next delivery came {} later{}.", rounded(gap), rule)))
     }
 
     /// Explains a lag of which most messages had been processed.

@@ -6,7 +6,6 @@ use partita_check::finding::{Text, text};
 use partita_host::{NodeId, SpanKind, SpanOutcome};
 use partita_kernel::{Gather, Time};
 
-use crate::explain::cause::critical_path::TimeUse;
 use crate::explain::cause::explainer::Explainer;
 use crate::explain::cause::faults::Whereabouts;
 use crate::explain::words::names::{named, rounded_instant};
@@ -31,13 +30,25 @@ impl Account<'_, '_> {
                 fault
             ));
         }
-        let holders: BTreeSet<_> = grants.iter().filter_map(|&grant| holder(grant)).gather();
-        let shares = explainer.time_shares(holders.into_iter(), |it| it.used != TimeUse::Within(SpanKind::LockWait));
-        self.largest_share(&shares, "Apart from their own waits, its holders".into(), "their").map(|it| it.sentences)
+        let grants: BTreeSet<_> = grants.into_iter().gather();
+        let shares =
+            explainer.time_shares(grants.into_iter().flat_map(|grant| explainer.steps_under_lock(grant)), |_| true);
+        self.largest_share(&shares, "Under the lock, its holders".into(), "their").map(|it| it.sentences)
     }
 }
 
 impl Explainer<'_> {
+    /// Returns what a request did from the call that got a lock up to the call that released it.
+    fn steps_under_lock(&self, grant: usize) -> impl Iterator<Item = usize> {
+        let spans = self.trees.all();
+        let is_release = move |step: usize| {
+            (spans[step].kind, self.service(spans[step].peer)) == (SpanKind::Call, self.service(spans[grant].peer))
+                && self.trees.summary(step).key == self.trees.summary(grant).key
+        };
+        let steps = spans[grant].parent().into_iter().flat_map(|request| self.trees.children(request));
+        steps.filter(move |&step| step > grant).take_while(move |&step| !is_release(step))
+    }
+
     /// For each request for a lock that was denied to one of these nodes in an interval, returns the call that had last got that lock.
     fn grants_before_waits(&self, nodes: &[NodeId], (from, to): (Time, Time)) -> Vec<usize> {
         let spans = self.trees.all();

@@ -158,10 +158,11 @@ impl<'a> Account<'_, 'a> {
             }
         };
         let rate = text!(
-            "The load was {} per second{}{}, and the capacity {}.",
+            "The load was {} per second{}{}{}, and the capacity {}.",
             Text::count(per_second, "request"),
             from,
             rate_before.map(|before| text!(" ({} before)", before)),
+            needs_excess.then_some(" while the backlog grew"),
             capacity as u64
         );
         let cost =

@@ -60,6 +60,7 @@ pub(crate) struct Account<'e, 'a> {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Condition {
     Overload,
+    HeldLock,
     /// The guard in front of this service was full.
     FullGuard(Option<usize>),
     /// The period without a leader that began at this time.
@@ -396,7 +397,8 @@ impl<'e, 'a> Account<'e, 'a> {
             return Some(saturation);
         }
         if used == TimeUse::Within(SpanKind::LockWait) {
-            return self.lock_holders(nodes, places).map(|holders| ending(None).then(holders));
+            let holders = self.lock_holders(nodes, places).filter(|_| self.is_news(Condition::HeldLock, nodes[0]));
+            return holders.map(|holders| ending(None).then(holders));
         }
         let (active, there) = self.prolonging(used, nodes, places);
         let was = if active.len() == 1 { "was" } else { "were" };

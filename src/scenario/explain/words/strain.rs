@@ -125,10 +125,11 @@ impl Account<'_, '_> {
         let mut groups: Vec<_> = groups.into_values().collect();
         groups.arrange_by_key(|group| std::cmp::Reverse(group.len()));
         let largest = groups.first()?;
+        let total: usize = groups.iter().map(Vec::len).sum();
         let parts = groups.iter().take(LISTED).map(|group| {
             let (kind, owner) = (group[0].kind, explainer.owner(spans[group[0].attempt()].node));
             let by = if kind == RepeatKind::Redelivery { "to" } else { "by" };
-            text!("{} for {} {} {}", group.len(), plural(kind), by, owner)
+            text!("{} for {} {} {}", percent((group.len() * 100 / total) as u64), plural(kind), by, owner)
         });
         let mut previous: Vec<_> = largest.iter().map(|it| it.previous()).collect();
         previous.sort_unstable();

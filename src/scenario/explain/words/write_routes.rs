@@ -16,7 +16,9 @@ impl Account<'_, '_> {
             WriteStop::Failed(cause) => Some(self.about("Its last attempt", cause)),
             WriteStop::Held(serve) => {
                 let span = &self.explainer.trees.all()[serve];
-                self.kills(span.node, (span.end, Time::MAX))
+                let is_unsynced = self.explainer.loses_only_unsynced_writes(span.node, span.end);
+                let unsynced = is_unsynced.then_some("The write had not been synced to a disk yet.");
+                self.kills(span.node, (span.end, Time::MAX)).map(|kills| kills.then(unsynced))
             }
         }
     }
