@@ -40,7 +40,7 @@ pub(crate) fn judge_against_store(
         let places: Vec<_> = from.into_iter().map(|place| reads.places[place?]).collect();
         let finding = Finding::of(expectation, phase, &history_evidence(scenario, &both, windows, None));
         let operations = finding.witness.operations.iter().map(|&place| both.operations[place].clone()).collect();
-        let lead = finding.is_refuted().then(|| Lead::OldRead(History { clients: both.clients, operations }));
+        let lead = finding.is_refuted().then_some(Lead::OldRead(History { clients: both.clients, operations }));
         (finding.renumbered(&places), lead)
     };
     let judge = |(store, reads): (Option<usize>, Reads)| {

@@ -34,7 +34,7 @@ impl Explainer<'_> {
                 (writes, idle_from) = (Vec::new(), spans[write].start);
             }
             writes.push(write);
-            idle_from = idle_from + cost;
+            idle_from += cost;
         }
         Some(UnappliedWrites { since: spans[*writes.first()?].start, writes, cost, wait: idle_from.since(at) })
     }
