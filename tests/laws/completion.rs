@@ -43,24 +43,22 @@ fn nothing_is_reported_as_done_that_was_not() {
             let service = run.homes[call.callee.0 as usize].service.as_ref().expect("a replica");
             STORES.iter().any(|kind| file["services"][service].get(kind).is_some())
         };
-        // A transactional store answers "no" to a write that it has aborted.
-        let is_aborted = |call: &&Exchange| matches!(call.ended, Some((_, Ok(Reply::No(_)))));
-        let stored: Vec<_> = run.exchanges.iter().filter(reaches_store).filter(|call| !is_aborted(call)).collect();
+        let stored: Vec<_> = run.exchanges.iter().filter(reaches_store).collect();
         // Custom requests repeat, so their calls cannot be told apart.
         let is_write = |request: &Request| !request.is_read() && !matches!(request, Request::Custom { .. });
         let mut writes = run.history().operations.iter().filter(|it| is_write(&it.request)).peekable();
         let has_writes = writes.peek().is_some() && !stored.is_empty();
         for write in writes.filter(|_| !run.exchanges.is_empty()) {
-            let done = stored
-                .iter()
-                .filter(|call| carries(&call.asked.0, &write.request))
-                .filter_map(|call| call.answered)
-                .min();
+            let calls = || stored.iter().filter(|call| carries(&call.asked.0, &write.request));
+            let done = calls().filter_map(|call| call.answered).min();
+            // A transactional store answers "no" to a write that it has aborted.
+            let is_aborted = |call: &Exchange| matches!(call.ended, Some((_, Ok(Reply::No(_)))));
+            let applied = calls().filter(|call| !is_aborted(call)).filter_map(|call| call.answered).min();
             match write.outcome {
                 Outcome::Ok(_) => {
                     assert!(done.is_some_and(|at| at <= write.completed), "{write:?}: stored at {done:?}")
                 }
-                Outcome::Fail(_) => assert_eq!(done, None, "{write:?}"),
+                Outcome::Fail(_) => assert_eq!(applied, None, "{write:?}"),
                 _ => {}
             }
         }

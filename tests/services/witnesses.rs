@@ -240,6 +240,11 @@ fn a_stuck_read_is_followed_to_the_dead_holder_of_its_lock() {
 }
 
 #[test]
+fn the_explanation_of_nested_locks_ends() {
+    check("nested-locks", &["Under the lock"], &[]);
+}
+
+#[test]
 fn a_sum_that_is_too_high_is_followed_to_a_repeated_addition() {
     check("resent-additions", &["was repeated after it had reached its store", "\"lossy\""], &["disk"]);
 }

@@ -397,7 +397,8 @@ impl<'e, 'a> Account<'e, 'a> {
             return Some(saturation);
         }
         if used == TimeUse::Within(SpanKind::LockWait) {
-            let holders = self.lock_holders(nodes, places).filter(|_| self.is_news(Condition::HeldLock, nodes[0]));
+            // The holders may have waited for another lock, so this check also ends the recursion.
+            let holders = self.is_news(Condition::HeldLock, nodes[0]).then(|| self.lock_holders(nodes, places))?;
             return holders.map(|holders| ending(None).then(holders));
         }
         let (active, there) = self.prolonging(used, nodes, places);
