@@ -113,16 +113,20 @@ fn replicas_are_added_only_if_no_fault_names_some() {
 }
 
 #[test]
-fn a_change_that_a_fault_misses_is_no_remedy() {
+fn a_change_is_a_remedy_only_if_the_faults_that_it_escapes_are_not_needed() {
     // The client has twenty operations, so only with retries is there a 25th request for the second fault to drop.
     let mut file = outage(json!([{ "attempts": { "at_most": 1 }, "of": "users" }]));
     file["clients"]["users"]["guards"] = json!([{ "retry": { "attempts": 2, "backoff": { "initial": "1ms" } } }]);
-    let found = search("unspared", file.clone(), "--runs 200");
-    assert!(edits(&found["remedies"]).contains(&"/clients/users/guards=[]".to_owned()), "{found:#}");
     let message = json!({ "from": "users", "to": "shop-0", "kind": "request", "nth": 25, "drop": true });
-    file["faults"].as_array_mut().expect("faults").push(json!({ "message": message, "may_miss": true }));
-    let found = search("spared", file, "--runs 200");
-    assert!(!edits(&found["remedies"]).contains(&"/clients/users/guards=[]".to_owned()), "{found:#}");
+    file["faults"].as_array_mut().expect("faults").push(json!({ "message": message }));
+    let (no_retries, may_miss) = ("/clients/users/guards=[]".to_owned(), "/faults/1/may_miss=true".to_owned());
+    let found = edits(&search("harmless", file.clone(), "--runs 200")["remedies"]);
+    assert!(found.contains(&no_retries) && found.contains(&may_miss), "{found:#?}");
+    // The outage fails the first ten operations, and only the dropped request takes the availability below 50%.
+    file["faults"][0]["crash"] = json!({ "where": ["advice-0"], "at": "0s", "for": "950ms" });
+    file["hypothesis"] = json!({ "always": [{ "availability": { "at_least": "50%" } }] });
+    let found = search("needed", file, "--runs 200");
+    assert!(!edits(&found["remedies"]).contains(&no_retries), "{found:#}");
 }
 
 #[test]
