@@ -281,29 +281,10 @@ impl LinkFaults {
             _ => false,
         };
         let mut others = NodeSet::default();
-        let mut add = |(senders, receivers): (&NodeSet, &NodeSet), (outwards, inwards): (bool, bool)| {
-            if outwards && senders.contains(node) {
-                others.insert_all(receivers);
-            }
-            if inwards && receivers.contains(node) {
-                others.insert_all(senders);
-            }
-        };
-        for rule in &self.rules {
-            let ways = (stops(&rule.what, is_caller), stops(&rule.what, false));
-            rule.links.0.iter().for_each(|(senders, receivers)| add((senders, receivers), ways));
+        for Rule { what, links, .. } in &self.rules {
+            links.add_partners(node, (stops(what, is_caller), stops(what, false)), &mut others);
         }
-        for (_, cut, _) in &self.cuts {
-            match cut {
-                Cut::OneWay { from, to } => add((from, to), (true, true)),
-                Cut::Links(links) => links.0.iter().for_each(|(from, to)| add((from, to), (true, true))),
-                Cut::Groups(groups) => {
-                    let Some(own) = groups.iter().position(|group| group.contains(node)) else { continue };
-                    let strangers = groups.iter().enumerate().filter(|&(place, _)| place != own);
-                    strangers.for_each(|(_, group)| add((&groups[own], group), (true, false)));
-                }
-            }
-        }
+        self.cuts.iter().for_each(|(_, cut, _)| cut.add_severed_from(node, &mut others));
         others.remove(node);
         others
     }

@@ -19,6 +19,18 @@ impl Links {
         from != to && self.0.iter().any(|(senders, receivers)| senders.contains(from) && receivers.contains(to))
     }
 
+    /// Adds the receivers of the links from a node if `outwards`, and the senders of the links to it if `inwards`.
+    pub(crate) fn add_partners(&self, node: NodeId, (outwards, inwards): (bool, bool), partners: &mut NodeSet) {
+        for (senders, receivers) in &self.0 {
+            if outwards && senders.contains(node) {
+                partners.insert_all(receivers);
+            }
+            if inwards && receivers.contains(node) {
+                partners.insert_all(senders);
+            }
+        }
+    }
+
     /// Returns all senders and receivers of these links.
     #[must_use]
     pub fn ends(&self) -> NodeSet {
@@ -67,6 +79,25 @@ impl Cut {
             }
             Self::OneWay { from: senders, to: receivers } => senders.contains(from) && receivers.contains(to),
             Self::Links(links) => links.contain(from, to),
+        }
+    }
+
+    /// Adds the nodes whose link to or from a node this [severs](Self::severs). It may add the node itself.
+    pub(crate) fn add_severed_from(&self, node: NodeId, severed: &mut NodeSet) {
+        match self {
+            Self::Groups(groups) => {
+                let Some(own) = groups.iter().position(|group| group.contains(node)) else { return };
+                // A node that is in several groups belongs to the first.
+                let mut later = NodeSet::default();
+                groups[own + 1..].iter().for_each(|group| later.insert_all(group));
+                groups[own].iter().for_each(|member| _ = later.remove(member));
+                groups[..own].iter().chain([&later]).for_each(|group| severed.insert_all(group));
+            }
+            Self::OneWay { from, to } => {
+                let ways = [(from, to), (to, from)].into_iter();
+                ways.filter(|(own, _)| own.contains(node)).for_each(|(_, other)| severed.insert_all(other));
+            }
+            Self::Links(links) => links.add_partners(node, (true, true), severed),
         }
     }
 
@@ -223,4 +254,30 @@ pub enum MessageDeed {
     Delay(Span),
     /// A duplicate arrives this long after the original.
     Duplicate(Span),
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_nodes_severed_from_one_are_those_of_its_severed_links() {
+        // The last node is in the second word of a set.
+        let nodes = [0, 1, 70].map(NodeId);
+        let subset = |bits: u32| (0..3).filter(|bit| bits >> bit & 1 == 1).map(|bit| nodes[bit]).collect::<NodeSet>();
+        for bits in 0..1 << 9 {
+            let [a, b, c] = [bits, bits >> 3, bits >> 6].map(subset);
+            let links = Cut::Links(Links(vec![(a.clone(), b.clone()), (b.clone(), c.clone())]));
+            for cut in [links, Cut::OneWay { from: a.clone(), to: b.clone() }, Cut::Groups(vec![a, b, c])] {
+                for node in nodes {
+                    let mut severed = NodeSet::default();
+                    cut.add_severed_from(node, &mut severed);
+                    for other in nodes.into_iter().filter(|&other| other != node) {
+                        let expected = cut.severs(node, other) || cut.severs(other, node);
+                        assert_eq!(severed.contains(other), expected, "{cut:?}: {node:?} and {other:?}");
+                    }
+                }
+            }
+        }
+    }
 }
