@@ -160,7 +160,7 @@ impl Account<'_, '_> {
         let explainer = self.explainer;
         explainer.run.reach.replicas(store).iter().find_map(|&node| {
             let mut kills = explainer.kills(node, (Time::ZERO, until));
-            kills.retain(|kill| explainer.suspects.iter().any(|it| it.id == kill.id));
+            kills.retain(|kill| explainer.is_suspect(kill));
             Some(text!("{} had been killed by {}.", explainer.who(&[node]), named(&kills)?))
         })
     }

@@ -66,8 +66,11 @@ pub(crate) fn demand_of(run: &FinishedRun<'_>, callers: CallerFilter, phase: Pha
         let was_repeated = first_call.is_some_and(|call| call.answered.is_none());
         sample(operation, if was_repeated { Span::ZERO } else { limit })
     });
-    let offered = OfferedLoad { window, arrivals: open_arrivals(run, service, phase) };
-    let suppressed = offered.suppressed_operations(samples.collect());
+    let samples: Vec<_> = samples.collect();
+    let suppressed = match samples.iter().any(|sample| sample.excess.is_some()) {
+        true => OfferedLoad { window, arrivals: open_arrivals(run, service, phase) }.suppressed_operations(samples),
+        false => None,
+    };
     Demand {
         history: Some((history, places)),
         unserved: UnservedDemand { never_started: 0, left_out, suppressed, is_of_service: true },
@@ -84,9 +87,8 @@ fn sample(operation: &Operation, limit: Span) -> Sample {
 /// Returns the times at which the operations of the clients in front of a service were due, unless one of those is a closed loop.
 fn open_arrivals(run: &FinishedRun<'_>, service: usize, phase: Phase) -> Option<Vec<Time>> {
     let FinishedRun { scenario, recording, windows, .. } = run;
-    // Nothing is avoided but the service itself, and the search includes the followers of change feeds.
-    let reaches = |client: &ClientSpec| scenario.routes.bypassing(service, &[client.service]).contains(&service);
-    let is_in_front: Vec<bool> = scenario.clients.iter().map(reaches).collect();
+    let is_in_front: Vec<bool> =
+        scenario.clients.iter().map(|it| scenario.routes.leads_to(it.service, service)).collect();
     if scenario.clients.iter().zip(&is_in_front).any(|(client, &is_in_front)| is_in_front && is_closed_loop(client)) {
         return None;
     }

@@ -101,6 +101,16 @@ impl Routes {
         starts.iter().flat_map(|&start| reachable(&edges, start)).gather()
     }
 
+    /// Whether a request to a service can lead to one to `target`, also through queues and change feeds.
+    pub(crate) fn leads_to(&self, service: usize, target: usize) -> bool {
+        let (mut found, mut open) = (BTreeSet::from([service]), vec![service]);
+        while let Some(at) = open.pop() {
+            let next = self.next[at].iter().chain(&self.workers[at]).chain(&self.followers[at]);
+            open.extend(next.filter(|&&next| found.insert(next)));
+        }
+        found.contains(&target)
+    }
+
     /// Whether a service itself holds the objects that its requests address.
     pub(crate) fn is_store(&self, service: usize) -> bool {
         self.is_store[service]

@@ -56,6 +56,10 @@ impl<'a> Explainer<'a> {
         })
     }
 
+    pub(crate) fn is_suspect(&self, fault: &FaultReport) -> bool {
+        self.suspects.iter().any(|suspect| suspect.id == fault.id)
+    }
+
     /// Returns the health probe log of a node's service.
     pub(crate) fn health_of(&self, node: NodeId) -> Option<HealthLog<'a>> {
         *self.health.get(self.service(node)?)?

@@ -124,8 +124,7 @@ impl<'a> Explainer<'a> {
 
     /// Whether a node is a store's only replica, and suspects killed it after some time without harm to what its disk had synced.
     pub(crate) fn loses_only_unsynced_writes(&self, node: NodeId, after: Time) -> bool {
-        let is_plain =
-            |kill: &&FaultReport| !self.damages_disk(kill) && self.suspects.iter().any(|it| it.id == kill.id);
+        let is_plain = |kill: &&FaultReport| !self.damages_disk(kill) && self.is_suspect(kill);
         self.service(node).is_some_and(|service| self.run.scenario.routes.is_store(service))
             && self.peers(node).len() == 1
             && self.kills(node, (after, Time::MAX)).iter().all(is_plain)

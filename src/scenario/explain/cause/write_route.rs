@@ -35,7 +35,7 @@ impl<'a> Explainer<'a> {
                 attempts.entry(service).or_insert((depth, Vec::new())).1.push(index);
             }
         }
-        attempts.retain(|&service, _| store.is_none_or(|store| self.leads_to(service, store)));
+        attempts.retain(|&service, _| store.is_none_or(|store| self.run.scenario.routes.leads_to(service, store)));
         let has_ended =
             |&it: &usize| spans[it].has_failed() || spans[it].outcome == SpanOutcome::Done && spans[it].end <= until;
         attempts.retain(|_, (_, attempts)| attempts.iter().any(has_ended));
@@ -70,17 +70,6 @@ impl<'a> Explainer<'a> {
     fn crash_within(&self, delivery: usize) -> Option<RequestCause<'a>> {
         let mut children = self.trees.children(delivery);
         self.failure_of(children.find(|&child| self.trees.all()[child].outcome == SpanOutcome::Crashed)?)
-    }
-
-    /// Whether a write to a service can reach a store, also through queues and change feeds.
-    fn leads_to(&self, service: usize, store: usize) -> bool {
-        let (routes, mut open) = (&self.run.scenario.routes, vec![service]);
-        let mut found = BTreeSet::from([service]);
-        while let Some(at) = open.pop() {
-            let next = routes.next(at).iter().chain(routes.workers(at)).chain(routes.followers(at));
-            open.extend(next.filter(|&&next| found.insert(next)));
-        }
-        found.contains(&store)
     }
 
     /// Returns the first serve span below a root in which a service acknowledged a change of an object.
