@@ -50,13 +50,12 @@ fn nothing_is_reported_as_done_that_was_not() {
         let has_writes = writes.peek().is_some() && !stored.is_empty();
         for write in writes.filter(|_| !run.exchanges.is_empty()) {
             let calls = || stored.iter().filter(|call| carries(&call.asked.0, &write.request));
-            let done = calls().filter_map(|call| call.answered).min();
             // A transactional store answers "no" to a write that it has aborted.
             let is_aborted = |call: &Exchange| matches!(call.ended, Some((_, Ok(Reply::No(_)))));
             let applied = calls().filter(|call| !is_aborted(call)).filter_map(|call| call.answered).min();
             match write.outcome {
                 Outcome::Ok(_) => {
-                    assert!(done.is_some_and(|at| at <= write.completed), "{write:?}: stored at {done:?}")
+                    assert!(applied.is_some_and(|at| at <= write.completed), "{write:?}: stored at {applied:?}")
                 }
                 Outcome::Fail(_) => assert_eq!(applied, None, "{write:?}"),
                 _ => {}

@@ -1,6 +1,7 @@
 //! Messages that a queue gave up or a group skipped, and what `lost_writes` and `doubled` leave out.
 
 use partita::check::{Class, Quantity, Verdict};
+use partita::host::{Exchange, Reply, Request};
 use partita::scenario::Run;
 use serde_json::{Value as Json, json};
 
@@ -217,4 +218,45 @@ fn doubled_lists_the_repeats_that_a_topic_removed() {
     assert_eq!(doubled(("1m", "single", 3)), (none(), vec![("deduplicated", 3, false)]));
     // Raft would apply each of them once anyway.
     assert_eq!(doubled(("1m", "raft", 0)), (none(), vec![("deduplicated", 3, false)]));
+}
+
+#[test]
+fn a_message_whose_transaction_aborts_comes_back() {
+    // Eight workers append to one log at once, so most first attempts conflict.
+    let services = json!({
+        "api": { "queue": { "visibility_timeout": "100ms", "max_receives": 100 } },
+        "w": { "handler": { "from": { "queue": "api", "at_once": 8 }, "steps": [{ "call": "db" }] } },
+        "db": { "transactional": {} },
+    });
+    let append = |number| json!({ "number": number, "session": number, "at": "1s", "append": { "key": 0, "element": number + 1 } });
+    let parts = json!({
+        "duration": "2s", "warm_up": "0s", "settle": "5s", "hypothesis": { "always": [{ "of": "api", "lost_writes": {} }] },
+        "clients": { "operations": { "script": (0..8).map(append).collect::<Vec<_>>() } },
+    });
+    let run = super::traced(&services, &parts);
+    let is_aborted = |call: &&Exchange| {
+        matches!((&call.asked.0, &call.ended), (Request::Append { .. }, Some((_, Ok(Reply::No(_))))))
+    };
+    assert!(run.exchanges.iter().filter(is_aborted).count() > 0);
+    assert_eq!(run.checks[0].verdict, Verdict::Holds, "{}", run.checks[0].explanation);
+}
+
+#[test]
+fn a_repeat_that_the_store_recognises_is_not_lost_at_a_handler_before_it() {
+    // The first delivery stores 1 and outlasts the visibility timeout. The second comes after 2 has overwritten it.
+    let services = json!({
+        "api": { "queue": { "visibility_timeout": "1s" } },
+        "w": { "handler": { "from": { "queue": "api", "at_once": 1 }, "steps": [{ "call": "front" }, { "wait": "500ms" }] } },
+        "front": { "handler": { "steps": [{ "call": "db" }] } },
+        "db": { "primary_replica": { "replicas": 1, "deduplicate": true } },
+    });
+    let write = |number: u64, at| json!({ "number": number, "at": at, "write": { "key": 0, "value": number + 1 } });
+    let client = |calls, write| json!({ "calls": calls, "operations": { "script": [write] } });
+    let parts = json!({
+        "warm_up": "0s", "faults": [{ "restart": { "where": ["w-0"], "at": "1200ms", "after": "100ms" } }],
+        "hypothesis": { "always": [{ "of": "front", "lost_writes": {} }] },
+    });
+    let clients = json!({ "first": client("api", write(0, "1s")), "second": client("front", write(1, "1500ms")) });
+    let run = super::omissions::run(&services, &clients, parts);
+    assert_eq!((run.checks[0].verdict, run.verdict), (Verdict::Holds, Verdict::Holds), "{:?}", run.checks);
 }

@@ -82,7 +82,7 @@ impl<'a> ServiceEvidence<'a> {
         let Self { scenario, simulation, service, scope, recording, .. } = *self;
         self.own.get_or_init(|| {
             let (whole, is_about_objects) = (&recording.history, scenario.about_objects(service));
-            let mut calls = hops::history(scenario, service, simulation, |request, headers| {
+            let mut calls = hops::history_of_effects(scenario, service, simulation, |request, headers| {
                 is_about_objects(request) && scope.contains(headers.endpoint(), request)
             });
             calls.operations.retain(|operation| !operation.is_degraded());

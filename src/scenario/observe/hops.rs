@@ -18,7 +18,21 @@ pub(crate) fn history(
     simulation: &Simulation,
     is_meant: impl Fn(&Request, Headers) -> bool,
 ) -> History {
-    operations(simulation, attempts(scenario, service, simulation, of_services(scenario, is_meant)))
+    operations(simulation, attempts(scenario, service, simulation, of_services(scenario, is_meant), false))
+}
+
+/// Returns the [`history`] by which the effects of calls are judged. Writes with the same idempotency key also form one operation
+/// if the service passes them on to stores that all recognise the key.
+pub(crate) fn history_of_effects(
+    scenario: &Scenario,
+    service: usize,
+    simulation: &Simulation,
+    is_meant: impl Fn(&Request, Headers) -> bool,
+) -> History {
+    let stores = scenario.routes.stores(service);
+    let merges_writes =
+        !stores.is_empty() && stores.iter().all(|&store| scenario.services[store].what.applies_once());
+    operations(simulation, attempts(scenario, service, simulation, of_services(scenario, is_meant), merges_writes))
 }
 
 /// Returns the writes that reached a scope's stores other than through the scope's own requests. The service's callers may read
@@ -56,7 +70,7 @@ pub(crate) fn bypassing_writes(
         let is_meant = |call: &Exchange, headers| {
             !call.asked.0.is_read() && is_about_objects(&call.asked.0) && !is_own(call, headers)
         };
-        history.append(operations(simulation, attempts(scenario, store, simulation, is_meant)));
+        history.append(operations(simulation, attempts(scenario, store, simulation, is_meant, false)));
     }
     for write in &mut history.operations {
         if let Some(insert) = insert_behind(&merged, &write.request) {
@@ -115,12 +129,14 @@ fn operations<'s>(simulation: &Simulation, attempts: impl Iterator<Item = (usize
     history
 }
 
-/// Returns the calls that make up a service's [`history`], each with the index of its operation.
+/// Returns the calls that make up a service's [`history`], each with the index of its operation. With `merges_writes`,
+/// writes with the same key share an operation even if the service does not recognise keys itself.
 fn attempts<'s>(
     scenario: &'s Scenario,
     service: usize,
     simulation: &'s Simulation,
     is_meant: impl Fn(&Exchange, Headers) -> bool,
+    merges_writes: bool,
 ) -> impl Iterator<Item = (usize, NumberedCall<'s>)> {
     let service = &scenario.services[service];
     let applies_once = service.what.applies_once();
@@ -132,7 +148,8 @@ fn attempts<'s>(
     let meant = numbered(simulation, &service.name)
         .filter(move |(_, (call, headers))| is_meant(call, *headers) && !is_replaced(call));
     meant.map(move |(number, (exchange, _))| {
-        let key = exchange.asked.1.idempotency.filter(|_| applies_once);
+        let key =
+            exchange.asked.1.idempotency.filter(|_| applies_once || merges_writes && !exchange.asked.0.is_read());
         let index = key.map_or(operations, |key| *known.entry(key).or_insert(operations));
         operations = operations.max(index + 1);
         (index, (number, exchange))

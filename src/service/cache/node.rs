@@ -273,7 +273,7 @@ impl CacheNode {
         } else if let Some(key) = key {
             self.note_write(key, (&forwarded, asked), (&done, is_degraded, behind), seen, cx);
             if let (Some(step), CacheWrites::Behind(after)) = (behind, self.settings.writes) {
-                let is_done = matches!(done, Done::Ok(_) | Done::No(_)) && !is_degraded;
+                let is_done = matches!(done, Done::Ok(_)) && !is_degraded;
                 match self.behind.get(&key) {
                     Some(newest) if is_done && newest.step == step => {
                         self.behind.remove(&key);

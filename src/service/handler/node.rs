@@ -213,7 +213,8 @@ impl HandlerNode {
             cx.count("answered_too_late");
         }
         cx.resume(job.span);
-        let (key, is_done) = (job.terms.idempotency, matches!(reply, Reply::Ok(_) | Reply::No(_)));
+        // A message is an unconditional write, so "no" means that a store has aborted it.
+        let (key, is_done) = (job.terms.idempotency, matches!(reply, Reply::Ok(_)));
         if is_done && matches!(job.origin, Origin::Queue { .. } | Origin::Group { .. }) {
             cx.internals().note_completion(&job.request);
         }
