@@ -95,7 +95,7 @@ fn outcome(run: &Run) -> String {
 }
 
 /// The kind of store, and the fault.
-const SHOWN: [(&str, &str); 40] = [
+const SHOWN: [(&str, &str); 41] = [
     (REGISTER, r#""crash": { "where": { "minority": { "of": "store" } }, "at": "1s", "for": "1s" }"#),
     (SINGLE, r#""crash": { "where": ["store-0"], "at": "1s", "for": "1s", "disk_keeps": "everything" }"#),
     (SINGLE, r#""crash": { "where": ["store-0"], "at": "1s", "for": "1s", "disk_keeps": "wiped" }"#),
@@ -169,6 +169,7 @@ const SHOWN: [(&str, &str); 40] = [
         API,
         r#""switch": { "where": { "all": { "of": "store" } }, "name": "slow", "on": true, "at": "1s", "for": "1s" }"#,
     ),
+    (SINGLE, r#""errors": { "where": ["store-0"], "share": "30%", "of": "writes", "at": "1s", "for": "1s" }"#),
     (SINGLE, r#""disk_errors": { "where": ["store-0"], "share": "30%", "at": "1s", "for": "1s" }"#),
     (
         REGISTER,

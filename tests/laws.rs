@@ -18,6 +18,7 @@ mod measures;
 mod muting;
 mod noticing;
 mod objects;
+mod products;
 mod remedies;
 mod replicas;
 mod replication;

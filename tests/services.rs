@@ -27,6 +27,7 @@ mod omissions;
 mod overload;
 mod own_kinds;
 mod parallel;
+mod product_settings;
 mod queueing;
 mod queues;
 mod request_trees;

@@ -33,6 +33,10 @@ pub struct BalanceSpec {
     pub common: Balance,
     /// Whether the rule applies to the candidates in the caller's zone, as long as there is one.
     pub prefers_zone: bool,
+    /// Whether a refused connection and a retry stay with the replica of the first attempt.
+    pub keeps_replica: bool,
+    /// The count of failures that replaces `consecutive_failures`, and the time after which a success resets it.
+    pub counted_failures: Option<(u32, Span)>,
 }
 
 impl BalanceSpec {
@@ -44,7 +48,7 @@ impl BalanceSpec {
 
 impl From<Balance> for BalanceSpec {
     fn from(common: Balance) -> Self {
-        Self { common, prefers_zone: false }
+        Self { common, ..Self::default() }
     }
 }
 

@@ -25,6 +25,7 @@ pub enum Reason {
     Compensated,
     Fenced,
     LockHeld,
+    LockLost,
     NoSetRead,
     UnknownEndpoint,
     DegradedWrite,
@@ -41,7 +42,7 @@ pub enum Reason {
     Other(String),
 }
 
-const FIXED: [(Reason, &str); 19] = [
+const FIXED: [(Reason, &str); 20] = [
     (Reason::Redirected, "redirected"),
     (Reason::NoReplicaServes, "no replica serves"),
     (Reason::NoReadyReplica, "no replica is ready"),
@@ -55,6 +56,7 @@ const FIXED: [(Reason, &str); 19] = [
     (Reason::Compensated, "it was compensated"),
     (Reason::Fenced, "its fencing token is too old"),
     (Reason::LockHeld, "its lock was held"),
+    (Reason::LockLost, "it lost its lock"),
     (Reason::NoSetRead, "its set could not be read"),
     (Reason::FailStep, "a step has failed"),
     (Reason::UnknownEndpoint, "its endpoint is unknown"),

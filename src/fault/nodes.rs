@@ -199,6 +199,18 @@ pub(super) const FAMILIES: &[Family] = &[
         elsewhere: "feature toggles",
     },
     Family {
+        name: "errors",
+        does: "Fails requests to a service with an error. They have no effect, and health probes still pass.",
+        parameters: &[
+            WHERE,
+            parameter("share", "ratio", "The share of the requests; each attempt is drawn anew."),
+            parameter("of", "`reads`, `writes`, `both`", "The requests that may fail."),
+            parameter("endpoint", "name", "The only endpoint whose requests may fail; by default any."),
+        ],
+        touches: "requests failed",
+        elsewhere: "Envoy (fault injection)",
+    },
+    Family {
         name: "slow",
         does: "Slows machines down: a gray failure.",
         parameters: &[
@@ -326,6 +338,9 @@ impl NodeEffect {
             Self::Settings { .. } => ("wrong_settings", Replicas, true, Given, TooMuch),
             Self::Upgrade { how, .. } => ("rolling_upgrade", Replicas, true, Given, death(how)),
             Self::Surge { .. } => ("surge", Targets::Clients, false, Given, Demand::Nothing),
+            Self::Switch { switch, .. } if switch.injected_errors().is_some() => {
+                ("errors", Replicas, false, Given, Demand::Messages)
+            }
             Self::Switch { .. } => ("switch", Replicas, false, Given, Demand::Nothing),
         };
         Profile { family, targets, takes_out, ends, demand }

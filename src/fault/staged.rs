@@ -141,7 +141,21 @@ pub(super) const FAMILIES: &[Family] = &[
         name: "rolling_upgrade",
         does: "Restarts processes one after the other with other settings of their service, which they keep; the \
          fault ends with the last restart.",
-        parameters: &[WHERE, TO, DOWN, EVERY, STEPS, SILENT, DISK_KEEPS],
+        parameters: &[
+            WHERE,
+            TO,
+            DOWN,
+            EVERY,
+            parameter(
+                "wait_for_ready",
+                "boolean",
+                "Whether it goes on only when the restarted process has started and passed its readiness probe, if it has one. It \
+                 looks every 100 ms, and `every` counts from then. A process that never gets ready stalls it. By default it does not wait.",
+            ),
+            STEPS,
+            SILENT,
+            DISK_KEEPS,
+        ],
         touches: "processes killed, messages lost at them, starts with these settings",
         elsewhere: "FoundationDB, TigerBeetle",
     },
@@ -187,6 +201,9 @@ const LEAST_CYCLE: Span = Span::from_micros(100);
 
 /// The largest number of turns of one node in a fault. Cycles are lengthened where a distribution would give more turns.
 pub const MOST_TURNS: u64 = 100_000;
+
+/// The interval at which a rolling upgrade looks whether a replica is ready.
+const READINESS_CHECK: Span = Span::from_millis(100);
 
 /// The shortest turn.
 const LEAST_TURN: Span = Span::from_nanos(1);
@@ -319,6 +336,12 @@ fn again_and_again(
     }
 }
 
+/// Returns whether a node is unready after its turn; `None` if the fault does not wait for readiness.
+fn holds_up(what: NodeEffect, node: NodeId, simulation: &Simulation) -> Option<bool> {
+    let NodeEffect::Upgrade { settings, .. } = what else { return None };
+    simulation.holds_up_upgrade(node, settings)
+}
+
 /// A staged fault that has started.
 #[derive(Clone, Debug)]
 pub(super) struct StagedHit {
@@ -329,6 +352,9 @@ pub(super) struct StagedHit {
     steps: BTreeSet<(Time, bool, NodeId)>,
     /// The nodes with a turn now.
     hit: BTreeSet<NodeId>,
+    /// The upgraded nodes that are not ready yet, and when to look at them again. Meanwhile no turn begins.
+    awaited: BTreeSet<NodeId>,
+    next_check: Time,
 }
 
 impl StagedHit {
@@ -348,14 +374,15 @@ impl StagedHit {
         let now = simulation.now();
         let both = |stage: &Stage| [(now + stage.from, true, stage.node), (now + stage.until, false, stage.node)];
         let steps = stages.iter().flat_map(both).gather();
-        let mut started = Self { stages, what, steps, hit: BTreeSet::new() };
+        let mut started =
+            Self { stages, what, steps, hit: BTreeSet::new(), awaited: BTreeSet::new(), next_check: now };
         started.step(fault, simulation, found);
         started
     }
 
-    /// The nodes with a present or future turn.
+    /// The nodes with a present or future turn, and those that are not ready after their turn.
     pub(super) fn to_come(&self) -> NodeSet {
-        self.steps.iter().map(|&(.., node)| node).collect()
+        self.steps.iter().map(|&(.., node)| node).chain(self.awaited.iter().copied()).collect()
     }
 
     /// All nodes of the timetable.
@@ -365,11 +392,19 @@ impl StagedHit {
 
     /// When its next step is due.
     pub(super) fn next(&self) -> Option<Time> {
-        self.steps.first().map(|&(at, ..)| at)
+        let step = self.steps.first().map(|&(at, ..)| at);
+        step.into_iter().chain((!self.awaited.is_empty()).then_some(self.next_check)).min()
     }
 
     /// Takes the steps that are due, and notes the states of their nodes.
     pub(super) fn step(&mut self, fault: FaultId, simulation: &mut Simulation, found: &mut Found) {
+        if !self.awaited.is_empty() && self.next_check <= simulation.now() {
+            let what = self.what;
+            self.awaited.retain(|&node| holds_up(what, node, simulation) == Some(true));
+            if !self.awaited.is_empty() {
+                self.postpone(simulation.now());
+            }
+        }
         while let Some(&(at, begins, node)) = self.steps.first().filter(|(at, ..)| *at <= simulation.now()) {
             self.steps.remove(&(at, begins, node));
             if begins {
@@ -378,13 +413,31 @@ impl StagedHit {
                 self.what.begin(simulation, fault, node);
             } else if self.hit.remove(&node) {
                 self.what.undo(simulation, fault, node);
+                if holds_up(self.what, node, simulation).is_some()
+                    && self.awaited.insert(node)
+                    && self.awaited.len() == 1
+                {
+                    self.postpone(simulation.now());
+                }
             }
         }
+    }
+
+    /// Moves the turns that have not begun behind the next look at the awaited nodes.
+    fn postpone(&mut self, now: Time) {
+        self.next_check = now + READINESS_CHECK;
+        let mut running = self.hit.clone();
+        let moved = |(at, begins, node): (Time, bool, NodeId)| {
+            let is_running = !begins && running.remove(&node);
+            (if is_running { at } else { at + READINESS_CHECK }, begins, node)
+        };
+        self.steps = std::mem::take(&mut self.steps).into_iter().map(moved).gather();
     }
 
     /// Ends the present turns, and cancels the others.
     pub(super) fn end(&mut self, fault: FaultId, simulation: &mut Simulation) {
         self.steps.clear();
+        self.awaited.clear();
         for node in std::mem::take(&mut self.hit) {
             self.what.undo(simulation, fault, node);
         }

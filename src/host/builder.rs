@@ -382,6 +382,7 @@ impl Builder {
             directory,
             listed: BTreeMap::new(),
             limits_callers: false,
+            has_returns: false,
             lookouts: TriggerWatches::default(),
             client_turns: Vec::new(),
         };

@@ -90,7 +90,7 @@ pub(crate) trait Bodies {
     fn label(&self, slot: u32) -> String;
 }
 
-/// See the module.
+/// The simulation's state, except that of the nodes themselves.
 #[derive(Clone, Debug)]
 pub(crate) struct Core {
     pub(crate) seed: u64,
@@ -143,6 +143,8 @@ pub(crate) struct Core {
     pub(crate) readings: Readings,
     /// Whether some nodes accept requests of certain nodes only.
     pub(crate) limits_callers: bool,
+    /// Whether some queue takes back the messages of a worker that has ended.
+    pub(crate) has_returns: bool,
     pub(crate) lookouts: TriggerWatches,
     /// Clients that have crashed or started again, until they are asked for.
     pub(crate) client_turns: Vec<(NodeId, bool)>,
@@ -411,6 +413,9 @@ impl Core {
         if let Some(fault) = fault {
             self.touch(fault, Touch::of(packet.body), 1);
             *self.killed.entry(fault).or_default() += 1;
+        }
+        if let DropCause::Cut(fault) = cause {
+            self.back_off(packet, fault);
         }
         self.span_drop(packet, cause, fault);
         let (payload, label) = match packet.body {

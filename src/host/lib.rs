@@ -47,6 +47,7 @@ mod panics;
 mod point;
 mod pool;
 mod processes;
+mod rules;
 mod service;
 mod simulation;
 mod switches;
@@ -64,6 +65,8 @@ pub use calls::call::{CallError, CallId, Exchange, Notice, ReplyTo, RequestId, T
 #[doc(hidden)]
 pub use calls::connections::{CONNECTIONS, REFUSED_CONNECTIONS};
 pub use calls::directory::Directory;
+#[doc(hidden)]
+pub use calls::errors::InjectedErrors;
 #[doc(hidden)]
 pub use calls::groups::GROUP_LAG;
 pub use calls::groups::{GroupAction, GroupReply};
@@ -107,6 +110,8 @@ pub use processes::life::{CrashSettings, FaultId};
 pub use processes::machines::{MachineSize, MachineUpgrade};
 #[doc(hidden)]
 pub use processes::request_work::RequestCosts;
+#[doc(hidden)]
+pub use rules::ServiceRules;
 pub use service::Birth;
 pub use simulation::{Limits, Simulation, Step};
 pub use switches::SwitchId;

@@ -188,6 +188,9 @@ impl<N: Node> ErasedService for ReplicaGroup<N> {
         if let Some(Err(owner)) = self.shard.as_mut().map(|shard| shard.admit(request)) {
             return self.run(core, node, |_, cx| cx.reply(*id, Reply::NotDone(NotDone::Redirect(Some(owner)))));
         }
+        if core.injects_error((node, self.first), accepted) {
+            return self.run(core, node, |_, cx| cx.reply(*id, Reply::NotDone(NotDone::Failed)));
+        }
         core.begin_lookup(id.call);
         self.run_on_terms(core, node, (terms, *expires), |state, cx| state.request(*id, request, cx));
         core.end_lookup();

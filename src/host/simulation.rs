@@ -453,7 +453,7 @@ impl Simulation {
         } else if is_overflow {
             let paused_by = self.core.part(to).run.pauses.first().copied();
             self.drop_packet(packet, DropCause::QueueFull(paused_by));
-        } else if !self.core.connect(call, to) {
+        } else if !self.core.connect(call, packet) {
             self.refuse(packet, call, None);
             self.core.span_no_connection(call);
         } else {
@@ -485,7 +485,7 @@ impl Simulation {
     ) {
         self.core.measure_result(id, &result);
         let Some(call) = self.core.calls.close(id) else { return };
-        self.core.disconnect(id);
+        self.core.hang_up(id);
         let now = self.core.now();
         self.core.calls.note_ended(id, now, &result);
         self.core.span_call_end(id, &result);

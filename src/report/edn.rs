@@ -163,6 +163,8 @@ fn deed(request: &Request, found: Option<&Value>) -> (&'static str, String) {
         Request::Take
         | Request::Acknowledge { .. }
         | Request::Extend { .. }
+        | Request::Return { .. }
+        | Request::Renew { .. }
         | Request::Probe { .. }
         | Request::Fill { .. }
         | Request::Forget { .. }

@@ -41,6 +41,10 @@ pub struct Declaration {
     dead_letters_to: Option<String>,
     health: Option<HealthChecks>,
     visibility_timeout: Option<Span>,
+    redelivers_on_disconnect: bool,
+    lease: Option<Span>,
+    writes_behind: bool,
+    eviction_age: Option<Span>,
     heartbeat: Option<Span>,
     prefers_zone: bool,
     slow_after: Option<Span>,
@@ -341,6 +345,46 @@ impl Declaration {
 
     pub const fn visibility_timeout(&self) -> Option<Span> {
         self.visibility_timeout
+    }
+
+    /// As a queue, it takes back the messages of a worker whose process has ended.
+    #[must_use]
+    pub fn redelivering_on_disconnect(self, redelivers_on_disconnect: bool) -> Self {
+        Self { redelivers_on_disconnect, ..self }
+    }
+
+    pub const fn redelivers_on_disconnect(&self) -> bool {
+        self.redelivers_on_disconnect
+    }
+
+    /// As a cache, it acknowledges writes before its store has them.
+    #[must_use]
+    pub fn writing_behind(self, writes_behind: bool) -> Self {
+        Self { writes_behind, ..self }
+    }
+
+    pub const fn writes_behind(&self) -> bool {
+        self.writes_behind
+    }
+
+    /// As a cache with a capacity, it drops a value that is younger than this only to make room.
+    #[must_use]
+    pub fn with_eviction_age(self, eviction_age: Option<Span>) -> Self {
+        Self { eviction_age, ..self }
+    }
+
+    pub const fn eviction_age(&self) -> Option<Span> {
+        self.eviction_age
+    }
+
+    /// As a lock service, it frees a lock after this time without a renewal.
+    #[must_use]
+    pub(crate) fn with_lease(self, lease: Option<Span>) -> Self {
+        Self { lease, ..self }
+    }
+
+    pub const fn lease(&self) -> Option<Span> {
+        self.lease
     }
 
     /// As a worker, it restarts that timeout at this interval.

@@ -34,6 +34,10 @@ pub struct HealthChecks {
 pub struct ProbeTiming {
     pub initial_delay: Span,
     pub period: Span,
+    /// Whether the period starts when the previous probe has ended.
+    pub counts_from_end: bool,
+    /// Whether the seed decides when the first probe comes.
+    pub has_random_phase: bool,
     pub timeout: Span,
     pub failure_threshold: u32,
     pub success_threshold: u32,

@@ -40,7 +40,10 @@ fn muting_gives_the_run_without_the_fault_and_the_windows_of_the_run_with_it() {
         assert_eq!((muted.final_state, &muted.census), (without.final_state, &without.census), "fault {place}");
         assert_eq!(muted.unavailable_by_design, without.unavailable_by_design);
         assert_eq!((muted.verdict, &muted.notes), (without.verdict, &without.notes));
-        assert_eq!(phases(&muted), phases(&with));
+        // A muted upgrade restarts no process for which it could wait.
+        if with.resolved["faults"][place]["rolling_upgrade"]["wait_for_ready"] != true {
+            assert_eq!(phases(&muted), phases(&with));
+        }
         assert_eq!((muted.faults[place].touched, &muted.faults[place].targets[..]), (0, &[][..]));
         true
     });

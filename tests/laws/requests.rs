@@ -56,7 +56,13 @@ fn every_call_is_in_the_tree_of_its_request_or_is_background_work() {
                     let is_of_cache = file["services"][service].get("cache").is_some();
                     assert!(
                         is_of_cache
-                            || matches!(request, Request::Take | Request::Extend { .. } | Request::Group { .. }),
+                            || matches!(
+                                request,
+                                Request::Take
+                                    | Request::Extend { .. }
+                                    | Request::Return { .. }
+                                    | Request::Group { .. }
+                            ),
                         "{exchange:?}"
                     );
                 }

@@ -6,7 +6,7 @@ use partita_host::{Directory, Key, NodeId, ReadPreference, Request};
 use partita_kernel::{Draw, Span, Time};
 
 use super::outliers::Outliers;
-use super::{Balance, BalanceBy};
+use super::{Balance, BalanceBy, BalanceSpec};
 
 /// The weight of a replica after its slow start, and at its beginning.
 const FULL_WEIGHT: u64 = 1_000_000_000;
@@ -93,9 +93,10 @@ impl Balancer {
         Self { outliers, near: self.near, ..Self::new(replicas, balance, self.first) }
     }
 
-    /// Prefers the replicas in the zone of this node.
-    pub(crate) const fn prefer_zone_of(&mut self, caller: NodeId) {
-        self.near = Some(caller);
+    /// Takes over the settings of a caller for which [`Balance`] has no field.
+    pub(crate) fn configure(&mut self, caller: NodeId, spec: &BalanceSpec) {
+        self.near = spec.prefers_zone.then_some(caller);
+        self.outliers.iter_mut().for_each(|outliers| outliers.counted_failures = spec.counted_failures);
     }
 
     /// The first replica, which stands for the service.
@@ -302,8 +303,9 @@ impl Balancer {
     }
 
     /// A request leaves for a replica.
-    pub fn begin(&mut self, replica: NodeId) {
+    pub fn begin(&mut self, replica: NodeId, now: Time) {
         if let Some(index) = self.index(replica) {
+            self.outliers.iter_mut().for_each(|outliers| outliers.begin(index, now));
             self.known[index].in_flight += 1;
         }
     }

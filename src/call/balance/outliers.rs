@@ -1,6 +1,6 @@
-//! Outlier detection: the ejection of replicas that fail.
+//! Outlier detection: the ejection of replicas that fail, by the rules of Envoy or by the `max_fails` of nginx.
 
-use partita_kernel::Time;
+use partita_kernel::{Span, Time};
 
 use super::OutlierDetection;
 
@@ -13,12 +13,17 @@ struct ReplicaHealth {
     /// The requests since the success rates were last compared, and how many of them have failed.
     ended: u32,
     failed: u32,
+    /// With counted failures: the time of the last one, and whether the replica gets only one request per ejection.
+    failed_at: Time,
+    is_on_trial: bool,
 }
 
 /// The ejections of one caller. Replicas are given by their index; `listed` has the indices of those that callers know.
 #[derive(Clone, Debug)]
 pub(super) struct Outliers {
     settings: OutlierDetection,
+    /// See [`BalanceSpec::counted_failures`](super::BalanceSpec::counted_failures).
+    pub(super) counted_failures: Option<(u32, Span)>,
     health: Vec<ReplicaHealth>,
     next_comparison: Time,
     /// The ejections that the caller has not counted yet.
@@ -27,12 +32,18 @@ pub(super) struct Outliers {
 
 impl Outliers {
     pub(super) fn new(settings: OutlierDetection, replicas: usize) -> Self {
-        Self { settings, health: vec![ReplicaHealth::default(); replicas], next_comparison: Time::ZERO, uncounted: 0 }
+        Self {
+            settings,
+            counted_failures: None,
+            health: vec![ReplicaHealth::default(); replicas],
+            next_comparison: Time::ZERO,
+            uncounted: 0,
+        }
     }
 
     /// Returns a new record with the same settings.
     pub(super) fn for_replicas(&self, replicas: usize) -> Self {
-        Self::new(self.settings.clone(), replicas)
+        Self { counted_failures: self.counted_failures, ..Self::new(self.settings.clone(), replicas) }
     }
 
     /// Forgets the past of a replica that joins.
@@ -68,19 +79,66 @@ impl Outliers {
     /// Counts the result of a request. One that was sent before the end of an ejection says nothing about the replica since.
     pub(super) fn count(&mut self, replica: usize, has_failed: bool, sent: Time, listed: &[usize], now: Time) {
         let health = &mut self.health[replica];
-        if sent < health.ejected_until {
+        if sent < health.ejected_until && self.counted_failures.is_none() {
             return;
         }
         health.ended += 1;
+        health.failed += u32::from(has_failed);
+        if let Some(rule) = self.counted_failures {
+            return self.count_like_nginx(replica, rule, (has_failed, sent), listed, now);
+        }
         if !has_failed {
             (health.failures_in_a_row, health.ejections_in_a_row) = (0, 0);
             return;
         }
-        health.failed += 1;
         health.failures_in_a_row += 1;
         if health.failures_in_a_row >= self.settings.consecutive_failures {
             self.eject(replica, listed, now);
         }
+    }
+
+    /// Counts failures until a request that was sent long enough after the last one succeeds. Each failure from the limit on restarts
+    /// the ejection, even that of a request which was sent before it.
+    fn count_like_nginx(
+        &mut self,
+        replica: usize,
+        (limit, forgotten_after): (u32, Span),
+        (has_failed, sent): (bool, Time),
+        listed: &[usize],
+        now: Time,
+    ) {
+        let health = &mut self.health[replica];
+        if !has_failed {
+            if sent >= health.failed_at + forgotten_after {
+                health.failures_in_a_row = 0;
+                if std::mem::take(&mut health.is_on_trial) {
+                    health.ejected_until = health.ejected_until.min(now);
+                }
+            }
+            return;
+        }
+        (health.failed_at, health.failures_in_a_row) = (now, health.failures_in_a_row.saturating_add(1));
+        if !health.is_on_trial && health.failures_in_a_row >= limit && self.has_room(listed, now) {
+            self.health[replica].is_on_trial = true;
+            self.uncounted += 1;
+        }
+        self.begin(replica, now);
+    }
+
+    /// Notes that a request leaves for a replica. One that is on trial gets no other for the length of an ejection.
+    pub(super) fn begin(&mut self, replica: usize, now: Time) {
+        let health = &mut self.health[replica];
+        if health.is_on_trial {
+            health.ejected_until = now + self.settings.ejected_for;
+        }
+    }
+
+    /// Whether `max_ejected` allows a further ejection.
+    fn has_room(&self, listed: &[usize], now: Time) -> bool {
+        let is_out =
+            |&&replica: &&usize| self.health[replica].is_on_trial || self.health[replica].ejected_until > now;
+        let ejected = listed.iter().filter(is_out).count();
+        ejected == 0 || share(ejected + 1, listed.len()) <= self.settings.max_ejected
     }
 
     /// Ejects the replicas that have failed more often than the others, if a comparison is due.
@@ -109,9 +167,8 @@ impl Outliers {
 
     /// Ejects a replica, unless too many are ejected already.
     fn eject(&mut self, replica: usize, listed: &[usize], now: Time) {
-        let OutlierDetection { ejected_for, ejected_for_at_most, max_ejected, .. } = self.settings;
-        let ejected = self.ejected(listed, now);
-        if ejected == 0 || share(ejected + 1, listed.len()) <= max_ejected {
+        let OutlierDetection { ejected_for, ejected_for_at_most, .. } = self.settings;
+        if self.has_room(listed, now) {
             let health = &mut self.health[replica];
             self.uncounted += 1;
             health.ejections_in_a_row += 1;

@@ -23,7 +23,7 @@ fn asked(by: BalanceBy, slow: u32) -> Vec<u32> {
     let mut draws = SplitMix64::new(1);
     let choice = |number: u64| {
         let replica = balancer.first_choice(Some(Key(number)), at(number), &mut draws);
-        balancer.begin(replica);
+        balancer.begin(replica, Time::ZERO);
         if replica.0 >= slow {
             balancer.end(replica, Some(false), at(number), at(number));
         }
@@ -72,7 +72,7 @@ fn outliers_are_left_out_but_never_too_many() {
         let (mut balancer, mut draws) = (balancer(4, balance), SplitMix64::new(1));
         for _ in 0..12 {
             let replica = balancer.first_choice(None, at(0), &mut draws);
-            balancer.begin(replica);
+            balancer.begin(replica, Time::ZERO);
             balancer.end(replica, Some(replica.0 < failing), at(0), at(0));
         }
         let mut used: Vec<_> = (0..8).map(|_| balancer.first_choice(None, at(from), &mut draws).0).collect();
@@ -103,7 +103,7 @@ fn shares(
         for number in 0..1_000 {
             let now = at(second) + Span::from_millis(number);
             let replica = balancer.first_choice(None, now, &mut draws);
-            balancer.begin(replica);
+            balancer.begin(replica, Time::ZERO);
             balancer.end(replica, Some(!answers(replica.0, number)), now, now);
             counts[replica.0 as usize] += 1;
         }

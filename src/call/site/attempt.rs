@@ -22,7 +22,9 @@ impl CallSite {
             occupied: &call.occupied(),
             pinned: call.pinned,
         };
-        let Some(chosen) = self.balancer.of(call.shard).choose(query, now, draws) else {
+        // A hedge is meant for another replica.
+        let kept = call.kept.filter(|_| query.occupied.is_empty());
+        let Some(chosen) = kept.or_else(|| self.balancer.of(call.shard).choose(query, now, draws)) else {
             let callee = self.balancer.service();
             let (reason, activity) = if self.balancer.of(call.shard).has_no_ready_replica() {
                 (Reason::NoReadyReplica, Activity::NoReadyReplica { callee })
@@ -42,7 +44,8 @@ impl CallSite {
             self.balancer.of(call.shard).has_chosen(to);
             call.pinned = Some(to);
         }
-        self.balancer.of(call.shard).begin(to);
+        call.kept = self.keeps_replica.then_some(to);
+        self.balancer.of(call.shard).begin(to, now);
         let (level, state) = (self.guards.len(), LayerState::Asks { replica: to, refused: Vec::new() });
         call.layers.push(Layer { number: ticket.part, parent, level, since: now, until, state });
         self.directives.push_back(Directive::Send { call: ticket.call, ticket, to, timeout: until.since(now) });
@@ -66,7 +69,7 @@ impl CallSite {
             _ => Some(false),
         };
         self.balancer.of(call.shard).end(replica, has_failed, since, now);
-        if may_fail_over && now < until {
+        if may_fail_over && now < until && (redirect.is_some() || !self.keeps_replica) {
             let asked = &[refused, &[replica][..]].concat();
             let leader = redirect.and_then(|named| self.balancer.of(call.shard).redirected(named, asked));
             let (key, needs_leader) = (call.key, call.needs_leader);
@@ -99,7 +102,8 @@ impl CallSite {
         };
         refused.push(std::mem::replace(replica, to));
         *since = now;
-        self.balancer.of(call.shard).begin(to);
+        call.kept = self.keeps_replica.then_some(to);
+        self.balancer.of(call.shard).begin(to, now);
         self.directives.push_back(Directive::Send { call: ticket.call, ticket, to, timeout: until.since(now) });
     }
 }

@@ -42,6 +42,8 @@ pub struct CallSite {
     /// What each guard remembers.
     memories: Vec<GuardState>,
     balancer: ShardBalancers,
+    /// See [`BalanceSpec::keeps_replica`].
+    keeps_replica: bool,
     calls: Table<u64, ActiveCall>,
     begun: u64,
     /// Empty lists of layers of finished calls, for the next calls.
@@ -74,6 +76,7 @@ impl CallSite {
             memories: guards.iter().map(GuardState::of).collect(),
             guards,
             balancer: ShardBalancers::new(Balancer::new(replicas, balance, first)),
+            keeps_replica: false,
             calls: Table::new(),
             begun: 0,
             spare_layers: Vec::new(),
@@ -96,9 +99,8 @@ impl CallSite {
         balance: &BalanceSpec,
     ) -> Self {
         let mut site = Self::new(guards, replicas, balance.common.clone(), first);
-        if balance.prefers_zone {
-            site.balancer.of(0).prefer_zone_of(caller);
-        }
+        site.balancer.of(0).configure(caller, balance);
+        site.keeps_replica = balance.keeps_replica;
         site
     }
 
@@ -146,6 +148,7 @@ impl CallSite {
             needs_leader: self.balancer.first().needs_leader(request, reads),
             first,
             pinned: None,
+            kept: None,
             began: now,
             until: now + patience,
             may_have_changed: false,

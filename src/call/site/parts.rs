@@ -78,6 +78,8 @@ pub(super) struct ActiveCall {
     pub(super) first: Option<NodeId>,
     /// That replica, once it was asked against the rule.
     pub(super) pinned: Option<NodeId>,
+    /// The replica of the last attempt, if retries stay with it.
+    pub(super) kept: Option<NodeId>,
     pub(super) began: Time,
     pub(super) until: Time,
     /// Whether some attempt may have changed something, or still may.

@@ -36,6 +36,10 @@ static ROWS: &[FigureSpec] = &[
     row("answered_latency_p99", Time, AllClients, End).pooled_over_answered(990),
     row("answered_latency_p999", Time, AllClients, End).pooled_over_answered(999),
     row("latency_trend", Share, AllClients, End),
+    // Outages.
+    row("longest_outage", Time, Clients, End),
+    row("longest_write_outage", Time, Clients, End),
+    row("recovered_after", Time, Clients, End),
     // The data of a service.
     row("stale_reads", Count, Service, Middle).main().adding_up(),
     row("stale_by_at_most", Time, Service, Middle),
@@ -90,6 +94,7 @@ static ROWS: &[FigureSpec] = &[
     row("optional_calls_failed", Count, Service, EndIfZero).by(Declaration),
     row("recognised", Count, Service, EndIfZero).by(Declaration),
     row("lock_waits_expired", Count, Service, Middle).by(Declaration),
+    row("locks_lost", Count, Service, End).by(Declaration),
     // Caches.
     row("cache_hits", Count, Service, EndIfZero).by(Cache).ending_with_load(),
     row("cache_misses", Count, Service, EndIfZero).by(Cache).ending_with_load(),

@@ -1,15 +1,18 @@
 //! The connections of replicas that have a limit of them.
 //!
-//! A request holds a connection from its arrival until it is answered or its caller gives up. A pool keeps its connections while they
-//! are idle, until its process or the callee ends. Opening and closing take no time, and send no message.
+//! A request holds a connection from its arrival until it is answered or its caller gives up. A host that keeps abandoned connections
+//! does not notice the latter, except for the polls of workers. A pool keeps its connections while they are idle, until its process or
+//! the callee ends. Opening and closing take no time, and send no message.
 
 use std::collections::BTreeMap;
 
 use partita_kernel::Time;
 
+use crate::calls::call_packet::CallPacket;
 use crate::core::Core;
+use crate::event::{Body, Packet};
 use crate::internals::Internals;
-use crate::{CallId, Context, Node, NodeId, Simulation};
+use crate::{CallId, Context, Node, NodeId, RequestId, Simulation};
 
 /// The name of a gauge: how many connections to a replica are open, idle ones included.
 #[doc(hidden)]
@@ -29,6 +32,17 @@ pub(crate) struct CallPool {
 
 /// A caller, and the number of one of its pools.
 type PoolId = (NodeId, u32);
+
+/// The connection that a call uses.
+#[derive(Clone, Copy, Debug)]
+struct HeldConnection {
+    caller: NodeId,
+    callee: NodeId,
+    /// The number of the caller's pool.
+    pool: Option<u32>,
+    /// Whether it stays open at the callee when the caller has gone.
+    outlasts_caller: bool,
+}
 
 /// The connections of one pool to one replica.
 #[derive(Clone, Copy, Debug, Default)]
@@ -57,8 +71,7 @@ pub(crate) struct OpenConnections {
     /// By replica.
     open: BTreeMap<NodeId, u32>,
     pools: BTreeMap<PoolId, BTreeMap<NodeId, PoolShare>>,
-    /// The caller, the callee and the pool of each call that uses a connection.
-    calls: BTreeMap<CallId, (NodeId, NodeId, Option<u32>)>,
+    calls: BTreeMap<CallId, HeldConnection>,
     /// The refused calls whose pools have busy connections to the callee, each with its caller, until that has asked.
     short: BTreeMap<CallId, NodeId>,
     /// The caller whose requests need no connection.
@@ -111,11 +124,11 @@ impl OpenConnections {
 impl Core {
     /// Finds a connection for a request that arrives at a replica. Returns `false` if the replica has to refuse it.
     #[inline]
-    pub(crate) fn connect(&mut self, call: CallId, callee: NodeId) -> bool {
-        self.part(callee).machine.max_connections.is_none_or(|limit| self.connect_within(limit, call, callee))
+    pub(crate) fn connect(&mut self, call: CallId, packet: Packet) -> bool {
+        self.part(packet.to).machine.max_connections.is_none_or(|limit| self.connect_within(limit, call, packet))
     }
 
-    fn connect_within(&mut self, limit: u32, call: CallId, callee: NodeId) -> bool {
+    fn connect_within(&mut self, limit: u32, call: CallId, Packet { to: callee, body, .. }: Packet) -> bool {
         let room = limit.saturating_sub(*self.connections.at(callee));
         // A caller that has given up has closed its connection, and its request is still delivered.
         let Some(open) = self.calls.get_mut(call).filter(|open| !open.received) else { return true };
@@ -131,7 +144,11 @@ impl Core {
             }
         };
         if is_found {
-            self.connections.calls.insert(call, (caller, callee, pool.map(|pool| pool.number)));
+            let is_of_worker = |slot| matches!(self.posts.get(slot), CallPacket::Request { request, .. } if request.0.is_of_worker());
+            let outlasts_caller = self.parts[callee.0 as usize].machine.keeps_abandoned_connections
+                && !matches!(body, Body::Call(slot) if is_of_worker(slot));
+            let pool = pool.map(|pool| pool.number);
+            self.connections.calls.insert(call, HeldConnection { caller, callee, pool, outlasts_caller });
         } else {
             self.add(callee, REFUSED_CONNECTIONS, 1);
             let share = pool.and_then(|pool| self.connections.pools.get(&(caller, pool.number))?.get(&callee));
@@ -147,7 +164,31 @@ impl Core {
         is_found
     }
 
-    /// Frees the connection of a call that was answered or given up.
+    /// Closes the caller's end of the connection of a call that it no longer waits for.
+    #[inline]
+    pub(crate) fn hang_up(&mut self, call: CallId) {
+        if !self.connections.calls.is_empty() {
+            self.abandon_connection(call);
+        }
+    }
+
+    #[inline(never)]
+    fn abandon_connection(&mut self, call: CallId) {
+        let Some(held) = self.connections.calls.get_mut(&call).filter(|held| held.outlasts_caller) else {
+            return self.free_connection(call);
+        };
+        // The pool gives the connection up, and will open another.
+        let shares = held.pool.take().and_then(|number| self.connections.pools.get_mut(&(held.caller, number)));
+        let callee = held.callee;
+        let Some(share) = shares.and_then(|shares| shares.get_mut(&callee)) else { return };
+        share.in_use -= 1;
+        match share.open.checked_sub(1) {
+            Some(open) => share.open = open,
+            None => drop(self.connections.calls.remove(&call)),
+        }
+    }
+
+    /// Frees the connection of a call whose request the callee has ended.
     #[inline]
     pub(crate) fn disconnect(&mut self, call: CallId) {
         if !self.connections.calls.is_empty() {
@@ -157,7 +198,7 @@ impl Core {
 
     #[inline(never)]
     fn free_connection(&mut self, call: CallId) {
-        let Some((caller, callee, pool)) = self.connections.calls.remove(&call) else { return };
+        let Some(HeldConnection { caller, callee, pool, .. }) = self.connections.calls.remove(&call) else { return };
         match pool {
             Some(number) => {
                 let shares = self.connections.pools.get_mut(&(caller, number));
@@ -172,9 +213,10 @@ impl Core {
 
     /// Closes all connections from and to a process that has ended.
     pub(crate) fn close_connections(&mut self, node: NodeId) {
-        let is_its = |(_, (caller, callee, _)): &(&CallId, &(NodeId, NodeId, _))| *caller == node || *callee == node;
-        let calls: Vec<_> = self.connections.calls.iter().filter(is_its).map(|(&call, _)| call).collect();
-        calls.into_iter().for_each(|call| self.disconnect(call));
+        let held = self.connections.calls.iter().filter(|(_, held)| held.caller == node || held.callee == node);
+        for (call, is_callee) in held.map(|(&call, held)| (call, held.callee == node)).collect::<Vec<_>>() {
+            if is_callee { self.disconnect(call) } else { self.hang_up(call) }
+        }
         self.connections.short.retain(|_, caller| *caller != node);
         let mut closed = Vec::new();
         for (&(caller, _), shares) in &mut self.connections.pools {
@@ -227,6 +269,14 @@ impl Internals<'_> {
     /// Returns whether a call was refused a further connection although its pool has some to the callee. Ask once, when it has ended.
     pub fn was_pool_short(&mut self, call: CallId) -> bool {
         self.core.connections.short.remove(&call).is_some()
+    }
+
+    /// Frees the connection of a request that this node drops without a reply, if its caller has gone.
+    pub fn drop_request(&mut self, id: RequestId) {
+        match self.core.connections.calls.get_mut(&id.call) {
+            Some(held) if self.core.calls.is_open(id.call) => held.outlasts_caller = false,
+            _ => self.core.disconnect(id.call),
+        }
     }
 
     /// See [`Context::use_pool`].

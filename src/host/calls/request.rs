@@ -167,6 +167,18 @@ pub enum Request {
         /// The requested action.
         action: Box<crate::GroupAction>,
     },
+    /// Return a message to its queue at once, because the process of its worker has ended.
+    Return {
+        /// The receipt of its delivery.
+        receipt: u64,
+    },
+    /// Restart the lease of a lock; the reply is [`Reply::No`] if the token no longer holds it.
+    Renew {
+        /// The lock.
+        key: Key,
+        /// The fencing token that [`Request::Acquire`] returned.
+        token: i64,
+    },
 }
 
 /// The answer to a [`Request`]. It says whether the request took effect, certainly did not, or may have.
@@ -247,6 +259,8 @@ impl Request {
             Self::Take => "take",
             Self::Acknowledge { .. } => "acknowledge",
             Self::Extend { .. } => "extend",
+            Self::Return { .. } => "return",
+            Self::Renew { .. } => "renew",
             Self::Probe { .. } => "probe",
             Self::Fill { .. } => "fill",
             Self::Forget { .. } => "forget",
@@ -270,6 +284,7 @@ impl Request {
             | Self::Dequeue { key }
             | Self::Acquire { key }
             | Self::Release { key, .. }
+            | Self::Renew { key, .. }
             | Self::Fill { key, .. }
             | Self::Forget { key } => Some(*key),
             Self::Undo { write, .. } => Self::key(write),
@@ -277,6 +292,7 @@ impl Request {
             | Self::Take
             | Self::Acknowledge { .. }
             | Self::Extend { .. }
+            | Self::Return { .. }
             | Self::Probe { .. }
             | Self::Group { .. }
             | Self::Custom { .. } => None,
@@ -287,7 +303,10 @@ impl Request {
     #[doc(hidden)]
     #[must_use]
     pub const fn is_of_worker(&self) -> bool {
-        matches!(self, Self::Take | Self::Acknowledge { .. } | Self::Extend { .. } | Self::Group { .. })
+        matches!(
+            self,
+            Self::Take | Self::Acknowledge { .. } | Self::Extend { .. } | Self::Return { .. } | Self::Group { .. }
+        )
     }
 
     /// Returns the request for a call whose terms are [`Terms::for_call`](crate::Terms::for_call) of this place. It is the same request,
@@ -407,6 +426,8 @@ impl fmt::Display for Request {
             Self::Take => f.write_str("take a message"),
             Self::Acknowledge { receipt } => write!(f, "acknowledge the message {receipt}"),
             Self::Extend { receipt } => write!(f, "extend the visibility of the message {receipt}"),
+            Self::Return { receipt } => write!(f, "return the message {receipt}"),
+            Self::Renew { key, token } => write!(f, "renew {key} (token {token})"),
             Self::Fill { key, value: Some(value), .. } => write!(f, "fill {key} = {value}"),
             Self::Fill { key, value: None, .. } => write!(f, "give up filling {key}"),
             Self::Forget { key } => write!(f, "forget {key}"),

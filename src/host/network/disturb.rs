@@ -19,6 +19,7 @@ impl Simulation {
     pub fn cut(&mut self, fault: FaultId, cut: Cut, at: CutAt) {
         self.record_external(Tag::Cut, NodeId(0), fault.0, stable_hash(&cut));
         self.core.network.faults.cut(fault, cut, at);
+        self.core.network.faults.follow_cuts(self.core.agenda.now());
     }
 
     /// Applies a fault to links until [`Self::heal`], in addition to other faults. A fault that resets connections also resets
@@ -64,7 +65,14 @@ impl Simulation {
     pub fn heal(&mut self, fault: FaultId) {
         self.record_external(Tag::Heal, NodeId(0), fault.0, 0);
         let released = self.core.network.faults.end(fault);
+        self.core.network.faults.follow_cuts(self.core.agenda.now());
         self.release(released);
+    }
+
+    /// Ends the TCP backoff of all links.
+    #[doc(hidden)]
+    pub fn reconnect_links(&mut self) {
+        self.core.network.faults.change_stalled(|stalled| *stalled = Default::default());
     }
 
     /// Ends this fault only on these links, for which [`Self::disturb`] was called.
@@ -93,7 +101,7 @@ impl Simulation {
             return NodeSet::default();
         }
         let is_caller = self.core.nodes[contact.0 as usize].service == CLIENT;
-        let cut_off = self.core.network.faults.cut_off_from(contact, is_caller);
+        let cut_off = self.core.network.faults.cut_off_from(contact, is_caller, self.now());
         self.nodes().filter(|&node| !cut_off.contains(node) && !self.is_taken_out(node)).collect()
     }
 
@@ -140,6 +148,14 @@ impl Simulation {
 }
 
 impl Core {
+    /// Stalls the link of a message that a cut has lost, if its service has TCP backoff.
+    pub(crate) fn back_off(&mut self, Packet { from, to, body, .. }: Packet, fault: FaultId) {
+        if let (Body::Message(_), Some(reconnect_after)) = (body, self.rules_of(from).and_then(|it| it.tcp_backoff)) {
+            let now = self.now();
+            self.network.faults.change_stalled(|stalled| stalled.note_loss((from, to), fault, reconnect_after, now));
+        }
+    }
+
     /// The fault that refuses a request which arrives at a node that would serve it.
     pub(crate) fn refusing(&self, packet: &Packet) -> Option<FaultId> {
         if !self.network.faults.affect_arrivals() {

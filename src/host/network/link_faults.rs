@@ -10,6 +10,7 @@ use partita_kernel::{Arrange, Draw, FateKey, Purpose, Span, Table, Time};
 
 use crate::NodeSet;
 use crate::event::Packet;
+use crate::network::backoff::StalledLinks;
 use crate::network::links::{
     BurstLoss, ConnectionFault, Cut, CutAt, LinkFault, Links, MessageDeed, MessageFault, OldPlace,
 };
@@ -29,6 +30,7 @@ pub(crate) struct LinkFaults {
     meets_arrivals: bool,
     key: FateKey,
     cuts: Vec<(FaultId, Cut, CutAt)>,
+    stalled: StalledLinks,
     rules: Vec<Rule>,
     /// Faults that wait for a single message, by its link. A table, since every message that is sent meanwhile looks in.
     awaited: Table<u64, Vec<ArmedFault>>,
@@ -112,6 +114,7 @@ impl LinkFaults {
             meets_arrivals: false,
             key: FateKey::new(seed, LINK_FAULTS),
             cuts: Vec::new(),
+            stalled: StalledLinks::default(),
             rules: Vec::new(),
             awaited: Table::new(),
             waiting: Vec::new(),
@@ -163,6 +166,7 @@ impl LinkFaults {
     pub(crate) fn count_message(&mut self, from: NodeId, to: NodeId, kind: impl FnOnce() -> &'static str) -> bool {
         let mut is_met = self.meets_all
             || self.severed(from, to).is_some()
+            || self.stalled.contains((from, to))
             || self.rules.iter().any(|rule| rule.links.contain(from, to));
         let Some(on_link) = self.awaited.get_mut(pair(from, to)) else { return is_met };
         let kind = kind();
@@ -177,6 +181,19 @@ impl LinkFaults {
 
     pub(crate) fn cut(&mut self, fault: FaultId, cut: Cut, at: CutAt) {
         self.cuts.push((fault, cut, at));
+        self.look();
+    }
+
+    /// Changes the links that wait for a retransmission.
+    pub(crate) fn change_stalled(&mut self, change: impl FnOnce(&mut StalledLinks)) {
+        change(&mut self.stalled);
+        self.look();
+    }
+
+    /// Tells the stalled links that a cut has begun or ended.
+    pub(crate) fn follow_cuts(&mut self, now: Time) {
+        let cuts = &self.cuts;
+        self.stalled.follow_cuts(now, |(from, to)| cuts.iter().any(|(_, cut, _)| cut.severs(from, to)));
         self.look();
     }
 
@@ -238,7 +255,8 @@ impl LinkFaults {
     fn look(&mut self) {
         self.meets_arrivals = !self.cuts.is_empty() || !self.rules.is_empty();
         self.meets_all = self.log.is_some() || self.priorities.is_some();
-        self.watches_sending = self.meets_all || self.meets_arrivals || !self.waiting.is_empty();
+        self.watches_sending =
+            self.meets_all || self.meets_arrivals || !self.waiting.is_empty() || !self.stalled.is_empty();
     }
 
     /// The first fault that cuts this link now.
@@ -268,7 +286,7 @@ impl LinkFaults {
 
     /// Returns the other nodes to which nothing gets from `node` now, or from which nothing gets to it. If it `is_caller`, only its
     /// calls count on the way out.
-    pub(crate) fn cut_off_from(&self, node: NodeId, is_caller: bool) -> NodeSet {
+    pub(crate) fn cut_off_from(&self, node: NodeId, is_caller: bool, now: Time) -> NodeSet {
         let stops = |what: &LinkFault, calls: bool| match what {
             LinkFault::Clog => true,
             // Another node answers.
@@ -280,7 +298,7 @@ impl LinkFaults {
             LinkFault::Connections { ppb, .. } => calls && *ppb >= WHOLE_PPB,
             _ => false,
         };
-        let mut others = NodeSet::default();
+        let mut others: NodeSet = self.stalled.partners(node, now).collect();
         for Rule { what, links, .. } in &self.rules {
             links.add_partners(node, (stops(what, is_caller), stops(what, false)), &mut others);
         }
@@ -328,7 +346,8 @@ impl LinkFaults {
         }
         self.take_awaited(letter, &mut toll);
         if toll.dropped.is_none() {
-            toll.dropped = self.severed(from, to).map(DropCause::Cut);
+            let stalled_by = self.stalled.cause((from, to), letter.journey.now).filter(|_| !letter.is_call);
+            toll.dropped = self.severed(from, to).or(stalled_by).map(DropCause::Cut);
         }
         for rule in &mut self.rules {
             if toll.dropped.is_some() {

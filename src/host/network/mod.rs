@@ -5,6 +5,7 @@
 //! counter-based function of (seed, purpose, sender's name, receiver's name, ordinal on that link), so that
 //! removing one message, node or fault never shifts another message's draws.
 
+pub(crate) mod backoff;
 pub(crate) mod disturb;
 pub(crate) mod link_faults;
 pub(crate) mod links;

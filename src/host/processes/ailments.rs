@@ -65,7 +65,7 @@ pub(crate) struct Ailments {
     memory_limits: Vec<(FaultId, MemoryLimit)>,
     pub(super) settings: Vec<(FaultId, u32)>,
     /// When the last process started, and with which settings.
-    pub(super) last_start: (Time, u32),
+    pub(crate) last_start: (Time, u32),
     /// What the process says that it holds, in bytes.
     held: u64,
     /// How it will die when its handler ends, or at once if that has ended.

@@ -68,6 +68,7 @@ impl Simulation {
         self.core.span_crash(node, fault);
         self.core.stop_computations(node);
         self.core.close_connections(node);
+        self.core.network.faults.change_stalled(|stalled| stalled.close(node));
         self.core.end_gauges(node);
         self.core.branches.end(node, u64::MAX);
         for job in jobs {
@@ -94,6 +95,9 @@ impl Simulation {
         }
         self.core.moment = crash;
         self.crash_disk(node, settings.keeps, (CRASH_STREAM, self.core.parts[node.0 as usize].incarnation));
+        if !settings.silent {
+            self.core.return_messages_of(node);
+        }
         self.end_calls(node, settings.silent);
         self.core.end_role(node);
         let part = self.core.part(node);

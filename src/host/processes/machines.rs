@@ -22,6 +22,7 @@ pub struct MachineSize {
     pub queue: Option<u32>,
     pub work: RequestCosts,
     pub max_connections: Option<u32>,
+    pub keeps_abandoned_connections: Option<bool>,
 }
 
 /// The machine that comes with other settings of a service.
@@ -32,6 +33,8 @@ pub struct MachineUpgrade {
     pub size: MachineSize,
     /// Whether only the machine changes, so that the process keeps the settings of its kind.
     pub is_alone: bool,
+    /// Whether a rolling upgrade goes on only when the upgraded replica is ready.
+    pub waits_for_ready: bool,
 }
 
 /// The machines of one service.
@@ -49,6 +52,8 @@ pub(crate) struct NodeMachine {
     pub(super) work: RequestCosts,
     /// `None` if connections are not counted.
     pub(crate) max_connections: Option<u32>,
+    /// Whether a request holds its connection even after its caller has gone.
+    pub(crate) keeps_abandoned_connections: bool,
     /// Each earlier number of cores, and until when the node had it.
     earlier_cores: Vec<(u32, Time)>,
 }
@@ -64,6 +69,8 @@ impl NodeParts {
         self.run.limit = size.queue.unwrap_or(self.run.limit);
         self.machine.work.extend(size.work.clone());
         self.machine.max_connections = size.max_connections.or(self.machine.max_connections);
+        self.machine.keeps_abandoned_connections =
+            size.keeps_abandoned_connections.unwrap_or(self.machine.keeps_abandoned_connections);
     }
 
     fn undo_upgrades(&mut self) {
@@ -71,6 +78,7 @@ impl NodeParts {
         let is_ever_limited = plan.upgrades.iter().any(|upgrade| upgrade.size.max_connections.is_some());
         self.machine.work.clear();
         self.machine.max_connections = is_ever_limited.then_some(u32::MAX);
+        self.machine.keeps_abandoned_connections = false;
         self.resize(&plan.initial);
     }
 
@@ -109,10 +117,12 @@ impl Core {
 
 impl MachineSize {
     fn is_empty(&self) -> bool {
-        let Self { cores, cpu, send_cpu, slowness_ppb, queue, work, max_connections } = self;
+        let Self { cores, cpu, send_cpu, slowness_ppb, queue, work, max_connections, keeps_abandoned_connections } =
+            self;
         cores.or(*queue).or(*max_connections).is_none()
             && cpu.or(*send_cpu).is_none()
             && slowness_ppb.is_none()
+            && keeps_abandoned_connections.is_none()
             && work.is_empty()
     }
 }
@@ -128,6 +138,21 @@ impl Simulation {
             part.machine.plan = Some(Arc::clone(&plan));
             part.reset_machine();
         }
+    }
+
+    /// Returns whether a replica is unready, if a rolling upgrade to the settings of this number waits for readiness.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn holds_up_upgrade(&self, node: NodeId, settings: u32) -> Option<bool> {
+        let part = &self.core.parts[node.0 as usize];
+        let upgrade = part.machine.plan.as_ref()?.upgrades.get(settings.checked_sub(1)? as usize)?;
+        upgrade.waits_for_ready.then(|| !self.is_parked(node) && (part.is_unready || !self.is_ready(node)))
+    }
+
+    /// Notes whether a replica has yet to pass a readiness probe.
+    #[doc(hidden)]
+    pub fn set_unready(&mut self, node: NodeId, is_unready: bool) {
+        self.core.part(node).is_unready = is_unready;
     }
 
     /// The time of all cores of a node while its process existed between two instants.

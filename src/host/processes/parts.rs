@@ -1,6 +1,7 @@
 //! The simulation's state for each node, besides the node's own value.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use partita_kernel::{Span, Stream, Time, stable_hash_str};
 
@@ -15,7 +16,7 @@ use crate::processes::machines::NodeMachine;
 use crate::processes::run_queue::RunQueue;
 use crate::processes::uptime::ProcessCondition;
 use crate::switches::NodeOverrides;
-use crate::{Clock, ClockSync, Disk, Drift, HostSettings, NodeSet, network};
+use crate::{Clock, ClockSync, Disk, Drift, HostSettings, NodeSet, ServiceRules, network};
 
 /// What the hot path needs of a node, side by side in one cache line: among many nodes, each line of its own would
 /// be a miss for every event.
@@ -47,6 +48,7 @@ pub(crate) struct NodeParts {
     pub(crate) incarnation: u64,
     /// Whether all replicas of its service are known to have the same settings throughout the run.
     pub(crate) has_fixed_settings: bool,
+    pub(crate) rules: Option<Arc<ServiceRules>>,
     pub(crate) run: RunQueue,
     pub(crate) computations: Computations,
     pub(crate) machine: NodeMachine,
@@ -67,6 +69,8 @@ pub(crate) struct NodeParts {
     /// The changes of its process's state, in the order of time.
     pub(crate) process_states: Vec<(Time, ProcessCondition)>,
     pub(crate) is_draining: bool,
+    /// Whether it has yet to pass a readiness probe.
+    pub(crate) is_unready: bool,
     pub(crate) drive: Drive,
     pub(crate) stream: Option<Stream>,
     /// What an event costs before the handler adds to it.
@@ -114,6 +118,7 @@ impl NodeParts {
             name,
             incarnation: 0,
             has_fixed_settings: false,
+            rules: None,
             run: RunQueue::new(settings.cores.max(1), settings.queue),
             computations: Computations::new(settings.cores.max(1)),
             machine: NodeMachine::default(),
@@ -128,6 +133,7 @@ impl NodeParts {
             crashed_while_down: 0,
             process_states: Vec::new(),
             is_draining: false,
+            is_unready: false,
             drive: Drive::new(Disk::new(settings.disk_capacity), settings.disk.clone()),
             stream: None,
             cpu: settings.cpu,
@@ -162,6 +168,7 @@ impl NodeParts {
         self.crashed_while_down = 0;
         self.process_states.clear();
         self.is_draining = false;
+        self.is_unready = false;
         self.drive.reset();
         self.stream = None;
         self.ails = Ailments::default();

@@ -31,7 +31,9 @@ pub(crate) struct AcceptedRequest {
 fn cost_of<'c>(costs: &'c RequestCosts, request: &Request) -> Option<&'c Sampler> {
     let general = || costs.get(if request.is_read() { "read" } else { "write" });
     match request {
-        Request::Take | Request::Acknowledge { .. } | Request::Group { .. } => costs.get(request.kind()),
+        Request::Take | Request::Acknowledge { .. } | Request::Return { .. } | Request::Group { .. } => {
+            costs.get(request.kind())
+        }
         Request::Probe { .. } => costs.get("read"),
         Request::Custom { .. } => costs.get("custom").or_else(general),
         _ => costs.get(request.kind()).or_else(general),

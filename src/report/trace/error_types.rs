@@ -46,6 +46,7 @@ pub(super) fn of_reason(reason: &Reason) -> &'static str {
         Reason::Compensated => "compensated",
         Reason::Fenced => "fenced",
         Reason::LockHeld => "lock_held",
+        Reason::LockLost => "lock_lost",
         Reason::FailedBehind | Reason::FailStep | Reason::NoSetRead => "failed",
         Reason::ClientCrashed => "crashed",
         Reason::DegradedWrite | Reason::OpenAtEnd => "unknown",

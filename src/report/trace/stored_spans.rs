@@ -135,6 +135,8 @@ fn outcome(span: &RequestSpan, guard: &str) -> String {
         SpanOutcome::Compensated => "compensated",
         SpanOutcome::Fenced => "fenced",
         SpanOutcome::LockHeld => "lock held",
+        SpanOutcome::LockLost => "lock lost",
+        SpanOutcome::InjectedError => "injected error",
         SpanOutcome::UnknownEndpoint => "unknown endpoint",
         SpanOutcome::Failed | SpanOutcome::FailedOnPurpose => "failed",
         SpanOutcome::Unknown => "unknown",

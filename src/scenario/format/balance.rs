@@ -1,6 +1,7 @@
 //! The load balancing settings in scenario files.
 
 use partita_call::{Balance, BalanceBy, BalanceSpec, OutlierDetection, SuccessRate};
+use partita_kernel::Span;
 
 use crate::format::distribution::weight_ppb;
 use crate::format::network::empty;
@@ -46,21 +47,38 @@ pub(crate) fn balance() -> Shape<BalanceSpec> {
                  zones do not matter.",
                 boolean(),
             );
-            let common = Balance { by: by?, outlier_detection: outlier_detection?, slow_start: slow_start? };
-            Some(BalanceSpec { common, prefers_zone: prefers_zone?.unwrap_or(false) })
+            let redispatch = fields.maybe(
+                "redispatch",
+                "Whether a refused connection and a retry go to another replica, as they do by default. Otherwise they stay with \
+                 theirs, as in HAProxy without `option redispatch`. Hedges and redirects to a leader always leave it.",
+                boolean().tuned(Tuning::NeverAdded),
+            );
+            let (outlier_detection, counted_failures) = outlier_detection?.unzip();
+            Some(BalanceSpec {
+                common: Balance { by: by?, outlier_detection, slow_start: slow_start? },
+                prefers_zone: prefers_zone?.unwrap_or(false),
+                keeps_replica: redispatch? == Some(false),
+                counted_failures: counted_failures.flatten(),
+            })
         });
         let rule_alone = rules().map(|by| Balance { by, ..Balance::default() }.into());
         remarking(either(rule_alone, in_full), |balance: &BalanceSpec| of_balance(&balance.common))
     })
 }
 
-fn outlier_detection(fields: &mut Fields<'_>) -> Option<OutlierDetection> {
+fn outlier_detection(fields: &mut Fields<'_>) -> Option<(OutlierDetection, Option<(u32, Span)>)> {
     let usual = OutlierDetection::default();
     let consecutive_failures = fields.optional(
         "consecutive_failures",
         "The number of consecutive failures after which a replica is ejected.",
         count(1..=1_000_000),
         usual.consecutive_failures,
+    );
+    let counted_failures = fields.maybe(
+        "failures",
+        "Replaces `consecutive_failures` by the `max_fails` of nginx: successes between the failures do not reset the count. An \
+         ejected replica gets one trial per `ejected_for`, until the count is reset.",
+        object(counted_failures).tuned(Tuning::NeverAdded),
     );
     let success_rate = fields.optional(
         "success_rate",
@@ -92,14 +110,27 @@ fn outlier_detection(fields: &mut Fields<'_>) -> Option<OutlierDetection> {
         ratio(),
         0.5,
     );
-    Some(OutlierDetection {
+    let detection = OutlierDetection {
         consecutive_failures: consecutive_failures?,
         success_rate: success_rate?,
         ejected_for: ejected_for?,
         ejected_for_at_most: ejected_for_at_most?,
         max_ejected: max_ejected?,
         panic_below: panic_below?,
-    })
+    };
+    Some((detection, counted_failures?))
+}
+
+fn counted_failures(fields: &mut Fields<'_>) -> Option<(u32, Span)> {
+    let limit = fields.optional("count", "The number of failures that eject a replica.", count(1..=1_000_000), 1);
+    let forgotten_after = fields.optional(
+        "forgotten_after",
+        "The time after the last failure from which a successful request resets the count. It is no window: failures that follow \
+         each other more closely add up for ever.",
+        positive_duration(),
+        "10s",
+    );
+    Some((limit?, forgotten_after?))
 }
 
 fn success_rate(fields: &mut Fields<'_>) -> Option<SuccessRate> {

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use partita_check::counted;
 use partita_fault::{Ground, Selector};
-use partita_host::{MachineSize, MachineUpgrade, NodeId, ZoneId, parse_shard_name};
+use partita_host::{MachineUpgrade, NodeId, ZoneId, parse_shard_name};
 use partita_kernel::Span;
 
 use crate::model::deployable::Deployable;
@@ -108,11 +108,11 @@ impl Layout {
         &mut self,
         service: &str,
         kind: Option<&Arc<dyn Deployable>>,
-        size: MachineSize,
+        upgrade: MachineUpgrade,
     ) -> Result<u32, String> {
         let Some(what) = kind.or_else(|| self.settings.get(service)?.first()).cloned() else { return Ok(0) };
         let number = self.add_settings(service, &what)?;
-        self.upgrades.insert((service.to_owned(), number), MachineUpgrade { size, is_alone: kind.is_none() });
+        self.upgrades.insert((service.to_owned(), number), upgrade);
         Ok(number)
     }
 

@@ -8,7 +8,7 @@ use crate::format::distribution::distribution;
 use crate::format::network::empty;
 use crate::model::service::Machine;
 use crate::reader::input::{
-    Fields, Shape, Tuning, count, drift, duration, factor, named, object, positive_duration, size,
+    Fields, Shape, Tuning, boolean, count, drift, duration, factor, named, object, positive_duration, size,
 };
 
 /// The machines that a service runs on.
@@ -62,7 +62,7 @@ pub(crate) fn machine() -> Shape<Machine> {
         let size = MachineSize { queue: Some(host.queue), ..size };
         Some(Machine { host, size, stepout: stepout.unwrap_or_default() })
     })
-    .tuned(Tuning::Only(&["cores", "max_connections", "queue"]))
+    .tuned(Tuning::Only(&["cores", "max_connections", "keeps_abandoned_connections", "queue"]))
 }
 
 /// The settings of a machine that a fault changes.
@@ -118,7 +118,14 @@ fn machine_size(fields: &mut Fields<'_>, has_defaults: bool) -> Option<MachineSi
          one until it is answered, and the `pool` of a call also holds its idle ones.",
         count(1..=1_000_000).tuned(Tuning::Capacity),
     );
+    let keeps_abandoned_connections = fields.maybe(
+        "keeps_abandoned_connections",
+        "Whether a request holds its connection until it is answered even if its caller has gone, as a session of PostgreSQL \
+         does that waits for a standby. By default the connection is free as soon as the caller gives up.",
+        boolean().tuned(Tuning::NeverAdded),
+    );
     Some(MachineSize {
+        keeps_abandoned_connections: keeps_abandoned_connections?,
         cores: cores?,
         cpu: cpu?,
         send_cpu: send_cpu?,

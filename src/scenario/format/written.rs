@@ -97,9 +97,19 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
              `guards`, or they keep to the replicas that they know.",
             object(scale).spanned().tuned(Tuning::NeverAdded),
         );
+        let tcp_backoff = fields.maybe(
+            "tcp_backoff",
+            "Lets a link between its replicas that has lost a message in a cut stay down until TCP's next retransmission: after \
+             200 ms, and then at doubling intervals. By default a link works again as soon as its cut ends.",
+            object(tcp_backoff).tuned(Tuning::NeverAdded),
+        );
         // A program may have registered a kind named `shards`, which then takes precedence over this field.
         let what = if of_services.iter().any(|kind| kind.name == "shards") { what } else { in_shards(fields, what) };
-        Some((what?, host?, OperatingRules { team: team?, callers: callers?, scale: scale? }))
+        Some((
+            what?,
+            host?,
+            OperatingRules { team: team?, callers: callers?, scale: scale?, tcp_backoff: tcp_backoff? },
+        ))
     });
     let schema = fields.maybe("$schema", "The location of the JSON Schema, for editors.", text());
     let version = fields.required("version", "The version of this format.", count(VERSION..=VERSION));
@@ -250,4 +260,14 @@ fn limits(fields: &mut Fields<'_>) -> Option<(Limits, Option<u64>)> {
         size(),
     );
     Some((Limits { events: events?, events_at_one_instant: at_once? }, memory?))
+}
+
+/// Reads the silence after which replicas try a new connection; [`Span::MAX`] if they never do.
+fn tcp_backoff(fields: &mut Fields<'_>) -> Option<Span> {
+    let reconnect_after = fields.maybe(
+        "reconnect_after",
+        "The silence after which a new connection is tried: at once, after 1 s, and then at doubling intervals. By default never.",
+        positive_duration(),
+    );
+    Some(reconnect_after?.unwrap_or(Span::MAX))
 }

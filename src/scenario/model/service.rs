@@ -27,6 +27,8 @@ pub(crate) struct OperatingRules {
     pub(crate) team: Option<String>,
     pub(crate) callers: Option<Vec<Spanned<String>>>,
     pub(crate) scale: Option<Spanned<ScaleSpec>>,
+    /// See [`ServiceRules::tcp_backoff`](partita_host::ServiceRules::tcp_backoff).
+    pub(crate) tcp_backoff: Option<Span>,
 }
 
 /// The settings of an autoscaler.

@@ -4,7 +4,7 @@ use partita_check::{Figure, Phase, Quantity, load_figures_from, performance_figu
 
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::finished::FinishedRun;
-use crate::observe::{batches, elections, endpoints, measures};
+use crate::observe::{batches, elections, endpoints, measures, outages};
 
 impl FinishedRun<'_> {
     /// Computes the figures, and returns the run with the evidence of each service.
@@ -41,6 +41,7 @@ impl FinishedRun<'_> {
         figures.extend(batches::figures(&self.batches));
         figures.extend(performance_figures(metrics, history, windows));
         figures.extend(elections::figures(scenario, simulation, &self.faults));
+        figures.extend(outages::figures(self));
         figures
     }
 }

@@ -14,5 +14,6 @@ pub(crate) mod hops;
 pub(crate) mod life_cycles;
 pub(crate) mod load;
 pub(crate) mod measures;
+pub(crate) mod outages;
 pub(crate) mod outcome;
 pub(crate) mod resolve;

@@ -167,7 +167,7 @@ impl<'a> ActiveRun<'a> {
         simulation.schedule_token(end, class::CHECK, END_OF_LOAD);
         injector.schedule(&mut simulation);
         load.schedule(&mut simulation);
-        let life_cycles = LifeCycles::begin(scenario, &mut simulation);
+        let life_cycles = LifeCycles::begin(scenario, seed, &mut simulation);
         let reach = Reach::new(&simulation, scenario);
         Ok(Self {
             scenario,
@@ -319,6 +319,7 @@ impl<'a> ActiveRun<'a> {
         }
         if scenario.heal != Heal::Nothing {
             self.injector.heal_all(simulation);
+            simulation.reconnect_links();
             self.life_cycles.notice_starts(simulation);
         }
         self.reach.look(simulation);

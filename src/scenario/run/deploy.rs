@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use partita_host::{BuildError, Builder, NodeSet, Simulation};
+use partita_host::{BuildError, Builder, NodeSet, ServiceRules, Simulation};
+use partita_store::Declaration;
 
 use crate::format::chaos::DrawnChaos;
 use crate::model::deployable::Watched;
@@ -70,11 +71,17 @@ impl Scenario {
         if !options.keep_trace {
             simulation.drop_readings();
         }
-        for (number, ServiceSpec { name, what, machine, upgrades, .. }) in self.services.iter().enumerate() {
+        for (number, ServiceSpec { name, what, machine, upgrades, operated, .. }) in self.services.iter().enumerate()
+        {
             if others(number).is_empty() {
                 simulation.declare_fixed_settings(name);
             }
             simulation.plan_machines(name, &machine.size, upgrades);
+            let versions = || std::iter::once(what).chain(others(number)).map(|version| version.declaration());
+            let returns_messages = versions().map(Declaration::redelivers_on_disconnect).collect();
+            let lease = versions().filter_map(Declaration::lease).min();
+            simulation
+                .declare_rules(name, ServiceRules { tcp_backoff: operated.tcp_backoff, returns_messages, lease });
             let what = Arc::clone(what);
             simulation.declare_leader_rule(name, move |request| what.needs_leader(request));
         }

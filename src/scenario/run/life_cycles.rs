@@ -22,13 +22,13 @@ pub(crate) struct LifeCycle {
 
 impl LifeCycles {
     /// Parks the replicas that are not needed at first, and plans the first probes.
-    pub(crate) fn begin(scenario: &Scenario, simulation: &mut Simulation) -> Self {
+    pub(crate) fn begin(scenario: &Scenario, seed: u64, simulation: &mut Simulation) -> Self {
         let is_managed = |(_, spec): &(usize, &ServiceSpec)| spec.operated.scale.is_some() || spec.health().is_some();
         let begin = |(service, spec): (usize, &ServiceSpec)| {
             let replicas = ReplicaSet::new(spec, simulation);
             let scaler =
                 spec.operated.scale.as_ref().map(|it| Autoscaler::new(service, it.value.clone(), simulation));
-            let prober = spec.health().map(|_| Prober::new(spec, &replicas, simulation));
+            let prober = spec.health().map(|_| Prober::new(spec, &replicas, seed, simulation));
             LifeCycle { service, replicas, scaler, prober }
         };
         Self(scenario.services.iter().enumerate().filter(is_managed).map(begin).collect())

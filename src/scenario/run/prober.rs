@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_host::{CallId, NodeId, Simulation, class};
-use partita_kernel::{Span, Time};
+use partita_kernel::{Draw, FateKey, Purpose, Span, Time, stable_hash_str};
 use partita_store::{HealthChecks, ProbeTiming};
 
 use crate::model::scenario::ServiceSpec;
@@ -14,6 +14,9 @@ use crate::run::replica_set::ReplicaSet;
 
 /// The token that wakes the probers.
 pub(crate) const PROBES: u64 = 17;
+
+/// The times of the first probes with `"phase": "random"`.
+const PHASE: Purpose = Purpose::new("probe phase");
 
 /// The longest backoff before a restart, and how long a process has to run to reset the backoff.
 const LONGEST_BACKOFF: Span = Span::from_secs(300);
@@ -78,8 +81,8 @@ pub(crate) struct Prober {
 }
 
 impl Prober {
-    /// Spreads the first probes evenly over one period, because real replicas did not all start at one instant.
-    pub(crate) fn new(service: &ServiceSpec, set: &ReplicaSet, simulation: &mut Simulation) -> Self {
+    /// Spreads the first probes over one period, because real replicas did not all start at one instant.
+    pub(crate) fn new(service: &ServiceSpec, set: &ReplicaSet, seed: u64, simulation: &mut Simulation) -> Self {
         let replica = |node| ProbedReplica {
             node,
             probes: Default::default(),
@@ -99,10 +102,16 @@ impl Prober {
             events: Vec::new(),
         };
         let count = set.in_service().count();
+        let phases = FateKey::new(seed, PHASE).of(stable_hash_str(&service.name));
         for kind in ProbeKind::BOTH {
-            let Some(ProbeTiming { initial_delay, period, .. }) = prober.any_timing(kind) else { continue };
+            let Some(ProbeTiming { initial_delay, period, has_random_phase, .. }) = prober.any_timing(kind) else {
+                continue;
+            };
             for index in 0..count {
-                let offset = Span::from_nanos(period.as_nanos() / count as u64).times(index as u64);
+                let offset = Span::from_nanos(match has_random_phase {
+                    true => phases.link(index as u64, kind as u64).draws(0).below(period.as_nanos()),
+                    false => period.as_nanos() / count as u64 * index as u64,
+                });
                 prober.plan((index, kind), Time::ZERO + initial_delay + offset, simulation);
             }
         }
@@ -253,7 +262,8 @@ impl Prober {
     fn end(&mut self, id: CallId, set: &mut ReplicaSet, simulation: &mut Simulation) {
         let Some((place @ (index, kind), began, timing)) = self.open.remove(&id) else { return };
         let (has_passed, span) = (simulation.has_passed_probe(id) == Some(true), simulation.end_probe(id));
-        self.plan(place, simulation.now().max(began + timing.period), simulation);
+        let period_start = if timing.counts_from_end { simulation.now() } else { began };
+        self.plan(place, simulation.now().max(period_start + timing.period), simulation);
         let (node, state) = (self.replicas[index].node, self.state(place));
         state.open = None;
         let is_same_process = simulation.is_ready(node) && simulation.last_start(node).0 == state.process;

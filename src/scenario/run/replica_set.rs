@@ -120,6 +120,7 @@ impl ReplicaSet {
             }
             _ => return false,
         };
+        simulation.set_unready(self.replicas[index].0, !is_ready);
         self.announce(now);
         simulation.schedule_token(now + self.callers_learn_after, class::CHECK, SCALE);
         true
@@ -141,6 +142,7 @@ impl ReplicaSet {
                 ReplicaStage::Starting { ready_at } if ready_at <= now => {
                     simulation.unpark(*node);
                     simulation.set_draining(*node, false);
+                    simulation.set_unready(*node, self.is_probed);
                     *stage = match self.is_probed {
                         true => ReplicaStage::Unready { since: now },
                         false => ReplicaStage::Ready { since: now, unready_until: Time::ZERO },

@@ -41,7 +41,10 @@ impl Protocol for CacheBeside {
     }
 
     fn declaration(&self) -> Declaration {
-        Declaration::of(self).cache().counting(["cache_hits", "cache_misses", "cache_outdated_fills"])
+        Declaration::of(self)
+            .cache()
+            .with_eviction_age(self.capacity.map(|_| super::shortest_ttl(self.ttl, self.ttl_jitter)))
+            .counting(["cache_hits", "cache_misses", "cache_outdated_fills"])
     }
 
     fn understands(&self, request: &Request) -> bool {

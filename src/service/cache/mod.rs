@@ -67,10 +67,10 @@ pub enum CacheWrites {
 }
 
 impl Cache {
-    /// A replica whose calls may prefer its own zone.
+    /// A replica with the settings of load balancing for which [`Balance`] has no field.
     #[doc(hidden)]
-    pub fn node_with_zone(&self, birth: Birth, prefers_zone: bool) -> CacheNode {
-        CacheNode::new(self.clone(), prefers_zone, birth)
+    pub fn node_with_balance(&self, birth: Birth, balance: partita_call::BalanceSpec) -> CacheNode {
+        CacheNode::new(self.clone(), balance, birth)
     }
 }
 
@@ -78,12 +78,16 @@ impl Protocol for Cache {
     type Node = CacheNode;
 
     fn node(&self, birth: Birth) -> CacheNode {
-        self.node_with_zone(birth, false)
+        self.node_with_balance(birth, self.balance.clone().into())
     }
 
     fn declaration(&self) -> Declaration {
         let counts = ["cache_hits", "cache_misses", "cache_stale_answers"];
-        let cache = Declaration::of(self).cache().with_slow_after(circuits::slow_after(&self.guards));
+        let cache = Declaration::of(self)
+            .cache()
+            .writing_behind(matches!(self.writes, CacheWrites::Behind(_)))
+            .with_eviction_age(self.capacity.map(|_| shortest_ttl(self.ttl, self.ttl_jitter)))
+            .with_slow_after(circuits::slow_after(&self.guards));
         cache.counting(counts).counting(refusal_counts(&self.guards, &self.balance))
     }
 
@@ -146,4 +150,10 @@ fn reply<N: Node>(id: RequestId, answer: Reply, seen: Option<CausalContext>, cx:
         Some(seen) => cx.reply_seen(id, answer, seen),
         None => cx.reply(id, answer),
     }
+}
+
+/// Returns the shortest lifetime of a value, with a jitter in parts per billion.
+fn shortest_ttl(ttl: Span, jitter: u64) -> Span {
+    let share = u128::from(1_000_000_000u64.saturating_sub(jitter));
+    Span::from_nanos((u128::from(ttl.as_nanos()) * share / 1_000_000_000) as u64)
 }

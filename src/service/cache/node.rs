@@ -22,7 +22,7 @@ const EARLY: Purpose = Purpose::new("cache refresh");
 #[derive(Clone, Debug)]
 pub struct CacheNode {
     settings: Cache,
-    prefers_zone: bool,
+    balance: BalanceSpec,
     replica: u32,
     memory: Lru,
     /// The calls to the service behind; known from the first one on.
@@ -102,12 +102,12 @@ pub enum CacheTimer {
 }
 
 impl CacheNode {
-    pub(super) fn new(settings: Cache, prefers_zone: bool, birth: Birth) -> Self {
+    pub(super) fn new(settings: Cache, balance: BalanceSpec, birth: Birth) -> Self {
         let capacity = settings.capacity.map_or(usize::MAX, |capacity| capacity as usize);
         Self {
             circuits: Circuits::new(has_breaker(&settings.guards)),
             settings,
-            prefers_zone,
+            balance,
             replica: birth.replica,
             memory: Lru::new(capacity),
             site: None,
@@ -172,9 +172,8 @@ impl CacheNode {
         let until = last
             .unwrap_or_else(|| (now + patience_without_deadline(&self.settings.guards, DEFAULT_TIMEOUT)).as_nanos());
         if self.site.is_none() {
-            let Cache { of, guards, balance, .. } = &self.settings;
-            let balance = BalanceSpec { common: balance.clone(), prefers_zone: self.prefers_zone };
-            self.site = call_site((of, guards, &balance), self.replica, cx);
+            let Cache { of, guards, .. } = &self.settings;
+            self.site = call_site((of, guards, &self.balance), self.replica, cx);
         }
         let Some(site) = refreshed(&mut self.site, cx) else {
             return waiting.into_iter().for_each(|(id, _)| cx.reply(id, Reply::NotDone(NotDone::Failed)));

@@ -97,7 +97,9 @@ impl HandlerNode {
                 Directive::Refused { figure } => cx.count(figure),
                 Directive::Waited { figure, time } => cx.spend(figure, time),
                 Directive::Finish { call, done, is_degraded } => {
-                    self.releases.remove(&(place, call));
+                    if self.releases.remove(&(place, call)).is_some() {
+                        self.take_renewal((place, call), &done, cx);
+                    }
                     if let Some(strand) = self.calling[place].remove(call) {
                         let failure = self.sites[place].as_ref().and_then(CallSite::last_failure);
                         self.take_answer((strand, place), (done, failure), is_degraded, seen, cx);

@@ -7,6 +7,7 @@ use partita_store::{Declaration, SideCalls};
 use super::dependencies::call_plan;
 use super::locked::LOCK_WAITS_EXPIRED;
 use super::node::EXPIRED_IN_LINE;
+use super::renewal::LOCKS_LOST;
 use super::saga::{COMPENSATIONS, FAILED_COMPENSATIONS};
 use super::side_call::OPTIONAL_FAILURES;
 use super::strand::FAIL_STEPS;
@@ -34,9 +35,10 @@ pub(super) fn declaration(handler: &HandlerSpec) -> Declaration {
     for step in &steps {
         declaration = match step {
             StepSpec::Call(call) => with_call(declaration, call),
-            StepSpec::Locked(call, _) => {
-                with_call(declaration, call).with_locks([call.service.clone()]).counting([LOCK_WAITS_EXPIRED])
-            }
+            StepSpec::Locked(call, _) => with_call(declaration, call)
+                .with_locks([call.service.clone()])
+                .counting([LOCK_WAITS_EXPIRED])
+                .counting(call.lock.and_then(|lock| lock.renew_every).map(|_| LOCKS_LOST)),
             StepSpec::ByEndpoint(branches, _) => {
                 declaration.with_endpoints(branches.iter().map(|(endpoint, _)| endpoint.name.clone()))
             }

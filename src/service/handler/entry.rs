@@ -6,7 +6,7 @@ use partita_kernel::Time;
 
 use super::Deadlines;
 use super::draws::guard_draws;
-use super::node::{ActiveRequest, EXPIRED, EXPIRED_IN_LINE, HandlerNode, HandlerTimer, REFUSED};
+use super::node::{ActiveRequest, EXPIRED, EXPIRED_IN_LINE, HandlerNode, HandlerTimer, Origin, REFUSED};
 
 impl HandlerNode {
     #[inline]
@@ -78,6 +78,9 @@ impl HandlerNode {
         if !self.jobs.get(number).is_some_and(|job| job.is_for_probe()) {
             cx.reached(EXPIRED);
             cx.count(count);
+        }
+        if let Some(Origin::Caller(id)) = self.jobs.get(number).map(|job| job.origin) {
+            cx.internals().drop_request(id);
         }
         self.forget(number, Feedback::Failure(FailureKind::Timeout), cx);
     }

@@ -100,7 +100,7 @@ impl GroupLink {
         let (group, action) = (Arc::clone(&self.group), Box::new(call.action.clone()));
         let request = Request::Group { group, member: self.member, generation: self.generation, action };
         self.is_busy |= call.channel == Channel::Loop;
-        self.replicas.begin(call.replica);
+        self.replicas.begin(call.replica, call.sent);
         let timeout = wait + self.answer_time.times(1 << self.timeouts.min(2));
         self.calls.insert(cx.call(call.replica, request, timeout), call);
     }

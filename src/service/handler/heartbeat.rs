@@ -89,7 +89,7 @@ impl HandlerNode {
     fn send_heartbeat(&mut self, call: HeartbeatCall, cx: &mut Context<'_, Self>) {
         let (Some(heartbeats), Some(queue)) = (&mut self.heartbeats, &mut self.queue) else { return };
         let Some(&HeldMessage { receipt, .. }) = heartbeats.messages.get(call.timer) else { return };
-        queue.begin(call.replica);
+        queue.begin(call.replica, call.sent);
         heartbeats.calls.insert(cx.call(call.replica, Request::Extend { receipt }, heartbeats.settings.every), call);
     }
 

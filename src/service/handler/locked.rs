@@ -1,7 +1,7 @@
 //! The step `locked`: steps that run under a lock of another service.
 //!
-//! A strand asks for the lock until it gets it, and releases it when the steps have ended or failed. Nothing waits for the release. The
-//! handler never checks its lease, because the lease can end between any check and the call that follows it.
+//! A strand asks for the lock until it gets it, and releases it when the steps have ended or failed. Nothing waits for the release.
+//! Without [renewals](super::renewal) the handler never checks its lease.
 #![allow(missing_docs, reason = "hidden from users")]
 
 use partita_call::{Done, FailureKind, Reason};
@@ -11,6 +11,7 @@ use partita_kernel::{Draw, Purpose, Span, Time, stable_hash};
 use super::super::{patience_without_deadline, refreshed};
 use super::draws::site_draws;
 use super::node::{HandlerNode, HandlerTimer};
+use super::renewal::Renewal;
 use super::side_call::OutgoingRequest;
 use super::strand::{Parent, Strand};
 
@@ -35,6 +36,7 @@ pub struct LockSpec {
     pub key: Option<Key>,
     pub retry_every: Span,
     pub max_wait: Span,
+    pub renew_every: Option<Span>,
 }
 
 impl LockSpec {
@@ -55,6 +57,10 @@ pub(super) struct LockClaim {
     gives_up: u64,
     /// The token, and the call that brought it.
     pub(super) grant: Option<(i64, CallId)>,
+    /// When the strand last asked for the lock, on this node's monotonic clock.
+    asked_at: u64,
+    /// The number of its [`Renewal`].
+    pub(super) renewal: Option<u64>,
 }
 
 impl LockClaim {
@@ -86,8 +92,9 @@ impl HandlerNode {
         let Some(key) = self.jobs.get(strand.job).map(|job| spec.key_for(&job.request)) else { return };
         let mut claim = strand.locks.pop_if(|claim| claim.grant.is_none()).unwrap_or_else(|| {
             let gives_up = cx.monotonic_now().saturating_add(spec.max_wait.as_nanos());
-            LockClaim { place, key, last: session, gives_up, grant: None }
+            LockClaim { place, key, last: session, gives_up, grant: None, asked_at: 0, renewal: None }
         });
+        claim.asked_at = if spec.renew_every.is_some() { cx.monotonic_now() } else { 0 };
         strand.detour = Some(Box::new((claim.next(Request::Acquire { key }), None)));
         strand.locks.push(claim);
         self.call(number, place, cx);
@@ -113,6 +120,11 @@ impl HandlerNode {
                 // A lock of a user's own may have no tokens.
                 claim.grant =
                     self.last_answered.map(|call| (if let Value::Int(token) = value { token } else { 0 }, call));
+                if let (Some(every), Some((token, _))) = (spec.renew_every, claim.grant) {
+                    let renewal = Renewal::new(number, place, Request::Renew { key: claim.key, token }, every);
+                    let asked_at = claim.asked_at;
+                    self.begin_renewals(renewal, asked_at, cx);
+                }
                 self.go_on(number, cx);
             }
             Done::No(_) if left == 0 => {
@@ -153,15 +165,28 @@ impl HandlerNode {
                 cx.internals().end_place_wait(number);
                 continue;
             };
+            self.end_renewals(claim.renewal, cx);
             let release = claim.next(Request::Release { key: claim.key, token });
             let patience = patience_without_deadline(&self.program.calls[place].guards, RELEASE_TIMEOUT);
-            let mut draws = site_draws(&self.program.calls, place, release.terms.idempotency, cx);
-            let now = Time::from_nanos(cx.monotonic_now());
-            let Some(site) = refreshed(&mut self.sites[place], cx) else { continue };
-            let call = site.begin(&release.request, patience, None, now, &mut draws);
-            self.releases.insert((place, call), (release, span.incidental()));
-            self.follow(place, None, cx);
-            cx.resume(span);
+            if self.begin_lock_call(place, (release, span), patience, cx).is_some() {
+                self.follow(place, None, cx);
+                cx.resume(span);
+            }
         }
+    }
+
+    /// Begins a call about a lock for which no strand waits, and returns its number. The caller has to follow the call site.
+    pub(super) fn begin_lock_call(
+        &mut self,
+        place: usize,
+        (outgoing, span): (OutgoingRequest, SpanId),
+        patience: Span,
+        cx: &mut Context<'_, Self>,
+    ) -> Option<u64> {
+        let mut draws = site_draws(&self.program.calls, place, outgoing.terms.idempotency, cx);
+        let now = Time::from_nanos(cx.monotonic_now());
+        let call = refreshed(&mut self.sites[place], cx)?.begin(&outgoing.request, patience, None, now, &mut draws);
+        self.releases.insert((place, call), (outgoing, span.incidental()));
+        Some(call)
     }
 }

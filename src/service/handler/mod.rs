@@ -20,6 +20,7 @@ mod merge;
 mod node;
 mod pool;
 mod program;
+mod renewal;
 mod saga;
 mod side_call;
 mod spec;

@@ -20,6 +20,7 @@ use super::group_link::GroupLink;
 use super::heartbeat::Heartbeats;
 use super::pool::PooledAttempt;
 use super::program::HandlerProgram;
+use super::renewal::Renewals;
 use super::saga::Saga;
 use super::side_call::OutgoingRequest;
 use super::strand::{Awaited, Parent, Strand};
@@ -73,7 +74,8 @@ pub struct HandlerNode {
     pub(super) waiting_for_connection: BTreeMap<(usize, Ticket), (PooledAttempt, u64)>,
     /// The last call of a step that has ended.
     pub(super) last_answered: Option<CallId>,
-    /// The releases of locks, by place and by the number of the call there. No strand waits for them.
+    pub(super) renewals: Renewals,
+    /// The releases and renewals of locks, by place and by the number of the call there. No strand waits for them.
     pub(super) releases: BTreeMap<(usize, u64), (OutgoingRequest, SpanId)>,
     /// The open calls to caches. Their strands may have ended.
     pub(super) looks: Table<CallId, CacheCall>,
@@ -140,7 +142,7 @@ pub(super) struct ActiveRequest {
 pub enum HandlerTimer {
     /// A strand has waited.
     Strand(u64),
-    /// A request has waited at the entry as long as it may, or until its deadline.
+    /// A request has waited at the entry as long as it may, or until its deadline. Or a lease is to be renewed.
     Job(u64),
     /// A guard at the entry wants to be asked again.
     Entry(u32),
@@ -179,6 +181,7 @@ impl HandlerNode {
             pooled: BTreeMap::new(),
             waiting_for_connection: BTreeMap::new(),
             last_answered: None,
+            renewals: Renewals::default(),
             releases: BTreeMap::new(),
             looks: Table::new(),
             work: settings.work.clone(),
@@ -427,7 +430,11 @@ impl Node for HandlerNode {
                     self.take(cx);
                 }
             }
-            HandlerTimer::Job(job) => self.end_wait(job, cx),
+            HandlerTimer::Job(number) => {
+                if !self.renew(number, cx) {
+                    self.end_wait(number, cx);
+                }
+            }
             HandlerTimer::Call(place, ticket) => {
                 let place = place as usize;
                 let has_waited_in_vain = self.leave_pool((place, ticket), cx);

@@ -328,6 +328,22 @@ impl HandlerNode {
         cx.resume(span);
     }
 
+    /// Ends whatever a strand waits for, so that it can fail.
+    pub(super) fn interrupt(&mut self, number: u64, cx: &mut Context<'_, Self>) {
+        self.cancel_branches(number, cx);
+        let Some(strand) = self.strands.get(number).cloned() else { return };
+        let Some(job) = self.jobs.get(strand.job) else { return };
+        let (key, is_read) = (job.terms.idempotency, strand.asks(job).0.is_read());
+        if let Some(place) = self.changing_call(number, job) {
+            self.jobs.get_mut(strand.job).into_iter().for_each(|job| job.has_effect = true);
+            if !is_read {
+                self.let_forget(number, place, cx);
+            }
+        }
+        self.strands.get_mut(number).into_iter().for_each(|strand| strand.awaits = None);
+        self.give_up(vec![(number, strand)], (key, Time::from_nanos(cx.monotonic_now())), cx);
+    }
+
     /// Ends a strand that cannot go on. If no other takes its place, the request is answered with what is certain.
     pub(super) fn fail(&mut self, number: u64, failure: StepFailure<'_>, cx: &mut Context<'_, Self>) {
         self.give_lease_back(number, cx);

@@ -67,7 +67,7 @@ impl HandlerNode {
         let request = receipt.map_or(Request::Take, |receipt| Request::Acknowledge { receipt });
         let sent = Time::from_nanos(cx.monotonic_now());
         let Some(queue) = &mut self.queue else { return };
-        queue.begin(replica);
+        queue.begin(replica, sent);
         let is_search = receipt.is_none() && !queue.is_known_to_serve(replica);
         let timeout =
             if is_search { SHORT_POLL.times(1 << self.poll_timeouts.min(4)).min(LONG_POLL) } else { LONG_POLL };

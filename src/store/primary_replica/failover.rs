@@ -3,6 +3,8 @@
 //! A replica that has lost the primary first polls the voters, which changes no epoch. It gives way to a more recent replica that has
 //! lost the primary too. Then it asks for votes in the next epoch. A voter makes its vote durable before it sends it, votes only for a
 //! log that is at least as recent as its own, and from then on rejects older epochs.
+//!
+//! If only witnesses vote, no voter has a log to compare. A replica then gives way to any more recent one that answers its poll.
 
 use std::collections::BTreeMap;
 
@@ -24,8 +26,8 @@ pub(super) struct Suspicion {
     heard_at: u64,
     /// It begins no poll before this time, because an election is under way.
     waits_until: u64,
-    /// The answers to its polls: the end of each voter's log, if that voter has lost the primary too.
-    opinions: BTreeMap<NodeId, Option<WalPosition>>,
+    /// The answers to its polls: whether each node has lost the primary too, and the end of its log.
+    opinions: BTreeMap<NodeId, (bool, WalPosition)>,
     /// The number of polls in which it has given way.
     gave_way: u32,
     /// Whether its vote, or its request for votes, waits for the disk.
@@ -103,13 +105,13 @@ impl PrimaryReplicaNode {
         cx.send(from, Message::Opinion { epoch: self.wal.epoch(), has_lost_primary, last: self.wal.last() });
     }
 
-    /// Takes the answer to a poll: the end of the voter's log, if it has lost the primary too.
-    pub(super) fn take_opinion(&mut self, from: NodeId, last: Option<WalPosition>, cx: &mut Cx<'_>) {
+    /// Takes the answer to a poll: whether the node has lost the primary too, and the end of its log.
+    pub(super) fn take_opinion(&mut self, from: NodeId, opinion: (bool, WalPosition), cx: &mut Cx<'_>) {
         if !self.has_lost_primary(cx) || cx.monotonic_now() < self.suspicion.waits_until {
             return;
         }
-        self.suspicion.opinions.insert(from, last);
-        let agrees = |voter| matches!(self.suspicion.opinions.get(&voter), Some(Some(_)));
+        self.suspicion.opinions.insert(from, opinion);
+        let agrees = |voter| matches!(self.suspicion.opinions.get(&voter), Some((true, _)));
         if cx.others().all(|voter| Some(voter) == self.primary || agrees(voter)) {
             self.conclude_poll(false, cx);
         }
@@ -119,13 +121,16 @@ impl PrimaryReplicaNode {
     fn conclude_poll(&mut self, is_over: bool, cx: &mut Cx<'_>) -> bool {
         let (me, own) = (cx.me(), self.wal.last());
         let compares = self.settings.has(Safeguard::PromoteMostRecent);
-        let agreeing = || self.suspicion.opinions.iter().filter_map(|(voter, last)| Some((*voter, (*last)?)));
-        if agreeing().filter(|&(_, last)| !compares || last <= own).count() + 1 < cx.majority() {
+        let opinions = || self.suspicion.opinions.iter().map(|(&node, &(has_lost, last))| (node, has_lost, last));
+        let would_vote = |&(node, has_lost, last): &_| has_lost && self.is_voter(node) && (!compares || last <= own);
+        if opinions().filter(would_vote).count() < self.settings.others_needed() {
             return false;
         }
         // Among equal logs the lowest number wins, which a witness never has.
-        let is_better = |(voter, last)| compares && last > own || last == own && voter < me;
-        if agreeing().any(is_better) && self.suspicion.gave_way < POLLS_GIVING_WAY {
+        let is_better = |(node, has_lost, last)| {
+            compares && last > own && (has_lost || !self.is_voter(node)) || has_lost && last == own && node < me
+        };
+        if opinions().any(is_better) && self.suspicion.gave_way < POLLS_GIVING_WAY {
             self.suspicion.gave_way += u32::from(is_over);
             return false;
         }
@@ -190,13 +195,17 @@ impl PrimaryReplicaNode {
     }
 
     pub(super) fn count_vote(&mut self, from: NodeId, cx: &mut Cx<'_>) {
+        let is_voter = self.is_voter(from);
         let NodeRole::Candidate(votes) = &mut self.role else { return };
-        votes.insert(from);
-        if votes.len() >= cx.majority() {
+        if is_voter {
+            votes.insert(from);
+        }
+        if votes.len() > self.settings.others_needed() {
             cx.count(FAILOVERS);
             let entry = WalEntry { epoch: self.wal.epoch(), content: WalContent::Promotion(self.birth.replica) };
             self.wal.append(SharedEntry::new(entry), self.tables.applied, cx);
-            self.take_office(false, cx);
+            let delay = self.settings.promote_after.as_ref().map(|delay| delay.sample(cx.random()));
+            self.take_office(false, delay, cx);
         }
     }
 }

@@ -8,6 +8,7 @@ mod change_feed;
 mod entry;
 mod failover;
 mod fencing;
+mod handover;
 mod machine;
 mod message;
 mod observer;
@@ -81,6 +82,10 @@ pub enum ReplicationTimer {
     Fallback,
     /// Checks the sessions of the groups that follow its changes.
     Groups,
+    /// `promote_after` has passed.
+    Promotion,
+    /// `demote_after` has passed.
+    Demotion,
 }
 
 type Cx<'a> = Context<'a, PrimaryReplicaNode>;
@@ -110,6 +115,7 @@ impl Node for PrimaryReplicaNode {
         let own = self.wal.epoch();
         match *message {
             _ if matches!(self.role, NodeRole::Recovering) => {}
+            _ if self.postpones_demotion(from, message, cx) => {}
             Message::Ship(ref shipment) => self.take_shipment(from, shipment, cx),
             Message::Progress { epoch, sent_at, progress: Detailed(progress, prefix) } if epoch == own => {
                 self.note_contact(from, sent_at, cx);
@@ -141,7 +147,7 @@ impl Node for PrimaryReplicaNode {
                 self.answer_poll(from, cx);
             }
             Message::Opinion { has_lost_primary, last, .. } => {
-                self.take_opinion(from, has_lost_primary.then_some(last), cx);
+                self.take_opinion(from, (has_lost_primary, last), cx);
             }
             Message::RequestVote { epoch, last } => self.take_vote_request(from, (epoch, last), cx),
             Message::Vote { epoch } if epoch == own => self.count_vote(from, cx),
@@ -182,6 +188,8 @@ impl Node for PrimaryReplicaNode {
             ReplicationTimer::Failover => self.failover_timer(cx),
             ReplicationTimer::LeaseEnd => self.check_lease(cx),
             ReplicationTimer::Groups => self.look_at_groups(cx),
+            ReplicationTimer::Promotion => self.end_promotion(cx),
+            ReplicationTimer::Demotion => self.end_demotion(cx),
             ReplicationTimer::Fallback => self.check_fallback(cx),
         }
     }
@@ -226,6 +234,10 @@ impl PrimaryReplicaNode {
         self.birth.replica >= self.settings.replicas
     }
 
+    fn is_voter(&self, node: NodeId) -> bool {
+        self.number_of(node) >= self.settings.first_voter()
+    }
+
     /// Returns the number of a node in its service.
     const fn number_of(&self, node: NodeId) -> u32 {
         node.0 - (self.birth.id.0 - self.birth.replica)
@@ -236,7 +248,7 @@ impl PrimaryReplicaNode {
         self.rebuild(applied);
         match self.wal.primary() {
             Some(primary) if primary == self.birth.replica => {
-                self.take_office(self.settings.failover.is_some() && self.birth.incarnation > 0, cx);
+                self.take_office(self.settings.failover.is_some() && self.birth.incarnation > 0, None, cx);
             }
             primary => self.follow(self.wal.epoch(), primary.and_then(|it| cx.replicas().nth(it as usize)), cx),
         }
@@ -249,7 +261,14 @@ impl PrimaryReplicaNode {
         match &self.role {
             NodeRole::Replica if self.primary.is_none() => Some(format!("a primary in epoch {epoch}")),
             NodeRole::Candidate(votes) => {
-                Some(format!("votes in epoch {epoch} (it has {} of {})", votes.len(), self.settings.nodes()))
+                let (votes, voters) = (
+                    votes.iter().filter(|&it| self.is_voter(it)).count(),
+                    self.settings.nodes() - self.settings.first_voter(),
+                );
+                Some(format!("votes in epoch {epoch} (it has {votes} of {voters})"))
+            }
+            NodeRole::Primary(primacy) if primacy.is_being_promoted => {
+                Some(format!("the end of its promotion in epoch {epoch}"))
             }
             NodeRole::Primary(primacy) if !primacy.is_leading => {
                 Some(format!("a majority to confirm that it is the primary of epoch {epoch}"))

@@ -31,6 +31,10 @@ pub(super) struct Primacy {
     pub(super) answered: u64,
     /// Whether it has restarted, and no majority has confirmed its epoch yet.
     pub(super) is_in_doubt: bool,
+    /// Whether it waits for `promote_after`.
+    pub(super) is_being_promoted: bool,
+    /// While it waits for `demote_after`: the newest epoch that it has heard of, and that epoch's primary if it is known.
+    pub(super) successor: Option<(u64, Option<NodeId>)>,
     /// Whether it has declared the role `leader`.
     pub(super) is_leading: bool,
     /// After a fallback: the index that the replicas have to reach, and when that was the end of the log.
@@ -75,18 +79,21 @@ impl Primacy {
 }
 
 impl PrimaryReplicaNode {
-    /// Becomes the primary of the current epoch.
-    pub(super) fn take_office(&mut self, is_in_doubt: bool, cx: &mut Cx<'_>) {
+    /// Becomes the primary of the current epoch. It answers only after the `delay`.
+    pub(super) fn take_office(&mut self, is_in_doubt: bool, delay: Option<Span>, cx: &mut Cx<'_>) {
+        delay.into_iter().for_each(|delay| cx.set_timer(ReplicationTimer::Promotion, delay));
         let inherited = self.wal.last().index;
         // Without failover no entry is ever discarded, and an empty log has none to discard.
         let is_settled = self.settings.failover.is_none() || inherited == 0;
         self.role = NodeRole::Primary(Box::new(Primacy {
-            shipper: Shipper::new(&self.wal, self.settings.replicas, cx),
+            shipper: Shipper::new(&self.wal, &self.settings, cx),
             since: cx.monotonic_now(),
             inherited,
             confirmed: is_settled.then_some(inherited),
             answered: inherited,
             is_in_doubt,
+            is_being_promoted: delay.is_some(),
+            successor: None,
             is_leading: false,
             catch_up: None,
             is_fallback_due: false,
@@ -113,7 +120,12 @@ impl PrimaryReplicaNode {
             coordinator.resign(&Reply::NotDone(NotDone::Redirect(self.primary)), cx);
             cx.cancel_timer(ReplicationTimer::Groups);
         }
-        for timer in [ReplicationTimer::Heartbeat, ReplicationTimer::LeaseEnd, ReplicationTimer::Fallback] {
+        for timer in [
+            ReplicationTimer::Heartbeat,
+            ReplicationTimer::LeaseEnd,
+            ReplicationTimer::Fallback,
+            ReplicationTimer::Promotion,
+        ] {
             cx.cancel_timer(timer);
         }
         Shipper::close(cx);
@@ -135,7 +147,9 @@ impl PrimaryReplicaNode {
     pub(super) fn serve(&mut self, id: RequestId, request: &Request, cx: &mut Cx<'_>) {
         let may_answer = self.declare_authority(cx);
         if !may_answer {
-            return cx.reply(id, Reply::NotDone(NotDone::Unavailable));
+            let successor = if let NodeRole::Primary(primacy) = &self.role { primacy.successor } else { None };
+            let refusal = successor.map_or(NotDone::Unavailable, |(_, primary)| NotDone::Redirect(primary));
+            return cx.reply(id, Reply::NotDone(refusal));
         }
         if let Request::Group { .. } = request {
             return self.serve_group(id, request, cx);
@@ -173,8 +187,8 @@ impl PrimaryReplicaNode {
         let NodeRole::Primary(primacy) = &mut self.role else { return };
         if sent_at >= primacy.since {
             let at = if self.settings.has(Safeguard::LeaseFromSending) { sent_at } else { cx.monotonic_now() };
-            primacy.shipper.note_contact(from, at, renews);
-            primacy.is_in_doubt = primacy.is_in_doubt && primacy.shipper.majority_contact(cx.majority()).is_none();
+            primacy.shipper.note_contact(from, at, renews && primacy.successor.is_none());
+            primacy.is_in_doubt = primacy.is_in_doubt && primacy.shipper.majority_contact().is_none();
         }
     }
 
@@ -238,7 +252,7 @@ impl PrimaryReplicaNode {
     /// Returns the rest of the lease, or `None` without a fence.
     fn lease_left(&self, primacy: &Primacy, cx: &mut Cx<'_>) -> Option<Span> {
         let lease = self.settings.lease()?.as_nanos();
-        let end = primacy.shipper.majority_contact(cx.majority()).map_or(0, |at| at.saturating_add(lease));
+        let end = primacy.shipper.majority_contact().map_or(0, |at| at.saturating_add(lease));
         Some(Span::from_nanos(end.saturating_sub(cx.monotonic_now())))
     }
 
@@ -247,7 +261,7 @@ impl PrimaryReplicaNode {
         let NodeRole::Primary(primacy) = &self.role else { return false };
         let left = self.lease_left(primacy, cx);
         let NodeRole::Primary(primacy) = &mut self.role else { return false };
-        let may_answer = !primacy.is_in_doubt && left != Some(Span::ZERO);
+        let may_answer = !primacy.is_in_doubt && !primacy.is_being_promoted && left != Some(Span::ZERO);
         match (std::mem::replace(&mut primacy.is_leading, may_answer), may_answer, left) {
             (false, true, Some(left)) => cx.set_timer(ReplicationTimer::LeaseEnd, left),
             (true, false, _) => cx.reached("the lease of a primary ran out"),
@@ -256,11 +270,12 @@ impl PrimaryReplicaNode {
         if let Some(silence) = self.settings.allowed_silence() {
             primacy.shipper.judge_isolation(may_answer, silence, cx);
         }
-        if may_answer {
-            cx.role("leader", self.wal.epoch());
-        } else {
-            cx.role("fenced", self.wal.epoch());
-        }
+        let role = match (may_answer, primacy.is_being_promoted) {
+            (true, _) => "leader",
+            (false, true) => "candidate",
+            (false, false) => "fenced",
+        };
+        cx.role(role, self.wal.epoch());
         may_answer
     }
 

@@ -56,6 +56,9 @@ impl Protocol for PrimaryReplica {
         }
         match (self.failover, self.replicas, self.nodes()) {
             (Some(_), 1, _) => Some("a failover needs a second replica to promote".to_owned()),
+            (Some(failover), ..) if failover.only_witnesses_vote && failover.witnesses == 0 => {
+                Some("only witnesses vote, but there are none: add \"witnesses\": 3".to_owned())
+            }
             (Some(_), _, 2) => Some(
                 "one of two voters is no majority, so a failover needs a third replica, or \"witnesses\": 1"
                     .to_owned(),
@@ -127,7 +130,10 @@ impl Protocol for PrimaryReplica {
         reachable.contains(contact)
             && match self.failover {
                 None => has_first && (request.is_read() || with_data > awaited),
-                Some(_) => reachable.majority_of(replicas) && with_data > awaited,
+                Some(_) => {
+                    reachable.majority_of(replicas.get(self.first_voter() as usize..).unwrap_or_default())
+                        && with_data > awaited
+                }
             }
     }
 }

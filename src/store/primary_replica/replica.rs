@@ -100,7 +100,7 @@ impl PrimaryReplicaNode {
             .map_or_else(|| (now, NodeSet::default()), |it| (it.first, it.pollers));
         // Witnesses never poll, so each of them may have lost the primary too.
         let voters = pollers.len() + failover.witnesses as usize + usize::from(!self.is_witness());
-        let is_vote_wanted = !pollers.is_empty() && voters >= cx.majority();
+        let is_vote_wanted = !pollers.is_empty() && (failover.only_witnesses_vote || voters >= cx.majority());
         self.upstream.isolation = Some(Isolation { first, last: now, pollers });
         now - first <= after || standing == Standing::InMinority && !is_vote_wanted
     }

@@ -18,6 +18,10 @@ pub struct PrimaryReplica {
     pub heartbeat: Span,
     pub wait_for: Option<ReplicationWait>,
     pub failover: Option<FailoverRule>,
+    /// The time from the decision of a failover until the new primary answers.
+    pub promote_after: Option<Sampler>,
+    /// The time from the old primary's first contact with a newer epoch until it steps down.
+    pub demote_after: Option<Sampler>,
     pub deduplicate: bool,
     pub keeps_tombstones: bool,
     pub without: BTreeSet<PrimaryReplicaSafeguard>,
@@ -52,6 +56,8 @@ pub enum ReplicationStage {
 pub struct FailoverRule {
     pub after: Span,
     pub witnesses: u32,
+    /// Whether the replicas have no vote.
+    pub only_witnesses_vote: bool,
     /// With a fence, the bound on the drift of clocks, in parts per billion.
     pub fence_drift_ppb: Option<u64>,
 }
@@ -105,10 +111,25 @@ impl PrimaryReplicaSafeguard {
 }
 
 impl PrimaryReplica {
-    /// Returns the number of nodes, including the witnesses. All of them vote.
+    /// Returns the number of nodes, including the witnesses.
     #[must_use]
     pub fn nodes(&self) -> u32 {
         self.replicas + self.failover.map_or(0, |failover| failover.witnesses)
+    }
+
+    /// Returns the number of the first node that votes. All later nodes vote too.
+    pub(super) fn first_voter(&self) -> u32 {
+        if self.failover.is_some_and(|failover| failover.only_witnesses_vote) { self.replicas } else { 0 }
+    }
+
+    /// Returns the size of a majority of the voters.
+    pub(super) fn majority(&self) -> usize {
+        (self.nodes() - self.first_voter()) as usize / 2 + 1
+    }
+
+    /// Returns the number of other voters with which a replica has a majority.
+    pub(super) fn others_needed(&self) -> usize {
+        self.majority() - usize::from(self.first_voter() == 0)
     }
 
     pub(super) fn has(&self, safeguard: PrimaryReplicaSafeguard) -> bool {
@@ -125,7 +146,7 @@ impl PrimaryReplica {
             let (holders, majority) = (wait.replicas + 1, self.nodes() / 2 + 1);
             wait.until != ReplicationStage::Received && wait.else_after.is_none() && holders + majority > self.nodes()
         };
-        self.failover.is_none() || self.wait_for.is_some_and(is_in_every_majority)
+        self.failover.is_none() || self.first_voter() == 0 && self.wait_for.is_some_and(is_in_every_majority)
     }
 
     /// Whether reads at the primary are linearizable, which also needs that only one primary answers at a time.

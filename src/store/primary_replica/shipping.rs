@@ -10,7 +10,7 @@ use partita_kernel::Span;
 
 use super::entry::WalPosition;
 use super::message::{Detailed, ReplicaProgress, ReplicationMessage, Shipment, Standing};
-use super::settings::ReplicationWait;
+use super::settings::{PrimaryReplica, ReplicationWait};
 use super::wal::Wal;
 use super::{Cx, points};
 
@@ -31,6 +31,7 @@ const BACKLOG: &str = "replication_backlog";
 struct ReplicaStream {
     node: NodeId,
     has_data: bool,
+    is_voter: bool,
     /// The index of the last entry that was sent.
     sent: u64,
     progress: ReplicaProgress,
@@ -48,17 +49,20 @@ struct ReplicaStream {
 #[derive(Clone, Debug)]
 pub(super) struct Shipper {
     streams: Vec<ReplicaStream>,
+    /// The number of voters among the streams with which the primary has a majority.
+    others_needed: usize,
     /// The last index and the time of each sync, for the entries that some replica has not applied.
     syncs: VecDeque<(u64, u64)>,
 }
 
 impl Shipper {
-    /// Begins at the end of the durable log. The first `replicas` nodes have data.
-    pub(super) fn new(wal: &Wal, replicas: u32, cx: &mut Cx<'_>) -> Self {
-        let (me, now) = (cx.me(), cx.monotonic_now());
+    /// Begins at the end of the durable log.
+    pub(super) fn new(wal: &Wal, settings: &PrimaryReplica, cx: &mut Cx<'_>) -> Self {
+        let (me, now, replicas) = (cx.me(), cx.monotonic_now(), settings.replicas);
         let stream = |(number, node)| ReplicaStream {
             node,
             has_data: number < replicas,
+            is_voter: number >= settings.first_voter(),
             sent: if number < replicas { wal.synced() } else { 0 },
             progress: ReplicaProgress::default(),
             rewound_at: now,
@@ -67,7 +71,7 @@ impl Shipper {
             standing: Standing::Connected,
         };
         let streams = (0..).zip(cx.replicas()).filter(|&(_, node)| node != me).map(stream).collect();
-        Self { streams, syncs: VecDeque::from([(wal.synced(), now)]) }
+        Self { streams, others_needed: settings.others_needed(), syncs: VecDeque::from([(wal.synced(), now)]) }
     }
 
     /// Ships the entries that have become durable.
@@ -102,7 +106,8 @@ impl Shipper {
         let now = cx.monotonic_now();
         let answers =
             |stream: &ReplicaStream| stream.heard_at.is_some_and(|at| now.saturating_sub(at) < silence.as_nanos());
-        let is_connected = may_answer || self.streams.iter().filter(|it| answers(it)).count() + 1 >= cx.majority();
+        let is_connected =
+            may_answer || self.streams.iter().filter(|it| it.is_voter && answers(it)).count() >= self.others_needed;
         for stream in &mut self.streams {
             stream.standing = match (is_connected, answers(stream)) {
                 (true, _) => Standing::Connected,
@@ -139,9 +144,10 @@ impl Shipper {
         kth_largest(indices, wait.replicas as usize).unwrap_or(0)
     }
 
-    /// Returns the latest time after which a majority has renewed the lease of the primary, which counts too.
-    pub(super) fn majority_contact(&self, majority: usize) -> Option<u64> {
-        kth_largest(self.streams.iter().filter_map(|stream| stream.renewed_at), majority - 1)
+    /// Returns the latest time after which a majority has renewed the lease of the primary.
+    pub(super) fn majority_contact(&self) -> Option<u64> {
+        let voters = self.streams.iter().filter(|stream| stream.is_voter);
+        kth_largest(voters.filter_map(|stream| stream.renewed_at), self.others_needed)
     }
 
     /// Returns when the entry after an index became durable, if it has and some replica may still need it.

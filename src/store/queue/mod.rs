@@ -134,7 +134,10 @@ impl Protocol for Queue {
     }
 
     fn is_about_objects(&self, request: &Request) -> bool {
-        !matches!(request, Request::Take | Request::Acknowledge { .. } | Request::Extend { .. })
+        !matches!(
+            request,
+            Request::Take | Request::Acknowledge { .. } | Request::Extend { .. } | Request::Return { .. }
+        )
     }
 
     fn applies_once(&self) -> bool {

@@ -7,7 +7,7 @@ use partita_host::{
     CallError, CallId, Context, DiskId, DiskResult, MessageEvent, Node, NotDone, Reply, Request, RequestId, Value,
     View,
 };
-use partita_kernel::Time;
+use partita_kernel::{Span, Time};
 
 use super::dead_letters::{DeadLetterSender, MoveResult, RETRY_AFTER};
 use super::message::{QueueItem, QueueRecord};
@@ -267,6 +267,14 @@ impl QueueNode {
         cx.reply(id, Reply::Ok(Value::Nil));
     }
 
+    /// Ends the visibility timeout of a message now.
+    fn take_back(&self, id: RequestId, receipt: u64, cx: &mut Context<'_, Self>) {
+        if let Some(number) = self.messages.received(receipt) {
+            cx.set_timer(QueueTimer::Back(number), Span::ZERO);
+        }
+        cx.reply(id, Reply::Ok(Value::Nil));
+    }
+
     fn acknowledge(&mut self, id: RequestId, received: u64, cx: &mut Context<'_, Self>) {
         let number = self.messages.received(received);
         if let Some(number) = number {
@@ -305,6 +313,7 @@ impl Node for QueueNode {
             }
             Request::Acknowledge { receipt } => self.acknowledge(id, *receipt, cx),
             Request::Extend { receipt } => self.extend(id, *receipt, cx),
+            Request::Return { receipt } => self.take_back(id, *receipt, cx),
             _ => self.capture(id, request, cx),
         }
     }

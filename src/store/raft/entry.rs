@@ -93,6 +93,7 @@ impl RaftCommand {
             Self::Lock(LockStep::Acquire(key, _), _) => format!("acquire {key}"),
             Self::Lock(LockStep::Release(key, _), _) => format!("release {key}"),
             Self::Lock(LockStep::Expire(key, _), _) => format!("expire {key}"),
+            Self::Lock(LockStep::Renew(key, _), _) => format!("renew {key}"),
         }
     }
 

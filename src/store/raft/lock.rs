@@ -2,7 +2,7 @@
 //!
 //! Every grant, release and expiry is an entry of the log, and a token is the index of its grant. Only the leader measures time: it
 //! proposes an expiry once a lease has passed on its own clock. A new leader does not know how much of a lease is left, so it starts
-//! each one again, as etcd does. A lease thus lasts at least its time, and nothing tells the holder that it has ended.
+//! each one again, as etcd does. A lease thus lasts at least its time, and only a renewal tells the holder that it has ended.
 #![allow(missing_docs, reason = "hidden from users")]
 
 use std::collections::BTreeMap;
@@ -54,11 +54,14 @@ pub enum LockStep {
     Release(Key, i64),
     /// The lease with this token is over.
     Expire(Key, i64),
+    /// The holder of this token asks whether it still has the lock. The leader has restarted the lease.
+    Renew(Key, i64),
 }
 
 const ACQUIRE: u64 = 0;
 const RELEASE: u64 = 1;
 const EXPIRE: u64 = 2;
+const RENEW: u64 = 3;
 
 impl LockStep {
     /// Its size in a message.
@@ -74,6 +77,7 @@ impl LockStep {
             }
             Self::Release(key, token) => (RELEASE, key, token),
             Self::Expire(key, token) => (EXPIRE, key, token),
+            Self::Renew(key, token) => (RENEW, key, token),
         };
         [kind, key.0, token.cast_unsigned()].into_iter().for_each(|field| put_number(field, bytes));
     }
@@ -83,6 +87,7 @@ impl LockStep {
             (ACQUIRE, key) => Self::Acquire(key, read_name(fields)?),
             (RELEASE, key) => Self::Release(key, fields.number()?.cast_signed()),
             (EXPIRE, key) => Self::Expire(key, fields.number()?.cast_signed()),
+            (RENEW, key) => Self::Renew(key, fields.number()?.cast_signed()),
             _ => return None,
         })
     }
@@ -127,6 +132,7 @@ impl LockTable {
             LockStep::Release(key, token) | LockStep::Expire(key, token) if self.token(key) == Some(token) => {
                 self.free(key)
             }
+            LockStep::Renew(key, token) if self.token(key) == Some(token) => Reply::Ok(Value::Nil),
             LockStep::Release(key, _) if !self.has(LockSafeguard::ReleaseByToken) => self.free(key),
             _ => Reply::No(Value::Nil),
         }
@@ -169,6 +175,13 @@ impl RaftNode {
         let step = match *request {
             Request::Acquire { key } => LockStep::Acquire(key, cx.name_of(id.from()).into()),
             Request::Release { key, token } => LockStep::Release(key, token),
+            Request::Renew { key, token } => {
+                // If the timer has fired already, the expiry precedes this entry in the log, and the renewal fails.
+                if self.machine.locks.as_ref().is_some_and(|locks| locks.token(key) == Some(token)) {
+                    self.start_lease(key, cx);
+                }
+                LockStep::Renew(key, token)
+            }
             _ => return cx.reply(id, Reply::NotDone(NotDone::Unsupported)),
         };
         self.asked.insert((self.log.last_index() + 1, self.term), id);
@@ -234,15 +247,17 @@ impl Protocol for LockService {
     }
 
     fn declaration(&self) -> Declaration {
-        Declaration::of(self).counting([LEASES_EXPIRED])
+        Declaration::of(self)
+            .with_lease(Some(self.lease).filter(|_| !self.without.contains(&LockSafeguard::Expiry)))
+            .counting([LEASES_EXPIRED])
     }
 
     fn understands(&self, request: &Request) -> bool {
-        matches!(request, Request::Acquire { .. } | Request::Release { .. })
+        self.is_about_objects(request) || matches!(request, Request::Renew { .. })
     }
 
     fn is_about_objects(&self, request: &Request) -> bool {
-        self.understands(request)
+        matches!(request, Request::Acquire { .. } | Request::Release { .. })
     }
 
     fn tolerates(&self) -> Tolerance {

@@ -281,6 +281,10 @@ impl RaftNode {
             }
             Request::Acknowledge { receipt } => QueueStep::Acknowledge(*receipt),
             Request::Extend { receipt } => return self.extend_visibility(id, *receipt, cx),
+            Request::Return { receipt } => {
+                self.take_back(*receipt, cx);
+                return cx.reply(id, Reply::Ok(Value::Nil));
+            }
             _ => {
                 let notifies = |state: &QueueState| state.settings.replies == QueueReplies::Notified;
                 let notify = cx.trail(id).reply_to.filter(|_| self.machine.queue().is_some_and(notifies));

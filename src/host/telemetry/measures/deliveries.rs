@@ -38,7 +38,22 @@ impl Core {
             self.measures.deliveries.insert(poll.call, (queue, receipt));
         } else {
             messages.abandoned.insert(receipt);
+            if self.has_returns && !self.state(node).is_silent {
+                self.return_message(node, service, receipt);
+            }
         }
+    }
+
+    /// Returns the receipts of the messages that the present process of a worker holds, each with the index of its queue.
+    pub(crate) fn receipts_of(&self, node: NodeId) -> Vec<(u32, u64)> {
+        let process = (node, self.parts[node.0 as usize].incarnation);
+        let mut held = Vec::new();
+        for (&queue, messages) in &self.measures.messages {
+            let workers =
+                messages.all.values().filter(|message| message.is_away).filter_map(|message| message.worker);
+            held.extend(workers.filter(|it| (it.node, it.incarnation) == process).map(|it| (queue, it.receipt)));
+        }
+        held
     }
 
     /// Takes the result of a call. If a poll fails after the queue has answered it, the message has reached nobody.

@@ -42,7 +42,7 @@ pub(super) struct TrackedMessages {
 pub(super) struct TrackedMessage {
     since: Time,
     deliveries: u32,
-    is_away: bool,
+    pub(super) is_away: bool,
     is_durable: bool,
     /// The worker to which the message is away, if that is known.
     pub(super) worker: Option<Worker>,

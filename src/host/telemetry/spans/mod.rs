@@ -118,6 +118,8 @@ pub enum Activity {
         /// Whether it has succeeded.
         is_done: bool,
     },
+    /// The request has lost a lock under which it ran.
+    LockLost,
 }
 
 /// The kinds of span.
@@ -182,6 +184,10 @@ pub enum SpanOutcome {
     TimedOut,
     /// Its process died, of the fault that the span names.
     Crashed,
+    /// The lease of a lock ended while the request ran under it.
+    LockLost,
+    /// The fault `errors` that the span names failed the request.
+    InjectedError,
 }
 
 /// Why the request or the reply of a call did not arrive.

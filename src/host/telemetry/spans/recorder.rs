@@ -223,6 +223,7 @@ impl SpanRecorder {
             Activity::Sleep(length) => (SpanKind::Sleep, (now, now + length), SpanOutcome::Done, None, None),
             Activity::LockWait(length) => (SpanKind::LockWait, (now, now + length), SpanOutcome::Done, None, None),
             Activity::LockWaitExpired => (SpanKind::Failure, instant, SpanOutcome::LockHeld, None, None),
+            Activity::LockLost => (SpanKind::Failure, instant, SpanOutcome::LockLost, None, None),
             Activity::Refused { guard, callee } => {
                 (SpanKind::Failure, instant, SpanOutcome::Refused, Some(guard), callee)
             }
@@ -292,7 +293,7 @@ impl Core {
         let Some(spans) = &mut self.spans else { return };
         let parent = match request {
             // A poll is for the next message, not for the last one, and no work waits for a heartbeat.
-            Request::Take | Request::Extend { .. } | Request::Group { .. } => NONE,
+            Request::Take | Request::Extend { .. } | Request::Return { .. } | Request::Group { .. } => NONE,
             _ => spans
                 .begin_move(service, ends.0, (request, terms), now)
                 .unwrap_or_else(|| spans.index(spans.current(event))),
@@ -447,6 +448,16 @@ impl Core {
         let Some(spans) = &mut self.spans else { return };
         if let Some(call) = spans.get(spans.of_call(call)[0]) {
             call.loss = Some(CallLoss::NoConnection);
+        }
+    }
+
+    /// A fault fails a request before the process handles it.
+    pub(crate) fn span_injected_error(&mut self, call: CallId, node: NodeId, fault: FaultId) {
+        let now = self.now();
+        let Some(spans) = &mut self.spans else { return };
+        let name = self.fault_names.get(&fault).map_or(NONE, |name| spans.name(name));
+        if let Some(failure) = spans.add(SpanKind::Failure, spans.of_call(call)[1], node, (now, now)) {
+            (failure.outcome, failure.name) = (SpanOutcome::InjectedError, name);
         }
     }
 

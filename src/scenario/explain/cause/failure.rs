@@ -52,6 +52,8 @@ pub(crate) struct RequestCause<'a> {
     /// For a timeout, whether the reported activity dominates only the call that timed out. The request as a whole then spent
     /// more time on another activity, such as a backoff.
     pub(crate) is_of_call_only: bool,
+    /// For a timeout of a call between services: the caller, and how long it waited.
+    pub(crate) timeout: Option<(NodeId, Span)>,
 }
 
 /// The next step of the search.
@@ -120,6 +122,7 @@ impl<'a> Explainer<'a> {
             to: span.end,
             request,
             is_of_call_only: false,
+            timeout: None,
         }
     }
 
@@ -233,7 +236,10 @@ impl<'a> Explainer<'a> {
         let part = &spans[segment.span];
         let name = self.trees.name_of(part).filter(|_| part.kind == SpanKind::GuardWait);
         let PathSegment { used, node, from, to, .. } = segment;
-        let cause = RequestCause { name, from, to, ..self.cause_at(CauseKind::Slow(used), node, part, request) };
+        let is_of_service = span.kind == SpanKind::Call && self.service(span.node).is_some();
+        let timeout = is_of_service.then(|| (span.node, span.end.since(span.start)));
+        let cause =
+            RequestCause { name, from, to, timeout, ..self.cause_at(CauseKind::Slow(used), node, part, request) };
         let serve = part.parent().filter(|_| part.kind == SpanKind::HostWait).map_or(part, |parent| &spans[parent]);
         let call = serve.parent().filter(|_| serve.kind == SpanKind::Serve);
         SearchStep::Found(call.map_or(cause, |call| self.of_whole_service(cause, call)))

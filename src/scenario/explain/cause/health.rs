@@ -52,6 +52,7 @@ impl<'a> Explainer<'a> {
                 to: *at,
                 request: &PROBE_READ,
                 is_of_call_only: false,
+                timeout: None,
             }),
         }
     }

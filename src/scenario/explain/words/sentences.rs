@@ -13,7 +13,7 @@ use partita_load::Operation;
 use crate::explain::cause::critical_path::TimeUse;
 use crate::explain::cause::explainer::Explainer;
 use crate::explain::cause::failure::{CauseKind, RequestCause};
-use crate::explain::cause::faults::{Whereabouts, active_at, prolongs};
+use crate::explain::cause::faults::{Whereabouts, active_at, prolongs, separates};
 use crate::explain::cause::finding::RequestAccount;
 use crate::explain::words::names::named;
 use crate::format::faults::Harm;
@@ -255,7 +255,14 @@ impl<'e, 'a> Account<'e, 'a> {
                     (true, 1) => "In the call that timed out, the longest part of the time".into(),
                     (true, _) => "In the calls that timed out, the longest part of the time".into(),
                 };
-                text!("timed out. {} was spent {}{}{}", time, place, ending(condition), behind)
+                // Without a condition or a guard to explain the wait, the length of the timeout is the explanation.
+                let is_alike = |it: &RequestCause<'_>| it.timeout.map(|it| it.1) == first.timeout.map(|it| it.1);
+                let timeout =
+                    first.timeout.filter(|_| condition.is_none() && behind.is_empty() && group.iter().all(is_alike));
+                let timeout = timeout.map(|(caller, after)| {
+                    text!("The timeout of {} for such a call is {}.", self.explainer.owner(caller), after)
+                });
+                text!("timed out. {} was spent {}{}{}{}", time, place, ending(condition), behind, following(timeout))
             }
             CauseKind::Ended(outcome) => match (outcome, first.name) {
                 (SpanOutcome::ConnectionReset, _) => {
@@ -291,6 +298,15 @@ impl<'e, 'a> Account<'e, 'a> {
                         who,
                         meanwhile(SpanKind::LockWait)
                     )
+                }
+                (SpanOutcome::LockLost, _) => {
+                    let active = active_at(faults, &places_of(group), separates);
+                    let during = with_fault(&active, |fault| text!(" during {}", fault));
+                    text!("stopped at {}, because the lease of a lock was not renewed in time{}.", who, during)
+                }
+                (SpanOutcome::InjectedError, _) => {
+                    let fault = with_fault(&self.faults_named_by(group), |fault| text!(" due to {}", fault));
+                    text!("got an error from {}{}.", who, fault)
                 }
                 (SpanOutcome::FailedOnPurpose, _) => text!("reached a `fail` step of {}.", who),
                 (SpanOutcome::UnknownEndpoint, _) => text!("had an endpoint for which {} has no branch.", who),

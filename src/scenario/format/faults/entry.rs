@@ -50,6 +50,8 @@ pub(crate) enum Harm {
     Cuts,
     /// Some calls are aborted.
     Breaks,
+    /// Some requests get an error.
+    Fails,
     /// Some messages get lost.
     Loses,
     /// Clients send more requests.

@@ -6,7 +6,7 @@ use crate::format::distribution::weight_ppb;
 use crate::format::intensity::{ChaosTarget, FaultTemplate, Keeps, clocks, crashes, damage, pauses, template};
 use crate::reader::input::{Shape, boolean, count, duration, name, number, one_of, positive_duration, ratio, size};
 use partita_fault::{NodeEffect, family};
-use partita_host::{DiskAccess, DiskFault, MemoryLimit, PanicOn, PlantedPanic, SwitchId};
+use partita_host::{DiskAccess, DiskFault, EndpointId, InjectedErrors, MemoryLimit, PanicOn, PlantedPanic, SwitchId};
 use partita_store::{Crashes, Tolerance};
 
 use super::entry::{FamilyEntry, FaultFields, Harm};
@@ -109,6 +109,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
             |of, _| json!({ "where": of.one(), "name": of.switches().first().copied().unwrap_or("advice"), "on": false }),
         )],
     },
+    FamilyEntry { family: family("errors"), harm: Harm::Fails, read: |fault| fault.on_nodes(errors), chaos: &[] },
     FamilyEntry {
         family: family("bit_rot"),
         harm: Harm::Slows,
@@ -229,6 +230,16 @@ pub(super) fn factor() -> Shape<u64> {
 
 /// A factor of 1, in billionths, which has no effect.
 pub(super) const NO_LONGER: u64 = 1_000_000_000;
+
+fn errors(fault: &mut FaultFields<'_, '_>) -> Option<NodeEffect> {
+    let ppb = share(fault);
+    let spared = one_of([("reads", (false, true)), ("writes", (true, false)), ("both", (false, false))]);
+    let spared = fault.optional("of", spared, "both");
+    let endpoint = fault.maybe("endpoint", name());
+    let ((spares_reads, spares_writes), endpoint) = (spared?, endpoint?.map(|name| EndpointId::new(&name)));
+    let errors = InjectedErrors { ppb: ppb?, spares_reads, spares_writes, endpoint };
+    Some(NodeEffect::Switch { switch: SwitchId::injecting(errors), is_on: true })
+}
 
 fn slow(fault: &mut FaultFields<'_, '_>) -> Option<NodeEffect> {
     let [cpu, disk, network] = ["cpu", "disk", "network"].map(|name| fault.optional(name, factor(), 1));

@@ -10,7 +10,7 @@ use crate::model::deployable::Deployable;
 use crate::reader::input::{Spanned, named, object};
 use crate::reader::problem::Problem;
 use partita_fault::{Effect, NodeEffect, family};
-use partita_host::{MachineSize, NodeId};
+use partita_host::{MachineSize, MachineUpgrade, NodeId};
 
 use super::entry::{FamilyEntry, FaultFields, Harm};
 use super::names::{Names, Unresolved};
@@ -48,6 +48,7 @@ pub(super) fn slow_timings(of: &ChaosTarget<'_>) -> bool {
 pub(super) struct Replacement {
     kind: Option<Arc<dyn Deployable>>,
     host: MachineSize,
+    pub(super) waits_for_ready: bool,
 }
 
 /// The settings that replace a service's own.
@@ -63,7 +64,7 @@ pub(super) fn other_settings(fault: &mut FaultFields<'_, '_>) -> Option<Spanned<
                  out, and then keeps its settings.",
                 upgraded_machine(),
             );
-            Some(Replacement { kind: kind?, host: host?.unwrap_or_default() })
+            Some(Replacement { kind: kind?, host: host?.unwrap_or_default(), waits_for_ready: false })
         })
     });
     fault.required("to", other.spanned())
@@ -76,7 +77,9 @@ pub(super) fn number(nodes: &[NodeId], to: &Spanned<Replacement>, names: &mut Na
     services.dedup();
     let added = match &services[..] {
         [service] => {
-            let added = names.layout.add_upgrade(service, to.value.kind.as_ref(), to.value.host.clone());
+            let Replacement { kind, host, waits_for_ready } = to.value.clone();
+            let upgrade = MachineUpgrade { size: host, is_alone: kind.is_none(), waits_for_ready };
+            let added = names.layout.add_upgrade(service, kind.as_ref(), upgrade);
             added.map_err(|why| format!("\"{service}\" {why}"))
         }
         // Unknown names have already been reported.

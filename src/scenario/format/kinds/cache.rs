@@ -110,7 +110,7 @@ pub(super) fn cache(fields: &mut Fields<'_>) -> Option<EitherProtocol<Cache, Cac
         }
         return Some(EitherProtocol::Other(CacheBeside { ttl, ttl_jitter, capacity, coalesces, leases }));
     };
-    let BalanceSpec { common: balance, prefers_zone } = balance?;
+    let balance = balance?;
     let cache = Cache {
         of,
         ttl: ttl?,
@@ -123,9 +123,9 @@ pub(super) fn cache(fields: &mut Fields<'_>) -> Option<EitherProtocol<Cache, Cac
         refreshes_early: refreshes_early?,
         writes: writes?,
         guards: guards?,
-        balance,
+        balance: balance.common.clone(),
     };
-    let build = Arc::new(move |cache: &Cache, birth| cache.node_with_zone(birth, prefers_zone));
-    let declaration = cache.declaration().preferring_zone(prefers_zone);
+    let declaration = cache.declaration().preferring_zone(balance.prefers_zone);
+    let build = Arc::new(move |cache: &Cache, birth| cache.node_with_balance(birth, balance.clone()));
     Some(EitherProtocol::One(Box::new(Extended { protocol: cache, declaration, build })))
 }

@@ -80,6 +80,17 @@ fn probe(fields: &mut Fields<'_>) -> Option<(ProbeTiming, Vec<StepSpec>)> {
         "0s",
     );
     let period = fields.optional("period", "The interval between probes.", positive_duration(), "10s");
+    let counts_from_end = fields.maybe(
+        "period_from",
+        "Whether the period counts from the `start` of the previous probe, as in Kubernetes and by default, or from its `end`, as in HAProxy.",
+        one_of([("start", false), ("end", true)]),
+    );
+    let has_random_phase = fields.maybe(
+        "phase",
+        "When the first probe of each replica comes within the first period: spread `even`ly over the replicas, by default, or at a \
+         `random` time, so that a fault meets the probes at another phase under each seed.",
+        one_of([("even", false), ("random", true)]).tuned(Tuning::Fixed),
+    );
     let timeout = fields.optional("timeout", "The time after which a probe has failed.", positive_duration(), "1s");
     let failure_threshold = fields.optional(
         "failure_threshold",
@@ -100,6 +111,8 @@ fn probe(fields: &mut Fields<'_>) -> Option<(ProbeTiming, Vec<StepSpec>)> {
     let timing = ProbeTiming {
         initial_delay: initial_delay?,
         period: period?,
+        counts_from_end: counts_from_end?.unwrap_or(false),
+        has_random_phase: has_random_phase?.unwrap_or(false),
         timeout: timeout?,
         failure_threshold: failure_threshold?,
         success_threshold: 1,

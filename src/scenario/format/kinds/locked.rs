@@ -32,12 +32,18 @@ pub(super) fn locked(fields: &mut Fields<'_>, steps: Shape<Vec<StepSpec>>) -> Op
         duration(),
         "10s",
     );
+    let renew_every = fields.maybe(
+        "renew_every",
+        "The interval at which the holder renews its lease. It stops its steps, and the request fails, if a renewal is refused or \
+         none has succeeded for a whole lease. By default it never renews, and never learns that the lease has ended.",
+        positive_duration().tuned(Tuning::Values(r#"["100ms", "1s"]"#)),
+    );
     let guards = fields.maybe(
         "guards",
-        "The guards of each call that acquires or releases the lock, the outermost first.",
+        "The guards of each call that acquires, renews or releases the lock, the outermost first.",
         guards(),
     );
-    let lock = LockSpec { key: key?, retry_every: retry_every?, max_wait: max_wait? };
+    let lock = LockSpec { key: key?, retry_every: retry_every?, max_wait: max_wait?, renew_every: renew_every? };
     let mut call = CallStep { guards: guards?.unwrap_or_default(), lock: Some(lock), ..CallStep::to(service?) };
     if call.guards.iter().any(|guard| matches!(guard, Guard::Fallback(_))) {
         fields.refuse("guards", "a `fallback` cannot stand in for a lock: leave it out");

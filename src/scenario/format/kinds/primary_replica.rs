@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-use partita_kernel::Span;
+use partita_kernel::{Sampler, Span};
 use partita_store::{
     FailoverRule, PrimaryReplica, PrimaryReplicaSafeguard, Protocol, ReplicationStage, ReplicationWait,
 };
@@ -63,12 +63,16 @@ pub(super) fn primary_replica(fields: &mut Fields<'_>) -> Option<PrimaryReplica>
             .map(|safeguard| (safeguard.name(), safeguard)),
     );
     let ((without, keeps_tombstones), heartbeat) = (without?, heartbeat?);
+    let (failover, delays) = failover?.unzip();
+    let [promote_after, demote_after] = delays.unwrap_or_default();
     let mut settings = PrimaryReplica {
         replicas: USUAL_REPLICAS,
         apply: apply?,
         heartbeat: HEARTBEAT,
         wait_for: wait_for?,
-        failover: failover?,
+        failover,
+        promote_after,
+        demote_after,
         deduplicate: deduplicate?,
         keeps_tombstones,
         without,
@@ -111,7 +115,8 @@ fn wait_for(fields: &mut Fields<'_>) -> Option<ReplicationWait> {
     Some(ReplicationWait { replicas: replicas?, until: until?, else_after: else_after? })
 }
 
-fn failover(fields: &mut Fields<'_>) -> Option<FailoverRule> {
+/// Returns the rule, with `promote_after` and `demote_after`.
+fn failover(fields: &mut Fields<'_>) -> Option<(FailoverRule, [Option<Sampler>; 2])> {
     const SHORTEST: Span = Span::from_millis(1);
     const LARGEST_DRIFT_PPB: u64 = 500_000_000;
     let after = fields.optional(
@@ -125,6 +130,23 @@ fn failover(fields: &mut Fields<'_>) -> Option<FailoverRule> {
         "The number of further nodes that vote and hold no data. They are numbered after the replicas.",
         count(0..=*REPLICAS.end()).tuned(Tuning::Replicas),
         0,
+    );
+    let only_witnesses_vote = fields.maybe(
+        "voters",
+        "The nodes that count towards a majority: `all`, by default, or only the `witnesses`, as with Redis Sentinel. These promote \
+         the most recent replica in reach, which may lack acknowledged writes whatever `wait_for` says.",
+        one_of([("all", false), ("witnesses", true)]),
+    );
+    let promote_after = fields.maybe(
+        "promote_after",
+        "The time from the decision of a failover until the new primary answers; by default none.",
+        distribution(),
+    );
+    let demote_after = fields.maybe(
+        "demote_after",
+        "The time from the old primary's first contact with a newer epoch until it steps down; by default none. Until then it \
+         takes writes, which are lost. With `fence` it renews no lease, and sends callers to the new primary.",
+        distribution(),
     );
     let fence = fields.optional(
         "fence",
@@ -148,7 +170,9 @@ fn failover(fields: &mut Fields<'_>) -> Option<FailoverRule> {
         fields.refuse("clock_drift_bound", "the bound leaves too short a lease: choose at most 50%");
         return None;
     }
-    Some(FailoverRule { after, witnesses, fence_drift_ppb: fence.then_some(bound) })
+    let only_witnesses_vote = only_witnesses_vote?.unwrap_or(false);
+    let rule = FailoverRule { after, witnesses, only_witnesses_vote, fence_drift_ppb: fence.then_some(bound) };
+    Some((rule, [promote_after?, demote_after?]))
 }
 
 /// Deploys the replicas, followed by the witnesses.

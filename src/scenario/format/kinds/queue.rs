@@ -7,13 +7,20 @@ use partita_store::{Protocol, Queue, QueueOrder, QueueReplies, Raft, ReplicatedQ
 use crate::model::deployable::{Deployable, Extended};
 use crate::reader::input::{Fields, boolean, count, duration, one_of, positive_duration, service_name};
 
-/// A queue, and the queue for its dead letters.
-type WrittenQueue = (Queue, Option<String>);
+/// The settings of a queue, with those for which [`Queue`] has no field.
+#[derive(Clone)]
+pub(super) struct WrittenQueue {
+    queue: Queue,
+    dead_letters_to: Option<String>,
+    redelivers_on_disconnect: bool,
+}
 
 /// The service with this number of replicas, or the reason why the number is invalid.
-pub(super) fn deployed((queue, to): WrittenQueue, replicas: u32) -> Result<Arc<dyn Deployable>, String> {
+pub(super) fn deployed(written: WrittenQueue, replicas: u32) -> Result<Arc<dyn Deployable>, String> {
+    let WrittenQueue { queue, dead_letters_to: to, redelivers_on_disconnect } = written;
     queue.refuses(replicas).map_or(Ok(()), Err)?;
-    let declaration = to.iter().cloned().fold(queue.declaration(), |it, to| it.moving_dead_letters_to(to));
+    let declaration = queue.declaration().redelivering_on_disconnect(redelivers_on_disconnect);
+    let declaration = to.iter().cloned().fold(declaration, |it, to| it.moving_dead_letters_to(to));
     if replicas == 1 {
         let build = Arc::new(move |queue: &Queue, _| queue.node_with_dead_letters(to.clone()));
         return Ok(Extended { protocol: queue, declaration, build }.deployed(replicas, None));
@@ -36,6 +43,12 @@ pub(super) fn queue(fields: &mut Fields<'_>) -> Option<WrittenQueue> {
         "The time within which a worker must acknowledge a message; after that the message becomes visible again.",
         positive_duration(),
         usual.visibility_timeout.to_string(),
+    );
+    let redelivers_on_disconnect = fields.maybe(
+        "redeliver_on_disconnect",
+        "Whether the messages of a worker whose process has ended return at once, as in RabbitMQ. The queue does not learn of a \
+         silent crash, or across a cut. By default they wait for `visibility_timeout`.",
+        boolean(),
     );
     let max_receives = fields.maybe(
         "max_receives",
@@ -97,5 +110,9 @@ pub(super) fn queue(fields: &mut Fields<'_>) -> Option<WrittenQueue> {
         deduplicate_for,
         replies,
     };
-    Some((queue, dead_letters_to))
+    Some(WrittenQueue {
+        queue,
+        dead_letters_to,
+        redelivers_on_disconnect: redelivers_on_disconnect?.unwrap_or(false),
+    })
 }

@@ -1,0 +1,49 @@
+//! The fault `errors`: a host fails a share of the requests before its process handles them.
+
+use partita_kernel::{Draw, Purpose};
+
+use crate::core::Core;
+use crate::processes::request_work::AcceptedRequest;
+use crate::telemetry::tally::Touch;
+use crate::{EndpointId, NodeId};
+
+const INJECTED_ERRORS: Purpose = Purpose::new("injected errors");
+
+/// The requests that a fault fails.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
+#[allow(missing_docs, reason = "hidden from users")]
+pub struct InjectedErrors {
+    /// Their share among the requests that match, in parts per billion.
+    pub ppb: u64,
+    pub spares_reads: bool,
+    pub spares_writes: bool,
+    pub endpoint: Option<EndpointId>,
+}
+
+impl Core {
+    /// Returns whether a fault fails a request to `node`, whose service begins with the replica `first`. Health probes are spared.
+    #[inline]
+    pub(crate) fn injects_error(&mut self, (node, first): (NodeId, u32), request: &AcceptedRequest) -> bool {
+        self.part(node).overrides.has_switches()
+            && !request.id.call.is_probe()
+            && self.draw_error((node, first), request)
+    }
+
+    #[cold]
+    fn draw_error(&mut self, (node, first): (NodeId, u32), request: &AcceptedRequest) -> bool {
+        let (asked, terms) = &*request.asked;
+        let matches = |errors: &InjectedErrors| {
+            let is_spared = if asked.is_read() { errors.spares_reads } else { errors.spares_writes };
+            !is_spared && errors.endpoint.is_none_or(|endpoint| request.headers.endpoint() == Some(endpoint))
+        };
+        let faults: Vec<_> = self.part(node).overrides.errors().filter(|(_, errors)| matches(errors)).collect();
+        let hit = faults.into_iter().find(|(fault, errors)| {
+            self.chance(first, INJECTED_ERRORS, terms.idempotency, fault.0 >> u32::BITS).chance(errors.ppb)
+        });
+        let Some((fault, _)) = hit else { return false };
+        self.touch(fault, Touch::Requests, 1);
+        self.span_injected_error(request.id.call, node, fault);
+        true
+    }
+}

@@ -1,0 +1,123 @@
+//! TCP backoff: a link that has lost a message in a cut stays down until its sender's next retransmission.
+//!
+//! The intervals are those of Linux and RFC 6298. Each direction has a timer of its own. No event is scheduled for a retransmission,
+//! because only the first one after the cut matters.
+
+use std::collections::BTreeMap;
+
+use partita_kernel::{Span, Time};
+
+use crate::{FaultId, NodeId};
+
+/// The first and the longest interval between retransmissions.
+const FIRST_INTERVAL: Span = Span::from_millis(200);
+const LONGEST_INTERVAL: Span = Span::from_secs(120);
+
+/// The first interval between attempts to connect, and the time after which a new series of attempts begins.
+const FIRST_CONNECT_INTERVAL: Span = Span::from_secs(1);
+const CONNECT_TIMEOUT: Span = Span::from_secs(127);
+
+/// The links whose senders wait for a retransmission.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct StalledLinks(BTreeMap<(NodeId, NodeId), Stall>);
+
+#[derive(Clone, Copy, Debug)]
+struct Stall {
+    /// The cut that lost the first message, and the time of that loss.
+    fault: FaultId,
+    since: Time,
+    reconnect_after: Span,
+    /// The retransmission that will get through; [`Time::MAX`] while the link is cut.
+    until: Time,
+}
+
+impl Stall {
+    /// Returns the time of the first retransmission, or attempt to connect, from `now` on.
+    fn next_attempt(&self, now: Time) -> Time {
+        let silence = now.since(self.since);
+        let retransmission = first_from(silence, FIRST_INTERVAL).max(FIRST_INTERVAL);
+        if retransmission <= self.reconnect_after {
+            return self.since + retransmission;
+        }
+        let connecting = silence.as_nanos().saturating_sub(self.reconnect_after.as_nanos());
+        let in_series = Span::from_nanos(connecting % CONNECT_TIMEOUT.as_nanos());
+        let earlier_series = Span::from_nanos(connecting) - in_series;
+        self.since + self.reconnect_after + earlier_series + first_from(in_series, FIRST_CONNECT_INTERVAL)
+    }
+}
+
+/// Returns the first attempt at or after `elapsed`, if the attempts begin at zero and their interval doubles.
+fn first_from(elapsed: Span, mut interval: Span) -> Span {
+    let mut attempt = Span::ZERO;
+    while attempt < elapsed && interval < LONGEST_INTERVAL {
+        (attempt, interval) = (attempt + interval, interval.times(2));
+    }
+    let rest = elapsed.as_nanos().saturating_sub(attempt.as_nanos());
+    attempt + LONGEST_INTERVAL.times(rest.div_ceil(LONGEST_INTERVAL.as_nanos()))
+}
+
+impl StalledLinks {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub(crate) fn contains(&self, link: (NodeId, NodeId)) -> bool {
+        self.0.contains_key(&link)
+    }
+
+    /// Notes that a cut has lost a message. A link that is stalled already keeps its timer.
+    pub(crate) fn note_loss(&mut self, link: (NodeId, NodeId), fault: FaultId, reconnect_after: Span, now: Time) {
+        self.0.entry(link).or_insert(Stall { fault, since: now, reconnect_after, until: Time::MAX });
+    }
+
+    /// Follows a change of the cuts.
+    pub(crate) fn follow_cuts(&mut self, now: Time, is_cut: impl Fn((NodeId, NodeId)) -> bool) {
+        self.0.retain(|&link, stall| {
+            let is_stalled = now < stall.until;
+            stall.until = if is_cut(link) { Time::MAX } else { stall.next_attempt(now) };
+            is_stalled
+        });
+    }
+
+    /// Returns the cut that has stalled a link, unless a retransmission has got through.
+    pub(crate) fn cause(&mut self, link: (NodeId, NodeId), now: Time) -> Option<FaultId> {
+        let stall = *self.0.get(&link)?;
+        if now >= stall.until {
+            self.0.remove(&link);
+        }
+        (now < stall.until).then_some(stall.fault)
+    }
+
+    /// Returns the nodes whose link from or to `node` is stalled.
+    pub(crate) fn partners(&self, node: NodeId, now: Time) -> impl Iterator<Item = NodeId> {
+        let stalled = self.0.iter().filter(move |(_, stall)| now < stall.until);
+        stalled.filter_map(move |(&(from, to), _)| if from == node { Some(to) } else { (to == node).then_some(from) })
+    }
+
+    /// Forgets the connections of a process that has ended.
+    pub(crate) fn close(&mut self, node: NodeId) {
+        self.0.retain(|&(from, to), _| from != node && to != node);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_link_returns_at_the_first_attempt_after_its_cut() {
+        let back_after = |cut_ms, reconnect_after| {
+            let stall = Stall { fault: FaultId(0), since: Time::ZERO, reconnect_after, until: Time::MAX };
+            stall.next_attempt(Time::ZERO + Span::from_millis(cut_ms)).as_nanos() / 1_000_000
+        };
+        // The k-th retransmission is at 200 ms * (2^k - 1), until the interval reaches 120 s.
+        let cuts = [0, 200, 201, 8_000, 70_000, 205_000, 400_000];
+        assert_eq!(cuts.map(|cut| back_after(cut, Span::MAX)), [200, 200, 600, 12_600, 102_200, 324_600, 444_600]);
+        // From 60 s on there are attempts after 0, 1, 3, 7, 15, 31 and 63 s, and again from 187 s on.
+        let cuts = [8_000, 52_000, 60_500, 70_000, 124_000, 187_500];
+        assert_eq!(
+            cuts.map(|cut| back_after(cut, Span::from_secs(60))),
+            [12_600, 60_000, 61_000, 75_000, 187_000, 188_000]
+        );
+    }
+}

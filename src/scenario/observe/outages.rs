@@ -1,0 +1,90 @@
+//! The figures that operators ask for first: the longest outage, and the time to recover.
+
+use partita_check::{Figure, Quantity, Subject};
+use partita_kernel::{Arrange, Span, Time};
+
+use crate::observe::demand;
+use crate::observe::finished::FinishedRun;
+
+/// A run has not recovered if an operation fails within this time before the end of its load.
+const LAST_STRETCH: Span = Span::from_secs(1);
+
+/// An operation of a client. One that never got a session ends when its wait ended.
+#[derive(Clone, Copy)]
+struct Demand {
+    client: u32,
+    is_write: bool,
+    due: Time,
+    end: Time,
+    is_answered: bool,
+}
+
+/// Returns the figures of all clients together, and of each.
+pub(crate) fn figures(run: &FinishedRun<'_>) -> Vec<Figure> {
+    let FinishedRun { scenario, recording, .. } = run;
+    let (start, end) = (Time::ZERO + scenario.warm_up, Time::ZERO + scenario.duration);
+    let started = recording.history.operations.iter().map(|it| Demand {
+        client: it.client,
+        is_write: !it.request.is_read(),
+        due: it.intended,
+        end: it.completed,
+        is_answered: it.outcome.is_answered(),
+    });
+    let overdue = demand::overdue(scenario, recording).map(|it| Demand {
+        client: it.client,
+        is_write: !it.planned.request.is_read(),
+        due: it.planned.at,
+        end: it.planned.at + it.waited,
+        is_answered: false,
+    });
+    let is_measured = |it: &Demand| (it.client as usize) < scenario.clients.len() && it.end >= start;
+    let mut all: Vec<_> = started.chain(overdue).filter(is_measured).collect();
+    all.arrange_by_key(|it| it.due);
+    let last_end = run.faults.iter().filter(|fault| fault.started).map(|fault| fault.end.unwrap_or(Time::MAX)).max();
+    let healed = last_end.filter(|&healed| healed + LAST_STRETCH <= end);
+    let measure = |demands: &[Demand]| {
+        let writes: Vec<_> = demands.iter().copied().filter(|it| it.is_write).collect();
+        let recovery = healed.map_or(Quantity::Nothing, |healed| recovered_after(demands, healed, end));
+        [longest_outage(demands, start, end), longest_outage(&writes, start, end), recovery]
+    };
+    let whole = measure(&all);
+    let mut by_client = vec![Vec::new(); if scenario.clients.len() > 1 { scenario.clients.len() } else { 0 }];
+    all.iter().for_each(|&it| by_client.get_mut(it.client as usize).into_iter().for_each(|own| own.push(it)));
+    let of_clients = scenario.clients.iter().enumerate().map(|(index, client)| {
+        (Subject::Client(client.name.clone()), by_client.get(index).map_or(whole, |own| measure(own)))
+    });
+    let named = |(subject, quantities): (Subject, [Quantity; 3])| {
+        let names = ["longest_outage", "longest_write_outage", "recovered_after"].into_iter().zip(quantities);
+        names.map(move |(name, quantity)| Figure { name, subject: subject.clone(), quantity })
+    };
+    std::iter::once((Subject::Run, whole)).chain(of_clients).flat_map(named).collect()
+}
+
+/// Returns the longest time from `start` on in which operations were due and none was answered. An outage begins with an answer
+/// that leaves another operation open, or else when the next one is due. If no answer ends it, it lasts until the last failure, but
+/// not beyond the `end` of the load. `demands` is sorted by due time.
+fn longest_outage(demands: &[Demand], start: Time, end: Time) -> Quantity {
+    let mut answers: Vec<_> = demands.iter().filter(|it| it.is_answered).map(|it| it.end).collect();
+    answers.arrange();
+    let Some(last_end) = demands.iter().map(|it| it.end).max() else { return Quantity::Nothing };
+    let (mut longest, mut since, mut open_until, mut rest) = (Span::ZERO, start, Time::ZERO, demands);
+    for until in answers.into_iter().chain([last_end.min(end)]) {
+        while let [first, others @ ..] = rest
+            && first.due < since
+        {
+            (open_until, rest) = (open_until.max(first.end), others);
+        }
+        let begin = if open_until > since { Some(since) } else { rest.first().map(|next| next.due) };
+        longest = longest.max(begin.filter(|&begin| begin < until).map_or(Span::ZERO, |begin| until.since(begin)));
+        since = since.max(until);
+    }
+    Quantity::Time(longest)
+}
+
+/// Returns the time from the end of the last fault until the last failure.
+fn recovered_after(demands: &[Demand], healed: Time, end: Time) -> Quantity {
+    match demands.iter().filter(|it| !it.is_answered).map(|it| it.end).max() {
+        Some(last) if last + LAST_STRETCH > end => Quantity::Never,
+        last => Quantity::Time(last.filter(|&last| last > healed).map_or(Span::ZERO, |last| last.since(healed))),
+    }
+}
