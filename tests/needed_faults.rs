@@ -114,11 +114,7 @@ fn the_report_states_which_faults_suffice() {
             "85%",
             r#"It is refuted with only "a" and "b", and it holds if any one of these is muted too; "x" is not needed."#,
         ),
-        (
-            vec![&a, &b, &x],
-            "95%",
-            r#"It is refuted with only "a", and also with only "b". It holds without them; "x" is not needed."#,
-        ),
+        (vec![&a, &b, &x], "95%", r#"It is refuted with only "a", and also with only "b". It holds without them."#),
         (vec![&a, &b, &c], "95%", r#"It is refuted with only "a", and also with only "b", and also without them."#),
         (vec![&x], "95%", ""),
         // 100 answers are too few to confirm this limit.

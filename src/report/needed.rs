@@ -84,8 +84,8 @@ fn statement(run: &Run, group: &[&NeededFaults], subject: &str) -> String {
             let both = format!("{subject} is refuted with only {first}, and also with only {}", names(run, faults));
             match remaining {
                 Some(RepeatOutcome::Refuted) => format!("{both}, and also without them."),
-                Some(outcome) => format!("{both}. {subject} {} without them{not_needed}.", verb(*outcome)),
-                None => format!("{both}{not_needed}."),
+                Some(outcome) => format!("{both}. {subject} {} without them.", verb(*outcome)),
+                None => format!("{both}."),
             }
         }
         ([_], _, _, Some(outcome @ (RepeatOutcome::Holds | RepeatOutcome::Inconclusive))) => {

@@ -199,3 +199,34 @@ fn writes_that_lost_to_a_fast_clock_are_listed() {
     parts["faults"] = json!([{ "clock_offset": { "where": ["db-0"], "at": "1s", "by": "1s", "for": "1s" } }]);
     assert_eq!(reasons(&run(&services, &json!({ "c": users }), parts)), [["outdated_by_clock"]]);
 }
+
+#[test]
+fn lost_writes_lists_what_a_crash_may_have_lost_before_it_was_overwritten() {
+    let behind = json!({ "db": { "single": {} }, "front": { "cache": { "of": "db", "ttl": "1s", "writes": { "behind": "500ms" } } } });
+    let lazy = json!({ "front": { "single": { "sync": "never" } } });
+    let durable = json!({ "front": { "single": {} } });
+    for (services, expected) in
+        [(behind, &["overwritten_after_crash"][..]), (lazy, &["overwritten_after_crash"]), (durable, &[])]
+    {
+        let clients = json!({ "writer": client("front", json!({ "write": 1 })) });
+        let mut parts = json!({ "settle": "2s", "hypothesis": { "always": ["lost_writes"] } });
+        assert_eq!(reasons(&run(&services, &clients, parts.clone())), [[""; 0]]);
+        parts["faults"] = json!([{ "restart": { "where": ["front-0"], "at": "2s", "disk_keeps": "nothing" } }]);
+        assert_eq!(reasons(&run(&services, &clients, parts)), [expected]);
+    }
+}
+
+#[test]
+fn doubled_lists_the_additions_that_a_store_applied_again() {
+    let steps = json!([{ "call": "counter", "as": "add" }, { "call": "db" }, { "wait": "10ms" }]);
+    let services = json!({
+        "q": { "queue": { "visibility_timeout": "200ms" } }, "counter": { "single": {} },
+        "db": { "primary_replica": { "replicas": 1, "deduplicate": true } },
+        "w": { "handler": { "steps": steps, "from": { "queue": "q" } } },
+    });
+    let clients = json!({ "writer": client("q", json!({ "append": 1 })) });
+    let mut parts = json!({ "settle": "3s", "hypothesis": { "always": [{ "of": "q", "doubled": {} }] } });
+    assert_eq!(reasons(&run(&services, &clients, parts.clone())), [[""; 0]]);
+    parts["faults"] = json!([{ "pause": { "where": ["db-0"], "at": "1s", "for": "500ms" } }]);
+    assert_eq!(reasons(&run(&services, &clients, parts)), [["repeated_addition"]]);
+}

@@ -168,7 +168,7 @@ fn work_is_attributed_to_its_senders() {
 
 #[test]
 fn misses_are_split_by_their_reason() {
-    check("hits-small", &["expired or been evicted"], &["write", "restart"]);
+    check("hits-small", &["been evicted (`capacity`)"], &["write", "restart", "expired"]);
     check("hits-restart", &["lost in a restart due to the fault \"boom\""], &["evicted", "write"]);
     check("hits-writes", &["followed a write of their key"], &["evicted", "restart"]);
 }

@@ -146,6 +146,9 @@ pub(crate) fn explain(
             });
             oldest.into_iter().chain(consumer_events(run, service)).collect()
         }
+        Some(Lead::Assessment(Suspect::FailedMessages(service))) => {
+            Vec::from_iter(record(&|it| it.of_failed_work(scenario.routes.place(&service)?)))
+        }
         Some(Lead::Assessment(Suspect::Shortfall)) => {
             vec![Cause::Shortfall { operations: run.history().operations.len() }]
         }

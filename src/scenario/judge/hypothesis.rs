@@ -7,6 +7,7 @@ use partita_load::History;
 
 use crate::judge::age::judge_against_store;
 use crate::judge::agreement::FinalStates;
+use crate::judge::hidden_harm::with_hidden_harm;
 use crate::judge::lead::{Judged, Lead, ServiceFinding, Symptom};
 use crate::judge::load::judge_load;
 use crate::judge::omissions::with_side_stores;
@@ -60,6 +61,7 @@ fn judge_services(
     let judge = |service: &ServiceEvidence<'_>| {
         let ServiceFinding { finding, trail } = service.judge(phase, expectation, &run.windows);
         let finding = with_side_stores(finding, (service, services), (phase, expectation), &run.windows);
+        let finding = with_hidden_harm(finding, run, service, (phase, expectation));
         let lead = || Lead::Service { service: service.place(), expectation: expectation.clone(), trail };
         Judged { lead: finding.is_refuted().then(lead), finding }
     };

@@ -7,6 +7,7 @@ pub(crate) mod compensated_reads;
 pub(crate) mod completeness;
 pub(crate) mod discarded;
 pub(crate) mod exports;
+pub(crate) mod hidden_harm;
 pub(crate) mod hypothesis;
 pub(crate) mod lead;
 pub(crate) mod load;

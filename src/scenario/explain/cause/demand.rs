@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_fault::FaultReport;
-use partita_host::{NodeId, SpanKind};
+use partita_host::{NodeId, SpanKind, SpanOutcome};
 use partita_kernel::{Arrange, Span, Time};
 
 use super::explainer::Explainer;
@@ -24,6 +24,8 @@ pub(crate) enum Sender {
 pub(crate) struct Demand {
     pub(crate) requests: u64,
     pub(crate) per_second: u64,
+    /// The requests that were only sent on to a leader.
+    pub(crate) redirected: u64,
     /// The mean work for a request that got any; `None` if none did.
     pub(crate) cost: Option<Span>,
     /// The nanoseconds of work that each sender asked for, the largest first.
@@ -48,12 +50,14 @@ pub(crate) fn per_second(count: usize, length: Span) -> u64 {
 impl<'a> Explainer<'a> {
     pub(crate) fn demand(&self, nodes: &[NodeId], (from, to): (Time, Time)) -> Demand {
         let (mut by_sender, is_meant) = (BTreeMap::<Sender, SentWork>::new(), self.among(nodes));
+        let mut redirected = 0;
         for (index, span) in self.trees.all().iter().enumerate() {
             if !(from..to).contains(&span.start) || !is_meant(span.node) {
                 continue;
             }
             if is_request(span) {
                 by_sender.entry(self.sender(index)).or_default().requests += 1;
+                redirected += u64::from(span.outcome == SpanOutcome::Redirected);
             } else if span.kind == SpanKind::Work {
                 let sent = by_sender.entry(self.sender(index)).or_default();
                 sent.served.insert(span.parent());
@@ -72,6 +76,7 @@ impl<'a> Explainer<'a> {
         senders.arrange_by_key(|&(_, nanos)| std::cmp::Reverse(nanos));
         Demand {
             requests: requests as u64,
+            redirected,
             per_second: per_second(requests, to.since(from)),
             cost: cost.map(|nanos| Span::from_nanos(nanos as u64)),
             senders,

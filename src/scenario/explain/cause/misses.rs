@@ -16,6 +16,8 @@ pub(crate) enum MissReason {
     /// The process that had held the value has ended.
     Restart,
     Invalidated,
+    Expired,
+    Evicted,
     /// The value has expired or was evicted.
     Dropped,
 }
@@ -27,6 +29,8 @@ struct EntryState {
     absence: MissReason,
     /// The time from which a value is stored.
     stored: Option<Time>,
+    /// The time of the last miss or write, after which the value was stored.
+    asked: Time,
 }
 
 impl Explainer<'_> {
@@ -50,9 +54,11 @@ impl Explainer<'_> {
                 continue;
             };
             let (arrived, replied) = (spans[serve].start, spans[serve].end);
-            let entry = entries
-                .entry((span.peer, key))
-                .or_insert(EntryState { absence: MissReason::FirstRead, stored: None });
+            let entry = entries.entry((span.peer, key)).or_insert(EntryState {
+                absence: MissReason::FirstRead,
+                stored: None,
+                asked: arrived,
+            });
             let asks_store = |it: usize| {
                 matches!(spans[it].kind, SpanKind::Call | SpanKind::SharedWait | SpanKind::Failure)
                     && spans[it].end <= replied
@@ -60,13 +66,20 @@ impl Explainer<'_> {
             let has_fetched = self.trees.children(serve).any(asks_store);
             if summary.is_change {
                 let absence = if entry.stored.is_some() { MissReason::Invalidated } else { entry.absence };
-                *entry = EntryState { absence, stored: None };
+                *entry = EntryState { absence, stored: None, asked: arrived };
             } else if summary.is_read && (summary.is_denied || has_fetched) {
                 if let Some(stored) = entry.stored.take_if(|&mut stored| stored <= arrived) {
                     let was_stopped =
                         self.run.simulation.time_responsive(span.peer, stored, arrived) < arrived.since(stored);
                     let was_killed = was_stopped && !self.kills(span.peer, (stored, arrived)).is_empty();
-                    entry.absence = if was_killed { MissReason::Restart } else { MissReason::Dropped };
+                    let cache = self.service(span.peer).map(|it| self.run.scenario.services[it].what.declaration());
+                    entry.absence = match cache.and_then(|cache| cache.eviction_age()) {
+                        _ if was_killed => MissReason::Restart,
+                        None => MissReason::Expired,
+                        Some(age) if arrived.since(entry.asked) < age => MissReason::Evicted,
+                        Some(_) => MissReason::Dropped,
+                    };
+                    entry.asked = arrived;
                 }
                 count(entry.absence);
                 if has_fetched && spans[serve].outcome == SpanOutcome::Done {

@@ -30,7 +30,7 @@ impl Account<'_, '_> {
             false => text!("took {}", rounded(message.age())),
         };
         let reason = self.slow_message(&backlog, oldest).or_else(|| self.slow_partition(&backlog, oldest))?;
-        Some(text!("The oldest message arrived at {}, and {}.", rounded_instant(message.arrived), end).then(reason))
+        Some(text!("The slowest message arrived at {}, and {}.", rounded_instant(message.arrived), end).then(reason))
     }
 
     /// As [`Self::oldest_message`], for a finding that has the time of that message already.

@@ -49,7 +49,32 @@ impl<'a> Account<'_, 'a> {
         let signature =
             CauseSignature::of(self.slowness(used, largest.guard, &nodes, &places)).caused_by(behind.as_ref());
         let detail = condition.or_else(|| behind.map(|behind| behind.sentences));
-        Some(RequestAccount { signature, sentences: text!("{}: {}.", took, words).then(detail) })
+        Some(RequestAccount {
+            signature,
+            sentences: text!("{}: {}.", took, words).then(detail).then(self.late_by_peers(&shares, late)),
+        })
+    }
+
+    /// Says for which peers the late answers waited, if they spent at least a third of their time inside replicas.
+    fn late_by_peers(&self, shares: &TimeShares<'_>, late: &[(&'a Operation, usize)]) -> Option<Text> {
+        let (used, total) =
+            (TimeUse::Within(SpanKind::Serve), shares.0.iter().map(|share| share.nanos).sum::<u128>());
+        let share = shares.0.iter().find(|share| share.used == used && share.nanos * 3 >= total)?;
+        let writes = late.iter().filter(|(operation, _)| !operation.request.is_read());
+        let (typical, _) = if writes.clone().count() * 2 >= late.len() {
+            writes.clone().next()?
+        } else {
+            late.iter().find(|(it, _)| it.request.is_read())?
+        };
+        let cause = |it: &PathSegment| {
+            self.explainer.cause_at(
+                CauseKind::Slow(used),
+                it.node,
+                &self.explainer.trees.all()[it.span],
+                &typical.request,
+            )
+        };
+        self.wait_for_peers(used, &share.segments.iter().map(cause).collect::<Vec<_>>())
     }
 
     /// Returns a sentence that says why the activity with the largest share took long, if the run shows a reason.

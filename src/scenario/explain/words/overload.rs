@@ -133,7 +133,7 @@ impl<'a> Account<'_, 'a> {
         needs_excess: bool,
     ) -> Option<Text> {
         let explainer = self.explainer;
-        let Demand { per_second, cost, senders, .. } = explainer.demand(nodes, interval);
+        let Demand { requests, per_second, redirected, cost, senders } = explainer.demand(nodes, interval);
         let cost = cost.filter(|cost| !cost.is_zero())?;
         let capacity = explainer.core_time(nodes, interval)? * 1_000_000_000
             / (u128::from(interval.1.since(interval.0).as_nanos().max(1)) * u128::from(cost.as_nanos()));
@@ -162,12 +162,19 @@ impl<'a> Account<'_, 'a> {
             Text::count(per_second, "request"),
             from,
             rate_before.map(|before| text!(" ({} before)", before)),
-            needs_excess.then_some(" while the backlog grew"),
+            needs_excess.then_some(" up to the peak of the backlog"),
             capacity as u64
         );
         let cost =
             cost_before.map(|before| text!("A request took {} of work ({} before).", rounded(cost), rounded(before)));
-        Some(rate.then(split).then(cost))
+        let redirects = (redirected * 10 >= requests).then(|| {
+            let share = percent(redirected * 100 / requests.max(1));
+            text!(
+                "Of these requests, {} reached a follower, which did their work and then sent them to the leader.",
+                share
+            )
+        });
+        Some(rate.then(redirects).then(split).then(cost))
     }
 
     /// Names a sender, and its surge unless that is among the faults that are `named_elsewhere`.

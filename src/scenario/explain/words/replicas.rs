@@ -22,14 +22,29 @@ fn shorter_gaps(count: usize) -> Text {
 }
 
 impl<'a> Account<'_, 'a> {
-    /// Says how many replicas a request needs, if it was slow inside a replica while a fault was active at its peers only.
+    /// Says how many replicas a request needs, if it was slow inside a replica whose peers were hit by a fault or are in another zone.
     pub(crate) fn wait_for_peers(&self, used: TimeUse, group: &[RequestCause<'a>]) -> Option<Text> {
-        let (explainer, first, nodes) = (self.explainer, group[0], nodes_of(group));
+        let (explainer, nodes) = (self.explainer, nodes_of(group));
+        let first = group.iter().find(|cause| !cause.request.is_read()).or(group.first())?;
+        let peers = (used == TimeUse::Within(SpanKind::Serve)).then(|| explainer.peers(first.node))?;
         let (active, _) = self.prolonging(used, &nodes, &places_of(group));
-        let is_elsewhere = |fault: &&FaultReport| nodes.iter().all(|&node| !hits(fault, node));
-        (used == TimeUse::Within(SpanKind::Serve) && active.iter().any(is_elsewhere)).then_some(())?;
-        let (needed, all) = (explainer.needed_replicas(first.node, first.request), explainer.peers(first.node).len());
-        (needed > 1).then(|| text!("Such a request waits for {} of the {} replicas.", needed, all))
+        let elsewhere: Vec<_> = active.iter().filter(|fault| nodes.iter().all(|&node| !hits(fault, node))).collect();
+        let hit: Vec<_> =
+            peers.iter().copied().filter(|&peer| elsewhere.iter().any(|fault| hits(fault, peer))).collect();
+        let zone = |node: NodeId| &explainer.run.homes[node.0 as usize].zone;
+        let near = peers.iter().filter(|&&peer| zone(peer) == zone(first.node)).count();
+        let needed =
+            (!hit.is_empty() || near < peers.len()).then(|| explainer.needed_replicas(first.node, first.request))?;
+        let reason = match hit.is_empty() {
+            false if needed > 1 => text!("the fault was at {}", explainer.who(&hit)),
+            true if needed > near && active.is_empty() => text!(
+                "{} in the zone of {}",
+                if near == 1 { "no other is".into() } else { text!("only {} are", near) },
+                explainer.who(&[first.node])
+            ),
+            _ => return None,
+        };
+        Some(text!("Such a request waits for {} of the {} replicas, and {}.", needed, peers.len(), reason))
     }
 
     /// Returns a replica at which a group of requests failed, the name of its service or shard, and all replicas of that

@@ -87,6 +87,15 @@ impl Account<'_, '_> {
         self.largest_share(&shares, "The late calls".into(), "their").map(|account| account.sentences)
     }
 
+    /// Explains the failed calls of a service, or of the workers of a queue.
+    pub(crate) fn of_failed_work(&self, service: usize) -> Option<Text> {
+        let (explainer, routes) = (self.explainer, &self.explainer.run.scenario.routes);
+        let is_meant = |caller| caller == service || routes.workers(service).contains(&caller);
+        let mut calls = self.calls(|call| explainer.service(call.node).is_some_and(is_meant));
+        calls.retain(|&call| explainer.is_failure_to_guard(call));
+        self.failures(&calls, "of workers that failed")
+    }
+
     fn failures(&self, calls: &[usize], which: &'static str) -> Option<Text> {
         let causes = calls.iter().filter_map(|&call| self.explainer.failure_of(call)).collect();
         self.of_failures(causes, FailureSubject::Witnesses("call", which)).map(|account| account.sentences)
@@ -129,7 +138,13 @@ impl Account<'_, '_> {
         let parts = groups.iter().take(LISTED).map(|group| {
             let (kind, owner) = (group[0].kind, explainer.owner(spans[group[0].attempt()].node));
             let by = if kind == RepeatKind::Redelivery { "to" } else { "by" };
-            text!("{} for {} {} {}", percent((group.len() * 100 / total) as u64), plural(kind), by, owner)
+            text!(
+                "{} for {} {} {}",
+                percent(((group.len() * 100 + total / 2) / total) as u64),
+                plural(kind),
+                by,
+                owner
+            )
         });
         let mut previous: Vec<_> = largest.iter().map(|it| it.previous()).collect();
         previous.sort_unstable();
@@ -177,6 +192,8 @@ impl Account<'_, '_> {
                 MissReason::Unanswered => "got no answer from the cache".into(),
                 MissReason::FirstRead => "were for a key that the replica had never held".into(),
                 MissReason::Invalidated => "followed a write of their key".into(),
+                MissReason::Expired => "were for a value that had expired (`ttl`)".into(),
+                MissReason::Evicted => "were for a value that had been evicted (`capacity`)".into(),
                 MissReason::Dropped => "were for a value that had expired or been evicted (`ttl`, `capacity`)".into(),
                 MissReason::Restart => {
                     let places: Vec<_> =

@@ -147,7 +147,13 @@ impl Judge for FigureBounds {
     fn judge(&self, observations: &Observations<'_>) -> Assessment {
         let finding = self.finding(observations);
         let is_shortfall = finding.is_refuted() && finding.limit.is_some_and(|limit| !limit.is_upper);
-        Assessment { finding, suspect: is_shortfall.then_some(Suspect::Shortfall) }
+        let is_of_messages = ["dead_letters", "failed_messages", "skipped_messages"].contains(&self.name.as_str());
+        let service = match &observations.subject {
+            Subject::Service(name) if finding.is_refuted() && is_of_messages => Some(name.clone()),
+            _ => None,
+        };
+        let suspect = if is_shortfall { Some(Suspect::Shortfall) } else { service.map(Suspect::FailedMessages) };
+        Assessment { finding, suspect }
     }
 }
 

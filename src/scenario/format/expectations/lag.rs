@@ -52,7 +52,7 @@ impl Judge for LagLimit {
         let finding = finding.omitting([Omission {
             reason: "expired",
             count: expired,
-            words: text!("{} that left the lag by expiring unread", Text::count(expired, "message")),
+            words: text!("{} that left the lag by expiring before their commit", Text::count(expired, "message")),
             could_change_verdict: lag <= self.0 && lag + expired > self.0,
         }]);
         Assessment {

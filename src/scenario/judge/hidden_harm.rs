@@ -1,0 +1,125 @@
+//! Harm that the final state does not show: writes that a crash may have lost before they were overwritten, and repeated additions.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use partita_check::finding::{Finding, Omission, Text, text};
+use partita_check::{Expectation, Phase, Verdict, by_number};
+use partita_fault::{Demand, Fault, FaultReport};
+use partita_host::{Key, Request};
+use partita_kernel::{Gather, Time, stable_hash};
+use partita_load::{History, Operation, Outcome};
+use partita_store::Crashes;
+
+use crate::format::faults::{Harm, harm};
+use crate::observe::evidence::ServiceEvidence;
+use crate::observe::finished::FinishedRun;
+use crate::observe::hops;
+
+/// Adds the omissions of this file to a finding that holds.
+pub(crate) fn with_hidden_harm(
+    finding: Finding,
+    run: &FinishedRun<'_>,
+    service: &ServiceEvidence<'_>,
+    (phase, expectation): (Phase, &Expectation),
+) -> Finding {
+    let (service, counts) =
+        (service.for_expectation(expectation), |at| phase == Phase::Always || run.windows.contains(phase, at));
+    match *expectation {
+        _ if finding.verdict != Verdict::Holds => finding,
+        Expectation::LostWrites { at_most } => {
+            let mut writes = BTreeSet::new();
+            for crash in forgetful_crashes(run, service) {
+                writes.extend(unconfirmed_writes(service.history(), crash));
+            }
+            let count =
+                writes.into_iter().filter(|&write| counts(service.history().operations[write].intended)).count()
+                    as u64;
+            let (was, it) = (by_number(count, "was", "were"), by_number(count, "it", "them"));
+            let words = text!(
+                "{} that a crash may have lost, and that {} overwritten before a read confirmed {}",
+                Text::count(count, "acknowledged write"),
+                was,
+                it
+            );
+            finding.omitting([Omission {
+                reason: "overwritten_after_crash",
+                count,
+                words,
+                could_change_verdict: count > at_most,
+            }])
+        }
+        Expectation::Doubled { at_most } => {
+            let stores = service.behind().into_iter().filter(|&it| run.scenario.routes.is_store(it));
+            let omission = |store: usize| {
+                let count = repeated_additions(run, store, &counts);
+                let words = text!(
+                    "{} to a counter that {} applied again",
+                    Text::count(count, "addition"),
+                    service.quoted(store)
+                );
+                Omission { reason: "repeated_addition", count, words, could_change_verdict: count > at_most }
+            };
+            finding.omitting(stores.map(omission))
+        }
+        _ => finding,
+    }
+}
+
+/// Returns the times of the crashes in which a service on the route of the writes may forget acknowledged ones. Stores that list their
+/// discarded writes, and queues, are judged exactly.
+fn forgetful_crashes(run: &FinishedRun<'_>, service: &ServiceEvidence<'_>) -> Vec<Time> {
+    let FinishedRun { scenario, simulation, .. } = run;
+    let is_kill = |fault: &FaultReport| fault.touched > 0 && harm(fault.kind) == Some(Harm::Kills);
+    if !run.faults.iter().any(is_kill) {
+        return Vec::new();
+    }
+    let forgets = |(report, fault): &(&FaultReport, Fault)| {
+        service.behind().into_iter().any(|place| {
+            let (what, name) = (&scenario.services[place].what, &scenario.services[place].name);
+            let hit = || simulation.replicas(name).map(|replica| report.targets.contains(&replica));
+            let loses_disks = fault.what.profile().demand == Demand::TooMuch && fault.what.kind() != "wrong_settings";
+            let is_exact = what.declaration().discards_writes();
+            what.declaration().writes_behind() && hit().any(|is_hit| is_hit)
+                || service.scope.stores.contains(&place)
+                    && !is_exact
+                    && (loses_disks || what.tolerates().crashes == Crashes::None)
+                    && hit().all(|is_hit| is_hit)
+        })
+    };
+    let kills = run.faults.iter().zip(run.injector.resolved().faults).filter(|(report, _)| is_kill(report));
+    kills.filter(forgets).filter_map(|(report, _)| report.start).collect()
+}
+
+/// Returns the last acknowledged write of each register before a crash, if it was overwritten later and no read after the crash saw it.
+fn unconfirmed_writes(history: &History, crash: Time) -> Vec<usize> {
+    let (mut last, mut overwritten) = (BTreeMap::<Key, usize>::new(), BTreeSet::new());
+    let acknowledged = history.operations.iter().enumerate().filter(|(_, it)| matches!(it.outcome, Outcome::Ok(_)));
+    for (index, write) in acknowledged {
+        match write.request {
+            Request::Write { key, .. } if write.completed <= crash => drop(last.insert(key, index)),
+            Request::Write { key, .. } => drop(overwritten.insert(key)),
+            _ => {}
+        }
+    }
+    let seen = |read: &Operation| match (&read.request, &read.outcome) {
+        (&Request::Read { key }, Outcome::Ok(value)) if read.invoked > crash => {
+            Some(Request::Write { key, value: value.clone() })
+        }
+        _ => None,
+    };
+    let seen: BTreeSet<_> = history.operations.iter().filter_map(seen).map(|it| stable_hash(&it)).gather();
+    let is_unconfirmed = |&(key, write): &(Key, usize)| {
+        overwritten.contains(&key) && !seen.contains(&stable_hash(&history.operations[write].request))
+    };
+    last.into_iter().filter(is_unconfirmed).map(|(_, write)| write).collect()
+}
+
+/// Counts the additions that a store applied although it had applied one with the same idempotency key.
+fn repeated_additions(run: &FinishedRun<'_>, store: usize, counts: impl Fn(Time) -> bool) -> u64 {
+    let (store, mut keys) = (&run.scenario.services[store], BTreeSet::new());
+    let applied = hops::received(&run.simulation, &store.name).filter(|call| {
+        matches!(call.asked.0, Request::Add { .. }) && call.answered.is_some() && !store.what.applies_once()
+    });
+    applied.filter(|call| call.asked.1.idempotency.is_some_and(|key| !keys.insert(key)) && counts(call.made)).count()
+        as u64
+}
