@@ -13,6 +13,7 @@ pub(crate) const TOPICS: &[(&str, &str)] = &[
     ("soak", "Random faults on one store, for sweeps over many seeds"),
     ("patterns", "Timeouts, retries, circuit breakers, queues, caches, balancing and scaling"),
     ("systems", "Applications: call graphs, sagas, health checks and capacity"),
+    ("products", "Templates of real products, with the names of their settings"),
     ("papers", "Published results, as studies for `sweep`"),
     ("outages", "Published outages and known failure modes, each with its fix"),
     ("transactions", "Isolation levels and their anomalies"),

@@ -1,0 +1,65 @@
+"""Runs experiments against the real programs, and records their figures in `measurements.json`."""
+
+import json
+import subprocess
+import sys
+from collections import defaultdict
+
+from .experiment import FOLDER, Experiment, Json, read_results, seconds, write_results
+
+MEASUREMENTS = "measurements.json"
+
+
+def measure(chosen: list[Experiment], jobs: int) -> None:
+    """Records each experiment as soon as all its runs are done. Runs of similar length go together, `jobs` at a time."""
+    by_length = sorted(chosen, key=lambda it: seconds(it.scenario()["duration"]))
+    pending = [(experiment, run) for experiment in by_length for run in range(experiment.runs)]
+    done: dict[str, list[Json]] = defaultdict(list)
+    for first in range(0, len(pending), jobs):
+        batch = pending[first : first + jobs]
+        for (experiment, _), result in zip(batch, run_together(batch), strict=True):
+            print(experiment.name, json.dumps(result["figures"]), flush=True)
+            done[experiment.name].append(result)
+            if len(done[experiment.name]) == experiment.runs:
+                entry = summary(experiment, done[experiment.name], jobs)
+                write_results(MEASUREMENTS, {**read_results(MEASUREMENTS), experiment.name: entry})
+
+
+def run_together(batch: list[tuple[Experiment, int]]) -> list[Json]:
+    trials: list[subprocess.Popen[str]] = []
+    try:
+        for experiment, run in batch:
+            is_kept = run == 0 and experiment.real.get("keeps_history")
+            history = [str(FOLDER / "histories" / f"{experiment.name}.json")] if is_kept else []
+            words = [sys.executable, "-m", "rigs.trial", experiment.name, *history]
+            trials.append(subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
+        for trial in trials:
+            next_line(trial)
+        for trial in trials:
+            print(file=trial.stdin, flush=True)
+        return [json.loads(next_line(trial)) for trial in trials]
+    finally:
+        for trial in trials:
+            trial.terminate()
+        for trial in trials:
+            trial.wait()
+
+
+def next_line(trial: subprocess.Popen[str]) -> str:
+    line = trial.stdout.readline() if trial.stdout else ""
+    if not line:
+        raise SystemExit(f"error: a run has failed: {trial.args}")
+    return line
+
+
+def summary(experiment: Experiment, runs: list[Json], jobs: int) -> Json:
+    def rounded(value: float | None) -> float | None:
+        return None if value is None else round(value, 4)
+
+    return {
+        "figures": {name: [rounded(run["figures"][name]) for run in runs] for name in experiment.figures},
+        "version": runs[0]["version"],
+        "jobs": jobs,
+        # How late the load generator was shows whether the machine was quiet.
+        "late_start_p99": rounded(max(run["late_start_p99"] for run in runs)),
+    }
