@@ -36,12 +36,14 @@ def statement(operation: Operation) -> str:
 
 
 class PostgreSql(Product):
-    packages = ("postgresql",)
     errors = (OSError, psycopg.Error)
     last_primary = PRIMARY
 
     def node_names(self) -> list[str]:
         return numbered("db", self.scenario["services"]["db"]["primary_replica"]["replicas"])
+
+    def version(self) -> str:
+        return command(*program("postgres"), "--version", cwd="/").strip()
 
     def connect(self, node: str) -> psycopg.Connection[Json]:
         return psycopg.connect(host=self.lab.address[node], user="postgres", autocommit=True, sslmode="disable", connect_timeout=2)
