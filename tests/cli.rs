@@ -22,6 +22,7 @@ mod overwrite;
 mod page;
 mod paired;
 mod plot;
+mod real_histories;
 mod recordings;
 mod results;
 mod shrink;

@@ -16,6 +16,7 @@ mod nemesis;
 mod papers;
 mod points;
 mod quorum;
+mod real;
 mod scenarios;
 mod services;
 mod shrink;

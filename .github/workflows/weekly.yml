@@ -17,3 +17,14 @@ jobs:
       - uses: actions/checkout@v4
       - run: rustup toolchain install stable --profile minimal --no-self-update
       - run: cargo +stable test --locked --profile ci --no-fail-fast --lib --test '*' -- --ignored
+
+  # The real programs beside their templates. The table is for reading: the timings of a shared runner decide nothing.
+  real-programs:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    container:
+      image: debian:bookworm
+      options: --privileged --shm-size=2g
+    steps:
+      - uses: actions/checkout@v4
+      - run: tests/real/run measure --jobs 2

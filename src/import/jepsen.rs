@@ -25,7 +25,8 @@ pub(super) fn history(
     kind: ObjectKind,
     nil: Nil,
 ) -> Result<(Imported, Option<Span>), Flaw> {
-    let ImportedCalls { calls, clock, notes } = calls(events)?;
+    let ImportedCalls { mut calls, clock, mut notes } = calls(events)?;
+    notes.extend(separate_locks_from_data(&mut calls, kind));
     let mut teller =
         Teller { clock: &clock, clients: Clients::default(), operations: Vec::with_capacity(calls.len()) };
     let (keys, words) = match (MicroModel::of(kind), kind) {
@@ -38,6 +39,19 @@ pub(super) fn history(
     let history = History { clients: clients.names, operations };
     let (is_timed, names) = (clock.is_timed(), keys.into_names());
     Ok((Imported { history, format: Format::Edn, is_timed, names, words, notes }, clock.uncertainty()))
+}
+
+/// If a history has both a lock and the data under it, keeps the calls of the side that `kind` describes, and returns a note on the others.
+fn separate_locks_from_data(calls: &mut Vec<ImportedCall>, kind: ObjectKind) -> Option<String> {
+    let is_on_lock = |call: &ImportedCall| matches!(call.asked.function.as_str(), "acquire" | "release");
+    let (all, on_locks) = (calls.len(), calls.iter().filter(|call| is_on_lock(call)).count());
+    if on_locks == 0 || on_locks == all {
+        return None;
+    }
+    let judges_locks = matches!(kind, ObjectKind::Lock | ObjectKind::Mutex);
+    calls.retain(|call| is_on_lock(call) == judges_locks);
+    let (others, model) = if judges_locks { ("data", "another model") } else { ("locks", "the model lock or mutex") };
+    Some(format!("The operations on {others} are left out, {} of {all}. Judge them with {model}.", all - calls.len()))
 }
 
 impl Teller<'_> {

@@ -120,6 +120,9 @@ fn happened(text: &mut String, scenario: &Scenario, run: &Run) {
         let _ = writeln!(text, "          {by_design} unavailable by design: faults left no replica to serve them");
     }
     let _ = writeln!(text, "          {}", served(run, &Subject::Run));
+    if run.load_operations().iter().any(|operation| !operation.outcome.is_answered()) {
+        let _ = writeln!(text, "          {}", outages(run));
+    }
     measured(text, scenario, run);
     let census = &run.census;
     let dropped: u64 = census.dropped.values().sum();
@@ -145,6 +148,22 @@ fn served(run: &Run, subject: &Subject) -> String {
         said("latency_p99"),
         said("latency_max")
     )
+}
+
+/// Returns the longest outages of all clients together, and their recovery.
+fn outages(run: &Run) -> String {
+    let of = |name| quantity(run, name, &Subject::Run);
+    let writes = match of("longest_write_outage") {
+        Quantity::Nothing => String::new(),
+        outage => format!(", of writes {}", words(outage)),
+    };
+    let recovery = match of("recovered_after") {
+        Quantity::Nothing => String::new(),
+        Quantity::Never => "; operations still failed at the end".to_owned(),
+        Quantity::Time(Span::ZERO) => "; no failure after the last fault".to_owned(),
+        delay => format!("; failures until {} after the last fault", words(delay)),
+    };
+    format!("longest outage {}{writes}{recovery}", words(of("longest_outage")))
 }
 
 /// How each client was served, where that may differ, and figures about the data of each service.

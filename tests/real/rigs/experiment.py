@@ -26,7 +26,6 @@ class Experiment:
     figures: list[str]
     runs: int
     is_blind: bool
-    difference: str | None
 
     @property
     def path(self) -> Path:
@@ -77,7 +76,6 @@ def experiments() -> list[Experiment]:
             figures=entry["figures"],
             runs=entry.get("runs", 3),
             is_blind=entry.get("blind", False),
-            difference=entry.get("difference"),
         )
         for name, entry in json.loads((FOLDER / "experiments.json").read_text()).items()
     ]
