@@ -185,6 +185,16 @@ patterns/visibility-too-short refuted       safety  doubled                  99b
 patterns/whole-but-late  refuted       latency latency                  2f265724b0b64b3e
 patterns/write-behind    refuted       safety  lost_writes              27217a9246f240dc
 patterns/write-through   holds         -       -                        5754d538b5878832
+products/etcd            holds         -       -                        e28eaefca2ff8567
+products/etcd-lock       refuted       safety  lost_writes              ddb8970ad1bafb3d
+products/haproxy         refuted       availability availability             26ea04b8c08b57f0
+products/haproxy-maxconn holds         -       -                        1118cd28a82230a1
+products/nginx           refuted       availability availability             9735483d8024dd26
+products/nginx-limit-req refuted       availability availability             8b3e0c07b44b556a
+products/postgresql      refuted       safety  age                      18ed61070b1e5ddc
+products/postgresql-sync refuted       availability availability:reader      2da0fb3b2a96b904
+products/rabbitmq        holds         -       -                        e0f995f545a9963d
+products/redis-sentinel  refuted       safety  lost_writes              51ce009eadb939b1
 raft/duplicate-append    refuted       safety  linearizable             331276745164e0ac
 raft/figure-8            refuted       safety  invariants,linearizable  c8bca3477a386e75
 raft/forgotten-vote      refuted       safety  invariants,linearizable  fd449a411e7e3045

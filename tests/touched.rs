@@ -46,6 +46,7 @@ fn scenario(mut store: Value, has_daemons: bool) -> Value {
         "flapper": { "flapping": { "links": { "of": one }, "down": "1ms", "up": "50ms" } },
         "moved": { "stale_name": { "links": { "to": one }, "old_place": "host" } },
         "errors": { "disk_errors": { "where": one, "of": "both", "share": "5%" } },
+        "bugs": { "errors": { "where": one, "share": "20%" } },
         "full": { "disk_full": { "where": one } },
         "halts": { "pauses": { "where": few, "every": "20ms", "length": "1ms" } }
     });

@@ -200,7 +200,8 @@ pub(super) const FAMILIES: &[Family] = &[
     },
     Family {
         name: "errors",
-        does: "Fails requests to a service with an error. They have no effect, and health probes still pass.",
+        does: "Fails requests to a service with an error. They have no effect. Its own health probes, and the messages \
+         that it takes from a queue or topic, are spared.",
         parameters: &[
             WHERE,
             parameter("share", "ratio", "The share of the requests; each attempt is drawn anew."),

@@ -49,7 +49,8 @@ fn separate_locks_from_data(calls: &mut Vec<ImportedCall>, kind: ObjectKind) -> 
         return None;
     }
     let judges_locks = matches!(kind, ObjectKind::Lock | ObjectKind::Mutex);
-    calls.retain(|call| is_on_lock(call) == judges_locks);
+    // An unknown function stays and is refused, because it may be a misspelt operation on the lock.
+    calls.retain(|call| if judges_locks { !ObjectKind::is_on_data(&call.asked.function) } else { !is_on_lock(call) });
     let (others, model) = if judges_locks { ("data", "another model") } else { ("locks", "the model lock or mutex") };
     Some(format!("The operations on {others} are left out, {} of {all}. Judge them with {model}.", all - calls.len()))
 }

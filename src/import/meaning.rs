@@ -265,6 +265,12 @@ impl ObjectKind {
         format!("a {} has no operation {function}; it has {}{hint}", self.name(), self.operations())
     }
 
+    /// Whether a function belongs to a kind other than a lock.
+    pub(super) fn is_on_data(function: &str) -> bool {
+        let data = Self::ALL.into_iter().filter(|kind| !matches!(kind, Self::Lock | Self::Mutex));
+        function == "txn" || data.flat_map(|kind| kind.operations().split(", ")).any(|known| known[1..] == *function)
+    }
+
     /// Whether a request is one of those that this is about.
     #[must_use]
     pub fn has(self, request: &Request) -> bool {

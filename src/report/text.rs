@@ -120,9 +120,7 @@ fn happened(text: &mut String, scenario: &Scenario, run: &Run) {
         let _ = writeln!(text, "          {by_design} unavailable by design: faults left no replica to serve them");
     }
     let _ = writeln!(text, "          {}", served(run, &Subject::Run));
-    if run.load_operations().iter().any(|operation| !operation.outcome.is_answered()) {
-        let _ = writeln!(text, "          {}", outages(run));
-    }
+    write_outages(text, run, &Subject::Run);
     measured(text, scenario, run);
     let census = &run.census;
     let dropped: u64 = census.dropped.values().sum();
@@ -150,20 +148,23 @@ fn served(run: &Run, subject: &Subject) -> String {
     )
 }
 
-/// Returns the longest outages of all clients together, and their recovery.
-fn outages(run: &Run) -> String {
-    let of = |name| quantity(run, name, &Subject::Run);
+/// Writes the longest outages of a subject and its recovery, if the run had a fault.
+fn write_outages(text: &mut String, run: &Run, subject: &Subject) {
+    let of = |name| quantity(run, name, subject);
+    if of("longest_outage") == Quantity::Nothing || !run.faults.iter().any(|fault| fault.started) {
+        return;
+    }
     let writes = match of("longest_write_outage") {
         Quantity::Nothing => String::new(),
         outage => format!(", of writes {}", words(outage)),
     };
     let recovery = match of("recovered_after") {
         Quantity::Nothing => String::new(),
-        Quantity::Never => "; operations still failed at the end".to_owned(),
-        Quantity::Time(Span::ZERO) => "; no failure after the last fault".to_owned(),
-        delay => format!("; failures until {} after the last fault", words(delay)),
+        Quantity::Never => "; not recovered at the end of the load".to_owned(),
+        Quantity::Time(Span::ZERO) => "; recovered by the end of the last fault".to_owned(),
+        delay => format!("; recovered {} after the last fault", words(delay)),
     };
-    format!("longest outage {}{writes}{recovery}", words(of("longest_outage")))
+    let _ = writeln!(text, "            longest outage {}{writes}{recovery}", words(of("longest_outage")));
 }
 
 /// How each client was served, where that may differ, and figures about the data of each service.
@@ -172,6 +173,7 @@ fn measured(text: &mut String, scenario: &Scenario, run: &Run) {
         match &figure.subject {
             Subject::Client(client) if run.history().clients != std::slice::from_ref(client) => {
                 let _ = writeln!(text, "          {client}: {}", served(run, &figure.subject));
+                write_outages(text, run, &figure.subject);
             }
             Subject::ClientDuringFaults(client) => {
                 let _ = writeln!(text, "          {client} during faults: {}", served(run, &figure.subject));

@@ -39,7 +39,12 @@ fn every_call_is_in_the_tree_of_its_request_or_is_background_work() {
             // Every generated service passes on the request that it got, so a call in the wrong tree has the wrong request.
             match operations[index].filter(|_| request.key().is_some()) {
                 Some(_) if super::applications::generates_requests(file) => {}
-                Some(operation) if matches!(request, Request::Acquire { .. } | Request::Release { .. }) => {
+                Some(operation)
+                    if matches!(
+                        request,
+                        Request::Acquire { .. } | Request::Renew { .. } | Request::Release { .. }
+                    ) =>
+                {
                     assert!([operation.request.key(), Some(Key(0))].contains(&request.key()), "{exchange:?}");
                 }
                 // Generated insertions are a read and a write of the set.
@@ -70,7 +75,9 @@ fn every_call_is_in_the_tree_of_its_request_or_is_background_work() {
                 // A health probe takes the lock of a step with a fixed key.
                 None if matches!(
                     request,
-                    Request::Acquire { key: Key(0) } | Request::Release { key: Key(0), .. }
+                    Request::Acquire { key: Key(0) }
+                        | Request::Renew { key: Key(0), .. }
+                        | Request::Release { key: Key(0), .. }
                 ) =>
                 {
                     assert!(file.to_string().contains("\"health\""), "{exchange:?}");

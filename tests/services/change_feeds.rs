@@ -1,7 +1,9 @@
 //! Handlers that follow the changes of a store.
 
 use partita::check::{Class, Quantity, Verdict};
+use partita::host::SpanKind;
 use partita::kernel::Span;
+use partita::scenario::Run;
 use serde_json::{Value as Json, json};
 
 use super::{check, errors, figure, of_service, run, traced, warnings};
@@ -18,6 +20,12 @@ fn parts(faults: Json) -> Json {
         "clients": { "arrivals": { "constant": "20/s" }, "operations": { "insert": 1 }, "timeout": "300ms" },
         "hypothesis": { "always": [{ "agree": { "stores": ["api", "copy"] } }, { "of": "relay", "lost_writes": {} }] },
     })
+}
+
+/// Returns for each delivery of a change whether it is in the tree of a request.
+fn deliveries_with_a_request(run: &Run) -> Vec<bool> {
+    let spans = run.details().spans.as_ref().expect("spans").all().iter();
+    spans.filter(|span| span.kind == SpanKind::Delivery).map(|span| span.parent().is_some()).collect()
 }
 
 #[test]
@@ -55,6 +63,7 @@ fn only_writes_with_an_effect_are_changes() {
     let run = traced(&services(json!({})), &parts);
     let copied = run.exchanges.iter().filter(|call| run.name(call.callee) == "copy-0");
     assert_eq!(copied.map(|call| call.asked.0.to_string()).collect::<Vec<_>>(), ["write k0 = 1", "write k0 = 12"]);
+    assert_eq!(deliveries_with_a_request(&run), [true, true]);
 }
 
 #[test]
@@ -99,7 +108,8 @@ fn a_mirror_gets_a_write_as_often_as_the_store_has_applied_it() {
     for deduplicate in [false, true] {
         let mut services = services(json!({ "replicas": 1, "deduplicate": deduplicate }));
         services["copy"] = json!({ "raft": {} });
-        let run = run(&services, &parts);
+        let run = traced(&services, &parts);
+        assert_eq!(deliveries_with_a_request(&run), vec![true; if deduplicate { 1 } else { 2 }]);
         let holds: Vec<_> = run.checks.iter().map(|check| check.verdict == Verdict::Holds).collect();
         assert_eq!(holds, [true, deduplicate], "{:?}", run.checks);
     }

@@ -34,6 +34,10 @@ fn count(run: &Run, name: &str, service: &str) -> u64 {
     }
 }
 
+fn has_note(run: &Run, words: &str) -> bool {
+    run.notes.iter().any(|note| note.contains(words))
+}
+
 #[track_caller]
 fn assert_near(found: f64, expected: f64, tolerance: f64) {
     assert!((found - expected).abs() <= tolerance, "{found} is not within {tolerance} of {expected}");
@@ -67,6 +71,31 @@ fn a_link_returns_at_the_next_retransmission() {
     assert_near(outage(json!({}), "2s"), 3.05, 0.1);
     // New connections are tried after 7, 8 and 10 s.
     assert_near(outage(json!({ "reconnect_after": "7s" }), "8500ms"), 10.05, 0.1);
+}
+
+#[test]
+fn writes_that_wait_for_a_retransmission_have_not_recovered() {
+    let mut services = synchronous();
+    services["db"]["tcp_backoff"] = json!({});
+    let (mut patient, mut parts) = (of_primary("insert", 20), standby_cut("8s"));
+    patient["timeout"] = json!("30s");
+    let muted = json!({ "pause": { "where": ["db-1"], "at": "18s", "for": "1s" }, "muted": true });
+    parts["faults"].as_array_mut().unwrap().push(muted);
+    let run = run_with(&services, &json!({ "c": patient }), parts);
+    // The link returns 12.6 s after 3 s, and the cut ended at 11 s.
+    assert_eq!(unanswered(&run), 0);
+    assert_near(seconds(&run, "recovered_after", &Subject::Run), 4.65, 0.1);
+    assert!(has_note(&run, "links stayed down after their cut had ended, the last until 15."), "{:?}", run.notes);
+}
+
+#[test]
+fn backoff_on_a_service_without_links_is_noted() {
+    let is_noted = |kind: Json| {
+        let mut services = json!({ "db": kind });
+        services["db"]["tcp_backoff"] = json!({});
+        has_note(&run_with(&services, &json!({ "c": client("db", "read", 1) }), json!({})), "`tcp_backoff` of \"db\"")
+    };
+    assert!(is_noted(json!({ "single": {} })) && !is_noted(json!({ "quorum": {} })));
 }
 
 #[test]
@@ -292,6 +321,7 @@ fn a_holder_that_cannot_renew_stops_before_the_next_one_begins() {
     let cut = json!([{ "partition": { "groups": [["api-0"], { "all": { "of": "locks" } }], "at": "2750ms" } }]);
     let run = long_holders(Some("300ms"), cut);
     assert_eq!((run.verdict, count(&run, "locks_lost", "api")), (Verdict::Holds, 1), "{:?}", run.checks);
+    assert!(has_note(&run, "\"api\" stopped 1 request whose lock was not renewed"), "{:?}", run.notes);
     // Its last renewal left at 2.6 s.
     let [first, second] = &run.history().operations[..] else { panic!("two operations") };
     assert!(!first.outcome.is_answered() && second.outcome.is_answered());
@@ -309,6 +339,7 @@ fn an_upgrade_waits_for_readiness_and_stalls_without_it() {
         let upgrade = json!({ "where": { "all": { "of": "app" } }, "to": to, "at": "5s", "every": "100ms", "wait_for_ready": waits });
         let run = behind_proxy(version(json!([])), json!({}), json!([{ "rolling_upgrade": upgrade }]));
         let end = run.faults[0].end.expect("an end").as_nanos() as f64 / 1e9;
+        assert_eq!(has_note(&run, "did not get past app-0, which was not ready"), end >= 20.0, "{:?}", run.notes);
         (count(&run, "fewest_ready_replicas", "app"), end)
     };
     assert_eq!(upgrade(false, json!([])).0, 0);

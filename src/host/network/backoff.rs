@@ -19,7 +19,11 @@ const CONNECT_TIMEOUT: Span = Span::from_secs(127);
 
 /// The links whose senders wait for a retransmission.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct StalledLinks(BTreeMap<(NodeId, NodeId), Stall>);
+pub(crate) struct StalledLinks {
+    stalls: BTreeMap<(NodeId, NodeId), Stall>,
+    /// The last time at which a link lost a message after its cut had ended.
+    pub(crate) last_loss: Option<Time>,
+}
 
 #[derive(Clone, Copy, Debug)]
 struct Stall {
@@ -58,21 +62,21 @@ fn first_from(elapsed: Span, mut interval: Span) -> Span {
 
 impl StalledLinks {
     pub(crate) fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.stalls.is_empty()
     }
 
     pub(crate) fn contains(&self, link: (NodeId, NodeId)) -> bool {
-        self.0.contains_key(&link)
+        self.stalls.contains_key(&link)
     }
 
     /// Notes that a cut has lost a message. A link that is stalled already keeps its timer.
     pub(crate) fn note_loss(&mut self, link: (NodeId, NodeId), fault: FaultId, reconnect_after: Span, now: Time) {
-        self.0.entry(link).or_insert(Stall { fault, since: now, reconnect_after, until: Time::MAX });
+        self.stalls.entry(link).or_insert(Stall { fault, since: now, reconnect_after, until: Time::MAX });
     }
 
     /// Follows a change of the cuts.
     pub(crate) fn follow_cuts(&mut self, now: Time, is_cut: impl Fn((NodeId, NodeId)) -> bool) {
-        self.0.retain(|&link, stall| {
+        self.stalls.retain(|&link, stall| {
             let is_stalled = now < stall.until;
             stall.until = if is_cut(link) { Time::MAX } else { stall.next_attempt(now) };
             is_stalled
@@ -81,22 +85,28 @@ impl StalledLinks {
 
     /// Returns the cut that has stalled a link, unless a retransmission has got through.
     pub(crate) fn cause(&mut self, link: (NodeId, NodeId), now: Time) -> Option<FaultId> {
-        let stall = *self.0.get(&link)?;
+        let stall = *self.stalls.get(&link)?;
         if now >= stall.until {
-            self.0.remove(&link);
+            self.stalls.remove(&link);
+        } else if stall.until != Time::MAX {
+            self.last_loss = Some(now);
         }
         (now < stall.until).then_some(stall.fault)
     }
 
     /// Returns the nodes whose link from or to `node` is stalled.
     pub(crate) fn partners(&self, node: NodeId, now: Time) -> impl Iterator<Item = NodeId> {
-        let stalled = self.0.iter().filter(move |(_, stall)| now < stall.until);
+        let stalled = self.stalls.iter().filter(move |(_, stall)| now < stall.until);
         stalled.filter_map(move |(&(from, to), _)| if from == node { Some(to) } else { (to == node).then_some(from) })
+    }
+
+    pub(crate) fn reconnect(&mut self) {
+        self.stalls.clear();
     }
 
     /// Forgets the connections of a process that has ended.
     pub(crate) fn close(&mut self, node: NodeId) {
-        self.0.retain(|&(from, to), _| from != node && to != node);
+        self.stalls.retain(|&(from, to), _| from != node && to != node);
     }
 }
 

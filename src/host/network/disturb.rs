@@ -5,6 +5,7 @@ use partita_kernel::{Span, Table, Time, stable_hash};
 use crate::calls::call_packet::CallPacket;
 use crate::core::{Bodies, CLIENT, Core, NO_RECORD, kind, size};
 use crate::event::{Body, Event, Packet, class};
+use crate::network::backoff::StalledLinks;
 use crate::network::link_faults::{Letter, Toll};
 use crate::network::{Journey, MessageFate, Stretch, names, pair};
 use crate::telemetry::record::Tag;
@@ -72,7 +73,14 @@ impl Simulation {
     /// Ends the TCP backoff of all links.
     #[doc(hidden)]
     pub fn reconnect_links(&mut self) {
-        self.core.network.faults.change_stalled(|stalled| *stalled = Default::default());
+        self.core.network.faults.change_stalled(StalledLinks::reconnect);
+    }
+
+    /// Returns the last time at which TCP backoff lost a message on a link whose cut had ended.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn last_loss_in_backoff(&self) -> Option<Time> {
+        self.core.network.faults.last_loss_in_backoff()
     }
 
     /// Ends this fault only on these links, for which [`Self::disturb`] was called.

@@ -190,6 +190,10 @@ impl LinkFaults {
         self.look();
     }
 
+    pub(crate) const fn last_loss_in_backoff(&self) -> Option<Time> {
+        self.stalled.last_loss
+    }
+
     /// Tells the stalled links that a cut has begun or ended.
     pub(crate) fn follow_cuts(&mut self, now: Time) {
         let cuts = &self.cuts;
@@ -346,7 +350,7 @@ impl LinkFaults {
         }
         self.take_awaited(letter, &mut toll);
         if toll.dropped.is_none() {
-            let stalled_by = self.stalled.cause((from, to), letter.journey.now).filter(|_| !letter.is_call);
+            let stalled_by = (!letter.is_call).then(|| self.stalled.cause((from, to), letter.journey.now)).flatten();
             toll.dropped = self.severed(from, to).or(stalled_by).map(DropCause::Cut);
         }
         for rule in &mut self.rules {

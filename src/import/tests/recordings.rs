@@ -196,6 +196,18 @@ fn what_a_file_is_instead_of_a_history_is_said() {
 }
 
 #[test]
+fn a_misspelt_operation_on_a_lock_is_not_taken_for_one_on_data() {
+    let events = ["acquire", "add", "aquire"].iter().zip(0..);
+    let events: Vec<_> =
+        events.map(|(function, process)| format!("{{:process {process} :type :invoke :f :{function}}}")).collect();
+    refused(
+        &events.join("\n"),
+        ObjectKind::Mutex,
+        "3:1: a mutex has no operation :aquire; it has :acquire, :release",
+    );
+}
+
+#[test]
 fn the_kind_that_may_be_meant_is_named() {
     let check = |function: &str, expected: &str| {
         let event = format!("{{:process 0 :type :invoke :f :{function}}}");

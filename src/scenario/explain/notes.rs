@@ -1,5 +1,6 @@
 //! The notes of a run: facts that help to interpret its verdict, and do not change it.
 
+use crate::explain::words::names::rounded_instant;
 use crate::format::chaos::CHAOS;
 use crate::lint::warnings;
 use crate::model::points::Switch;
@@ -7,8 +8,10 @@ use crate::model::scenario::Scenario;
 use crate::observe::finished::FinishedRun;
 use crate::run::life_cycles::{LifeCycle, LifeCycles};
 use crate::run::replica_set::changes_in_words;
-use partita_fault::{Demand, Effect, FaultReport, Targets};
+use partita_check::{Figure, Quantity, Subject, counted};
+use partita_fault::{Demand, Effect, Fault, FaultReport, Program, Targets};
 use partita_host::{NodeId, NodeSet, Simulation};
+use partita_kernel::Time;
 use partita_store::{Crashes, Tolerance};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,6 +20,14 @@ pub(crate) fn notes(run: &FinishedRun<'_>) -> Vec<String> {
     let FinishedRun { scenario, simulation, .. } = run;
     let mut notes = tolerance_notes(scenario, &run.frozen, simulation);
     notes.extend(disk_notes(simulation));
+    notes.extend(simulation.last_loss_in_backoff().map(|at| {
+        format!(
+            "With `tcp_backoff`, links stayed down after their cut had ended, the last until {}.",
+            rounded_instant(at)
+        )
+    }));
+    notes.extend(scenario.unmuted_faults().filter_map(|fault| stalled_upgrade_note(run, fault)));
+    notes.extend(run.figures.iter().filter_map(lost_locks_note));
     notes.extend(warnings::sentences(&scenario.warnings));
     notes.extend(chaos_note(run.unmuted_faults()));
     notes.extend(scenario.notes_on_unjudged_writes());
@@ -80,6 +91,29 @@ fn disk_notes(simulation: &Simulation) -> Vec<String> {
             .then(|| format!("The disk of \"{name}\" lied: it did not keep what was synced to {}.", files.join(", ")))
     };
     simulation.nodes().filter_map(note).collect()
+}
+
+/// Returns the note on a rolling upgrade that waited for readiness until the end of the load.
+fn stalled_upgrade_note(run: &FinishedRun<'_>, fault: &Fault) -> Option<String> {
+    let Effect::Staged { program: Program::RollingUpgrade { settings, .. }, .. } = fault.what else { return None };
+    let report = run.faults.iter().find(|it| it.id == fault.id)?;
+    let &(last, _) = report.found.last()?;
+    let has_lasted = report.end.is_none_or(|end| end >= Time::ZERO + run.scenario.duration);
+    (has_lasted && run.simulation.holds_up_upgrade(last, settings)?).then(|| {
+        let name = run.simulation.name(last);
+        format!("The upgrade \"{}\" did not get past {name}, which was not ready (`wait_for_ready`).", fault.id)
+    })
+}
+
+/// Returns the note on the requests of a service that lost their lock. A caller's retries can hide them behind a timeout.
+fn lost_locks_note(figure: &Figure) -> Option<String> {
+    let ("locks_lost", Subject::Service(service), Quantity::Count(lost @ 1..)) =
+        (figure.name, &figure.subject, figure.quantity)
+    else {
+        return None;
+    };
+    let requests = counted(usize::try_from(lost).unwrap_or(usize::MAX), "request");
+    Some(format!("\"{service}\" stopped {requests} whose lock was not renewed within its `lease` (`renew_every`)."))
 }
 
 /// Returns the note on the chaos fault families that had no effect. Chaos is allowed to miss, so these families do not change

@@ -98,6 +98,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
     }
     warnings::cut_patience(written_clients, &mut warnings);
     warnings::late_heartbeats(written_services, &mut warnings);
+    warnings::backoff_without_links(written_services, &mut warnings);
     if written.breaks.chaos.chaos.is_some() {
         warnings::spared_by_chaos(written_services, &mut warnings);
     }

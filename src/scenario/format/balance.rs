@@ -9,6 +9,7 @@ use crate::lint::guard_remarks::of_balance;
 use crate::reader::input::{
     Fields, Shape, Tuning, boolean, count, either, named, number, object, one_of, positive_duration, ratio, remarking,
 };
+use crate::reader::problem::Problem;
 
 /// Reads the load balancing settings, which decide how a caller chooses a replica.
 pub(crate) fn balance() -> Shape<BalanceSpec> {
@@ -80,6 +81,10 @@ fn outlier_detection(fields: &mut Fields<'_>) -> Option<(OutlierDetection, Optio
          ejected replica gets one trial per `ejected_for`, until the count is reset.",
         object(counted_failures).tuned(Tuning::NeverAdded),
     );
+    if let (Some(Some(_)), true) = (counted_failures, consecutive_failures != Some(usual.consecutive_failures)) {
+        let says = "`consecutive_failures` has no effect beside `failures`";
+        fields.check(|place, problems| problems.remark(Problem::new(place, says).help("leave one of them out")));
+    }
     let success_rate = fields.optional(
         "success_rate",
         "Compares the success rates of the replicas and ejects the worst. `off`: only consecutive failures count.",

@@ -136,6 +136,11 @@ pub(crate) fn plan(written: &[WrittenFault], nemeses: &[&str], layout: &mut Layo
             None => {
                 let free = (1u32..).map(|n| format!("{}-{n}", what.kind())).find(|id| !taken(written, &ids, id));
                 let id = free.unwrap_or_default();
+                if let Some(nemesis) = nemeses.iter().find(|nemesis| is_of(&id, nemesis)) {
+                    let says =
+                        format!("this fault gets the id \"{id}\", which one of the nemesis \"{nemesis}\" may have");
+                    problems.add(Problem::new(&fault.place, says).help("give it an \"id\""));
+                }
                 ids.insert(id.clone());
                 id
             }

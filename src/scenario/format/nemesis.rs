@@ -82,7 +82,8 @@ pub(crate) fn generators(
 ) -> Vec<Generator> {
     let mut generators = Vec::new();
     for (name, written) in written {
-        if entries(Timing::Nemesis).any(|entry| entry.family.name == name.value) {
+        // Chaos names its faults after their families. Other names stay free, so that a new family refuses no stored file.
+        if entries(Timing::Nemesis).any(|entry| entry.family.name == name.value && !entry.chaos.is_empty()) {
             let says = format!(
                 "\"{}\" is the name of a fault family, which is used for its faults without an id",
                 name.value

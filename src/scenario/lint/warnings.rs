@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
+use partita_check::LEADER;
 use partita_kernel::SplitMix64;
 use partita_store::Tolerance;
 
@@ -72,6 +73,21 @@ pub(crate) fn late_heartbeats(services: &[(Spanned<String>, Option<WrittenServic
             let says =
                 format!("the `heartbeat` of {name} comes after {every}, but its message is back after {timeout}");
             warnings.add(Problem::new(&worker.place, says).help("send about three in each `visibility_timeout`"));
+        }
+    }
+}
+
+/// Warns about `tcp_backoff` on a service whose replicas send each other nothing.
+pub(crate) fn backoff_without_links(services: &[(Spanned<String>, Option<WrittenService>)], warnings: &mut Problems) {
+    for (name, service) in services {
+        let Some((what, _, rules)) = service else { continue };
+        let only_calls = !what.roles().contains(&LEADER) && !what.declaration().calls().is_empty();
+        if rules.tcp_backoff.is_some() && (what.replicas() == 1 || only_calls) {
+            let says = format!(
+                "`tcp_backoff` of {} applies only to messages between its replicas, and not to calls",
+                quoted(&name.value)
+            );
+            warnings.add(Problem::new(&name.place, says).help("put it on a replicated store"));
         }
     }
 }

@@ -1,6 +1,7 @@
 //! The figures that operators ask for first: the longest outage, and the time to recover.
 
 use partita_check::{Figure, Quantity, Subject};
+use partita_fault::FaultReport;
 use partita_kernel::{Arrange, Span, Time};
 
 use crate::observe::demand;
@@ -8,6 +9,9 @@ use crate::observe::finished::FinishedRun;
 
 /// A run has not recovered if an operation fails within this time before the end of its load.
 const LAST_STRETCH: Span = Span::from_secs(1);
+
+/// An operation that is open when the last fault ends has been held up by it if it takes longer than this.
+const HELD_UP: Span = Span::from_secs(1);
 
 /// An operation of a client. One that never got a session ends when its wait ended.
 #[derive(Clone, Copy)]
@@ -40,7 +44,10 @@ pub(crate) fn figures(run: &FinishedRun<'_>) -> Vec<Figure> {
     let is_measured = |it: &Demand| (it.client as usize) < scenario.clients.len() && it.end >= start;
     let mut all: Vec<_> = started.chain(overdue).filter(is_measured).collect();
     all.arrange_by_key(|it| it.due);
-    let last_end = run.faults.iter().filter(|fault| fault.started).map(|fault| fault.end.unwrap_or(Time::MAX)).max();
+    let end_of = |fault: &FaultReport| fault.started.then(|| fault.end.unwrap_or(Time::MAX));
+    // A muted fault must not hide a slow recovery from an earlier one.
+    let last_end =
+        run.unmuted_faults().filter_map(end_of).max().or_else(|| run.faults.iter().filter_map(end_of).max());
     let healed = last_end.filter(|&healed| healed + LAST_STRETCH <= end);
     let measure = |demands: &[Demand]| {
         let writes: Vec<_> = demands.iter().copied().filter(|it| it.is_write).collect();
@@ -81,9 +88,10 @@ fn longest_outage(demands: &[Demand], start: Time, end: Time) -> Quantity {
     Quantity::Time(longest)
 }
 
-/// Returns the time from the end of the last fault until the last failure.
+/// Returns the time from the end of the last fault until the last failure, or the last answer that the faults have held up.
 fn recovered_after(demands: &[Demand], healed: Time, end: Time) -> Quantity {
-    match demands.iter().filter(|it| !it.is_answered).map(|it| it.end).max() {
+    let is_held_up = |it: &Demand| it.due <= healed && it.end.since(it.due) > HELD_UP;
+    match demands.iter().filter(|it| !it.is_answered || is_held_up(it)).map(|it| it.end).max() {
         Some(last) if last + LAST_STRETCH > end => Quantity::Never,
         last => Quantity::Time(last.filter(|&last| last > healed).map_or(Span::ZERO, |last| last.since(healed))),
     }

@@ -270,12 +270,11 @@ impl PrimaryReplicaNode {
         if let Some(silence) = self.settings.allowed_silence() {
             primacy.shipper.judge_isolation(may_answer, silence, cx);
         }
-        let role = match (may_answer, primacy.is_being_promoted) {
-            (true, _) => "leader",
-            (false, true) => "candidate",
-            (false, false) => "fenced",
-        };
-        cx.role(role, self.wal.epoch());
+        match (may_answer, primacy.is_being_promoted) {
+            (true, _) => cx.role("leader", self.wal.epoch()),
+            (false, true) => cx.role("candidate", self.wal.epoch()),
+            (false, false) => cx.role("fenced", self.wal.epoch()),
+        }
         may_answer
     }
 

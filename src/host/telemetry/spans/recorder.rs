@@ -37,6 +37,8 @@ pub(crate) struct SpanRecorder {
     waits: BTreeSet<(u32, u32, NodeId, u32)>,
     /// For each change that a service has got, by [`message_key`]: its serving, and when a queue last gave it to a worker.
     messages: Table<u64, (u32, Option<Time>)>,
+    /// By [`message_key`]: how often a change has come again.
+    repeats: Table<u64, u64>,
     /// The services that have given a message to a worker.
     queues: BTreeSet<u32>,
     /// The time in the queue of the message that answers a poll.
@@ -47,7 +49,13 @@ pub(crate) struct SpanRecorder {
 
 /// Identifies a request at a service, and the message that a queue makes of it.
 fn message_key(service: u32, request: &Request, terms: &Terms) -> u64 {
-    stable_hash(&(service, request, terms.idempotency))
+    match request {
+        // A change feed publishes it as a write.
+        Request::CompareAndSet { key, new, .. } => {
+            message_key(service, &Request::Write { key: *key, value: new.clone() }, terms)
+        }
+        _ => stable_hash(&(service, request, terms.idempotency)),
+    }
 }
 
 fn summary(request: &Request, terms: &Terms) -> CallSummary {
@@ -357,6 +365,13 @@ impl Core {
                 Some(SpanOutcome::Open | SpanOutcome::Done | SpanOutcome::Unknown | SpanOutcome::Crashed)
             ) {
                 spans.messages.insert(key, (serve, None));
+            }
+            if first.is_some() && terms.idempotency.is_some() {
+                let earlier = spans.repeats.get(key).map_or(1, |count| count + 1);
+                spans.repeats.insert(key, earlier);
+                spans
+                    .messages
+                    .insert(message_key(service, request, &terms.for_repeated_change(earlier)), (serve, None));
             }
         }
     }

@@ -203,7 +203,10 @@ impl FigureBounds {
         let owners: BTreeSet<_> = all().filter(|&(_, known, _)| known == name).map(|(of, ..)| of).gather();
         let own: BTreeSet<_> = all().filter(|&(of, ..)| of == subject).map(|(_, known, _)| known).gather();
         let near = closest(name, own.iter().copied()).or_else(|| closest(name, all().map(|(_, known, _)| known)));
-        let advice = if owners.contains(&Subject::Run) {
+        let is_of_endpoint = matches!(subject, Subject::Client(name) if name.contains('/'));
+        let advice = if is_of_endpoint && owners.iter().any(|it| matches!(it, Subject::Client(_))) {
+            "It is a figure of whole clients: leave out \"endpoint\".".into()
+        } else if owners.contains(&Subject::Run) {
             "It is a figure of all clients: leave out \"of\".".into()
         } else if !owners.is_empty() {
             let owners: Vec<_> = owners.into_iter().map(who).collect();

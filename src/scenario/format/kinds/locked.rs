@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use partita_call::Guard;
 use partita_host::Key;
+use partita_kernel::Span;
 use partita_service::{CallStep, LockSpec, StepSpec};
 
 use crate::format::guards::guards;
@@ -13,6 +14,7 @@ use crate::reader::input::{
 use crate::reader::problem::{Place, Problem};
 
 pub(super) fn locked(fields: &mut Fields<'_>, steps: Shape<Vec<StepSpec>>) -> Option<StepSpec> {
+    const SHORTEST_RENEWAL: Span = Span::from_millis(1);
     let service = fields.required("by", "The service that grants the lock.", service_name());
     let steps = fields.required("steps", "The steps that run under the lock.", steps);
     let key = fields.maybe(
@@ -34,7 +36,7 @@ pub(super) fn locked(fields: &mut Fields<'_>, steps: Shape<Vec<StepSpec>>) -> Op
     );
     let renew_every = fields.maybe(
         "renew_every",
-        "The interval at which the holder renews its lease. It stops its steps, and the request fails, if a renewal is refused or \
+        "The interval at which the holder renews its lease; at least 1ms. It stops its steps, and the request fails, if a renewal is refused or \
          none has succeeded for a whole lease. By default it never renews, and never learns that the lease has ended.",
         positive_duration().tuned(Tuning::Values(r#"["100ms", "1s"]"#)),
     );
@@ -44,6 +46,10 @@ pub(super) fn locked(fields: &mut Fields<'_>, steps: Shape<Vec<StepSpec>>) -> Op
         guards(),
     );
     let lock = LockSpec { key: key?, retry_every: retry_every?, max_wait: max_wait?, renew_every: renew_every? };
+    if lock.renew_every.is_some_and(|every| every < SHORTEST_RENEWAL) {
+        fields.refuse("renew_every", format!("choose at least {SHORTEST_RENEWAL}"));
+        return None;
+    }
     let mut call = CallStep { guards: guards?.unwrap_or_default(), lock: Some(lock), ..CallStep::to(service?) };
     if call.guards.iter().any(|guard| matches!(guard, Guard::Fallback(_))) {
         fields.refuse("guards", "a `fallback` cannot stand in for a lock: leave it out");
