@@ -39,15 +39,6 @@ impl Terms {
         };
         Self { idempotency: self.idempotency.map(derived), ..self.clone() }
     }
-
-    /// Returns the terms with which a change feed publishes a write that its store has applied `earlier` times before.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn for_repeated_change(&self, earlier: u64) -> Self {
-        /// Sets these keys apart from those that handlers derive for their calls.
-        const REPEAT: u64 = 1 << 48;
-        self.for_call(REPEAT + earlier)
-    }
 }
 
 /// Identifies an operation. Sessions are unique in a run, and number their operations in ascending order, one at a time. An

@@ -19,6 +19,9 @@ use crate::topic::step::TopicStep;
 /// The interval at which the primary looks at the sessions of its groups.
 const LOOK_EVERY: Span = Span::from_millis(50);
 
+/// Sets the keys of repeated writes apart from those that handlers derive for their calls.
+const REPEAT: u64 = 1 << 48;
+
 /// Returns the feed before the first entry, if any group follows it.
 pub(super) fn empty_feed(groups: Vec<Arc<str>>) -> Option<Box<TopicState>> {
     let settings =
@@ -36,8 +39,7 @@ impl LoggedWrite {
             request => request,
         };
         let terms = Terms { idempotency: self.idempotency, ..Terms::NONE };
-        let idempotency =
-            if earlier == 0 { self.idempotency } else { terms.for_repeated_change(earlier).idempotency };
+        let idempotency = if earlier == 0 { self.idempotency } else { terms.for_call(REPEAT + earlier).idempotency };
         Some(TopicStep::Publish(QueueItem { request, idempotency, version, notify: None, headers }))
     }
 }

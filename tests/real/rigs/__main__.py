@@ -3,10 +3,10 @@
 import argparse
 import fnmatch
 import os
-import signal
 import sys
 
 from .experiment import FOLDER, experiments
+from .lab import handle_interruptions, interrupt_once
 from .measure import measure
 from .predict import predict
 from .table import table
@@ -23,7 +23,7 @@ def main() -> None:
         if not any(fnmatch.fnmatch(it.name, pattern) for it in experiments()):
             parser.error(f"no experiment in tests/real/experiments.json matches {pattern!r}")
     chosen = [it for it in experiments() if any(fnmatch.fnmatch(it.name, pattern) for pattern in arguments.names)]
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    handle_interruptions(interrupt_once)
     if arguments.command == "measure":
         measure(chosen, arguments.jobs)
     elif arguments.command == "predict":

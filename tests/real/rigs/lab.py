@@ -24,6 +24,17 @@ def command(*words: str, **options: Any) -> str:
     return subprocess.run(words, check=True, text=True, capture_output=True, **options).stdout
 
 
+def handle_interruptions(handler: Any) -> None:
+    for interruption in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(interruption, handler)
+
+
+def interrupt_once(*_: object) -> None:
+    """A signal handler. After Ctrl-C a run also gets SIGTERM from its parent, which must not interrupt its cleanup."""
+    handle_interruptions(lambda *_: None)
+    raise KeyboardInterrupt
+
+
 class Lab:
     """Within `with`, the calling thread is on the machine `CONTROL`. At the end all processes, namespaces and files are gone."""
 
@@ -58,8 +69,7 @@ class Lab:
         return self
 
     def __exit__(self, *_: object) -> None:
-        for interruption in (signal.SIGINT, signal.SIGTERM):
-            signal.signal(interruption, signal.SIG_IGN)
+        handle_interruptions(lambda *_: None)
         for process, stop in self.processes:
             process.send_signal(stop)
         for process, _stop in self.processes:

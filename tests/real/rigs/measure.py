@@ -9,6 +9,10 @@ from .experiment import FOLDER, Experiment, Json, read_results, seconds, write_r
 
 MEASUREMENTS = "measurements.json"
 
+# The shared memory of a run and the names of its namespaces disappear with it, even if it or its PostgreSQL is killed.
+PRIVATE_MOUNTS = 'mkdir -p /run/netns && mount -t tmpfs tmpfs /run/netns && mount -t tmpfs tmpfs /dev/shm && exec "$@"'
+ISOLATED = ["unshare", "--mount", "--ipc", "sh", "-c", PRIVATE_MOUNTS, "sh"]
+
 
 def measure(chosen: list[Experiment], jobs: int) -> None:
     """Records each experiment as soon as all its runs are done. Runs of similar length go together, `jobs` at a time."""
@@ -31,7 +35,7 @@ def run_together(batch: list[tuple[Experiment, int]]) -> list[Json]:
         for experiment, run in batch:
             is_kept = run == 0 and experiment.real.get("keeps_history")
             history = [str(FOLDER / "histories" / f"{experiment.name}.json")] if is_kept else []
-            words = [sys.executable, "-m", "rigs.trial", experiment.name, *history]
+            words = [*ISOLATED, sys.executable, "-m", "rigs.trial", experiment.name, *history]
             trials.append(subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
         for trial in trials:
             next_line(trial)

@@ -5,17 +5,16 @@ when it has read another line, so that neither starts nor stops disturb the runs
 """
 
 import json
-import signal
 import sys
 import threading
-from concurrent.futures import Future
+from concurrent.futures import Future, wait
 from pathlib import Path
 
 from .experiment import Experiment, Json, experiments, seconds
 from .faults import inject
 from .figures import Record, figure
 from .history import Clock, write_history
-from .lab import Lab
+from .lab import Lab, handle_interruptions, interrupt_once
 from .load import Load, started
 from .products import PRODUCTS
 from .products.product import Product
@@ -41,6 +40,9 @@ def measure(experiment: Experiment, product: Product, history: Path | None) -> J
     load = Load(product, clock)
     faults = [in_background(inject, number, fault, product, clock) for number, fault in enumerate(scenario.get("faults", []))]
     others = [in_background(load.run_client, name) for name in scenario["clients"]] + [in_background(product.operate, clock)]
+    # Another thread may take a signal, and Python handles it only when this one wakes up.
+    while wait(faults + others, timeout=0.2).not_done:
+        pass
     healed = max((fault.result() for fault in faults), default=0.0)
     for other in others:
         other.result()
@@ -60,7 +62,7 @@ def measure(experiment: Experiment, product: Product, history: Path | None) -> J
 
 
 def main(name: str, history: str | None = None) -> None:
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    handle_interruptions(interrupt_once)
     experiment = next(it for it in experiments() if it.name == name)
     product = PRODUCTS[experiment.template](experiment.scenario(), experiment.real)
     with Lab([*product.nodes, *product.scenario["clients"]]) as product.lab:

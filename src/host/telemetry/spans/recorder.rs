@@ -47,6 +47,9 @@ pub(crate) struct SpanRecorder {
     last_crashes: BTreeMap<NodeId, usize>,
 }
 
+/// A change feed derives the key for each repeat of a write from this place, plus the number of earlier changes with that key.
+const REPEAT: u64 = 1 << 48;
+
 /// Identifies a request at a service, and the message that a queue makes of it.
 fn message_key(service: u32, request: &Request, terms: &Terms) -> u64 {
     match request {
@@ -371,7 +374,7 @@ impl Core {
                 spans.repeats.insert(key, earlier);
                 spans
                     .messages
-                    .insert(message_key(service, request, &terms.for_repeated_change(earlier)), (serve, None));
+                    .insert(message_key(service, request, &terms.for_call(REPEAT + earlier)), (serve, None));
             }
         }
     }

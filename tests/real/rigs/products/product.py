@@ -56,7 +56,7 @@ class Product(abc.ABC):
     def leader(self) -> str:
         raise ValueError(f"{type(self).__name__} has no leader")
 
-    def operate(self, clock: Clock) -> None:  # noqa: B027 - most products need no operator
+    def operate(self, clock: Clock) -> None:
         """Does what an operator would do during the load."""
 
     def finish(self, operations: list[Operation], clock: Clock) -> Ending:
