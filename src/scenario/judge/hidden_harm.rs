@@ -51,7 +51,7 @@ pub(crate) fn with_hidden_harm(
         Expectation::Doubled { at_most } => {
             let stores = service.behind().into_iter().filter(|&it| run.scenario.routes.is_store(it));
             let omission = |store: usize| {
-                let count = repeated_additions(run, store, &counts);
+                let count = repeated_additions(run, store, counts);
                 let words = text!(
                     "{} to a counter that {} applied again",
                     Text::count(count, "addition"),
