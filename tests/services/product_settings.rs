@@ -85,7 +85,7 @@ fn writes_that_wait_for_a_retransmission_have_not_recovered() {
     // The link returns 12.6 s after 3 s, and the cut ended at 11 s.
     assert_eq!(unanswered(&run), 0);
     assert_near(seconds(&run, "recovered_after", &Subject::Run), 4.65, 0.1);
-    assert!(has_note(&run, "links stayed down after their cut had ended, the last until 15."), "{:?}", run.notes);
+    assert!(has_note(&run, "lost messages after their cut had ended, the last at 15."), "{:?}", run.notes);
 }
 
 #[test]
@@ -415,4 +415,14 @@ fn a_run_that_still_fails_at_its_end_has_never_recovered() {
     let faults = json!([{ "pause": { "where": ["api-0"], "at": "1s", "for": "100ms" } }]);
     let run = run_with(&services, &json!({ "c": client("api", "read", 50) }), json!({ "faults": faults }));
     assert_eq!(figure(&run, "recovered_after", &Subject::Run), Some(Quantity::Never));
+}
+
+#[test]
+fn a_service_that_is_always_slow_has_nothing_to_recover_from() {
+    let services = json!({ "api": { "handler": { "steps": [{ "wait": "3s" }] } } });
+    let mut patient = client("api", "read", 1);
+    patient["timeout"] = json!("10s");
+    let faults = json!([{ "pause": { "where": ["api-0"], "at": "6s", "for": "100ms" } }]);
+    let run = run_with(&services, &json!({ "c": patient }), json!({ "duration": "12s", "faults": faults }));
+    assert_near(seconds(&run, "recovered_after", &Subject::Run), 0.0, 0.0);
 }

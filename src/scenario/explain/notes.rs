@@ -22,7 +22,7 @@ pub(crate) fn notes(run: &FinishedRun<'_>) -> Vec<String> {
     notes.extend(disk_notes(simulation));
     notes.extend(simulation.last_loss_in_backoff().map(|at| {
         format!(
-            "With `tcp_backoff`, links stayed down after their cut had ended, the last until {}.",
+            "With `tcp_backoff`, links still lost messages after their cut had ended, the last at {}.",
             rounded_instant(at)
         )
     }));

@@ -50,8 +50,8 @@ pub(crate) fn balance() -> Shape<BalanceSpec> {
             );
             let redispatch = fields.maybe(
                 "redispatch",
-                "Whether a refused connection and a retry go to another replica, as they do by default. Otherwise they stay with \
-                 theirs, as in HAProxy without `option redispatch`. Hedges and redirects to a leader always leave it.",
+                "Whether a refused connection goes to another replica and the rule chooses anew for a retry, as by default; it may \
+                 choose the same one. Otherwise both stay with their replica, as in HAProxy without `option redispatch`. Hedges and redirects to a leader always leave it.",
                 boolean().tuned(Tuning::NeverAdded),
             );
             let (outlier_detection, counted_failures) = outlier_detection?.unzip();

@@ -10,7 +10,8 @@ use crate::observe::finished::FinishedRun;
 /// A run has not recovered if an operation fails within this time before the end of its load.
 const LAST_STRETCH: Span = Span::from_secs(1);
 
-/// An operation that is open when the last fault ends has been held up by it if it takes longer than this.
+/// An operation that is open when the last fault ends has been held up by it if it takes this much longer than any answer before
+/// the faults.
 const HELD_UP: Span = Span::from_secs(1);
 
 /// An operation of a client. One that never got a session ends when its wait ended.
@@ -49,9 +50,13 @@ pub(crate) fn figures(run: &FinishedRun<'_>) -> Vec<Figure> {
     let last_end =
         run.unmuted_faults().filter_map(end_of).max().or_else(|| run.faults.iter().filter_map(end_of).max());
     let healed = last_end.filter(|&healed| healed + LAST_STRETCH <= end);
+    let first_start = run.faults.iter().filter_map(|fault| fault.start).min().unwrap_or(Time::MAX);
+    let before =
+        recording.history.operations.iter().filter(|it| it.completed < first_start && it.outcome.is_answered());
+    let too_slow = before.map(|it| it.completed.since(it.intended)).max().unwrap_or_default() + HELD_UP;
     let measure = |demands: &[Demand]| {
         let writes: Vec<_> = demands.iter().copied().filter(|it| it.is_write).collect();
-        let recovery = healed.map_or(Quantity::Nothing, |healed| recovered_after(demands, healed, end));
+        let recovery = healed.map_or(Quantity::Nothing, |healed| recovered_after(demands, too_slow, healed, end));
         [longest_outage(demands, start, end), longest_outage(&writes, start, end), recovery]
     };
     let whole = measure(&all);
@@ -89,8 +94,8 @@ fn longest_outage(demands: &[Demand], start: Time, end: Time) -> Quantity {
 }
 
 /// Returns the time from the end of the last fault until the last failure, or the last answer that the faults have held up.
-fn recovered_after(demands: &[Demand], healed: Time, end: Time) -> Quantity {
-    let is_held_up = |it: &Demand| it.due <= healed && it.end.since(it.due) > HELD_UP;
+fn recovered_after(demands: &[Demand], too_slow: Span, healed: Time, end: Time) -> Quantity {
+    let is_held_up = |it: &Demand| it.due <= healed && it.end.since(it.due) > too_slow;
     match demands.iter().filter(|it| !it.is_answered || is_held_up(it)).map(|it| it.end).max() {
         Some(last) if last + LAST_STRETCH > end => Quantity::Never,
         last => Quantity::Time(last.filter(|&last| last > healed).map_or(Span::ZERO, |last| last.since(healed))),

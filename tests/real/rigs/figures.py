@@ -36,6 +36,7 @@ def figure(record: Record, description: str) -> float | None:
     if name in ("longest_outage", "longest_write_outage"):
         return longest_outage([it for it in measured if name == "longest_outage" or it.function != "read"], record)
     if name == "recovered_after":
+        # Answers before the faults take far less than a second here.
         harmed = [it for it in operations if not it.is_answered or it.due <= min(record.healed, it.completed - 1)]
         last = max((it.completed for it in harmed), default=0.0)
         return None if last > record.duration - 1 else max(0.0, last - record.healed)
