@@ -53,7 +53,10 @@ function namesOf(root, sort, usual) {
         case 'replica': return keys(services).flatMap((name) => {
             const service = child(services, name);
             const kind = keys(service).find((kind) => usual(kind) > 0) ?? '';
-            const number = (/** @type {string[]} */ ...path) => Number(path.reduce(child, service)?.text);
+            const number = (/** @type {string[]} */ ...path) => {
+                const text = path.reduce(child, service)?.text;
+                return Number(text?.startsWith('$') ? child(child(root, 'parameters'), text.slice(1))?.text : text);
+            };
             const count = ((number(kind, 'replicas') || usual(kind) || 1) + (number(kind, 'failover', 'witnesses') || 0)) * (number('shards', 'count') || 1);
             return Array.from({ length: Math.min(count, MOST_REPLICAS) }, (_, i) => `${name}-${i}`);
         });
