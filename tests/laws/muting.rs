@@ -40,8 +40,9 @@ fn muting_gives_the_run_without_the_fault_and_the_windows_of_the_run_with_it() {
         assert_eq!((muted.final_state, &muted.census), (without.final_state, &without.census), "fault {place}");
         assert_eq!(muted.unavailable_by_design, without.unavailable_by_design);
         assert_eq!((muted.verdict, &muted.notes), (without.verdict, &without.notes));
-        // A muted upgrade restarts no process for which it could wait.
-        if with.resolved["faults"][place]["rolling_upgrade"]["wait_for_ready"] != true {
+        // The window of an upgrade that waits for readiness depends on its own restarts, and on the other faults.
+        let faults = with.resolved["faults"].as_array().expect("a list");
+        if faults.iter().all(|fault| fault["rolling_upgrade"]["wait_for_ready"] != true) {
             assert_eq!(phases(&muted), phases(&with));
         }
         assert_eq!((muted.faults[place].touched, &muted.faults[place].targets[..]), (0, &[][..]));
