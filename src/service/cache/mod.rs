@@ -134,7 +134,7 @@ fn sooner<N: Node>((ttl, jitter): (Span, u64), read: Option<IdempotencyKey>, cx:
     if jitter == 0 {
         return Span::ZERO;
     }
-    let most = u128::from(ttl.as_nanos()) * u128::from(jitter) / 1_000_000_000;
+    let most = largest_jitter(ttl, jitter);
     Span::from_nanos(cx.chance(JITTER, read, 0).below(u64::try_from(most).unwrap_or(u64::MAX).max(1)))
 }
 
@@ -154,6 +154,10 @@ fn reply<N: Node>(id: RequestId, answer: Reply, seen: Option<CausalContext>, cx:
 
 /// Returns the shortest lifetime of a value, with a jitter in parts per billion.
 fn shortest_ttl(ttl: Span, jitter: u64) -> Span {
-    let share = u128::from(1_000_000_000u64.saturating_sub(jitter));
-    Span::from_nanos((u128::from(ttl.as_nanos()) * share / 1_000_000_000) as u64)
+    Span::from_nanos(ttl.as_nanos().saturating_sub(largest_jitter(ttl, jitter) as u64))
+}
+
+/// Returns the nanoseconds by which a jitter in parts per billion can shorten a lifetime.
+fn largest_jitter(ttl: Span, jitter: u64) -> u128 {
+    u128::from(ttl.as_nanos()) * u128::from(jitter) / 1_000_000_000
 }

@@ -22,7 +22,7 @@ const LONGEST_WAIT: Span = Span::from_secs(10);
 #[derive(Clone, Debug)]
 pub(super) struct Renewal {
     strand: u64,
-    /// The number of the call that acquired the lock.
+    /// The place of the `locked` step among the handler's calls.
     place: usize,
     request: Request,
     every: Span,

@@ -143,7 +143,7 @@ impl PrimaryReplica {
     /// Whether every acknowledged write survives. With failover, every majority must contain a node that has it on its disk.
     pub(super) fn is_durable(&self) -> bool {
         let is_in_every_majority = |wait: ReplicationWait| {
-            let (holders, majority) = (wait.replicas + 1, self.nodes() / 2 + 1);
+            let (holders, majority) = (wait.replicas + 1, self.majority() as u32);
             wait.until != ReplicationStage::Received && wait.else_after.is_none() && holders + majority > self.nodes()
         };
         self.failover.is_none() || self.first_voter() == 0 && self.wait_for.is_some_and(is_in_every_majority)
