@@ -282,7 +282,10 @@ impl SpanRecorder {
     ) -> Option<u32> {
         let key = self.queues.contains(&queue).then(|| message_key(queue, request, terms))?;
         let (sent, given) = self.messages.get_mut(key)?;
-        let (sent, since) = (*sent, given.replace(now)?);
+        // A replicated queue can give a message up that no worker has got, if its leader changed before the reply.
+        let (sent, given) = (*sent, given.replace(now));
+        let RequestSpan { start, end, .. } = self.spans[sent as usize];
+        let since = given.unwrap_or(if end <= now { end } else { start });
         let queued = self.open(SpanKind::Queued, sent, (node, node), since);
         self.close(queued, SpanOutcome::Done, now);
         Some(self.open(SpanKind::Delivery, sent, (node, node), now))
